@@ -31,6 +31,8 @@ class Judge::Impl final : public evidence::Observer {
     return failed_;
   }
 
+  void read_before(evidence::Time written) { reader_.read_before(written, *this); }
+
   void on_fault(const evidence::FaultEvent& event) override {
     facts_.on_fault(event);
     if (checks_.empty()) choose_checks();
@@ -135,6 +137,10 @@ Judge::~Judge() = default;
 
 const std::vector<std::string>& Judge::look() {
   return impl_->look();
+}
+
+void Judge::read_before(evidence::Time written) {
+  impl_->read_before(written);
 }
 
 Result Judge::finish() {

@@ -59,6 +59,8 @@ class Judge {
 
   // Reads the lines written since the last call. Returns the names of all checks that have failed.
   const std::vector<std::string>& look();
+  // Does part of the next look() early. The files must hold all lines from before `written`.
+  void read_before(evidence::Time written);
   // Call it once, when the run has written its last line.
   Result finish();
 

@@ -13,6 +13,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
+#include "orchestrator/commands/read_ahead.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
@@ -57,14 +58,15 @@ class Watcher final : public run::RunObserver {
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
     console_.clients(counts, since_start);
   }
-  bool violation_found() override { return !judge().look().empty(); }
+  void on_evidence_written(raft::Time before) override { judge().read_before(before); }
+  bool violation_found() override { return !judge().wait().look().empty(); }
 
   // Call it once, after the run.
-  checks::Result result() { return judge().finish(); }
+  checks::Result result() { return judge().wait().finish(); }
 
  private:
   // The judge needs the run's files, which do not exist yet when the Watcher is made.
-  checks::Judge& judge() {
+  ReadAhead& judge() {
     if (!judge_) judge_.emplace(folder_, depth_);
     return *judge_;
   }
@@ -72,7 +74,7 @@ class Watcher final : public run::RunObserver {
   const fs::path& folder_;
   checks::Depth depth_;
   report::ConsoleLog& console_;
-  std::optional<checks::Judge> judge_;
+  std::optional<ReadAhead> judge_;
 };
 
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected

@@ -150,8 +150,9 @@ RunReader::RunReader(std::filesystem::path folder)
     nodes_.try_emplace(node, folder_.root, file_of(node));
 }
 
-void RunReader::read(Observer& observer) {
+void RunReader::read_before(Time written, Observer& observer) {
   while (const auto next = next_time()) {
+    if (written != Time::max() && *next >= written - kTogether) return;
     pass_until(*next + kTogether, observer);
     observer.on_caught_up();
   }

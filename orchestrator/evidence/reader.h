@@ -81,7 +81,10 @@ class RunReader {
   // other: of each time first the orchestrator's files, then one node after the other, then
   // Observer::on_caught_up(). If a client's request was written before a node handled it, its event
   // comes first here, too.
-  void read(Observer& observer);
+  void read(Observer& observer) { read_before(Time::max(), observer); }
+  // Like read(), while the files grow: they are complete only before `written`. It stops at the
+  // first span of time that may be incomplete, so the order of events is that of one read().
+  void read_before(Time written, Observer& observer);
   // To be called when the run is over. A missing node log is not reported: only the caller knows
   // whether the node was ready and must have one.
   Damage damage() const;

@@ -13,6 +13,9 @@ namespace {
 
 constexpr raft::Duration kStallLimit{50'000};
 constexpr raft::Duration kCheckInterval{1'000'000};
+// A run hands its evidence to the observer early if it has this many events, but not more often.
+constexpr unsigned kBusyEvents = 100;
+constexpr raft::Duration kWriteInterval{50'000};
 
 }  // namespace
 
@@ -80,16 +83,26 @@ void Runner::handle_next_event() {
     perform(interpreter_.on_event(event, now), now);
   }
   if (now >= next_check_ && !interpreter_.finished()) check_evidence(now);
+  if (++events_since_written_ >= kBusyEvents && now >= written_at_ + kWriteInterval) {
+    write_evidence(now);
+    observer_.on_evidence_written(now);
+  }
   if (now >= limit && !interpreter_.finished()) {
     perform(interpreter_.stop(RunEnded::Reason::time_limit, now), now);
   }
   observer_.on_progress(interpreter_.counts(), now - began_);
 }
 
-// Ends the run if a check has failed on the evidence so far.
-void Runner::check_evidence(raft::Time now) {
+void Runner::write_evidence(raft::Time now) {
   journal_.flush();
   cluster_.flush();
+  written_at_ = now;
+  events_since_written_ = 0;
+}
+
+// Ends the run if a check has failed on the evidence so far.
+void Runner::check_evidence(raft::Time now) {
+  write_evidence(now);
   compressor_.look();
   next_check_ = now + kCheckInterval;
   if (!observer_.violation_found()) return;

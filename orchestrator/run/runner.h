@@ -27,6 +27,9 @@ class RunObserver {
   virtual void on_event(const RunEvent& event, raft::Duration since_start,
                         raft::Duration wall_offset, raft::Time at) = 0;
   virtual void on_progress(const Counts& counts, raft::Duration since_start) = 0;
+  // Called in a busy run between two calls of violation_found(): the files now hold the evidence
+  // from before this time.
+  virtual void on_evidence_written(raft::Time) {}
   // Called about once a second, after all evidence so far was written to the files. Returning true
   // ends the run: a check has failed, and no later event can change that.
   virtual bool violation_found() = 0;
@@ -54,6 +57,7 @@ class Runner {
   int run_to_end();
   void flush_evidence();
   void handle_next_event();
+  void write_evidence(raft::Time now);
   void check_evidence(raft::Time now);
   void note_signal(const cluster::Event& event);
   void perform(Output output, raft::Time now);
@@ -73,6 +77,8 @@ class Runner {
   Interpreter interpreter_;
   raft::Time began_{};
   raft::Time next_check_{};
+  raft::Time written_at_{};
+  unsigned events_since_written_ = 0;
   int signal_ = 0;
   Tally tally_;
 };
