@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Builds a mutant from an existing build: compiles the patched files and links again.
+
+The new objects precede the libraries on the linker's command line, so the linker never takes the
+original object from its archive. In a unity build that object holds several sources. The others
+are therefore compiled too, each alone and once for all mutants.
+"""
+import fcntl
+import functools
+import hashlib
+import json
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+from .mutant import ROOT, GalleryError
+
+
+@functools.cache
+def _content_digest(path):
+    return hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
+
+
+class Build:
+    """A CMake build directory, made by Ninja or Make. Mutants go into its folder mutants/."""
+
+    def __init__(self, folder):
+        self.folder = Path(folder).resolve()
+        self.bin = self.folder / "bin"
+        self.out = self.folder / "mutants"
+        if not (self.bin / "squall").exists():
+            raise GalleryError(f"{self.bin} has no squall: run './squall ls' first")
+        self._units = {}  # source -> (its entry of compile_commands.json, all sources of the entry)
+        for entry in json.loads((self.folder / "compile_commands.json").read_text()):
+            sources = [Path(entry["file"])]
+            if sources[0].parent.name == "Unity":
+                sources = re.findall(r'#include "(.*)"', sources[0].read_text())
+            sources = [Path(source).resolve() for source in sources]
+            for source in sources:
+                self._units.setdefault(source, (entry, sources))
+
+    def mutate(self, mutant, programs=("squall", "squall-node")):
+        """Returns a folder like bin/ in which `programs` contain the patch."""
+        home = self.out / mutant.name
+        objects = {}
+        for file, text in mutant.patched_sources().items():
+            if ROOT / file not in self._units:
+                raise GalleryError(f"{mutant.name} changes {file}, which is no .cpp of the build")
+            entry, sources = self._units[ROOT / file]
+            (home / file).parent.mkdir(parents=True, exist_ok=True)
+            (home / file).write_text(text)
+            objects[ROOT / file] = self._compile(entry, home / file, home / f"{file}.o")
+            for source in sources:
+                if source not in objects:
+                    shared = self.out / "unpatched" / f"{source.relative_to(ROOT)}.o"
+                    objects[source] = self._compile(entry, source, shared)
+        (home / "bin").mkdir(exist_ok=True)
+        for program in programs:
+            self._link(program, list(objects.values()), home / "bin" / program)
+        # squall looks for the programs that it starts beside itself.
+        for other in self.bin.iterdir():
+            link = home / "bin" / other.name
+            if not link.exists() and not link.is_symlink():
+                link.symlink_to(f"../../../bin/{other.name}")
+        return home / "bin"
+
+    def _compile(self, entry, source, output):
+        """Compiles `source` with the flags of `entry`, unless it and its headers are as before."""
+        command = [word for word in shlex.split(entry["command"]) if word != "-Werror"]
+        command[command.index("-o") + 1] = str(output)
+        command[command.index("-c") + 1] = str(source)
+        headers = output.with_suffix(".d")
+        command += ["-MD", "-MF", str(headers)]
+
+        def fingerprint():
+            files = shlex.split(headers.read_text().replace("\\\n", ""))[1:]
+            return repr([command] + [_content_digest(Path(entry["directory"], f)) for f in files])
+
+        output.parent.mkdir(parents=True, exist_ok=True)
+        with open(output.with_suffix(".stamp"), "a+") as stamp:
+            fcntl.flock(stamp, fcntl.LOCK_EX)  # mutants that are built in parallel share objects
+            stamp.seek(0)
+            if not (output.exists() and headers.exists() and stamp.read() == fingerprint()):
+                stamp.truncate(0)
+                _call((["ccache"] if shutil.which("ccache") else []) + command, entry["directory"])
+                stamp.write(fingerprint())
+        return output
+
+    def _link(self, program, objects, output):
+        if not (self.bin / program).exists():
+            raise GalleryError(f"{self.bin} has no {program}: build it first")
+        newest = max(path.stat().st_mtime_ns for path in objects + [self.bin / program])
+        if output.exists() and not output.is_symlink() and output.stat().st_mtime_ns > newest:
+            return
+        line, directory = self._link_command(program)
+        command = [word for word in shlex.split(line) if "--dependency-file" not in word]
+        unfinished = output.with_suffix(".new")
+        command[command.index("-o") + 1] = unfinished
+        _call(command[:1] + objects + command[1:] + ["-Wl,--strip-debug"], directory)
+        unfinished.replace(output)
+
+    @functools.cache
+    def _link_command(self, program):
+        """The command that linked `program`, and the directory in which it ran."""
+        if (self.folder / "build.ninja").exists():
+            line = _call(["ninja", "-t", "commands", "-s", f"bin/{program}"], self.folder)
+            return next(part for part in line.split("&&") if " -o " in part), self.folder
+        script = next(self.folder.glob(f"**/CMakeFiles/{program}.dir/link.txt"))
+        return script.read_text(), script.parents[2]
+
+
+def _call(command, directory):
+    done = subprocess.run(command, cwd=directory, capture_output=True, text=True)
+    if done.returncode != 0:
+        raise GalleryError(f"{shlex.join(map(str, command))}\n{done.stderr.strip()}")
+    return done.stdout
