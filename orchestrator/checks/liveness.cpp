@@ -214,7 +214,8 @@ class Liveness final : public Check {
     const Nodes quorum =
         obliged_quorum(*now_, settings_, at - patience_, waits_.behind(at - patience_, at));
     if (wait.leader == raft::NodeId{}) {
-      if (quorum.empty() || !all_connected(at - patience_)) return;
+      // An earlier fault may have swallowed the request, and not every client sends it again.
+      if (quorum.empty() || !all_connected(std::min(wait.from, at - patience_))) return;
       return found(
           at, quorum,
           fmt::format("{} For {}, {} got no answer, although all nodes were connected.",

@@ -91,6 +91,14 @@ TEST_F(LivenessTest, fails_if_a_client_gets_no_answer) {
   EXPECT_STUCK(c, "For 4.0 s, c1/2 got no answer, although all nodes were connected");
 }
 
+TEST_F(LivenessTest, expects_no_answer_to_a_request_that_a_fault_swallowed_long_ago) {
+  LiveCluster c("liveness", 3);
+  c.pass(200).ask(1).lead(1).disturb("l", proxy::Loss{50});
+  c.operation(Phase::invoke, 1).pass(100).heal("l");
+  c.pass(6000).operation(Phase::info, 1);
+  EXPECT_LIVE(c);
+}
+
 TEST_F(LivenessTest, expects_no_answer_while_a_node_is_down) {
   LiveCluster c("liveness", 3);
   c.pass(200).ask(1).lead(1).kill(3);
