@@ -32,7 +32,16 @@ set(page ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html)
 set_source_files_properties(report/page.cpp TARGET_DIRECTORY report PROPERTIES
   OBJECT_DEPENDS ${page} COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(commands PUBLIC report PRIVATE cluster)
+squall_part(search PUBLIC scenario evidence)
+set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/default.yaml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
+file(READ ${grammar} grammar_text)
+configure_file(search/default_grammar.cpp.in default_grammar.cpp @ONLY)
+set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
+target_sources(search PRIVATE ${built_in})
+set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+squall_part(commands PUBLIC report search PRIVATE cluster)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)

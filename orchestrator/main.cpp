@@ -22,9 +22,11 @@
 #include "orchestrator/built_from.h"
 #include "orchestrator/commands/check.h"
 #include "orchestrator/commands/check_history.h"
+#include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/logs.h"
 #include "orchestrator/commands/ls.h"
 #include "orchestrator/commands/manual.h"
+#include "orchestrator/commands/merge.h"
 #include "orchestrator/commands/page.h"
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/run.h"
@@ -183,30 +185,79 @@ void add_run(CLI::App& app, Command& chosen) {
   run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
 }
 
-void add_soak(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::SoakOptions>();
-  CLI::App* soak =
-      add_command(app, "soak", "run random scenarios, seed after seed, until one fails");
-  soak->add_option("--seed", options->seed, "the first seed")
-      ->check(kSeed)
-      ->type_name("N")
-      ->capture_default_str();
-  soak->add_option("--seeds", options->seeds, "run at most N seeds")->check(kCount)->type_name("N");
-  add_duration(*soak, "--for", options->for_duration,
-               "start no further seed after this time (default: 1m, or no limit with --seeds)");
-  add_duration(*soak, "--length", options->length, "let each scenario run for at least this time");
-  CLI::Option* simulate = add_simulate(*soak, *options);
-  soak->add_option("--jobs", options->jobs, "with --simulate: run N seeds in parallel")
+void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
+  add_simulate(app, options);
+  app.add_option("--jobs", options.jobs, "runs in parallel (default: 1, simulated all processors)")
       ->check(whole_number(1, 256))
-      ->type_name("N")
-      ->needs(simulate);
-  soak->add_option("--confirm", options->confirm,
-                   "with --simulate: re-run a failing seed N times on real processes")
-      ->check(whole_number(1, 1000))
-      ->type_name("N")
-      ->needs(simulate);
-  add_output(*soak, *options, "failed");
-  soak->callback([options, &chosen] { chosen = [options] { return commands::soak(*options); }; });
+      ->type_name("N");
+  if (shrinks) {
+    add_duration(app, "--shrink-for", options.shrink_for, "the time for shrinking (default: 90s)");
+    app.add_option("--confirm", options.confirm, "replay a shrunk failure N times on processes")
+        ->check(whole_number(0, 1000))
+        ->type_name("N")
+        ->capture_default_str();
+  }
+  add_output(app, options, "failed");
+}
+
+void add_soak(CLI::App& app, Command& chosen) {
+  auto o = std::make_shared<commands::SoakOptions>();
+  CLI::App* soak = add_command(app, "soak", "run random scenarios, and shrink one that fails");
+  const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
+    return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
+  };
+  const CLI::callback_t seeds = [o](const auto& text) { return parse_seeds(text[0], *o); };
+  const CLI::callback_t shard = [o](const auto& text) { return parse_shard(text[0], *o); };
+  search::Limits& only = o->limits;
+  add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)");
+  add("--seed", o->seed, "N", "the first seed (default: 1)")->check(kSeed);
+  add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
+  add_duration(*soak, "--for", o->for_duration,
+               "start no further seed after this time (default: 1m, or no limit with --seeds)");
+  soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
+  soak->add_flag("--keep-going", o->keep_going, "go on after a failure")->excludes("--until-fail");
+  soak->add_flag("--resume", o->resume, "go on where the same command stopped");
+  add("--shard", shard, "I/N", "run the I-th of N shares of the seeds, for 'squall merge'");
+  add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
+  add("--nodes", only.nodes, "LIST", "only these sizes: 3,5")->delimiter(',')->check(kCount);
+  add("--rate", only.rate, "N", "operations per second")->check(whole_number(0, 1'000'000));
+  add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
+  add("--kind", only.kind, "KIND", "the implementation to test: a name or a file");
+  add_duration(*soak, "--length", only.length, "let each scenario run for at least this time");
+  add("--vary", o->vary, "SEEDS", "vary the scenario of this seed")->delimiter(',')->check(kSeed);
+  soak->add_flag("--guided", o->guided, "vary scenarios with new coverage")->excludes("--vary");
+  add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
+  soak->add_flag("--no-shrink", o->no_shrink, "only report a failure");
+  add_search(*soak, *o, true);
+  soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });
+}
+
+void add_shrink(CLI::App& app, Command& chosen) {
+  auto o = std::make_shared<commands::ShrinkOptions>();
+  CLI::App* shrink = add_command(app, "shrink", "make a failing scenario as small as possible");
+  shrink->add_option("RUN", o->path, "a run's folder, or a scenario")->capture_default_str();
+  add_search(*shrink, *o, true);
+  shrink->callback([o, &chosen] { chosen = [o] { return commands::shrink(*o); }; });
+}
+
+void add_confirm(CLI::App& app, Command& chosen) {
+  auto o = std::make_shared<commands::ConfirmOptions>();
+  CLI::App* confirm = add_command(app, "confirm", "show with 99% confidence that a bug is fixed");
+  confirm->add_option("SCENARIO", o->file, "one that failed, such as shrunk.yaml")->required();
+  confirm->add_option("--failed", o->failed, "before the fix, K of N runs failed")
+      ->type_name("K/N");
+  add_search(*confirm, *o, false);
+  confirm->callback([o, &chosen] { chosen = [o] { return commands::confirm(*o); }; });
+}
+
+void add_merge(CLI::App& app, Command& chosen) {
+  auto o = std::make_shared<commands::MergeOptions>();
+  CLI::App* merge = add_command(app, "merge", "sum up the shards of a soak");
+  merge->add_option("DIR", o->paths, "their --out folders, or their campaign files")->required();
+  merge->add_option("--coverage", o->coverage, "write the coverage as JSON")->type_name("FILE");
+  add_no_color(*merge, o->no_color);
+  merge->add_flag("--json", o->json, "print the totals as a line of JSON");
+  merge->callback([o, &chosen] { chosen = [o] { return commands::merge(*o); }; });
 }
 
 void add_validate(CLI::App& app, Command& chosen) {
@@ -463,6 +514,9 @@ int parse_and_run(int argc, char** argv) {
   Command chosen;
   add_run(app, chosen);
   add_soak(app, chosen);
+  add_shrink(app, chosen);
+  add_confirm(app, chosen);
+  add_merge(app, chosen);
   add_validate(app, chosen);
   add_check(app, chosen);
   add_check_history(app, chosen);

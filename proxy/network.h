@@ -79,6 +79,9 @@ class Network {
   // `log` outlives the network.
   Network(const Settings& settings, NetworkLog& log);
 
+  // Later random decisions come from this seed.
+  void reseed(std::uint64_t seed) { rules_.reseed(seed); }
+
   // A message enters. `bytes` is the size of its whole frame.
   Decision on_message(const Envelope& envelope, std::uint64_t bytes, Time now);
 

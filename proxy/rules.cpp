@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "raft/random.h"
+
 namespace proxy {
 namespace {
 
@@ -88,6 +90,14 @@ squall::Result<void> RuleSet::remove(std::string_view id) {
 void RuleSet::clear() {
   in_force_.clear();
   ++version_;
+}
+
+void RuleSet::reseed(std::uint64_t seed) {
+  seed_ = seed;
+  for (Record& record : records_) {
+    for (auto& [index, link] : record.on_links)
+      link.stream = raft::mix(link.stream ^ seed);
+  }
 }
 
 std::vector<RuleSet::Candidate>& RuleSet::candidates(Link link) {

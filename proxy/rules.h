@@ -65,6 +65,8 @@ class RuleSet {
   // Fails if no rule with this id is in force.
   squall::Result<void> remove(std::string_view id);
   void clear();
+  // Later random decisions come from this seed.
+  void reseed(std::uint64_t seed);
 
   // What a rule does to one message.
   struct Touch {

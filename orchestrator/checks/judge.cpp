@@ -22,6 +22,8 @@ class Judge::Impl final : public evidence::Observer {
     if (depth == Depth::files) mandatory_.push_back({"files", files(folder)});
   }
 
+  void also_notify(evidence::Observer& observer) { guest_ = &observer; }
+
   const std::vector<std::string>& look() {
     reader_.read(*this);
     for (const NamedCheck& c : checks_) {
@@ -55,6 +57,7 @@ class Judge::Impl final : public evidence::Observer {
   }
 
   void on_caught_up() override {
+    if (guest_) guest_->on_caught_up();
     const auto horizon = replay_.next_horizon();
     if (!horizon) return;
     for (const NamedCheck& c : checks_)
@@ -106,6 +109,7 @@ class Judge::Impl final : public evidence::Observer {
 
   template <class Event>
   void notify_checks(void (evidence::Observer::*on_event)(const Event&), const Event& event) {
+    if (guest_) (guest_->*on_event)(event);
     for (NamedCheck& c : checks_)
       (c.check.get()->*on_event)(event);
     for (NamedCheck& c : mandatory_)
@@ -129,11 +133,16 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<NamedCheck> mandatory_ = make_mandatory_checks(replay_);
   std::vector<std::string> failed_;
   std::string unknown_check_;
+  evidence::Observer* guest_ = nullptr;
 };
 
 Judge::Judge(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
     : impl_(std::make_unique<Impl>(folder, depth, remembered)) {}
 Judge::~Judge() = default;
+
+void Judge::also_notify(evidence::Observer& observer) {
+  impl_->also_notify(observer);
+}
 
 const std::vector<std::string>& Judge::look() {
   return impl_->look();

@@ -57,6 +57,8 @@ class Judge {
                  std::size_t remembered = replay::kRemembered);
   ~Judge();
 
+  // Passes each event to `observer` too, which must outlive the judge. Call it before look().
+  void also_notify(evidence::Observer& observer);
   // Reads the lines written since the last call. Returns the names of all checks that have failed.
   const std::vector<std::string>& look();
   // Does part of the next look() early. The files must hold all lines from before `written`.

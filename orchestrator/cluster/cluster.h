@@ -82,6 +82,10 @@ class Cluster {
   // could not handle the event as soon as it arrived.
   virtual Time happened() const = 0;
 
+  // Later latencies, crash images and decisions of the network come from this seed. Processes
+  // ignore it: no two of their runs share a beginning.
+  virtual void reseed(std::uint64_t /*seed*/) {}
+
   // Writes buffered evidence to the files.
   virtual void flush() = 0;
 

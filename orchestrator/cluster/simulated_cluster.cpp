@@ -213,6 +213,11 @@ void SimulatedCluster::shut_down() {
     node.disk.copy_to(folder_.node_state(node.id));
 }
 
+void SimulatedCluster::reseed(std::uint64_t seed) {
+  random_ = raft::Random(seed);
+  network_.reseed(seed);
+}
+
 void SimulatedCluster::flush() {
   network_.flush();
   for (Node& node : nodes_)

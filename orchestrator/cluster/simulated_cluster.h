@@ -49,6 +49,7 @@ class SimulatedCluster final : public Cluster {
   void command(const proxy::Command& command) override;
   Event next(Time deadline) override;
   Time happened() const override { return happened_; }
+  void reseed(std::uint64_t seed) override;
   void flush() override;
   void shut_down() override;
 

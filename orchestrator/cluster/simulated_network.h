@@ -27,6 +27,7 @@ class SimulatedNetwork {
                    proxy::Duration wall_offset);
 
   squall::Result<void> apply(const proxy::Change& change, proxy::Time now);
+  void reseed(std::uint64_t seed) { network_.reseed(seed); }
   proxy::Sums sums() const { return traffic_.sums(); }
 
   // A message enters; `bytes` is the size of its frame. Returns its flight if the caller shall hand

@@ -1,60 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/confirm.h"
 
-#include <algorithm>
-#include <exception>
-
 #include <fmt/format.h>
 
-#include "orchestrator/report/printable.h"
-#include "orchestrator/report/result.h"
+#include "orchestrator/commands/run_again.h"
+#include "orchestrator/commands/soak_text.h"
+#include "orchestrator/commands/trials.h"
+#include "orchestrator/search/failure.h"
 
 namespace commands {
 namespace {
 
-bool has_failed(const checks::Result& result, const std::string& name) {
-  return std::any_of(result.checks.begin(), result.checks.end(), [&](const auto& check) {
-    return check.name == name && check.verdict == checks::Verdict::fail;
-  });
-}
-
-bool fails_alike(const checks::Result& real, const checks::Result& found) {
-  return std::any_of(found.checks.begin(), found.checks.end(), [&](const auto& check) {
-    return check.verdict == checks::Verdict::fail && has_failed(real, check.name);
-  });
+squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) {
+  if (options.failed.empty()) {
+    const auto rate = search::find_rate(text_of_file(options.file).value_or(""));
+    if (rate && (rate->simulated || !options.simulate)) return *rate;
+    return squall::Error{"the file does not say how often it failed: give --failed K/N"};
+  }
+  const std::size_t slash = options.failed.find('/');
+  const auto failed = search::number_from(options.failed.substr(0, slash));
+  const auto runs = search::number_from(options.failed.substr(slash + 1));
+  if (slash == std::string::npos || !failed || !runs || *failed < 1 || *failed > *runs ||
+      *runs > 1'000'000) {
+    return squall::Error{"--failed takes K/N with 1 <= K <= N <= 1000000, such as 3/20"};
+  }
+  return search::Rate{*failed, *runs, options.simulate};
 }
 
 }  // namespace
 
-checks::Confirmation confirm(const scenario::Scenario& scenario, const FinishedRun& found,
-                             unsigned times, const ScenarioRunOptions& options,
-                             report::ConsoleLog& console) {
-  report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  checks::Confirmation confirmation;
-  while (confirmation.runs < times) {
-    const FinishedRun real = run_scenario(scenario, options, silent);
-    if (!real.error.empty()) console.warn(fmt::format("on processes: {}", real.error));
-    if (!real.error.empty() || real.exit_code >= kSignalled) break;
-    ++confirmation.runs;
-    if (!fails_alike(real.result, found.result)) continue;
-    ++confirmation.confirmed;
-    if (!real.folder.empty()) {
-      console.prose(
-          fmt::format("fails on processes too: {}\n", report::printable(real.folder.string())));
-    }
+int confirm(ConfirmOptions options) {
+  report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  const auto scenario = read_or_explain(options.file, console);
+  if (!scenario) return kUsage;
+  const auto rate = rate_before_the_fix(options);
+  if (!rate) {
+    console.warn("squall confirm: " + rate.error());
+    return kUsage;
   }
-  console.prose(fmt::format("confirmed by {} of {} runs on processes\n", confirmation.confirmed,
-                            confirmation.runs));
-  if (!found.folder.empty()) {
-    checks::Result result = found.result;
-    result.confirmation = confirmation;
-    try {
-      report::write_result(found.folder, result);
-    } catch (const std::exception& error) {  // the verdict of `found` is in the file already
-      console.warn(fmt::format("warning: the count was not saved: {}", error.what()));
-    }
-  }
-  return confirmation;
+  options.simulate = rate->simulated;
+  const std::uint64_t needed = search::clean_runs_needed(*rate);
+  console.prose(
+      fmt::format("Without the fix the scenario {}.\nFor 99% confidence its own seed and {} more "
+                  "runs must pass.\n",
+                  search::rate_text(*rate), needed));
+  // Simulated, the seeds are those after the measured ones. On processes one seed gives many runs.
+  const auto seed_at = [&](std::uint64_t place) {
+    return scenario->seed + (place == 0 || !options.simulate ? 0 : rate->runs + place);
+  };
+  StatusLines status(options.json);
+  std::uint64_t passed = 0;
+  int exit_code = kUnknown;
+  TrialSeries series{.jobs = jobs_for(options.jobs, options.simulate)};
+  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+    if (place > 2 * needed) return std::nullopt;  // unknown verdicts do not count
+    TrialRequest request{*scenario,
+                         run_options(options, run_command(options, options.file, seed_at(place)))};
+    request.scenario.seed = seed_at(place);
+    request.progress = [](const search::Coverage&) {};
+    return request;
+  };
+  series.report = [&](std::uint64_t place, const search::Trial& trial) {
+    console.json(soaked_json(seed_at(place), trial));
+    if (trial.verdict == "pass" && ++passed > needed) exit_code = kPass;
+    if (status.is_due()) status.show({fmt::format("{} of {} passed", passed, needed + 1)});
+    if (trial.verdict == "pass" || trial.verdict == "unknown") return exit_code != kPass;
+    exit_code = trial.verdict == "fail" ? kFail : kHarnessError;
+    status.erase();
+    console.prose('\n' + failure_text(trial, options));
+    console.prose(run_again_text(
+        options.simulate, run_command(options, options.file, seed_at(place)), options.commit));
+    if (exit_code == kHarnessError) console.warn(trial.reason);
+    return false;
+  };
+  if (const int signal = run_trials(series)) exit_code = kSignalled + signal;
+  status.erase();
+  console.prose(fmt::format("{}: {} of {} runs passed.\n",
+                            exit_code == kPass ? "Confirmed" : "Not confirmed", passed,
+                            needed + 1));
+  return exit_code;
 }
 
 }  // namespace commands

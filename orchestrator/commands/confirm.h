@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Repeats a failure of the simulator on real processes. There a seed fixes the faults but not the
-// interleaving, so the answer is a count: the failure appeared in k of n runs.
+// `squall confirm`: after a fix, runs a scenario that used to fail so often that it would have
+// failed again, with a chance of 99%, if the bug were still there.
 #pragma once
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/commands/shrink.h"
 
 namespace commands {
 
-// Runs the scenario `times` times with these options; stops early if a run is interrupted or has a
-// harness error. A run confirms `found` if one of the checks that failed in `found` fails again.
-// The count is added to the result.json of `found`, if its folder was kept.
-checks::Confirmation confirm(const scenario::Scenario& scenario, const FinishedRun& found,
-                             unsigned times, const ScenarioRunOptions& options,
-                             report::ConsoleLog& console);
+struct ConfirmOptions : SearchOptions {
+  std::filesystem::path file;
+  // How often it failed before the fix: "3/20". If empty, the comment that `squall shrink` wrote
+  // into the file gives the rate and the cluster.
+  std::string failed;
+};
+
+// Returns the exit code: that of a pass if enough runs passed and none failed.
+int confirm(ConfirmOptions options);
 
 }  // namespace commands

@@ -48,8 +48,9 @@ std::chrono::microseconds wall_now() {
 // Prints the run's events, and checks the evidence while the run goes on.
 class Watcher final : public run::RunObserver {
  public:
-  Watcher(const fs::path& folder, checks::Depth depth, report::ConsoleLog& console)
-      : folder_(folder), depth_(depth), console_(console) {}
+  Watcher(const fs::path& folder, checks::Depth depth, report::ConsoleLog& console,
+          evidence::Observer* guest)
+      : folder_(folder), depth_(depth), console_(console), guest_(guest) {}
 
   void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
                 raft::Time at) override {
@@ -67,13 +68,16 @@ class Watcher final : public run::RunObserver {
  private:
   // The judge needs the run's files, which do not exist yet when the Watcher is made.
   ReadAhead& judge() {
-    if (!judge_) judge_.emplace(folder_, depth_);
+    if (judge_) return *judge_;
+    judge_.emplace(folder_, depth_);
+    if (guest_) judge_->wait().also_notify(*guest_);
     return *judge_;
   }
 
   const fs::path& folder_;
   checks::Depth depth_;
   report::ConsoleLog& console_;
+  evidence::Observer* guest_;
   std::optional<ReadAhead> judge_;
 };
 
@@ -109,9 +113,9 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   const auto cluster = make_cluster(scenario, folder, options);
   // Checking the disks would double the cost of a simulated run, and soaks make thousands of them.
   Watcher watcher(run.folder, options.simulate ? checks::Depth::evidence : checks::Depth::files,
-                  console);
+                  console, options.observer);
   run::Runner runner(scenario, *cluster, run.folder, origin_of(options), watcher);
-  const int signal = runner.run();
+  const int signal = runner.run(options.fork);
   run.tally = runner.tally();
   run.result = watcher.result();
   return signal;

@@ -27,8 +27,10 @@ struct ScenarioRunOptions {
   bool encoded = false;  // simulated nodes serialize their messages
   std::filesystem::path out = "runs";
   Keep keep = Keep::always;
-  std::string run_again;           // the command line that repeats this run
-  std::string commit = "unknown";  // the commit that squall was built from
+  std::string run_again;                   // the command line that repeats this run
+  std::string commit = "unknown";          // the commit that squall was built from
+  evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
+  std::optional<run::Fork> fork{};
 };
 
 struct FinishedRun {

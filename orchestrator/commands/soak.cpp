@@ -2,313 +2,290 @@
 #include "orchestrator/commands/soak.h"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
-#include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include "node/encoding/json_fields.h"
-#include "orchestrator/commands/confirm.h"
+#include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/workers.h"
-#include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/console_log.h"
-#include "orchestrator/run/generator.h"
-#include "orchestrator/scenario/values.h"
+#include "orchestrator/commands/soak_text.h"
+#include "orchestrator/commands/trials.h"
+#include "orchestrator/report/printable.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/suggest.h"
 #include "proxy/edge/descriptor.h"
-#include "proxy/wire/json.h"
 
 namespace commands {
 namespace {
 
-using Colour = report::ConsoleLog::Colour;
+constexpr scenario::Duration kSoakTime{60'000'000};
+constexpr scenario::Duration kSaveInterval{1'000'000};
+constexpr std::uint64_t kFoldersPerGroup = 3;
+constexpr std::size_t kGroupsShrunk = 3;
 
-constexpr scenario::Duration kForDefault{60'000'000};
-
-struct Totals {
-  unsigned seeds = 0;
-  unsigned passed = 0;
-  run::Tally tally;
-
-  void add(const FinishedRun& run) {
-    ++seeds;
-    passed += run.exit_code == kPass ? 1 : 0;
-    tally.kills += run.tally.kills;
-    tally.restarts += run.tally.restarts;
-    tally.terms += run.tally.terms;
-    tally.operations += run.tally.operations;
-  }
-};
-
-// A row of the table; `width` is that of the first column.
-std::string row(std::size_t width, std::string_view seed, std::string_view nodes,
-                const run::Tally& tally, std::string_view verdict, double seconds) {
-  return fmt::format("{:>{}} {:>6} {:>6} {:>9} {:>6} {:>11}  {:<13} {:>8.1f}\n", seed, width, nodes,
-                     tally.kills, tally.restarts, tally.terms, tally.operations, verdict, seconds);
+// The options that decide the scenario of a seed and its cluster, each followed by a space.
+std::string drawing_flags(const SoakOptions& options) {
+  const search::Limits& limits = options.limits;
+  std::string flags = cluster_flags(options.simulate, options.encoded);
+  if (!limits.kind.empty()) flags += fmt::format("--kind {} ", shell_quoted(limits.kind));
+  if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
+  if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
+  if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
+  if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
+  if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
+  return flags;
 }
 
-std::string verdict_of(const FinishedRun& run) {
-  if (run.exit_code >= kSignalled) return "interrupted";
-  if (!run.error.empty()) return "harness error";
-  return checks::name_of(run.result.verdict);
-}
-
-std::string json_row(const scenario::Scenario& scenario, const FinishedRun& run) {
-  std::string line;
-  proxy::JsonLine(line)
-      .field("event", "soaked")
-      .field("seed", scenario.seed)
-      .field("nodes", scenario.cluster.nodes)
-      .field("kills", run.tally.kills)
-      .field("restarts", run.tally.restarts)
-      .field("terms", run.tally.terms)
-      .field("operations", run.tally.operations)
-      .field("verdict", verdict_of(run))
-      .field("seconds", run.result.numbers.seconds)
-      .field("exit_code", run.exit_code)
-      .field("folder", run.folder.string())
-      .end_line();
-  return line;
-}
-
-std::string json_row(const scenario::Scenario& scenario, const checks::Confirmation& confirmation) {
-  std::string line;
-  proxy::JsonLine(line)
-      .field("event", "confirmed")
-      .field("seed", scenario.seed)
-      .field("confirmed", confirmation.confirmed)
-      .field("runs", confirmation.runs)
-      .end_line();
-  return line;
-}
-
-void print_failure(const FinishedRun& run, const std::string& run_again, const SoakOptions& options,
-                   report::ConsoleLog& console) {
-  console.prose("\n");
-  if (run.error.empty()) {
-    console.prose(report::short_account(run.result, run.folder, console.colour()) + "\n");
-  } else {
-    console.warn(run.error);
-  }
-  if (!run.folder.empty()) {
-    const std::string folder = shell_quoted_path(run.folder.string());
-    console.prose(fmt::format("folder: {}\nits scenario: ./squall run {}{}\n", folder,
-                              cluster_flags(options.simulate, options.encoded),
-                              shell_quoted_path((run.folder / "scenario.yaml").string())));
-    if (!run.reason.where.empty()) {
-      console.prose(
-          fmt::format("timeline: ./squall logs {} --around {}\n", folder, run.reason.where));
-    }
-  }
-  console.prose(run_again_text(options.simulate, run_again, options.commit));
-  if (!run.reason.line.empty()) console.prose(run.reason.line + "\n");
-}
-
-// The line that a worker process sends for its run.
-std::string encode(const FinishedRun& run) {
-  std::string line;
-  proxy::JsonLine(line)
-      .field("exit_code", run.exit_code)
-      .field("kills", run.tally.kills)
-      .field("restarts", run.tally.restarts)
-      .field("terms", run.tally.terms)
-      .field("operations", run.tally.operations)
-      .field("us", std::llround(run.result.numbers.seconds * 1e6))
-      .field("folder", run.folder.string())
-      .end_line();
-  return line;
-}
-
-// The run in a worker's line if it passed; else nothing, also for an empty line.
-std::optional<FinishedRun> decode_pass(const std::string& line) {
-  node::JsonFields in(line);
-  FinishedRun run;
-  run.exit_code = static_cast<int>(in.number("exit_code", 1'000));
-  run.tally.kills = static_cast<unsigned>(in.number("kills", UINT32_MAX));
-  run.tally.restarts = static_cast<unsigned>(in.number("restarts", UINT32_MAX));
-  run.tally.terms = static_cast<unsigned>(in.number("terms", UINT32_MAX));
-  run.tally.operations = in.number("operations");
-  run.result.numbers.seconds = static_cast<double>(in.number("us")) / 1e6;
-  run.result.verdict = checks::Verdict::pass;
-  run.folder = in.text("folder");
-  auto decoded = in.result(std::move(run));
-  if (!decoded || decoded->exit_code != kPass) return std::nullopt;
-  return *std::move(decoded);
-}
-
-// The failed run of a worker that died: a simulated node crashed and took its process with it.
-FinishedRun crashed_run(const scenario::Scenario& scenario, const std::string& crash) {
-  checks::CheckResult check;
-  check.name = "no_crash";
-  check.verdict = checks::Verdict::fail;
-  check.message = fmt::format("No crash: {} ended the process that ran the nodes.", crash);
-  FinishedRun run;
-  run.exit_code = kFail;
-  run.result.scenario = scenario.name;
-  run.result.seed = scenario.seed;
-  run.result.verdict = checks::Verdict::fail;
-  run.result.checks.push_back(std::move(check));
-  run.reason = report::reason_for(run.result, {});
-  return run;
+// Soaks with equal ids run equal scenarios on the same code.
+std::string campaign_id(const SoakOptions& options, const search::Grammar& grammar) {
+  std::uint64_t hash = options.seed;
+  for (const char c : fmt::format("{} {} {} {} {}", grammar.text, drawing_flags(options),
+                                  options.guided, fmt::join(options.vary, ","), options.commit))
+    hash = raft::mix(hash) + static_cast<unsigned char>(c);
+  return fmt::format("{:08x}", raft::mix(hash) >> 32);
 }
 
 class Soak {
  public:
-  Soak(const SoakOptions& options, const Generate& generate)
-      : options_(options),
-        generate_(generate),
-        console_(report::console_style(options.no_color, options.json)) {}
+  Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
+      : options_(options), grammar_(grammar), console_(console) {
+    campaign_.id = campaign_id(options, grammar);
+    campaign_.commit = options.commit;
+    campaign_.shard = options.shard;
+    if (!options.seeds && !options.until_fail && !time_) time_ = kSoakTime;
+  }
 
   int run_all() {
-    console_.prose(console_.coloured(
-        Colour::strong,
-        fmt::format("{:>{}}  nodes  kills  restarts  terms  operations  verdict        seconds\n",
-                    "seed", width_)));
-    if (options_.simulate) {
-      run_in_workers();
-    } else {
-      for (std::uint64_t seed = options_.seed; may_start(seed); ++seed) {
-        if (!on_finished(seed, run_here(seed, options_.keep))) break;
-      }
+    if (options_.resume && !resume()) return kUsage;
+    console_.prose(report::indented(
+        fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
+                    options_.simulate ? "simulated" : "on processes"),
+        0));
+    const std::uint64_t first = campaign_.seeds;
+    TrialSeries series{.jobs = jobs_};
+    if (options_.guided) series.window = search::Campaign::kLag;
+    series.request = [&](std::uint64_t place) { return request(first + place); };
+    series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
+    if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
+    status_.erase();
+    campaign_.finished = used_up_ && lineages_.empty() && exit_code_ == kPass;
+    save();
+    if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
+    for (const auto& [scenario, trial] : to_shrink_) {
+      if (exit_code_ >= kSignalled) break;
+      if (const int signal = investigate(scenario, trial, options_, console_))
+        exit_code_ = kSignalled + signal;
     }
-    const double seconds = static_cast<double>((proxy::monotonic_now() - began_).count()) / 1e6;
-    console_.prose(console_.coloured(
-        Colour::strong, row(width_, evidence::count(totals_.seeds, "seed"), "", totals_.tally,
-                            fmt::format("{} passed", totals_.passed), seconds)));
-    return exit_code_;
+    const int verdict = summarize(campaign_, options_.coverage, console_);
+    if (exit_code_ >= kSignalled && !campaign_.finished)
+      console_.prose("Interrupted. The same command with --resume goes on.\n");
+    return worse(exit_code_, verdict);
   }
 
  private:
-  bool may_start(std::uint64_t seed) const {
-    if (seed < options_.seed) return false;  // the seeds have wrapped around
-    const std::uint64_t started = seed - options_.seed;
-    if (options_.seeds && started >= *options_.seeds) return false;
-    if (options_.seeds && !options_.for_duration) return true;
-    return started == 0 ||
-           proxy::monotonic_now() < began_ + options_.for_duration.value_or(kForDefault);
+  std::filesystem::path file() const {
+    const search::Shard& shard = options_.shard;
+    const std::string part =
+        shard.count == 1 ? "" : fmt::format("-{}-of-{}", shard.index, shard.count);
+    return options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part);
   }
 
-  // The command that repeats this seed alone, on the cluster that `flags` choose.
-  std::string run_again(std::uint64_t seed, const char* flags) const {
-    const std::string length =
-        options_.length ? fmt::format("--length {} ", scenario::duration_text(*options_.length))
-                        : "";
-    return fmt::format("./squall soak {}{}--seed {} --seeds 1", flags, length, seed);
-  }
-  std::string run_again(std::uint64_t seed) const {
-    return run_again(seed, cluster_flags(options_.simulate, options_.encoded));
-  }
-
-  FinishedRun run_here(std::uint64_t seed, Keep keep) const {
-    report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-    return run_scenario(
-        generate_(seed),
-        {options_.simulate, options_.encoded, options_.out, keep, run_again(seed), options_.commit},
-        silent);
-  }
-
-  // Workers return a summary of runs that passed. A seed that did not pass is run once more in this
-  // process, which gives the same result because it is simulated; so no result has to travel
-  // between processes. Even a single job has its own process: a crashing node must not end this
-  // one.
-  void run_in_workers() {
-    Workers workers([this](std::uint64_t seed) {
-      const bool always = options_.keep == Keep::always;
-      const FinishedRun run = run_here(seed, always ? Keep::always : Keep::never);
-      if (run.exit_code != kPass) std::filesystem::remove_all(run.folder);
-      return encode(run);
-    });
-    // Workers finish in any order; results are reported in the order of their seeds.
-    std::map<std::uint64_t, Workers::Done> finished;
-    std::uint64_t next_to_start = options_.seed;
-    std::uint64_t next_to_report = options_.seed;
-    bool continues = true;
-    while (true) {
-      while (continues && workers.busy() < options_.jobs && may_start(next_to_start))
-        workers.start(next_to_start++);
-      if (workers.busy() == 0) break;
-      Workers::Done done = workers.wait();
-      if (workers.signal() != 0 && continues) {
-        continues = false;
-        exit_code_ = kSignalled + workers.signal();
-      }
-      const std::uint64_t seed = done.task;
-      finished.emplace(seed, std::move(done));
-      for (auto it = finished.find(next_to_report); continues && it != finished.end();
-           it = finished.find(++next_to_report)) {
-        continues = on_finished(next_to_report, run_of(next_to_report, it->second));
-        finished.erase(it);
-      }
+  bool resume() {
+    const auto text = text_of_file(file());
+    if (!text) {
+      console_.warn("No earlier soak has these options and this commit, so this one starts anew.");
+      return true;
     }
-    delete_unreported(finished);
+    const auto earlier = search::campaign_from(*text);
+    if (!earlier) {
+      console_.warn(fmt::format("cannot resume {}: {}", file().string(), earlier.error()));
+      return false;
+    }
+    campaign_ = *earlier;
+    campaign_.finished = false;
+    began_ -= std::chrono::duration_cast<raft::Duration>(
+        std::chrono::duration<double>(campaign_.seconds));
+    console_.warn(fmt::format("Resuming after {} seeds. They count towards --seeds and --for.",
+                              campaign_.seeds));
+    return true;
   }
 
-  // Seeds after the one that ended the soak leave no folders, as if they had never run.
-  void delete_unreported(const std::map<std::uint64_t, Workers::Done>& finished) {
-    for (const auto& [seed, done] : finished) {
-      const auto passed = decode_pass(done.output);
-      if (!passed || !std::filesystem::remove_all(passed->folder)) continue;
-      if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
+  // A kill leaves the file of a second before. One seed alone repeats a failure, and must not
+  // replace the campaign that found it.
+  void save() {
+    saved_at_ = proxy::monotonic_now();
+    campaign_.seconds = elapsed();
+    if (options_.seeds == 1 && options_.shard.count == 1) return;
+    try {
+      std::filesystem::create_directories(options_.out);
+      evidence::write_file(file().string() + ".new", search::to_json(campaign_));
+      std::filesystem::rename(file().string() + ".new", file());
+    } catch (const std::exception& error) {
+      if (!std::exchange(warned_, true))
+        console_.warn(fmt::format("warning: the campaign was not saved: {}", error.what()));
     }
   }
 
-  FinishedRun run_of(std::uint64_t seed, const Workers::Done& done) const {
-    // Running this seed here would crash this process too.
-    if (!done.crash.empty()) return crashed_run(generate_(seed), done.crash);
-    const auto passed = decode_pass(done.output);
-    return passed ? *passed : run_here(seed, options_.keep);
+  double elapsed() const {
+    return std::chrono::duration<double>(proxy::monotonic_now() - began_).count();
   }
 
-  // Reports a run. Returns false if the soak ends with it.
-  bool on_finished(std::uint64_t seed, const FinishedRun& run) {
-    const scenario::Scenario scenario = generate_(seed);
-    totals_.add(run);
-    if (std::filesystem::exists(run.folder)) last_kept_ = run.folder;
-    exit_code_ = worse(exit_code_, run.exit_code);
-    console_.prose(console_.coloured(
-        run.exit_code == kPass ? Colour::plain : Colour::bad,
-        row(width_, fmt::format("{}", seed), fmt::format("{}", scenario.cluster.nodes), run.tally,
-            verdict_of(run), run.result.numbers.seconds)));
-    console_.json(json_row(scenario, run));
-    if (run.exit_code == kPass) return true;
-    print_failure(run, run_again(seed), options_, console_);
-    if (run.exit_code == kFail && options_.confirm > 0) confirm_on_processes(scenario, run);
-    return run.exit_code == kUnknown;
+  std::optional<double> seconds_left() const {
+    std::optional<double> left;
+    if (time_) left = std::chrono::duration<double>(*time_).count() - elapsed();
+    if (!options_.seeds || campaign_.seeds == 0) return left;
+    const double share = static_cast<double>(campaign_.seeds * options_.shard.count) /
+                         static_cast<double>(*options_.seeds);
+    const double by_seeds = elapsed() / share - elapsed();
+    return std::min(left.value_or(by_seeds), by_seeds);
   }
 
-  void confirm_on_processes(const scenario::Scenario& scenario, const FinishedRun& found) {
-    const ScenarioRunOptions processes{
-        .simulate = false,
-        .encoded = false,
-        .out = options_.out,
-        .keep = options_.keep,
-        .run_again = run_again(scenario.seed, cluster_flags(false, false)),
-        .commit = options_.commit};
-    const auto confirmation = confirm(scenario, found, options_.confirm, processes, console_);
-    console_.json(json_row(scenario, confirmation));
+  void show_status(const search::Coverage& running) {
+    if (status_.is_due())
+      status_.show(soak_status(campaign_, running, elapsed(), seconds_left(), last_violation_));
+  }
+
+  std::string run_again(const search::Lineage& lineage) const {
+    const std::string grammar =
+        options_.grammar.empty() ? "" : shell_quoted_path(options_.grammar) + ' ';
+    const std::string vary =
+        lineage.size() == 1
+            ? ""
+            : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
+    return fmt::format("./squall soak {}{}{}--seed {} --seeds 1", grammar, drawing_flags(options_),
+                       vary, lineage.back());
+  }
+
+  scenario::Scenario scenario_of(const search::Lineage& lineage) const {
+    return search::generate(grammar_, lineage, options_.limits);
+  }
+
+  std::optional<TrialRequest> request(std::uint64_t place) {
+    const std::uint64_t offset = place * options_.shard.count + options_.shard.index - 1;
+    const std::uint64_t seed = options_.seed + offset;
+    used_up_ = seed < options_.seed || (options_.seeds && offset >= *options_.seeds) ||
+               (time_ && place > 0 && proxy::monotonic_now() >= began_ + *time_);
+    if (used_up_) return std::nullopt;
+    search::Lineage lineage = options_.vary;
+    lineage.push_back(seed);
+    if (options_.guided) lineage = campaign_.guide(place, seed);
+    lineages_[place] = lineage;
+    // The trial's process has a copy of this object. Of parallel trials, one shows the status.
+    const auto progress = [this, shows = place % jobs_ == 0,
+                           since = elapsed()](const search::Coverage& running) {
+      if (shows && (status_.redraws() || elapsed() > since + 5)) show_status(running);
+    };
+    return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage)), progress};
+  }
+
+  // Returns false if the soak ends with this run.
+  bool on_finished(search::Trial& trial) {
+    const search::Lineage lineage = lineages_.extract(campaign_.seeds).mapped();
+    if (trial.verdict == "harness error" || trial.verdict == "interrupted") {
+      status_.erase();
+      console_.json(soaked_json(lineage.back(), trial));
+      console_.warn(fmt::format("seed {}: {}", lineage.back(), trial.reason));
+      console_.prose(run_again_text(options_.simulate, run_again(lineage), options_.commit));
+      exit_code_ = kHarnessError;
+      return false;
+    }
+    search::Group* group = campaign_.add(lineage, trial);
+    if (group && group->count == 1) on_new_group(*group, lineage, trial);
+    if (group && group->count > kFoldersPerGroup && options_.keep == Keep::failed) {
+      std::error_code ignored;
+      std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
+    }
+    if (!trial.folder.empty()) last_kept_ = trial.folder;
+    if (trial.verdict == "fail")
+      last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
+    console_.json(soaked_json(lineage.back(), trial));
+    if (group || proxy::monotonic_now() >= saved_at_ + kSaveInterval) save();
+    show_status(search::Coverage());
+    return trial.verdict != "fail" || options_.keep_going;
+  }
+
+  void on_new_group(search::Group& group, const search::Lineage& lineage,
+                    const search::Trial& trial) {
+    group.run_again = run_again(lineage);
+    if (trial.verdict != "fail") return;
+    status_.erase();
+    console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
+                                     fmt::format("\nseed {} fails\n", lineage.back())));
+    console_.prose(failure_text(trial, options_));
+    console_.prose(run_again_text(options_.simulate, group.run_again, options_.commit));
+    if (!options_.no_shrink && !trial.folder.empty() && to_shrink_.size() < kGroupsShrunk) {
+      to_shrink_.emplace_back(scenario_of(lineage), trial);
+    }
   }
 
   const SoakOptions& options_;
-  const Generate& generate_;
-  report::ConsoleLog console_;
-  const raft::Time began_ = proxy::monotonic_now();
-  Totals totals_;
-  std::filesystem::path last_kept_;
-  const std::size_t width_ = std::max(std::size_t{8}, fmt::formatted_size("{}", options_.seed) + 1);
-  int exit_code_ = kPass;
+  const search::Grammar& grammar_;
+  report::ConsoleLog& console_;
+  const unsigned jobs_ = jobs_for(options_.jobs, options_.simulate);
+  std::optional<scenario::Duration> time_ = options_.for_duration;
+  cluster::Interrupts interrupts_;  // between two series of trials, too
+  StatusLines status_{options_.json};
+  raft::Time began_ = proxy::monotonic_now();
+  raft::Time saved_at_ = began_;
+  search::Campaign campaign_;
+  std::map<std::uint64_t, search::Lineage> lineages_;  // of the unreported trials, by place
+  std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
+  std::string last_kept_;
+  std::string last_violation_ = "none";
+  bool used_up_ = false;  // the seeds or the time
+  bool warned_ = false;
+  int exit_code_ = kPass;  // apart from the verdicts
 };
+
+void check_fault_words(const search::Grammar& grammar, const std::vector<std::string>& faults) {
+  const std::vector<std::string> known = search::fault_words(grammar);
+  for (const std::string& fault : faults) {
+    if (std::find(known.begin(), known.end(), fault) != known.end()) continue;
+    const std::string hint = scenario::did_you_mean(fault, {known.begin(), known.end()});
+    throw search::GrammarError(
+        {},
+        fmt::format("no motif has the fault '{}'{}", fault,
+                    hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
+  }
+}
 
 }  // namespace
 
 int soak(const SoakOptions& options) {
-  return soak(options, [&options](std::uint64_t seed) {
-    return run::generate_scenario(seed, options.length);
-  });
+  report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  const bool built_in = options.grammar.empty();
+  try {
+    const search::Grammar grammar =
+        built_in ? search::default_grammar()
+                 : search::read_grammar(scenario::parse_yaml_file(options.grammar));
+    if (!built_in) search::check_grammar(grammar, 4);
+    check_fault_words(grammar, options.limits.faults);
+    return Soak(options, grammar, console).run_all();
+  } catch (const search::GrammarError& error) {
+    console.warn(error.text(built_in ? "squall soak" : options.grammar));
+    return kUsage;
+  }
 }
 
-int soak(const SoakOptions& options, const Generate& generate) {
-  return Soak(options, generate).run_all();
+bool parse_seeds(const std::string& text, SoakOptions& options) {
+  const std::size_t dots = text.find("..");
+  const auto first = search::number_from(text.substr(0, dots));
+  if (dots == text.npos) return (options.seeds = first) > 0U;
+  const auto last = search::number_from(text.substr(dots + 2));
+  if (!first || !last || *first > *last) return false;
+  options.seed = *first;
+  options.seeds = std::max(*last - *first, *last - *first + 1);  // all 2^64 seeds are one too many
+  return true;
+}
+
+bool parse_shard(const std::string& text, SoakOptions& options) {
+  search::Shard& shard = options.shard;
+  const std::size_t slash = text.find('/');
+  if (slash == text.npos) return false;
+  shard = {search::number_from(text.substr(0, slash)).value_or(0),
+           search::number_from(text.substr(slash + 1)).value_or(0)};
+  return shard.index >= 1 && shard.index <= shard.count && shard.count <= search::Shard::kMost;
 }
 
 }  // namespace commands

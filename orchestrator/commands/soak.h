@@ -1,40 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall soak`: generates a random scenario per seed and runs seed after seed, until the time is
-// up or a run fails. Simulated seeds can run in parallel, one process each; the output has the same
-// rows in the same order. A simulated failure can be repeated on real processes.
+// `squall soak`: draws a scenario from a grammar for each seed and runs it, until the seeds or the
+// time are used up or a run fails. The results do not depend on the number of jobs.
 #pragma once
 
 #include <filesystem>
-#include <functional>
 #include <optional>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/commands/shrink.h"
+#include "orchestrator/search/campaign.h"
 
 namespace commands {
 
-struct SoakOptions {
+struct SoakOptions : SearchOptions {
+  std::string grammar;  // its file; empty: the default one
+  search::Limits limits;
   std::uint64_t seed = 1;                          // the first one
+  std::optional<std::uint64_t> seeds;              // their number, in all shards together
   std::optional<scenario::Duration> for_duration;  // start no further seed after this time
-  std::optional<unsigned> seeds;                   // the most seeds to run
-  std::optional<scenario::Duration> length;        // the least length of each scenario
-  bool simulate = false;
-  bool encoded = false;  // simulated nodes serialize their messages
-  unsigned jobs = 1;     // simulated seeds that run in parallel
-  unsigned confirm = 0;  // repeat a simulated failure this often on real processes
-  std::filesystem::path out = "runs";
-  Keep keep = Keep::failed;
-  std::string commit = "unknown";  // the commit that squall was built from
-  bool no_color = false;
-  bool json = false;
+  bool until_fail = false;
+  bool keep_going = false;  // after a failure
+  bool guided = false;      // by coverage
+  search::Lineage vary;     // each seed varies the scenario of these seeds
+  search::Shard shard;
+  bool resume = false;
+  bool no_shrink = false;
+  std::filesystem::path coverage;  // the file to write it to
 };
 
 // Runs for a minute if the options limit neither time nor seeds. Returns the exit code of the worst
-// run. A simulated failure counts whether or not it was confirmed on processes: the simulator runs
-// the same server code.
+// run. A simulated failure counts whether or not it recurs on processes: the simulator runs the
+// same server code.
 int soak(const SoakOptions& options);
 
-// The same with the scenarios of `generate`, which must be a pure function of the seed.
-using Generate = std::function<scenario::Scenario(std::uint64_t seed)>;
-int soak(const SoakOptions& options, const Generate& generate);
+// Read "500" or "101..600", and "2/8". They return false for any other text.
+bool parse_seeds(const std::string& text, SoakOptions& options);
+bool parse_shard(const std::string& text, SoakOptions& options);
 
 }  // namespace commands

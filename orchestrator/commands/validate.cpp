@@ -9,11 +9,12 @@
 #include "orchestrator/report/printable.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 
 namespace commands {
 
 int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostream& errors) {
-  const auto files = scenario::scenario_files(paths);
+  const auto files = scenario::yaml_files(paths);
   if (files.empty()) {
     errors << fmt::format("no scenario (*.yaml) in {}\n",
                           report::printable(fmt::format("{}", fmt::join(paths, ", "))));
@@ -21,6 +22,15 @@ int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostr
   }
   int exit_code = kPass;
   for (const std::filesystem::path& file : files) {
+    if (scenario::is_grammar(file)) {
+      const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
+      if (mistake) exit_code = kUsage;
+      (mistake ? errors : out) << report::printable(mistake
+                                                        ? mistake->text()
+                                                        : "ok  " + file.string() + "  (a grammar)")
+                               << '\n';
+      continue;
+    }
     const scenario::ReadResult result = scenario::read_scenario(file);
     if (const auto* scenario = std::get_if<scenario::Scenario>(&result)) {
       out << fmt::format("ok  {}  ({}, {})\n", report::printable(file.string()),

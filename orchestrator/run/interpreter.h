@@ -39,6 +39,7 @@ class Interpreter {
   const ClusterView& view() const { return context_.view(); }
   // The outcomes of the workload's operations so far.
   Counts counts();
+  void reseed(std::uint64_t seed) { context_.reseed(seed); }
 
  private:
   enum class Phase : std::uint8_t { booting, stepping, finishing, over };

@@ -31,6 +31,11 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   }
 }
 
+void RunContext::reseed(std::uint64_t seed) {
+  random_ = raft::Random(seed_of(Stream::targets, seed));
+  if (workload_) workload_->reseed(seed_of(Stream::clients, seed));
+}
+
 void RunContext::record(RunEvent event) {
   if (const auto* fault = get_event<FaultStarted>(event)) fault_kinds_[fault->id] = fault->fault;
   out_.actions.push_back(Record{std::move(event)});

@@ -71,6 +71,8 @@ class RunContext {
 
   // The source of all random choices of nodes.
   raft::Random& random() { return random_; }
+  // Later targets and client operations come from this seed.
+  void reseed(std::uint64_t seed);
   // Resolves a target of step number `step` and records the result.
   std::vector<raft::NodeId> resolve(const scenario::Target& target, int step);
   // Saves the nodes that step `id` resolved to, and the time.

@@ -28,7 +28,8 @@ Runner::Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
       compressor_(evidence::RunFolder{folder}),
       interpreter_(scenario, std::move(origin)) {}
 
-int Runner::run() {
+int Runner::run(std::optional<Fork> fork) {
+  fork_ = fork;
   try {
     return run_to_end();
   } catch (...) {
@@ -74,7 +75,12 @@ void Runner::flush_evidence() {
 void Runner::handle_next_event() {
   const raft::Time limit = began_ + scenario_.time_limit;
   const raft::Time wanted = std::min(limit, interpreter_.wake_at().value_or(limit));
-  const raft::Time deadline = std::min(wanted, next_check_);
+  if (fork_ && cluster_.now() >= began_ + fork_->at) {
+    cluster_.reseed(fork_->seed);
+    interpreter_.reseed(fork_->seed);
+    fork_.reset();
+  }
+  const raft::Time deadline = std::min({wanted, next_check_, fork_ ? began_ + fork_->at : limit});
   const cluster::Event event = cluster_.next(deadline);
   const raft::Time now = cluster_.now();
   if (now > deadline + kStallLimit) record({Stalled{(now - deadline).count()}}, now);

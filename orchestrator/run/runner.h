@@ -43,6 +43,13 @@ struct Tally {
   std::uint64_t operations = 0;  // ended by the workload's clients
 };
 
+// A simulated run with a fork equals the run without it until `at`, counted from its start. Its
+// later random decisions come from `seed`.
+struct Fork {
+  raft::Duration at{};
+  std::uint64_t seed = 0;
+};
+
 class Runner {
  public:
   Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
@@ -50,7 +57,7 @@ class Runner {
 
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
   // so far is in the files even then.
-  int run();
+  int run(std::optional<Fork> fork = {});
   const Tally& tally() const { return tally_; }
 
  private:
@@ -79,6 +86,7 @@ class Runner {
   raft::Time next_check_{};
   raft::Time written_at_{};
   unsigned events_since_written_ = 0;
+  std::optional<Fork> fork_;  // until it is reached
   int signal_ = 0;
   Tally tally_;
 };

@@ -34,11 +34,13 @@ class RunningWait final : public RunningStep {
  public:
   // A `patience` of 0 evaluates the condition once. With `at_once`, every report counts.
   RunningWait(const scenario::Condition& condition, std::string leader_id,
-              scenario::Duration patience, bool at_once, int number, RunContext& context)
+              scenario::Duration patience, bool at_once, int number, RunContext& context,
+              bool may_fail = false)
       : bound_(bind_condition(condition, number, context)),
         leader_id_(std::move(leader_id)),
         patience_(patience),
         at_once_(at_once),
+        may_fail_(may_fail),
         deadline_(context.now() + patience) {
     needs_totals_ = std::holds_alternative<scenario::MessagesCondition>(condition) ||
                     std::holds_alternative<scenario::AffectedCondition>(condition);
@@ -88,6 +90,7 @@ class RunningWait final : public RunningStep {
       outcome->observed += "; they were still catching up";
       if (result.about == Expectation::About::time) outcome->about = Expectation::About::scenario;
     }
+    if (may_fail_ && !result.met && result.about != Expectation::About::safety) outcome.reset();
     if (result.met && result.leader) context.remember(leader_id_, {*result.leader});
     if (converging_ && context.workload()) context.workload()->run(context.now());
     return true;
@@ -132,6 +135,7 @@ class RunningWait final : public RunningStep {
   std::string leader_id_;
   scenario::Duration patience_;
   bool at_once_;
+  bool may_fail_;
   raft::Time deadline_;
   std::optional<CatchingUp> converging_;  // while the step waits for equal states
   Stuck stuck_{};                         // the state of the leader, and since when it lasts
@@ -147,13 +151,13 @@ class RunningWait final : public RunningStep {
 std::unique_ptr<RunningStep> begin(const scenario::WaitForStep& step, int number,
                                    RunContext& context) {
   return std::make_unique<RunningWait>(step.condition, step.as, step.timeout, false, number,
-                                       context);
+                                       context, step.may_fail);
 }
 
 std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,
                                         RunContext& context) {
-  return std::make_unique<RunningWait>(when.condition, when.as, when.timeout, true, number,
-                                       context);
+  return std::make_unique<RunningWait>(when.condition, when.as, when.timeout, true, number, context,
+                                       when.may_fail);
 }
 
 std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,

@@ -44,6 +44,7 @@ class Workload {
   std::optional<raft::Time> wake_at() const;
 
   bool idle() const { return open_ == 0; }
+  void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
   const Counts& counts() const { return counts_; }
   const std::vector<std::string>& keys() const { return keys_; }
 

@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/files.h"
 
 #include <algorithm>
+#include <fstream>
 #include <system_error>
 
 namespace scenario {
@@ -26,7 +27,7 @@ std::vector<fs::path> in_folder(const fs::path& folder) {
 
 }  // namespace
 
-std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
+std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
   std::vector<fs::path> files;
   for (const std::string& path : paths) {
     std::error_code ignored;
@@ -39,6 +40,24 @@ std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
     }
   }
   return files;
+}
+
+std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
+  std::vector<fs::path> files = yaml_files(paths);
+  std::erase_if(files, [&](const fs::path& file) {
+    return std::find(paths.begin(), paths.end(), file.string()) == paths.end() && is_grammar(file);
+  });
+  return files;
+}
+
+bool is_grammar(const fs::path& file) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once
+  std::ifstream in(file);
+  for (std::string line; std::getline(in, line);) {
+    if (line.starts_with("grammar:")) return true;
+  }
+  return false;
 }
 
 }  // namespace scenario

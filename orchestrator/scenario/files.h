@@ -11,6 +11,12 @@ namespace scenario {
 // Returns files as they are, and replaces each folder by the *.yaml files in it and its subfolders,
 // sorted by path. A folder that cannot be listed is returned itself, so that reading it reports the
 // error.
+std::vector<std::filesystem::path> yaml_files(const std::vector<std::string>& paths);
+
+// The same without the grammars that the folders contain.
 std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>& paths);
+
+// Whether the file is a grammar for `squall soak`: one of its lines begins with `grammar:`.
+bool is_grammar(const std::filesystem::path& file);
 
 }  // namespace scenario

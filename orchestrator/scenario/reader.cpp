@@ -19,6 +19,10 @@ void sort_and_limit(Errors& errors) {
 }
 
 ReadResult read(Document document, std::string_view file) {
+  if (const YamlNode* grammar = document.root.find("grammar")) {
+    return Errors{{std::string(file), grammar->key_at,
+                   "this file is a grammar of random scenarios: run it with 'squall soak'"}};
+  }
   Reading reading{.file = std::string(file), .errors = std::move(document.errors)};
   Scenario scenario;
   // After a syntax error the rest of the file is unknown, and keys would wrongly be reported as
@@ -37,6 +41,10 @@ ReadResult read_scenario(const std::filesystem::path& path) {
 
 ReadResult read_scenario(std::string_view text, std::string_view name) {
   return read(parse_yaml(text, name), name);
+}
+
+ReadResult read_scenario_tree(const YamlNode& root, std::string_view name) {
+  return read(Document{.root = root, .complete = true}, name);
 }
 
 }  // namespace scenario

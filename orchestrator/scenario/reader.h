@@ -21,5 +21,7 @@ using ReadResult = std::variant<Scenario, Errors>;
 ReadResult read_scenario(const std::filesystem::path& path);
 // `name` takes the place of the file name in error messages.
 ReadResult read_scenario(std::string_view text, std::string_view name);
+// The same for a tree that was parsed or generated before.
+ReadResult read_scenario_tree(const YamlNode& root, std::string_view name);
 
 }  // namespace scenario

@@ -189,6 +189,7 @@ struct WaitForStep {
   Condition condition{};
   std::string as{};  // the id for the leader that was found
   Duration timeout{5'000'000};
+  bool may_fail = false;  // a timeout is not a failure
   friend bool operator==(const WaitForStep&, const WaitForStep&) = default;
 };
 

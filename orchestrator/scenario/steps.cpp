@@ -21,6 +21,7 @@ Value wait(const std::string& name, WaitForStep& step) {
     condition_fields(inside, step.condition);
     inside.optional("as", new_id(step.as));
     inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+    inside.optional("may_fail", flag(step.may_fail));
     const auto* leader = std::get_if<LeaderCondition>(&step.condition);
     const bool finds = leader != nullptr && leader->kind != LeaderCondition::Kind::none;
     inside.check(step.as.empty() || finds, {"as"},

@@ -119,8 +119,12 @@ YamlNode tree_of(const Scenario& scenario) {
 }  // namespace
 
 std::string write_scenario(const Scenario& scenario) {
+  return write_yaml(tree_of(scenario));
+}
+
+std::string write_yaml(const YamlNode& map) {
   Printer printer;
-  printer.map(tree_of(scenario), 0);
+  printer.map(map, 0);
   return printer.release();
 }
 

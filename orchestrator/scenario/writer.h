@@ -12,6 +12,9 @@ namespace scenario {
 
 std::string write_scenario(const Scenario& scenario);
 
+// A map as the lines of a file.
+std::string write_yaml(const YamlNode& map);
+
 // The tree in YAML's flow style, on one line.
 std::string write_inline(const YamlNode& node);
 

@@ -11,9 +11,9 @@
 
 #include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/commands/soak.h"
-#include "orchestrator/run/generator.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 
 namespace benchmark {
 namespace {
@@ -121,7 +121,7 @@ Cost run_all(const std::vector<scenario::Scenario>& scenarios, Messages messages
 double soak_minutes(unsigned minutes, const std::filesystem::path& folder) {
   commands::SoakOptions options;
   options.seeds = minutes;
-  options.length = std::chrono::minutes(1);
+  options.limits.length = std::chrono::minutes(1);
   options.simulate = true;
   options.jobs = 2;
   options.out = folder / "simulations";
@@ -180,7 +180,7 @@ void measure_simulations(const SimulationOptions& options, Table& table) {
 
   std::vector<scenario::Scenario> seeds;
   for (unsigned seed = 1; seed <= options.seeds; ++seed)
-    seeds.push_back(run::generate_scenario(seed));
+    seeds.push_back(search::generate_scenario(seed));
   const std::vector<Cost> soak = measure(seeds);
   row("soak, times real", soak, times_real);
   row("soak, seeds/minute", soak, seeds_a_minute);

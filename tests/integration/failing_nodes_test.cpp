@@ -158,7 +158,7 @@ TEST(FailingSoak, names_the_seed_that_failed) {
       SCOPED_TRACE(testing::Message() << failure << ", " << jobs << " jobs");
       ::setenv(kVariable, failure, 1);
       commands::SoakOptions options;
-      options.simulate = options.json = options.no_color = true;
+      options.simulate = options.json = options.no_color = options.no_shrink = true;
       options.seeds = 20;
       options.jobs = jobs;
       options.out = folder.path() / "runs";
@@ -172,7 +172,8 @@ TEST(FailingSoak, names_the_seed_that_failed) {
       EXPECT_THAT(prose, AllOf(HasSubstr("no_crash"),
                                HasSubstr("reproduce it: ./squall soak --simulate --seed ")));
       if (failure == std::string("segmentation_fault")) {
-        EXPECT_THAT(prose, AllOf(HasSubstr("No crash: "), HasSubstr(" ended the process")));
+        EXPECT_THAT(prose,
+                    AllOf(HasSubstr("no_crash: signal 11"), HasSubstr(" ended the process")));
       }
     }
   }

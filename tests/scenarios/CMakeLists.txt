@@ -18,6 +18,7 @@ endfunction()
 
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/scenarios
   ${CMAKE_SOURCE_DIR}/scenarios/*.yaml)
+list(FILTER files EXCLUDE REGEX "^soak/")  # grammars
 foreach(file ${files})
   string(REPLACE ".yaml" "" name ${file})
   set(path ${CMAKE_SOURCE_DIR}/scenarios/${file})
@@ -26,4 +27,8 @@ foreach(file ${files})
 endforeach()
 
 scenario_test(soak.simulated quick COMMAND soak --simulate --seed 1 --seeds 20)
+foreach(grammar gentle default brutal)
+  scenario_test(soak.${grammar} suite
+    COMMAND soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seeds 21..50)
+endforeach()
 scenario_test(soak.processes suite PROCESSES COMMAND soak --seed 1 --seeds 3)

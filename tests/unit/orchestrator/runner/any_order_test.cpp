@@ -10,6 +10,7 @@
 
 #include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/evidence/reader.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/bench.h"
@@ -70,7 +71,8 @@ std::vector<fs::path> scenarios() {
   std::vector<fs::path> paths;
   for (const char* folder : {"scenarios", "tests/scenarios/must_fail"}) {
     for (const auto& entry : fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / folder))
-      if (entry.path().extension() == ".yaml") paths.push_back(entry.path());
+      if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry))
+        paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());
   return paths;

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/run_scenario.h"
-#include "orchestrator/run/generator.h"
+#include "orchestrator/search/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 
@@ -50,8 +50,9 @@ TEST(CrashImages, occur_in_a_soak) {
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   Restarts restarts;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const FinishedRun run = run_scenario(
-        run::generate_scenario(seed), {true, false, folder.path(), Keep::always, "again"}, silent);
+    const FinishedRun run =
+        run_scenario(search::generate_scenario(seed),
+                     {true, false, folder.path(), Keep::always, "again"}, silent);
     EXPECT_EQ(run.exit_code, kPass) << "seed " << seed << ' ' << run.error;
     for (const auto& [name, text] : files_in(run.folder)) {
       if (name.rfind("nodes/", 0) == 0) count(text, restarts);

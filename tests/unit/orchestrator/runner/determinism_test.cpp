@@ -11,8 +11,9 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/run_scenario.h"
-#include "orchestrator/run/generator.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 
@@ -53,7 +54,8 @@ Left run_once(const scenario::Scenario& scenario, Travel travel = Travel::values
 std::vector<fs::path> shipped() {
   std::vector<fs::path> paths;
   for (const auto& entry : fs::recursive_directory_iterator(kSource / "scenarios")) {
-    if (entry.path().extension() == ".yaml") paths.push_back(entry.path());
+    if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry))
+      paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());
   return paths;
@@ -83,7 +85,7 @@ INSTANTIATE_TEST_SUITE_P(Determinism, Shipped, testing::ValuesIn(shipped()), tes
 
 TEST(Determinism, generated_runs_are_equal_with_and_without_encoding) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const scenario::Scenario scenario = run::generate_scenario(seed);
+    const scenario::Scenario scenario = search::generate_scenario(seed);
     EXPECT_EQ(first_difference(run_once(scenario).files, run_once(scenario, Travel::encoded).files),
               "")
         << "seed " << seed;
@@ -129,6 +131,8 @@ Contents without_times(const fs::path& out) {
   Contents files;
   for (auto& [path, text] : files_in(out))
     files[std::regex_replace(path, std::regex("[0-9]+T[0-9]+Z-"), "")] = std::move(text);
+  // The state of a soak includes its wall time.
+  std::erase_if(files, [](const auto& file) { return file.first.starts_with("campaign-"); });
   return files;
 }
 

@@ -8,9 +8,10 @@
 
 #include "orchestrator/checks/check.h"
 #include "orchestrator/commands/run_scenario.h"
-#include "orchestrator/run/generator.h"
 #include "orchestrator/scenario/check_names.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {
@@ -24,7 +25,7 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
   std::set<std::string> judged;
   for (const auto& entry :
        fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / "scenarios")) {
-    if (entry.path().extension() != ".yaml") continue;
+    if (entry.path().extension() != ".yaml" || scenario::is_grammar(entry)) continue;
     const auto read = scenario::read_scenario(entry.path());
     const FinishedRun run =
         run_scenario(std::get<scenario::Scenario>(read),
@@ -37,18 +38,19 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
   EXPECT_THAT(judged, testing::IsSupersetOf(scenario::check_names()));
 }
 
-TEST(EveryCheck, liveness_applies_to_some_generated_scenario) {
+TEST(EveryCheck, liveness_applies_to_nearly_every_generated_scenario) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   unsigned judged = 0;
   for (std::uint64_t seed = 1; seed <= 16; ++seed) {
-    const FinishedRun run = run_scenario(
-        run::generate_scenario(seed), {true, false, folder.path(), Keep::never, "again"}, silent);
+    const FinishedRun run =
+        run_scenario(search::generate_scenario(seed),
+                     {true, false, folder.path(), Keep::never, "again"}, silent);
     for (const checks::CheckResult& check : run.result.checks) {
       if (check.name == "liveness" && check.verdict == checks::Verdict::pass) ++judged;
     }
   }
-  EXPECT_GE(judged, 2u);
+  EXPECT_GE(judged, 15u);
 }
 
 }  // namespace

@@ -8,8 +8,8 @@
 
 #include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/run/generator.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/bench.h"
 
@@ -33,7 +33,7 @@ class Forgetting : public testing::Test {
 TEST_F(Forgetting, changes_no_verdict_on_random_scenarios) {
   unsigned horizons = 0;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
-    const std::filesystem::path folder = run(run::generate_scenario(seed));
+    const std::filesystem::path folder = run(search::generate_scenario(seed));
     Bench all;
     Bench few(kFew);
     evidence::RunReader(folder).read(all);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall run` and `squall soak` with simulated clusters.
+// `squall run` with simulated clusters.
 #include <fstream>
 #include <set>
 
@@ -8,7 +8,6 @@
 
 #include "orchestrator/commands/run.h"
 #include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/soak.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {
@@ -213,97 +212,12 @@ TEST_F(CommandsTest, json_ends_with_the_result) {
   EXPECT_THAT(last, HasSubstr(R"("verdict":"pass")"));
 }
 
-TEST_F(CommandsTest, soak_prints_a_row_per_seed_and_the_totals) {
-  SoakOptions soaked;
-  soaked.simulate = true;
-  soaked.seed = 5;
-  soaked.seeds = 3;
-  soaked.out = folder_.path() / "runs";
-  EXPECT_EQ(captured([&] { return soak(soaked); }), 0);
-  EXPECT_THAT(prose_, HasSubstr("operations"));
-  EXPECT_THAT(prose_, HasSubstr("       7 "));
-  EXPECT_THAT(prose_, HasSubstr("3 seeds"));
-  EXPECT_THAT(prose_, HasSubstr("3 passed"));
-}
-
-TEST_F(CommandsTest, soak_ends_at_the_largest_seed) {
-  SoakOptions soaked;
-  soaked.simulate = soaked.no_color = true;
-  soaked.seed = 18'446'744'073'709'551'614U;
-  soaked.seeds = 5;
-  soaked.out = folder_.path() / "runs";
-  for (const unsigned jobs : {1u, 2u}) {
-    soaked.jobs = jobs;
-    EXPECT_EQ(captured([&] { return soak(soaked); }), 0);
-    EXPECT_THAT(prose_, HasSubstr("2 passed"));
-    std::set<std::size_t> lengths;  // of the lines: equal if the columns are aligned
-    for (std::size_t at = 0; at < prose_.size(); at = prose_.find('\n', at) + 1)
-      lengths.insert(prose_.find('\n', at) - at);
-    EXPECT_EQ(lengths.size(), 1u) << prose_;
-  }
-}
-
 TEST_F(CommandsTest, repeat_ends_at_the_largest_seed) {
   RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 18'446'744'073'709'551'614U;
   EXPECT_EQ(go(repeated), 0);
   EXPECT_THAT(prose_, HasSubstr("2 of 2 passed"));
-}
-
-TEST_F(CommandsTest, soak_runs_each_seed_for_at_least_the_given_length) {
-  SoakOptions soaked;
-  soaked.simulate = soaked.json = true;
-  soaked.seeds = 1;
-  soaked.length = scenario::Duration(60'000'000);
-  soaked.out = write("file", "x") + "/runs";
-  EXPECT_EQ(captured([&] { return soak(soaked); }), 3);
-  EXPECT_THAT(prose_, HasSubstr("./squall soak --simulate --length 60s --seed 1 --seeds 1"));
-  soaked.out = folder_.path() / "runs";
-  EXPECT_EQ(captured([&] { return soak(soaked); }), 0);
-  const std::string_view field = "\"seconds\":";
-  const double seconds = std::stod(json_.substr(json_.find(field) + field.size()));
-  EXPECT_GE(seconds, 60);
-  EXPECT_LT(seconds, 120);
-}
-
-TEST_F(CommandsTest, soak_stops_at_the_first_failure) {
-  SoakOptions soaked;
-  soaked.simulate = true;
-  soaked.seeds = 3;
-  soaked.out = write("file", "x") + "/runs";
-  EXPECT_EQ(captured([&] { return soak(soaked); }), 3);
-  EXPECT_THAT(prose_, HasSubstr("1 seed "));
-  EXPECT_THAT(prose_, HasSubstr("./squall soak --simulate --seed 1 --seeds 1"));
-}
-
-TEST_F(CommandsTest, soak_prints_the_same_with_any_number_of_jobs) {
-  SoakOptions soaked;
-  soaked.simulate = soaked.no_color = soaked.json = true;
-  soaked.seed = 1;
-  soaked.seeds = 6;
-  soaked.out = folder_.path() / "runs";
-  ASSERT_EQ(captured([&] { return soak(soaked); }), 0);
-  // The line of totals contains the duration.
-  const std::string rows = prose_.substr(0, prose_.find(" seeds "));
-  const std::string json = json_;
-  for (const unsigned jobs : {2u, 4u, 10u}) {
-    soaked.jobs = jobs;
-    ASSERT_EQ(captured([&] { return soak(soaked); }), 0);
-    EXPECT_EQ(prose_.substr(0, prose_.find(" seeds ")), rows) << jobs;
-    EXPECT_EQ(json_, json);
-  }
-}
-
-TEST_F(CommandsTest, soak_with_several_jobs_stops_at_the_first_failure) {
-  SoakOptions soaked;
-  soaked.simulate = true;
-  soaked.seeds = 20;
-  soaked.jobs = 3;
-  soaked.out = write("file", "x") + "/runs";
-  EXPECT_EQ(captured([&] { return soak(soaked); }), 3);
-  EXPECT_THAT(prose_, HasSubstr("1 seed "));
-  EXPECT_THAT(prose_, HasSubstr("./squall soak --simulate --seed 1 --seeds 1"));
 }
 
 TEST(ShellQuoted, quotes_words_with_spaces_or_quotes_only) {

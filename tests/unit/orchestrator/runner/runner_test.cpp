@@ -10,8 +10,8 @@
 #include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_size.h"
-#include "orchestrator/run/generator.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 
@@ -105,8 +105,8 @@ TEST_F(RunnerTest, the_folder_alone_gives_the_same_verdict_and_the_same_run) {
 
 TEST_F(RunnerTest, the_same_seed_writes_the_same_bytes) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-    const auto a = files_in(go(run::generate_scenario(seed)).folder);
-    const auto b = files_in(go(run::generate_scenario(seed)).folder);
+    const auto a = files_in(go(search::generate_scenario(seed)).folder);
+    const auto b = files_in(go(search::generate_scenario(seed)).folder);
     EXPECT_EQ(a, b);
     EXPECT_GE(a.size(), 8u);
   }

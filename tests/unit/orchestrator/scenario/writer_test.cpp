@@ -7,8 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/run/generator.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/search/generator.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -68,7 +68,7 @@ workload:
   give_up_after: 5s
   through_proxy: false
 steps:
-  - wait_for: {leader: stable, timeout: 5s}
+  - wait_for: {leader: stable, timeout: 5s, may_fail: false}
   - name: "cut: off"
     fault: partition
     id: fault-1
@@ -126,7 +126,7 @@ TEST(Writer, shipped_scenarios_read_back_equal) {
 
 TEST(Writer, generated_scenarios_read_back_equal) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    expect_reads_back(run::generate_scenario(seed));
+    expect_reads_back(search::generate_scenario(seed));
     if (HasFatalFailure()) FAIL() << "seed " << seed;
   }
 }

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// `squall merge`: one summary and one verdict for the shards of a soak.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace commands {
+
+struct MergeOptions {
+  std::vector<std::string> paths;  // campaign-*.json files, or the folders that hold them
+  std::filesystem::path coverage;  // the file to write it to
+  bool no_color = false;
+  bool json = false;
+};
+
+// Returns the exit code. It is never that of a pass if a shard is missing or has not finished.
+int merge(const MergeOptions& options);
+
+}  // namespace commands

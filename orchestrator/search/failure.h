@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// When two failures count as the same, and how many clean runs show that one is gone.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace search {
+
+// The check and the first words of its message, without nodes, numbers and values. Failures with
+// equal signatures broke the same rule.
+std::string signature_of(std::string_view check, std::string_view message);
+
+struct Rate {
+  std::uint64_t failed = 0;
+  std::uint64_t runs = 0;
+  bool simulated = true;
+  friend bool operator==(const Rate&, const Rate&) = default;
+};
+
+// "fails in 7 of 20 simulated runs", "fails in 2 of 3 runs on processes".
+std::string rate_text(const Rate& rate);
+// The first such phrase in the text.
+std::optional<Rate> find_rate(std::string_view text);
+
+// The fewest runs that all pass with a chance of at most 1% if the failure is still there. This
+// allows for the error of the measured rate, by Laplace's rule of succession.
+std::uint64_t clean_runs_needed(const Rate& rate);
+
+}  // namespace search

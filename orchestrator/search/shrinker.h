@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a failing scenario smaller for as long as it fails in the same way: it removes steps and
+// settings, unrolls loops, and lowers and rounds numbers. This is delta debugging (Zeller and
+// Hildebrandt 2002), with one addition. Any change shifts the timing of all that follows, so a
+// smaller scenario that passes gets further chances with other seeds.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "orchestrator/search/tree.h"
+
+namespace search {
+
+// Runs the scenario with its seed and the following ones, `seeds` in all. Returns the first seed
+// with which it fails in the wanted way.
+using FindFailure =
+    std::function<std::optional<std::uint64_t>(const scenario::Scenario&, unsigned seeds)>;
+
+class Shrinker {
+ public:
+  // Precondition: `failing` fails with its own seed.
+  Shrinker(const scenario::Scenario& failing, FindFailure find);
+
+  // Ends when nothing smaller fails. If `find` throws, the best scenario so far remains.
+  void shrink();
+  // The same, but it only removes steps.
+  void remove_steps();
+  // Takes the candidate if it is valid and fails with one of so many seeds.
+  bool attempt(Tree candidate, unsigned seeds);
+
+  // The smallest failing scenario so far. The tree omits all defaults.
+  const Tree& tree() const { return tree_; }
+  const scenario::Scenario& best() const { return best_; }
+
+ private:
+  using Path = std::vector<std::size_t>;  // from the root, the index of a child on each level
+  using Pass = bool (Shrinker::*)(const Path&);
+
+  // Each returns whether it changed the scenario.
+  bool everywhere(Pass pass, Path path = {});
+  bool remove_defaults(const Path& path);
+  bool remove_items(const Path& path);
+  bool unroll(const Path& path);
+  bool remove_keys(const Path& path);
+  bool lower_number(const Path& path);
+  Tree without(const Path& path, std::size_t first, std::size_t count) const;
+
+  Tree tree_;
+  scenario::Scenario best_;
+  FindFailure find_;
+  unsigned seeds_ = 1;
+};
+
+}  // namespace search

@@ -1,0 +1,343 @@
+# The grammar that `squall soak` uses if it gets no other. docs/grammars.md explains the keys.
+grammar: default
+description: Every fault that Raft must survive, on three to seven nodes with random settings.
+most_down: all
+
+let:
+  # The longest election timeout. Most times below are multiples of it.
+  T: {one_of: [100ms, 100ms, 200ms, 300ms]}
+  with:
+    one_of:
+      # Leases need equal timeouts, and clocks within max_clock_drift.
+      - {features: {reads: lease, pre_vote: $mostly, check_quorum: $coin}, readers: $any_reader, slow_clock: 0.96, fast_clock: 1.04}
+      - weight: 5
+        value:
+          slow_clock: {one_of: [0.3, 0.7]}
+          fast_clock: {one_of: [1.5, 3]}
+          with:
+            one_of:
+              - {weight: 2, value: {features: {with: $extensions, reads: read_index}, readers: $any_reader}}
+              - {features: {with: $extensions, reads: log, noop_on_election: $coin}, readers: leader}
+              - {weight: 2, value: {features: {profile: figure2, node_settings: $odd_node}, readers: leader}}
+  # Large values span disk sectors.
+  payload:
+    one_of:
+      - {weight: 4, value: {rate: {one_of: [3, 10, 30, 60, 100, 200]}}}
+      - {rate: {one_of: [10, 50]}, value_size: {one_of: [600, 600, 5000]}}
+
+scenario:
+  cluster:
+    with: [$members, $features]
+    election_timeout: {min: 0.5T, max: 1T}
+    heartbeat_interval: {one_of: [0.1T, 0.16T, 0.25T]}
+    max_sessions: {one_of: [~, ~, ~, 3]}
+    snapshot_threshold: {one_of: [~, ~, 5, 15, 60]}
+    trailing_entries: {one_of: [0, 0, 3, 1000]}
+    snapshot_chunk_bytes: {one_of: [~, 256, 2048]}
+    max_append_entries: {one_of: [~, 1, 2, 8]}
+    max_in_flight: {one_of: [~, ~, 1, 4]}
+    max_uncommitted_bytes: {one_of: [~, ~, ~, 6000]}
+  workload:
+    with: $payload
+    # With many clients, some still read while the others wait for their writes.
+    clients: {one_of: [2..5, 6..24]}
+    keys: 1..4
+    mix:
+      one_of:
+        - {read: 40, put: 10, append: 40, cas: 10}
+        - {read: 85, put: 5, append: 10}
+        - {read: 10, put: 10, append: 70, cas: 10}
+    reads_from: $readers
+    request_timeout: {one_of: [0.5T, 1T, 3T]}
+    give_up_after: {one_of: [3T, 10T]}
+    through_proxy: {one_of: [~, ~, true]}
+  deliver_stale: {one_of: [~, true]}
+  finish: {timeout: 30s}
+
+rules:
+  coin: {one_of: [true, false]}
+  mostly: {one_of: [true, true, false]}
+  any_reader: {one_of: [leader, any]}
+  extensions: {pre_vote: $mostly, check_quorum: $coin, leader_stickiness: $coin, node_settings: $odd_node}
+  odd_node:
+    one_of:
+      - {weight: 3, value: ~}
+      - {n1: {election_timeout: {min: 0.3T, max: 0.7T}}}
+      - {n2: {election_timeout: {min: 0.8T, max: 1.3T}}, n3: {max_append_entries: 1}}
+      - {n1: {pre_vote: $coin}, n3: {snapshot_threshold: 7}}
+  members:
+    one_of:
+      - {weight: 6, value: {nodes: 3}}
+      - {weight: 4, value: {nodes: 5}}
+      - {nodes: 4}
+      - {weight: 2, value: {nodes: 4..5, voters: [n1, n2, n3]}}
+      - {nodes: 6..7, voters: [n1, n2, n3, n4, n5], learners: [n6]}
+
+  victim: {one_of: [leader, leader, follower, one, minority]}
+  direction: {one_of: [~, ~, ~, to, from]}
+  a_while: {one_of: [0.3T..1.5T, 1.5T..5T]}
+  downtime: {one_of: [0ms, 0ms..0.2T, 0.5T..4T]}
+  a_moment: {one_of: [~, {sleep: 1ms..0.1T}, {sleep: 0.1T..1T}]}
+  find_leader: {wait_for: {leader: one, as: old, timeout: 4T}}
+  next_leader: {leader: one, is_not: old, as: new, timeout: 4T}
+  # Messages take long enough for a fault to fall between a request and its reply.
+  slow_links: {one_of: [~, {fault: delay, latency: 0.03T..0.12T, jitter: {one_of: [~, 0.03T]}, duration: 4T..10T}]}
+
+  some_links: {one_of: [~, ~, {src: $victim}, {dst: $victim}]}
+  some_messages:
+    one_of:
+      - {weight: 4, value: ~}
+      - {kind: request}
+      - {weight: 2, value: {kind: reply}}
+      - {entries: some}
+      - {messages: [append_entries]}
+      - {messages: [append_entries_reply]}
+      - {messages: [request_vote, pre_vote]}
+      - {messages: [request_vote_reply, pre_vote_reply]}
+      - {messages: [install_snapshot, install_snapshot_reply, read_index_reply, timeout_now]}
+  lateness:
+    one_of:
+      - {fault: delay, latency: 0.05T..2T}
+      - {fault: delay, latency: 0.1T..1T, distribution: exponential}
+      - {fault: reorder, percent: 30..80, latency: 0.1T..3T}
+      - {fault: duplicate, percent: 30..100, latency: 0.05T..4T}
+  message_fault:
+    with:
+      - one_of:
+          - {weight: 5, value: $lateness}
+          - {weight: 3, value: {fault: loss, percent: 5..60, burst: {one_of: [~, 4]}}}
+          - {fault: corrupt, percent: 5..30}
+          - {fault: bandwidth, bytes_per_second: 2000..50000, queue_bytes: 500..5000}
+          - {fault: limit_data, bytes: 200..5000}
+          - {fault: clog, stall: 0.2T..1.5T}
+          - {fault: hold}
+          - {fault: unreliable}
+          - {fault: long_reordering}
+      - $some_links
+      - $some_messages
+    duration: 2T..8T
+  # Needs the variable `who`.
+  node_fault:
+    one_of:
+      - {weight: 3, value: {fault: kill, target: $who, restart_after: $downtime}}
+      - {weight: 3, value: {fault: partition, isolate: $who, direction: $direction, duration: $a_while}}
+      - {weight: 2, value: {fault: pause, target: $who, duration: $a_while}}
+      - {fault: slow, target: $who, per_event: 100us..3ms, duration: $a_while}
+      - {fault: clock, target: $who, rate: {one_of: [$slow_clock, $fast_clock]}, jump: {one_of: [~, -2s, 1h]}, duration: 2T..8T}
+  depose:
+    one_of:
+      - {fault: kill, target: leader, restart_after: $downtime}
+      - {fault: partition, isolate: leader, in_flight: deliver, duration: 1T..2T}
+      - {fault: pause, target: leader, duration: 1T..2T}
+      - transfer: {to: follower, timeout: 1T}
+  asked: {wait: $wait, timeout: 1T..3T}
+  wait: $coin
+  change:
+    one_of:
+      - add: {nodes: {one_of: [$node, all]}, with: $asked}
+      - add: {nodes: $node, replacing: {one_of: [leader, follower]}, with: $asked}
+      - add: {nodes: $node, as: learner, with: $asked}
+      - promote: {nodes: $node, with: $asked}
+      - demote: {nodes: $victim, with: $asked}
+      - remove: {nodes: $victim, with: $asked}
+
+motif_count: 3..6
+
+first:
+  - {one_of: [~, {weight: 4, value: {wait_for: {leader: stable, timeout: 10T}}}]}
+
+between:
+  one_of:
+    - {weight: 3, value: {sleep: 1ms..0.5T}}  # the next motif overlaps this one
+    - {weight: 4, value: {sleep: 1T..3T}}
+    - [{sleep: 1T..2T}, {heal: all}, {restart: all}, {sleep: 1T..3T}]
+
+# A degraded quorum is left in peace for as long as the check `liveness` needs. All nodes become
+# members first, because a removed node may disturb the others.
+last:
+  - heal: all
+  - restart: all
+  - add: {nodes: all, timeout: 10T}
+  - one_of:
+      - ~
+      - {fault: kill, target: {one_of: [leader, minority]}}
+      - {fault: pause, target: {one_of: [leader, minority]}}
+      - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
+      - {fault: partition, shape: bridge}
+  - sleep: 13T
+  - sleep: 600ms
+
+motifs:
+  fault_of_a_node:
+    weight: 3
+    let: {who: $victim}
+    steps: [$node_fault]
+
+  fault_of_messages:
+    weight: 4
+    steps: [$message_fault]
+
+  split:
+    weight: 2
+    steps:
+      one_of:
+        - {weight: 3, value: {fault: partition, shape: {one_of: [halves, bridge, majorities_ring, primaries, random]}, duration: 2T..6T}}
+        - {fault: swizzle, interval: 0.3T..1T}
+
+  change_of_members:
+    weight: 2
+    steps: [$change, {one_of: [~, $change]}]
+
+  fault_on_a_faulted_node:
+    weight: 2
+    let: {who: {one_of: [old, old, old+1]}}
+    steps: [$find_leader, $node_fault, $a_moment, $node_fault]
+
+  # The old leader returns with a long tail of entries that nobody else has.
+  leader_cut_killed_and_back:
+    weight: 2
+    steps:
+      - $find_leader
+      - {fault: partition, isolate: old, duration: 2T..3T}
+      - start: {target: old, count: 1..30}
+      - sleep: 1T..2T
+      - {one_of: [~, {fault: kill, target: old, restart_after: 0ms..1T}]}
+      - {one_of: [~, [{sleep: 0.1T..1T}, $depose]]}
+
+  # Two leaders each append entries that reach nobody. A third leader spreads one of these tails and
+  # is cut off in turn, so that the owner of the other tail can win (Figure 8 of the paper).
+  leaders_with_rival_tails:
+    weight: 3
+    let: {tail: {one_of: [1, 1..6]}, slow: {fault: delay, latency: 0.02T..0.05T}}
+    steps:
+      - $find_leader
+      - $slow
+      - {fault: partition, isolate: old}
+      - start: {target: old, count: $tail}
+      - {when: $next_leader, heal: all}
+      - {fault: partition, isolate: new}
+      - $slow
+      - start: {target: new, count: $tail}
+      - wait_for: {leader: stable, as: third, timeout: 4T}
+      - {when: {event: {type: commit_advanced, by: third}, timeout: 0.5T}, heal: all}
+      - {fault: partition, isolate: third, duration: 3T}
+      - sleep: 2T
+
+  short_terms:
+    weight: 2
+    steps:
+      - $slow_links
+      - repeat:
+          times: 3..7
+          steps:
+            - {when: {leader: one, as: old, timeout: 3T}, start: {target: old, count: 1..3}}
+            - $a_moment
+            - $depose
+
+  # Requests and replies of one term arrive in a later one, often at the same leader.
+  reorder_across_an_election:
+    weight: 4
+    steps:
+      - {with: [$lateness, $some_messages], duration: 5T..10T}
+      - repeat: {times: 1..4, steps: [{sleep: 0.3T..2T}, $depose]}
+
+  # Slow votes make several candidates in one term. Voters crash between two requests.
+  contested_election:
+    weight: 3
+    steps:
+      - {fault: delay, latency: 0.2T..0.8T, distribution: exponential, messages: {one_of: [[request_vote], [request_vote_reply], [request_vote, request_vote_reply]]}, duration: 6T..10T}
+      - repeat:
+          times: 2..4
+          steps:
+            - $depose
+            - one_of:
+                - sleep: 1T..2T
+                - [{when: {event: {type: vote_granted, by: $voter}, timeout: 2T}, sleep: 2ms}, {fault: kill, target: $voter, restart_after: 0ms}, {sleep: 1T}]
+    let: {voter: $node}
+
+  # The leader wakes up and answers its waiting clients before it hears of its successor.
+  pause_then_heal:
+    weight: 2
+    steps:
+      - $find_leader
+      - {one_of: [~, [{fault: delay, dst: old, kind: reply, latency: 0.2T..3T, duration: 1T}, {sleep: 0.3T}]]}
+      - {fault: partition, isolate: old, in_flight: deliver, duration: 3T..5T}
+      - {one_of: [~, {fault: pause, target: old, duration: 1.5T..3T}]}
+      - sleep: 3T
+
+  leader_keeps_one_follower:
+    weight: 2
+    steps:
+      - $find_leader
+      - one_of:
+          - {fault: partition, groups: [minority], duration: 3T..6T}
+          - {fault: partition, links: [[old, old+1], [old+1, old]], duration: 3T..6T}
+      - start: {target: old, count: 1..5}
+      - sleep: 1T..3T
+
+  change_then_cut:
+    weight: 2
+    let: {wait: false, who: old}
+    steps:
+      - $slow_links
+      - {one_of: [~, $depose]}
+      - {when: {leader: one, as: old, timeout: 4T}, fault: loss, percent: 100, src: old, entries: some, dst: {one_of: [all, majority]}, duration: 1ms..2T}
+      - $change
+      - $node_fault
+      - {when: $next_leader, with: $change}
+
+  install_then_crash:
+    weight: 2
+    steps:
+      - $find_leader
+      - {fault: partition, id: behind, isolate: old+1, duration: 1T}
+      - start: {target: old, count: 20..70}
+      - {one_of: [~, {with: $lateness, messages: [install_snapshot, install_snapshot_reply], duration: 4T}]}
+      - when: {event: {type: {one_of: [snapshot_installed, restored]}, by: behind}, timeout: 3T}
+        with: {one_of: [{sleep: 2T}, {weight: 3, value: {fault: kill, target: {one_of: [behind, behind, old]}, restart_after: $downtime}}]}
+
+  crash_within_a_truncation:
+    steps:
+      - $find_leader
+      - {fault: partition, isolate: old, duration: 2T}
+      - start: {target: old, count: 1..30}
+      - {when: {event: {type: log_truncated, by: old}, timeout: 4T}, fault: kill, target: old, restart_after: $downtime}
+
+  crash_within_a_write:
+    weight: 3
+    let: {writer: $node}
+    steps:
+      - {one_of: [~, $depose]}
+      - repeat:
+          times: 1..3
+          steps:
+            - when: {event: {type: {one_of: [entries_appended, entries_appended, commit_advanced, snapshot_taken, term_advanced]}, by: $writer}, timeout: 2T}
+              fault: kill
+              target: {one_of: [$writer, $writer, all]}
+              restart_after: 0ms..0.3T
+
+  transfer_races_a_candidacy:
+    steps:
+      - $find_leader
+      - {with: $lateness, messages: [timeout_now, request_vote], duration: 3T}
+      - {fault: partition, links: [[old, old+2]], duration: 2T}
+      - sleep: 0.3T..0.8T
+      - transfer: {to: old+1, timeout: 2T}
+
+  flapping_links:
+    steps:
+      one_of:
+        - {fault: partition, shape: random, interval: 0.3T..1.5T, in_flight: {one_of: [cut, deliver]}, duration: 4T..10T}
+        - repeat: {times: 3..6, steps: [{fault: partition, isolate: $node, direction: $direction, duration: 0.3T..0.9T}, {sleep: 1T}]}
+
+  rolling_restart:
+    steps:
+      - $find_leader
+      - {fault: kill, target: old+1, restart_after: 0ms}
+      - $a_moment
+      - {fault: kill, target: old+2, restart_after: 0ms}
+      - $a_moment
+      - {fault: kill, target: old, restart_after: 0ms}
+
+  everybody_down_at_once:
+    steps: [{fault: kill, target: {one_of: [all, all, majority, followers]}, restart_after: $downtime}]

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/generator.h"
+
+#include <set>
+
+#include <gtest/gtest.h>
+
+#include "orchestrator/scenario/writer.h"
+
+namespace search {
+namespace {
+
+TEST(Generator, the_seeds_alone_decide_the_scenario) {
+  EXPECT_TRUE(generate_scenario(7) == generate_scenario(7));
+  EXPECT_FALSE(generate_scenario(7).steps == generate_scenario(8).steps);
+}
+
+TEST(Generator, a_variation_keeps_most_of_its_ancestor) {
+  const scenario::Scenario ancestor = generate_scenario(7);
+  int same_cluster = 0;
+  int same_steps = 0;
+  for (std::uint64_t seed = 10; seed < 50; ++seed) {
+    const scenario::Scenario varied = generate(default_grammar(), {7, seed});
+    EXPECT_EQ(varied.seed, seed);
+    same_cluster += varied.cluster == ancestor.cluster;
+    same_steps += varied.steps == ancestor.steps;
+  }
+  EXPECT_GT(same_cluster, 20);
+  EXPECT_LT(same_steps, 5);
+}
+
+TEST(Generator, draws_every_fault_and_the_rare_settings) {
+  std::string all;
+  for (std::uint64_t seed = 1; seed <= 300; ++seed)
+    all += scenario::write_scenario(generate_scenario(seed));
+  for (const std::string& fault : fault_words(default_grammar())) {
+    const std::string word = fault == "membership" ? "remove:"
+                             : fault == "transfer" ? "transfer:"
+                                                   : "fault: " + fault;
+    EXPECT_NE(all.find(word), all.npos) << word;
+  }
+  for (const char* word : {"profile: figure2", "noop_on_election: false", "reads: lease",
+                           "node_settings:", "value_size: 5000", "kind: reply",
+                           "through_proxy: true", "type: log_truncated"})
+    EXPECT_NE(all.find(word), all.npos) << word;
+}
+
+TEST(Generator, keeps_within_the_limits) {
+  const Limits limits{.faults = {"kill", "pause"},
+                      .nodes = {1, 2, 7},
+                      .rate = 500,
+                      .length = std::chrono::seconds(10)};
+  std::set<std::string> seen;
+  for (std::uint64_t seed = 1; seed <= 15; ++seed) {
+    const scenario::Scenario drawn = generate(default_grammar(), {seed}, limits);
+    EXPECT_EQ(drawn.workload->rate, 500);
+    EXPECT_GE(scenario::total_sleep(drawn.steps), *limits.length);
+    seen.insert(std::to_string(drawn.cluster.nodes));
+    Tree tree = tree_of(drawn);
+    walk(tree, [&](Tree& value) {
+      if (value.key == "fault") seen.insert(value.text);
+      if (value.key == "add" || value.key == "transfer") seen.insert(value.key);
+    });
+  }
+  EXPECT_EQ(seen, (std::set<std::string>{"1", "2", "7", "kill", "pause"}));
+}
+
+}  // namespace
+}  // namespace search

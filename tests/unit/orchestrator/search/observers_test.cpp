@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+// Coverage, stories, forks and the generator's limit, on simulated runs.
+#include <gtest/gtest.h>
+
+#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/scenario/writer.h"
+#include "orchestrator/search/coverage.h"
+#include "orchestrator/search/generator.h"
+#include "orchestrator/search/story.h"
+#include "tests/unit/orchestrator/cluster/temporary_folder.h"
+
+namespace search {
+namespace {
+
+void observe(const scenario::Scenario& scenario, evidence::Observer& observer,
+             std::optional<run::Fork> fork = {}) {
+  const cluster::TemporaryFolder folder;
+  report::ConsoleLog silent({.prose = false});
+  const commands::FinishedRun run = commands::run_scenario(scenario,
+                                                           {.simulate = true,
+                                                            .out = folder.path(),
+                                                            .run_again = "",
+                                                            .observer = &observer,
+                                                            .fork = fork},
+                                                           silent);
+  EXPECT_EQ(run.exit_code, commands::kPass) << run.error << run.reason.line;
+}
+
+scenario::Scenario after_an_election(const std::string& steps) {
+  const std::string start =
+      "version: 1\nname: x\nworkload: {rate: 20}\nsteps: [{wait_for: {leader: stable}}, ";
+  return scenario_of(scenario::parse_yaml(start + steps + "]", "").root).value();
+}
+
+TEST(Coverage, has_the_points_of_a_fault_only_with_that_fault) {
+  Coverage calm;
+  Coverage rough;
+  observe(after_an_election("{sleep: 1s}"), calm);
+  observe(after_an_election(
+              "{fault: partition, isolate: leader}, {sleep: 1s}, {fault: kill, target: leader}"),
+          rough);
+  for (const char* point : {"transition: role_changed quorum_silent",
+                            "situation: role_changed quorum_silent, leader, during partition",
+                            "crash: as leader", "network: dropped by partition"}) {
+    EXPECT_TRUE(rough.points().contains(point)) << point;
+    EXPECT_FALSE(calm.points().contains(point)) << point;
+  }
+  EXPECT_TRUE(calm.points().contains("messages: pre_vote, then request_vote"));
+  EXPECT_EQ(calm.activity()["terms"], 1U);
+  for (const char* once : {"kills", "restarts", "partitions"})
+    EXPECT_EQ(rough.activity()[once], 1U) << once;
+}
+
+TEST(Story, names_the_messages_that_a_fault_affected) {
+  Story story("");
+  observe(
+      with_numbered_steps(after_an_election("{transfer: n1}, {fault: loss, percent: 100, src: n1, "
+                                            "dst: n2, messages: [append_entries], after: 2, "
+                                            "every: 3, count: 2}, {sleep: 1s}")),
+      story);
+  const auto places = [&](bool exact) {
+    std::string text;
+    for (const Tree& step : story.named_messages(2, exact))
+      text += fmt::format("{} {}+{};", text_at(step, "dst"), text_at(step, "after"),
+                          text_at(step, "count"));
+    return text;
+  };
+  EXPECT_EQ(places(true), "n2 2+1;n2 5+1;");
+  EXPECT_EQ(places(false), "n2 2+4;");
+  EXPECT_NE(story.comment_on(0).find("wins term 1"), std::string::npos) << story.comment_on(0);
+}
+
+TEST(Fork, changes_the_future_and_not_the_past) {
+  struct Times : evidence::Observer {
+    void on_node(const evidence::NodeEvent& event) override {
+      (event.at.count() < 700'000 ? past : future).insert(event.at.count());
+    }
+    std::set<std::int64_t> past, future;
+  } plain, forked;
+  const scenario::Scenario lossy = after_an_election("{fault: loss, percent: 20}, {sleep: 1s}");
+  observe(lossy, plain);
+  observe(lossy, forked, run::Fork{Duration(700'000), 99});
+  EXPECT_GT(plain.past.size(), 20U);
+  EXPECT_TRUE(plain.past == forked.past);
+  EXPECT_FALSE(plain.future == forked.future);
+}
+
+TEST(Generator, takes_down_a_majority_only_if_asked) {
+  struct Down : evidence::Observer {
+    void on_fault(const evidence::FaultEvent& event) override {
+      if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail))
+        nodes.insert(killed->node);
+      if (const auto* ready = std::get_if<evidence::NodeReady>(&event.detail))
+        nodes.erase(ready->node);
+      most = std::max(most, nodes.size());
+    }
+    std::set<raft::NodeId> nodes;
+    std::size_t most = 0;
+  };
+  Grammar grammar = default_grammar();
+  for (const bool asked : {false, true}) {
+    grammar.majority_may_be_down = asked;
+    Down down;
+    for (std::uint64_t seed = 1; seed <= 10; ++seed)
+      observe(generate(grammar, {seed}, {.faults = {"kill"}, .nodes = {3}, .rate = 5}), down);
+    EXPECT_EQ(down.most, asked ? 3U : 1U);
+  }
+}
+
+}  // namespace
+}  // namespace search

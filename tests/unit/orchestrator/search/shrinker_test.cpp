@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrinker.h"
+
+#include <gtest/gtest.h>
+
+#include "orchestrator/scenario/writer.h"
+
+namespace search {
+namespace {
+
+constexpr const char* kLarge = R"(version: 1
+name: large
+seed: 3
+cluster: {nodes: 7, pre_vote: false, max_in_flight: 2}
+workload: {clients: 9}
+finish: {timeout: 33s}
+steps:
+  - {fault: loss, percent: 17}
+  - repeat: {times: 4, steps: [{sleep: 20ms}, {fault: kill, target: n2, restart_after: 77ms}]}
+  - {fault: pause, target: n1}
+  - sleep: 4731ms
+)";
+
+// The imagined bug needs a kill, half a second, no PreVote, and a seed that suits the scenario.
+std::optional<std::uint64_t> imagined_bug(const scenario::Scenario& s, unsigned seeds) {
+  const bool provoked = scenario::write_scenario(s).find("fault: kill") != std::string::npos &&
+                        scenario::total_sleep(s.steps) >= std::chrono::milliseconds(500) &&
+                        !s.cluster.settings.raft.pre_vote;
+  for (std::uint64_t seed = s.seed; provoked && seed < s.seed + seeds; ++seed) {
+    if (s.steps.size() > 2 || seed == 9) return seed;
+  }
+  return std::nullopt;
+}
+
+TEST(Shrinker, keeps_only_the_causes_and_the_criteria) {
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(kLarge, "").root), imagined_bug);
+  shrinker.shrink();
+  EXPECT_EQ(scenario::write_yaml(shrinker.tree()), R"(version: 1
+name: large
+seed: 9
+cluster: {nodes: 2, pre_vote: false}
+steps:
+  - {fault: kill, target: n2}
+  - sleep: 500ms
+finish: {timeout: 33s}
+)");
+  EXPECT_TRUE(scenario_of(shrinker.tree()) == shrinker.best());
+}
+
+}  // namespace
+}  // namespace search
