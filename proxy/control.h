@@ -15,6 +15,7 @@
 //   {"type":"heal_all","id":6}
 //   {"type":"totals","id":7}
 //   {"type":"stop","id":8}     drop the messages in flight, write the totals, answer, exit
+//   {"type":"watch","id":9,"watch":1,"src":["n1"]}   with the fields that limit a RULE
 // RULE is {"id":"slow","fault":"delay","latency_us":80000} with the parameters that proxy/faults.h
 // lists for the fault. These fields limit it to some messages: "src":["n1"], "dst":["n2","n3"],
 // "links":[["n1","n2"],["n2","n1"]], "messages":["append_entries"], and the parameters that
@@ -23,6 +24,7 @@
 // Reports:
 //   {"type":"ready","endpoint":"ipc:///run/net"}        once, as soon as nodes can connect there
 //   {"type":"done","id":1}                              the command is in effect
+//   {"type":"seen","watch":1}                           once: a message matched the watch
 //   {"type":"totals","id":7,"links":[{"src":"n1","dst":"n2",SUMS}],
 //    "types":[{"type":"append_entries","kind":"request",SUMS}],
 //    "rules":[{"rule":"slow","matched":3,"affected":3,"held":0}],
@@ -78,7 +80,11 @@ struct Refused {
   std::string reason;
   friend bool operator==(const Refused&, const Refused&) = default;
 };
-using Report = std::variant<Ready, Done, Totals, Refused>;
+struct Seen {
+  std::uint64_t watch = 0;  // of WatchLinks
+  friend bool operator==(const Seen&, const Seen&) = default;
+};
+using Report = std::variant<Ready, Done, Totals, Refused, Seen>;
 
 // Longer control messages are malformed.
 inline constexpr std::size_t kMaxControlMessage = std::size_t{4} << 20;  // bytes

@@ -170,13 +170,15 @@ Selection read_selection(Fields& in) {
   return selection;
 }
 
+Match read_match(Fields& in) {
+  return {.src = read_names(in, "src", node_from),
+          .dst = read_names(in, "dst", node_from),
+          .links = read_links(in),
+          .selection = read_selection(in)};
+}
+
 Rule read_rule(Fields& in) {
-  return {.id = in.text("id"),
-          .match = {.src = read_names(in, "src", node_from),
-                    .dst = read_names(in, "dst", node_from),
-                    .links = read_links(in),
-                    .selection = read_selection(in)},
-          .fault = read_fault(in)};
+  return {.id = in.text("id"), .match = read_match(in), .fault = read_fault(in)};
 }
 
 Request read_request(Fields& in) {
@@ -189,6 +191,7 @@ Request read_request(Fields& in) {
   if (type == "add_rule") return AddRule{in.object("rule", read_rule)};
   if (type == "remove_rule") return RemoveRule{in.text("rule")};
   if (type == "release") return Release{in.text("rule"), read_places(in)};
+  if (type == "watch") return WatchLinks{in.number("watch"), read_match(in)};
   if (type == "heal_all") return HealAll{};
   if (type == "totals") return AskTotals{};
   if (type == "stop") return Stop{};
@@ -241,6 +244,7 @@ Totals read_totals(Fields& in) {
 Report read_report(Fields& in) {
   const std::string type = in.text("type");
   if (type == "ready") return Ready{in.text("endpoint")};
+  if (type == "seen") return Seen{in.number("watch")};
   if (type == "done") return Done{in.number("id")};
   if (type == "totals") return read_totals(in);
   if (type == "error") {

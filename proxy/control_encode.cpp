@@ -33,6 +33,9 @@ struct CommandWriter {
     line.end_array();
   }
   void operator()(const HealAll&) const { head("heal_all"); }
+  void operator()(const WatchLinks& watch) const {
+    append_match(head("watch").field("watch", watch.watch), watch.match);
+  }
   void operator()(const Change& change) const { std::visit(*this, change); }
   void operator()(const AskTotals&) const { head("totals"); }
   void operator()(const Stop&) const { head("stop"); }
@@ -68,6 +71,7 @@ struct ReportWriter {
     line.field("type", "ready").field("endpoint", ready.endpoint);
   }
   void operator()(const Done& done) const { line.field("type", "done").field("id", done.id); }
+  void operator()(const Seen& seen) const { line.field("type", "seen").field("watch", seen.watch); }
   void operator()(const Totals& totals) const {
     write_sums(line.field("type", "totals").field("id", totals.id), totals.sums);
   }

@@ -36,6 +36,7 @@ Decision Network::on_message(const Envelope& envelope, std::uint64_t bytes, Time
     outcomes->in_flight.add(bytes);
   }
   ++in_flight_;
+  if (!watches_.empty()) show_to_watches(envelope, now);
 
   decision.dropped = unreachable(envelope, decision.flight.receiver);
   if (decision.dropped) {
@@ -152,6 +153,21 @@ squall::Result<void> Network::apply_one(const HealAll&, Time now) {
   rules_.clear();
   log_.healed(now);
   return {};
+}
+
+squall::Result<void> Network::apply_one(const WatchLinks& watch, Time) {
+  RuleSet selector(settings_.seed, settings_.nodes);
+  auto result = selector.add({"watch", watch.match, Hold{}});
+  if (result) watches_.emplace(watch.watch, std::move(selector));
+  return result;
+}
+
+void Network::show_to_watches(const Envelope& envelope, Time now) {
+  for (auto& [watch, selector] : watches_) {
+    if (!selector.judge(envelope, 0, now).empty()) seen_.push_back(watch);
+  }
+  for (const std::uint64_t watch : seen_)
+    watches_.erase(watch);
 }
 
 Sums Network::sums() const {

@@ -10,9 +10,11 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -67,7 +69,13 @@ struct Release {
 struct HealAll {
   friend bool operator==(const HealAll&, const HealAll&) = default;
 };
-using Change = std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll>;
+// Asks for a report of the next matching message that enters the network, whatever its fate is.
+struct WatchLinks {
+  std::uint64_t watch = 0;  // the report repeats this number
+  Match match;
+  friend bool operator==(const WatchLinks&, const WatchLinks&) = default;
+};
+using Change = std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll, WatchLinks>;
 
 class Network {
  public:
@@ -105,6 +113,9 @@ class Network {
   // and has no effect.
   squall::Result<void> apply(const Change& change, Time now);
 
+  // The watches that have seen their message since the last call. They are over.
+  std::vector<std::uint64_t> pop_seen() { return std::exchange(seen_, {}); }
+
   std::uint64_t in_flight() const { return in_flight_; }  // messages
   Sums sums() const;
 
@@ -120,6 +131,8 @@ class Network {
   squall::Result<void> apply_one(const RemoveRule& remove, Time now);
   squall::Result<void> apply_one(const Release& release, Time now);
   squall::Result<void> apply_one(const HealAll& heal, Time now);
+  squall::Result<void> apply_one(const WatchLinks& watch, Time now);
+  void show_to_watches(const Envelope& envelope, Time now);
 
   bool exists(Address node) const { return node <= Address{settings_.nodes}; }
   Node& node_at(Address node) { return nodes_[static_cast<std::size_t>(node)]; }
@@ -133,6 +146,8 @@ class Network {
   Settings settings_;
   NetworkLog& log_;
   RuleSet rules_;
+  std::map<std::uint64_t, RuleSet> watches_;  // each has one rule, which selects its messages
+  std::vector<std::uint64_t> seen_;
   std::vector<Node> nodes_;      // by address; the clients are the first
   std::vector<Outcomes> links_;  // by src * (nodes + 1) + dst
   std::vector<Outcomes> types_;  // by type * kMessageKinds + kind

@@ -18,8 +18,7 @@
 //   rule_removed rule
 //   released     rule                           messages that the rule held go on
 //   healed                                      all rules are removed
-//   connection   state [pid]                    a process opened or closed a connection to the
-//   proxy,
+//   connection   state [pid]                    a process opened or closed a connection,
 //                                               or did not finish its greeting
 //   stalled      late_us                        the proxy released messages late
 //   capped       lines cap_bytes                the log omits further `lines`, which is "forwarded"
@@ -49,6 +48,10 @@
 
 namespace proxy {
 
+// Limits for the `forwarded` lines of a run, in bytes.
+inline constexpr std::uint64_t kLogCap = std::uint64_t{16} << 20;
+inline constexpr std::uint64_t kNoLogCap = ~std::uint64_t{0};
+
 // A message in flight.
 struct Flight {
   Envelope envelope;
@@ -63,8 +66,8 @@ struct Flight {
 class NetworkLog {
  public:
   struct Settings {
-    std::chrono::microseconds wall_offset{};            // the time since 1970 minus mono_us
-    std::uint64_t cap_bytes = std::uint64_t{16} << 20;  // limit for `forwarded` lines
+    std::chrono::microseconds wall_offset{};  // the time since 1970 minus mono_us
+    std::uint64_t cap_bytes = kLogCap;        // limit for `forwarded` lines
   };
   explicit NetworkLog(const Settings& settings);
 

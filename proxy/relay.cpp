@@ -267,6 +267,8 @@ void Relay::act(Time now) {
     hand_over(packet, now);
   outgoing_.clear();
   flush_log();  // refused hand-overs
+  for (const std::uint64_t watch : network_.pop_seen())
+    reports_.emplace_back(Seen{watch});
   while (!reports_.empty() && send(control_, encode(reports_.front())))
     reports_.pop_front();
 }

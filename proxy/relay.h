@@ -17,8 +17,8 @@ struct RelaySettings {
   std::string control_endpoint;  // the orchestrator's ROUTER; the relay connects to it as "proxy"
   std::string log_path;          // network.jsonl; appended to
   Network::Settings network;
-  std::uint64_t log_cap_bytes = std::uint64_t{16} << 20;  // see proxy/network_log.h
-  int stop_fd = -1;  // stop as soon as this descriptor is readable; -1: none
+  std::uint64_t log_cap_bytes = kLogCap;  // see proxy/network_log.h
+  int stop_fd = -1;                       // stop as soon as this descriptor is readable; -1: none
   std::function<void(const std::string&)> warn;  // called for few errors, see worth_a_warning()
   TrafficLimits limits{};
 };

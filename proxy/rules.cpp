@@ -28,10 +28,10 @@ void append_nodes(JsonLine& line, std::string_view name, const std::vector<Addre
 
 }  // namespace
 
-void append_rule(JsonLine& line, const Rule& rule) {
-  const Selection& selection = rule.match.selection;
-  append_nodes(line, "src", rule.match.src);
-  append_nodes(line, "dst", rule.match.dst);
+void append_match(JsonLine& line, const Match& match) {
+  const Selection& selection = match.selection;
+  append_nodes(line, "src", match.src);
+  append_nodes(line, "dst", match.dst);
   if (!selection.messages.empty()) {
     line.begin_array("messages");
     for (const MessageName name : selection.messages)
@@ -39,13 +39,17 @@ void append_rule(JsonLine& line, const Rule& rule) {
     line.end_array();
   }
   squall::append_parameters(line, selection);
-  if (!rule.match.links.empty()) {
+  if (!match.links.empty()) {
     line.begin_array("links");
-    for (const Link& link : rule.match.links) {
+    for (const Link& link : match.links) {
       line.begin_array().element(node_name(link.src)).element(node_name(link.dst)).end_array();
     }
     line.end_array();
   }
+}
+
+void append_rule(JsonLine& line, const Rule& rule) {
+  append_match(line, rule.match);
   std::visit([&](const auto& fault) { squall::append_parameters(line, fault); }, rule.fault);
 }
 

@@ -51,6 +51,7 @@ struct Rule {
 // Appends the match and the fault's parameters to an open object, as control messages and evidence
 // have them: "src":["n1"],"messages":["append_entries"],"latency_us":80000,...
 void append_rule(JsonLine& line, const Rule& rule);
+void append_match(JsonLine& line, const Match& match);
 
 // The rules in force, and the counts of all rules that ever were.
 class RuleSet {

@@ -6,6 +6,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string_view>
 #include <tuple>
 #include <variant>
@@ -27,25 +29,40 @@ struct Pause {
 // Makes the processor slow.
 struct SlowDown {
   std::chrono::microseconds per_event{};  // extra time to handle one event
+  // The process runs for this share of each kCpuPeriod, and the orchestrator stops it for the rest.
+  std::uint64_t cpu_percent = 100;
 
+  // Linux limits the processor time of a container in periods of this length (cgroup cpu.max).
+  static constexpr std::chrono::microseconds kCpuPeriod{100'000};
   static constexpr std::string_view kName = "slow";
   static constexpr auto parameters() {
-    return std::tuple(squall::required("per_event", &SlowDown::per_event,
-                                       std::chrono::microseconds(1), std::chrono::seconds(10)));
+    return std::tuple(squall::optional("per_event", &SlowDown::per_event,
+                                       std::chrono::microseconds(1), std::chrono::seconds(10)),
+                      squall::optional("cpu_percent", &SlowDown::cpu_percent, 1, 99));
   }
   friend bool operator==(const SlowDown&, const SlowDown&) = default;
 };
 
 // Makes the clocks wrong.
 struct SetClock {
-  squall::Rate rate;                 // speed of all clocks
-  std::chrono::microseconds jump{};  // offset of the wall clock; negative: behind
+  squall::Rate rate;                  // speed of all clocks
+  std::chrono::microseconds jump{};   // offset of the wall clock; negative: behind
+  std::chrono::microseconds skew{};   // all clocks leap ahead by this time
+  std::chrono::microseconds drift{};  // the speed changes evenly from 1 to `rate` in this time
 
   static constexpr std::string_view kName = "clock";
   static constexpr auto parameters() {
     return std::tuple(
         squall::optional("rate", &SetClock::rate, {100'000}, {10'000'000}),
-        squall::optional("jump", &SetClock::jump, -std::chrono::hours(24), std::chrono::hours(24)));
+        squall::optional("jump", &SetClock::jump, -std::chrono::hours(24), std::chrono::hours(24)),
+        squall::optional("skew", &SetClock::skew, std::chrono::microseconds(1),
+                         std::chrono::hours(24)),
+        squall::optional("drift", &SetClock::drift, std::chrono::milliseconds(1),
+                         std::chrono::minutes(30)));
+  }
+  std::optional<squall::Contradiction> contradiction() const {
+    if (drift.count() == 0 || rate != squall::Rate{}) return std::nullopt;
+    return squall::Contradiction{"drift", "a clock that drifts needs a 'rate' to drift to"};
   }
   friend bool operator==(const SetClock&, const SetClock&) = default;
 };

@@ -19,7 +19,7 @@ void Machine::begin(const SlowDown& slow, raft::Time /*now*/) {
 }
 
 void Machine::begin(const SetClock& clock, raft::Time now) {
-  error_ = error_at(now);
+  error_ = error_at(now) + std::max(clock.skew - clock_.skew, raft::Duration::zero());
   since_ = now;
   clock_ = clock;
 }
@@ -32,15 +32,26 @@ Instant Machine::at(raft::Time now, raft::Duration wall_offset) const {
 raft::Time Machine::when(raft::Time shown) const {
   const raft::Duration to_go = shown - since_ - error_;
   if (clock_.rate.ppm == kMillion || to_go <= raft::Duration::zero()) return since_ + to_go;
-  raft::Time at = since_ + to_go * kMillion / static_cast<std::int64_t>(clock_.rate.ppm);
-  while (at + error_at(at) < shown)
-    at += raft::Duration(1);
-  return at;
+  // Bisection: the clock never goes back, and its speed is between 1 and the rate.
+  const std::int64_t slowest = std::min(kMillion, static_cast<std::int64_t>(clock_.rate.ppm));
+  raft::Time early = since_;
+  raft::Time late = since_ + to_go * (kMillion / slowest + 1);
+  while (late - early > raft::Duration(1)) {
+    const raft::Time middle = early + (late - early) / 2;
+    (middle + error_at(middle) < shown ? early : late) = middle;
+  }
+  return late;
 }
 
 raft::Duration Machine::error_at(raft::Time now) const {
   const std::int64_t gain_ppm = static_cast<std::int64_t>(clock_.rate.ppm) - kMillion;
-  return error_ + (now - since_) * gain_ppm / kMillion;
+  // The integral of the share of the gain, which grows from 0 to 1 during the drift.
+  const raft::Duration passed = now - since_;
+  raft::Duration at_full_gain = passed - (clock_.drift - clock_.drift / 2);
+  if (clock_.drift > raft::Duration::zero() && passed < clock_.drift) {
+    at_full_gain = passed * passed.count() / (2 * clock_.drift.count());
+  }
+  return error_ + at_full_gain * gain_ppm / kMillion;
 }
 
 }  // namespace node

@@ -12,7 +12,8 @@ namespace node {
 // A rate fault starts when Machine receives it. The node's monotonic time never goes back: when the
 // rate returns to normal, the clock keeps the error it has accumulated. Example: n1's clock runs
 // 10% fast for 10 s and is then repaired; it stays 1 s ahead. A jump changes the wall clock only,
-// like setting the date on a real machine.
+// like setting the date on a real machine. A skew moves both clocks ahead, so timers fire early; it
+// remains after the repair, too.
 //
 // A `now` parameter is the true monotonic time.
 class Machine {

@@ -49,6 +49,7 @@ constexpr Maker kChecks[] = {
 constexpr Maker kMandatory[] = {
     {"expectations", expectations, Evidence::faults, true},
     {"faults_took_effect", faults_took_effect, Evidence::faults},
+    {"conservation", conservation, Evidence::faults},
 };
 
 }  // namespace

@@ -37,5 +37,6 @@ std::unique_ptr<Check> within_limits();
 // Mandatory: these judge every run.
 std::unique_ptr<Check> expectations();
 std::unique_ptr<Check> faults_took_effect();
+std::unique_ptr<Check> conservation();
 
 }  // namespace checks

@@ -10,6 +10,7 @@
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
+#include "orchestrator/replay/amnesia.h"
 #include "orchestrator/scenario/check_names.h"
 
 namespace checks {
@@ -38,6 +39,7 @@ class Judge::Impl final : public evidence::Observer {
   void on_fault(const evidence::FaultEvent& event) override {
     facts_.on_fault(event);
     if (checks_.empty()) choose_checks();
+    note_wipe(event);
     replay_.on_fault(event);
     notify_checks(&evidence::Observer::on_fault, event);
   }
@@ -75,8 +77,8 @@ class Judge::Impl final : public evidence::Observer {
         gap.empty() ? facts_.contradiction(reader_.client_without_outcome()) : "";
     const std::string unsound = gap.empty() ? contradiction : gap;
     const auto conclude = [&](const NamedCheck& c) {
-      return c.check->finish(c.name,
-                             {unsound.empty(), c.rests_on_absence ? unsound : contradiction});
+      return excuse_amnesia(
+          c.check->finish(c.name, {unsound.empty(), c.rests_on_absence ? unsound : contradiction}));
     };
     Result result;
     for (const NamedCheck& c : checks_)
@@ -107,6 +109,31 @@ class Judge::Impl final : public evidence::Observer {
     checks_ = *std::move(checks);
   }
 
+  void note_wipe(const evidence::FaultEvent& event) {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    if (!killed || killed->how != node::ProcessEnd::wiped || failed_before_wipe_) return;
+    failed_before_wipe_.emplace();
+    for (const NamedCheck& c : checks_) {
+      if (c.check->failed()) failed_before_wipe_->push_back(c.name);
+    }
+  }
+
+  // A violation proves no bug if a member has lost its disk before (replay/amnesia.h).
+  CheckResult excuse_amnesia(CheckResult result) const {
+    if (result.verdict != Verdict::fail || !failed_before_wipe_ ||
+        std::ranges::count(*failed_before_wipe_, result.name) > 0) {
+      return result;
+    }
+    const auto node = replay::first_amnesiac(replay_.course());
+    if (!node) return result;
+    result.verdict = Verdict::unknown;
+    result.message = fmt::format(
+        "The scenario wiped {} while the cluster counted on its disk, and Raft promises nothing "
+        "then. This followed: {}",
+        node::node_name(*node), result.message);
+    return result;
+  }
+
   template <class Event>
   void notify_checks(void (evidence::Observer::*on_event)(const Event&), const Event& event) {
     if (guest_) (guest_->*on_event)(event);
@@ -132,6 +159,7 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<NamedCheck> checks_;
   std::vector<NamedCheck> mandatory_ = make_mandatory_checks(replay_);
   std::vector<std::string> failed_;
+  std::optional<std::vector<std::string>> failed_before_wipe_;  // nullopt: no node was wiped
   std::string unknown_check_;
   evidence::Observer* guest_ = nullptr;
 };

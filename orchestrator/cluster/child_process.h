@@ -39,8 +39,9 @@ class ChildProcess {
   // Readable once the process has ended.
   int pidfd() const { return pidfd_.get(); }
 
-  // SIGKILL, SIGSTOP and SIGCONT; no effect once the process has ended.
+  // SIGKILL, SIGTERM, SIGSTOP and SIGCONT; no effect once the process has ended.
   void kill() { signal(SIGKILL); }
+  void terminate() { signal(SIGTERM); }
   void pause() { signal(SIGSTOP); }
   void resume() { signal(SIGCONT); }
   // Whether all threads of the process are stopped. A thread that waits for the disk stops later

@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -64,6 +65,9 @@ class Cluster {
   // that it has written. A simulated node loses power: unsynced writes survive in part, as
   // node/storage/crash_image.h describes.
   virtual void kill(NodeId node) = 0;
+  // Ends the process in this way; NodeExited follows. A paused process continues in order to
+  // terminate, and one that is not ready yet is killed. A wipe also applies to a node that is down.
+  virtual void end(NodeId node, node::ProcessEnd how) = 0;
   // A message to a node that is down is lost without notice. The cluster itself carries out a
   // pause, with SIGSTOP and SIGCONT, and then sends MachineChanged in the name of the node.
   // Messages to a paused node wait.

@@ -75,6 +75,9 @@ std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
                                 "--nodes",
                                 std::to_string(scenario.cluster.nodes)};
   if (scenario.deliver_stale) argv.push_back("--deliver-stale");
+  if (scenario.log_network == scenario::Scenario::LogNetwork::all) {
+    argv.insert(argv.end(), {"--log-cap", std::to_string(proxy::kNoLogCap)});
+  }
   return argv;
 }
 

@@ -58,6 +58,9 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
     // The old process must have ended before the new one opens its files.
     on_node_exit(node, node.process->wait());
   }
+  if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
+    std::filesystem::remove_all(folder_.node_state(id));
+  }
   node.incarnation = incarnation;
   node.kill_asked = node.stop_asked = false;
   node.pausing.reset();
@@ -76,6 +79,17 @@ void ProcessCluster::kill(NodeId id) {
   node.process->kill();
   node.kill_asked = true;
   send_to_proxy(proxy::Change{proxy::NodeDown{static_cast<proxy::Address>(id.value)}});
+}
+
+void ProcessCluster::end(NodeId id, node::ProcessEnd how) {
+  Node& node = node_at(id);
+  node.ended = how;
+  const bool is_ready = node.process && node.connected == node.incarnation;
+  if (how != node::ProcessEnd::terminated || !is_ready) return kill(id);
+  node.stop_asked = true;
+  node.pausing.reset();
+  node.process->terminate();
+  node.process->resume();
 }
 
 void ProcessCluster::pause(Node& node, std::uint64_t change, bool stopped) {
@@ -259,6 +273,7 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
   std::string last_line = node.process->last_output_line();
   node.process.reset();
   const bool expected = (node.kill_asked && exit.signal == SIGKILL) ||
+                        (node.ended == node::ProcessEnd::terminated && exit.signal == SIGTERM) ||
                         (node.stop_asked && exit.signal == 0 && exit.exit_code == node::kStopped);
   // next() throws this failure after it has returned NodeExited, so that the evidence has both.
   if (!expected && !hung && node::ended_by_environment(exit.exit_code, exit.signal)) {

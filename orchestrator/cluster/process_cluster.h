@@ -33,6 +33,7 @@ class ProcessCluster final : public Cluster {
   Time wall() const override { return now() + wall_offset_; }
   void start(NodeId node, std::uint32_t incarnation) override;
   void kill(NodeId node) override;
+  void end(NodeId node, node::ProcessEnd how) override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;
   void command(const proxy::Command& command) override;
@@ -53,6 +54,7 @@ class ProcessCluster final : public Cluster {
     std::optional<ChildProcess> process;  // until its exit is handled
     bool kill_asked = false;
     bool stop_asked = false;
+    node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
     std::optional<std::uint64_t> pausing;  // the id of a pause that has not taken effect yet
   };
 

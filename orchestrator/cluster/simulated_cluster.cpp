@@ -72,6 +72,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
 void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   Node& node = node_at(id);
   if (node.up) throw std::logic_error(node::node_name(id) + " is up already");
+  if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) node.disk.wipe();
   node.up = true;
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
@@ -85,6 +86,14 @@ void SimulatedCluster::kill(NodeId id) {
   if (!node.up) return;
   if (!run_in_process(node, [&] { node.disk.crash(random_); })) return;
   end_process(node, {.asked = true, .signal = SIGKILL});
+}
+
+void SimulatedCluster::end(NodeId id, node::ProcessEnd how) {
+  Node& node = node_at(id);
+  node.ended = how;
+  if (how != node::ProcessEnd::terminated || !node.server) return kill(id);
+  node.stop_asked = true;
+  step(node, node::input_of(node::Stop{}));  // a signal overtakes the events that wait
 }
 
 void SimulatedCluster::pause(Node& node, std::uint64_t change, bool stopped) {
@@ -314,6 +323,8 @@ void SimulatedCluster::on_due() {
 }
 
 void SimulatedCluster::schedule_network() {
+  for (const std::uint64_t watch : network_.pop_seen())
+    schedule(now_ + draw(kControlLatency), Event{NetworkReport{proxy::Seen{watch}}});
   const std::optional<Time> due = network_.next_due();
   if (!due || (network_due_ && *network_due_ <= *due)) return;
   network_due_ = due;

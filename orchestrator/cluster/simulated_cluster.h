@@ -35,7 +35,7 @@ enum class Messages : std::uint8_t {
   encoded,  // each message is encoded and decoded on its way (serialize_round_trip.h)
 };
 
-class SimulatedCluster final : public Cluster {
+class SimulatedCluster : public Cluster {
  public:
   SimulatedCluster(const scenario::Scenario& scenario, const evidence::RunFolder& folder,
                    Messages messages = Messages::values);
@@ -44,6 +44,7 @@ class SimulatedCluster final : public Cluster {
   Time wall() const override { return kWallOrigin + now_; }
   void start(NodeId node, std::uint32_t incarnation) override;
   void kill(NodeId node) override;
+  void end(NodeId node, node::ProcessEnd how) override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;
   void command(const proxy::Command& command) override;
@@ -126,7 +127,7 @@ class SimulatedCluster final : public Cluster {
   template <class Message>
   void send_through_network(const proxy::Envelope& envelope, Message message);
   void send_reply(Node& node, node::FromNode&& reply);
-  // Schedules a Due for the next message that the network keeps.
+  // Schedules the network's reports, and a Due for the next message that the network keeps.
   void schedule_network();
   void send_to_orchestrator(Node& node, raft::Duration latency, Event&& event);
 

@@ -49,6 +49,12 @@ void SimulatedDisk::crash(raft::Random& random) {
   abandon();
 }
 
+void SimulatedDisk::wipe() {
+  for (const std::string& name : folder_.list())
+    folder_.remove(name);
+  folder_.sync();
+}
+
 void SimulatedDisk::copy_to(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);

@@ -49,6 +49,8 @@ class SimulatedDisk {
   void abandon();
   // The machine loses power, during a batch or during recovery.
   void crash(raft::Random& random);
+  // Erases all files, while no process runs.
+  void wipe();
 
  private:
   void write_batch();

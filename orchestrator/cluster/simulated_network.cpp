@@ -8,7 +8,10 @@ namespace cluster {
 SimulatedNetwork::SimulatedNetwork(const scenario::Scenario& scenario,
                                    const std::filesystem::path& log, proxy::Duration wall_offset)
     : nodes_(scenario.cluster.nodes),
-      lines_({.wall_offset = wall_offset}),
+      lines_({.wall_offset = wall_offset,
+              .cap_bytes = scenario.log_network == scenario::Scenario::LogNetwork::all
+                               ? proxy::kNoLogCap
+                               : proxy::kLogCap}),
       network_({.seed = scenario.seed, .nodes = nodes_, .deliver_stale = scenario.deliver_stale},
                lines_),
       traffic_(network_, {}),

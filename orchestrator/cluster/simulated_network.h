@@ -28,6 +28,7 @@ class SimulatedNetwork {
 
   squall::Result<void> apply(const proxy::Change& change, proxy::Time now);
   void reseed(std::uint64_t seed) { network_.reseed(seed); }
+  std::vector<std::uint64_t> pop_seen() { return network_.pop_seen(); }
   proxy::Sums sums() const { return traffic_.sums(); }
 
   // A message enters; `bytes` is the size of its frame. Returns its flight if the caller shall hand

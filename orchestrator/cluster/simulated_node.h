@@ -48,6 +48,7 @@ struct SimulatedNode {
   bool up = false;                     // from SimulatedCluster::start() until the process ends
   std::optional<node::Server> server;  // from the end of the boot
   bool stop_asked = false;
+  node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
   bool paused = false;
   bool boot_delayed = false;  // the boot was due while the process was paused
   node::Machine machine;

@@ -76,6 +76,23 @@ TypeTotal type_total(Fields& f) {
   return e;
 }
 
+LinkTotal link_total(Fields& f) {
+  const auto count = [](Fields& in, std::string_view name) {
+    Fields pair = in.nested(name);
+    return proxy::Count{pair.number("messages"), pair.number("bytes")};
+  };
+  LinkTotal e{
+      end_of_link(f, "src"),
+      end_of_link(f, "dst"),
+      {count(f, "sent"), count(f, "duplicated"), count(f, "delivered"), count(f, "in_flight")}};
+  Fields dropped = f.nested("dropped");
+  for (std::size_t reason = 0; reason < proxy::kDropReasons; ++reason) {
+    const std::string_view name = proxy::drop_reason_name(static_cast<proxy::DropReason>(reason));
+    if (dropped.has(name)) e.outcomes.dropped[reason] = count(dropped, name);
+  }
+  return e;
+}
+
 NetworkTotal network_total(Fields& f) {
   const auto messages_of = [&f](json::JsonValue count) {
     return f.number_of(count.field("messages"), "messages");
@@ -91,7 +108,6 @@ NetworkTotal network_total(Fields& f) {
 
 }  // namespace
 
-// No reader needs the totals of single links: their fields are not read.
 squall::Result<void> decode(const json::JsonRecord& line, NetworkEvent& event) {
   Fields f(line.root());
   event.at = f.time("mono_us");
@@ -106,6 +122,8 @@ squall::Result<void> decode(const json::JsonRecord& line, NetworkEvent& event) {
     event.detail = RuleAdded{f.text("rule")};
   } else if (event.name == "rule_total") {
     event.detail = rule_total(f);
+  } else if (event.name == "link_total") {
+    event.detail = link_total(f);
   } else if (event.name == "type_total") {
     event.detail = type_total(f);
   } else if (event.name == "network_total") {
@@ -113,7 +131,7 @@ squall::Result<void> decode(const json::JsonRecord& line, NetworkEvent& event) {
   } else if (event.name == "stalled") {
     event.detail = Stalled{f.integer("late_us")};
   } else {
-    constexpr std::string_view kOthers[] = {"connection", "dropped",      "healed",  "link_total",
+    constexpr std::string_view kOthers[] = {"connection", "dropped",      "healed",
                                             "node_down",  "rule_removed", "released"};
     if (std::find(std::begin(kOthers), std::end(kOthers), event.name) == std::end(kOthers)) {
       return unknown_event(event.name);

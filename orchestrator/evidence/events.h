@@ -65,6 +65,8 @@ struct Started {
   std::optional<Protocol> protocol{};  // nullopt: this kind of node doesn't log them
   std::optional<Compaction> compaction{};
   std::string settings{};  // all of them, as JSON
+  // The scenario erased the node's disk since its last line. RunReader sets this from faults.jsonl.
+  bool wiped = false;
 };
 // The durable state that a node found at its start. In this event and in Persisted the line's term
 // is the durable one.
@@ -285,6 +287,11 @@ struct TypeTotal {  // the requests, or the replies, of one message type
   std::uint64_t bytes = 0;
   std::uint64_t delivered = 0;  // messages
 };
+struct LinkTotal {
+  NodeId src;
+  NodeId dst;
+  proxy::Outcomes outcomes;
+};
 struct OtherNetworkEvent {};
 
 struct NetworkEvent {
@@ -292,7 +299,7 @@ struct NetworkEvent {
   Time at{};
   std::string name;
   std::variant<OtherNetworkEvent, MessageEvent, Capped, NodeUp, RuleAdded, RuleTotal, TypeTotal,
-               NetworkTotal, Stalled>
+               LinkTotal, NetworkTotal, Stalled>
       detail;
 };
 

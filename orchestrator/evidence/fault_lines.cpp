@@ -144,9 +144,11 @@ void read(Fields& f, NodeReady& e) {
 
 void write(JsonLine& line, const NodeKilled& e) {
   write_incarnation(line, e);
+  if (e.how != node::ProcessEnd::killed) line.field("how", squall::json_value(e.how));
 }
 void read(Fields& f, NodeKilled& e) {
   read_incarnation(f, e);
+  if (f.has("how")) squall::read_value(f, "how", e.how);
 }
 
 void write(JsonLine& line, const NodeExited& e) {

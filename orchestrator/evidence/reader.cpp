@@ -196,13 +196,28 @@ void RunReader::pass_until(Time limit, Observer& observer) {
     observer.on_network(*event);
   for (auto& [node, reader] : nodes_) {
     while (const NodeEvent* event = next(reader))
-      observer.on_node(*event);
+      pass(*event, observer);
   }
+}
+
+// The orchestrator records a wipe before it starts the node again, so the wipe is known here.
+void RunReader::pass(const NodeEvent& event, Observer& observer) {
+  const auto precedes = [&event](const NodeKilled& wipe) {
+    return wipe.node == event.node && wipe.incarnation < event.incarnation;
+  };
+  if (!std::holds_alternative<Started>(event.detail) || std::erase_if(wipes_, precedes) == 0) {
+    return observer.on_node(event);
+  }
+  NodeEvent marked = event;
+  std::get<Started>(marked.detail).wiped = true;
+  observer.on_node(marked);
 }
 
 void RunReader::on_fault(const FaultEvent& event) {
   if (const auto* started = std::get_if<NodeStarted>(&event.detail)) {
     nodes_.try_emplace(started->node, folder_.root, file_of(started->node));
+  } else if (const auto* killed = std::get_if<NodeKilled>(&event.detail)) {
+    if (killed->how == node::ProcessEnd::wiped) wipes_.push_back(*killed);
   } else if (const auto* closed = std::get_if<LogsClosed>(&event.detail)) {
     closed_ = *closed;
   }

@@ -95,6 +95,7 @@ class RunReader {
   // The time of the earliest event that is left; nullopt if there is none.
   std::optional<Time> next_time();
   void pass_until(Time limit, Observer& observer);
+  void pass(const NodeEvent& event, Observer& observer);
   void on_fault(const FaultEvent& event);
 
   RunFolder folder_;
@@ -103,6 +104,7 @@ class RunReader {
   EventReader<NetworkEvent> network_;
   std::map<NodeId, EventReader<NodeEvent>> nodes_;
   HistoryOrder order_;
+  std::vector<NodeKilled> wipes_;  // of nodes that have not started since
   std::optional<LogsClosed> closed_;
 };
 

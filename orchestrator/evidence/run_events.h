@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/where.h"
 #include "proxy/rules.h"
@@ -59,6 +60,7 @@ struct NodeKilled {
   static constexpr std::string_view kName = "node_killed";
   raft::NodeId node;
   std::uint32_t incarnation = 0;
+  node::ProcessEnd how = node::ProcessEnd::killed;  // a wiped node may be down already
 };
 struct NodeExited {
   static constexpr std::string_view kName = "node_exited";

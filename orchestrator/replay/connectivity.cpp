@@ -36,7 +36,7 @@ raft::Duration longest(const proxy::Delay& delay) {
 
 bool has_good_clock(const evidence::FaultStarted& fault) {
   const auto* clock = fault.machine ? std::get_if<node::SetClock>(&*fault.machine) : nullptr;
-  return clock &&
+  return clock && clock->skew.count() == 0 &&
          std::abs(static_cast<double>(clock->rate.ppm) / 1e6 - 1) <= Connectivity::kHarmlessDrift;
 }
 
@@ -78,7 +78,7 @@ void Connectivity::on_process_end(raft::NodeId id, std::uint32_t incarnation) {
 }
 
 void Connectivity::begin(const evidence::FaultStarted& fault) {
-  if (fault.fault == "kill") return;  // each killed node has its own line
+  if (node::process_fault(fault.fault)) return;  // each killed node has its own line
   active_.emplace(fault.id, fault);
   if (fault.rule) return apply(*fault.rule, 1);
   if (has_good_clock(fault)) return;

@@ -24,7 +24,8 @@ bool may_campaign(const Placed* latest, raft::NodeId server, raft::Index commit)
 
 void NodeConfiguration::on_node(const evidence::NodeEvent& event) {
   if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
-    if (std::exchange(started_, true)) return;
+    if (std::exchange(started_, true) && !started->wiped) return;
+    states_.clear();
     const Placed* first = place({{}, started->first_configuration, false, event.where}, nullptr);
     states_.push_back({{}, 0, Configurations(first)});
   }

@@ -8,6 +8,11 @@ namespace replay {
 
 void Replay::on_node(const evidence::NodeEvent& event) {
   Node& node = nodes_.get(event.node, tree_);
+  if (const auto* started = std::get_if<evidence::Started>(&event.detail);
+      started && started->wiped) {
+    node.log = NodeLog(tree_);
+    node.hard_state = {};
+  }
   node.log.on_node(event);
   node.configuration.on_node(event);
   node.hard_state.on_node(event);

@@ -258,7 +258,8 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeReady& ready) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::NodeKilled& killed) {
-  add_to_group(node::node_name(killed.node), "killed", Step::Effect::fault, Colour::strong);
+  add_to_group(node::node_name(killed.node), std::string(squall::json_value(killed.how)),
+               Step::Effect::fault, Colour::strong);
   return {};
 }
 

@@ -395,7 +395,8 @@ class Story {
   }
   void on(const evidence::FaultEvent& event, const evidence::FaultStarted& e) {
     // A kill is over at once; the processes show how long the node is down.
-    const std::optional<Time> until = e.fault == "kill" ? std::optional(event.at) : std::nullopt;
+    const std::optional<Time> until =
+        node::process_fault(e.fault) ? std::optional(event.at) : std::nullopt;
     faults_.push_back({e.id, e.fault, event.at, until, e.targets,
                        fmt::format("{} {}: {}", e.fault, e.id, fault_text(e)), event.where.line});
   }

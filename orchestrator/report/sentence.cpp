@@ -198,7 +198,7 @@ struct FaultSentence {
     return fmt::format("{} ready", node::node_name(e.node));
   }
   std::string operator()(const evidence::NodeKilled& e) const {
-    return fmt::format("{} killed", node::node_name(e.node));
+    return fmt::format("{} {}", node::node_name(e.node), squall::json_value(e.how));
   }
   std::string operator()(const evidence::NodeExited& e) const {
     std::string how = evidence::how_ended(e.exit_code, e.signal);

@@ -65,6 +65,8 @@ std::string clause(const scenario::ErrorsCondition& c, const BoundCondition& bou
 ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts);
 std::string clause(const scenario::EventCondition& c, const BoundCondition& bound);
 ConditionResult judge(const scenario::EventCondition& c, const Facts& facts);
+std::string clause(const scenario::MessageCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::MessageCondition& c, const Facts& facts);
 
 // "n2 (cut)": the nodes, and the scenario's word for them. Before the step has started: "cut".
 std::string subject(const scenario::Target& target, const BoundCondition& bound);

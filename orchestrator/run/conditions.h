@@ -19,6 +19,7 @@ struct BoundCondition {
   raft::Time since{};                                // acknowledged: the start of the fault
   std::string since_fault{};                         // and its kind: "partition"
   std::uint64_t events_before = 0;                   // event: logged already
+  std::uint64_t watch = 0;                           // message: the proxy's watch; 0: no link
 };
 
 struct ConditionResult {

@@ -85,4 +85,22 @@ ConditionResult judge(const scenario::EventCondition& c, const Facts& facts) {
   return {number > 0, number > 0 ? "it was logged" : "it was not logged"};
 }
 
+std::string clause(const scenario::MessageCondition& c, const BoundCondition& bound) {
+  std::string names;
+  for (const proxy::MessageName name : c.link.selection.messages)
+    names += fmt::format("{}{}", names.empty() ? "" : " or ", proxy::name_of(name));
+  const std::string conditions = describe(c.link.selection);
+  return fmt::format("{} sends {}{}{}", c.link.src ? subject(*c.link.src, bound) : "a node",
+                     names.empty() ? "a message" : names,
+                     c.link.dst ? " to " + subject(*c.link.dst, bound) : "",
+                     conditions.empty() ? "" : fmt::format(" ({})", conditions));
+}
+
+ConditionResult judge(const scenario::MessageCondition&, const Facts& facts) {
+  if (facts.bound.watch == 0)
+    return {false, "a target matches no node", Expectation::About::scenario};
+  const bool seen = facts.view.has_seen(facts.bound.watch);
+  return {seen, seen ? "it was sent" : "no such message was sent"};
+}
+
 }  // namespace run

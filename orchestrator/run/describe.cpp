@@ -88,7 +88,8 @@ std::string words(const scenario::LinkFault& f) {
 }
 
 std::string words(const scenario::KillFault& f) {
-  std::string text = fmt::format("kill -9 {}", describe(f.target));
+  std::string text = std::string(f.how.name == "kill" ? "kill -9" : f.how.name);
+  if (f.how.nodes != node::ProcessFault::Nodes::all) text += " " + describe(f.target);
   if (f.restart_after) text += fmt::format(", restart after {}", duration_text(*f.restart_after));
   return text;
 }

@@ -46,10 +46,12 @@ std::uint64_t expected_size(const scenario::Scenario& scenario) {
   const double kept = threshold > 0 ? std::min(entries, 2 * threshold) : entries;
 
   const double nodes = scenario.cluster.nodes;
+  const double messages = 2 * nodes * operations * kBytesPerMessage;
+  const bool logs_all = scenario.log_network == scenario::Scenario::LogNetwork::all;
   return static_cast<std::uint64_t>(
       nodes * (on_disk(entries * kBytesPerEntry) + kept * (kRecordBytes + value)) +
       on_disk(operations * (kBytesPerOperation + value)) +
-      std::min(2 * nodes * operations * kBytesPerMessage, kNetworkLog));
+      (logs_all ? on_disk(messages) : std::min(messages, kNetworkLog)));
 }
 
 }  // namespace run

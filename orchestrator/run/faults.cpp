@@ -8,6 +8,26 @@
 #include "orchestrator/run/run_context.h"
 
 namespace run {
+namespace {
+
+std::vector<proxy::Address> addresses(const Faults::Nodes& nodes) {
+  std::vector<proxy::Address> all;
+  for (raft::NodeId node : nodes)
+    all.push_back(static_cast<proxy::Address>(node.value));
+  return all;
+}
+
+}  // namespace
+
+proxy::Match match_of(const scenario::LinkSelector& link,
+                      const std::vector<Faults::Nodes>& resolved) {
+  proxy::Match match;
+  std::size_t next = 0;
+  if (link.src) match.src = addresses(resolved[next++]);
+  if (link.dst) match.dst = addresses(resolved[next]);
+  match.selection = link.selection;
+  return match;
+}
 
 void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
   heal(fault.id);
@@ -24,6 +44,11 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
     machines_.begin(fault.id, *fault.machine, fault.targets);
     for (const raft::NodeId node : fault.targets)
       update_machine(node, change.awaited);
+    const auto* slow = std::get_if<node::SlowDown>(&*fault.machine);
+    if (slow && slow->cpu_percent < 100) {
+      const auto percent = static_cast<std::int64_t>(slow->cpu_percent);
+      throttle(fault.id, false, node::SlowDown::kCpuPeriod * percent / 100);
+    }
   } else {
     for (const raft::NodeId node : fault.targets) {
       if (run_.view().at(node).up) change.awaited.push_back({0, node});
@@ -31,6 +56,15 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
   }
   if (!isolated.empty()) run_.view().isolate(fault.id, std::move(isolated));
   add(std::move(change));
+}
+
+void Faults::throttle(const std::string& id, bool stopped, raft::Duration length) {
+  std::vector<Confirmation> nobody_waits;
+  for (const raft::NodeId node : machines_.throttle(id, stopped))
+    update_machine(node, nobody_waits);
+  call_at(run_.now() + length, id, [this, id, stopped, length](RunContext&) {
+    throttle(id, !stopped, node::SlowDown::kCpuPeriod - length);
+  });
 }
 
 void Faults::add_rule(FaultStarted fault, Nodes isolated) {

@@ -21,6 +21,10 @@ namespace run {
 
 class RunContext;
 
+// The messages of the selector. `resolved` has the nodes of its targets: first src, then dst.
+proxy::Match match_of(const scenario::LinkSelector& link,
+                      const std::vector<std::vector<raft::NodeId>>& resolved);
+
 class Faults {
  public:
   using Nodes = std::vector<raft::NodeId>;
@@ -75,6 +79,8 @@ class Faults {
     std::vector<Confirmation> awaited;
   };
 
+  // Begins one phase of the duty cycle of `cpu_percent`. The other phase follows after `length`.
+  void throttle(const std::string& id, bool stopped, raft::Duration length);
   void add_rule(FaultStarted fault, Nodes isolated);
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);

@@ -156,6 +156,8 @@ void Interpreter::on_network_report(const cluster::NetworkReport& event) {
     context_.faults().on_confirmed(done->id);
   } else if (const auto* totals = std::get_if<proxy::Totals>(&event.report)) {
     context_.view().set_network_totals(totals->sums);
+  } else if (const auto* seen = std::get_if<proxy::Seen>(&event.report)) {
+    context_.view().on_seen(seen->watch);
   } else if (const auto* refused = std::get_if<proxy::Refused>(&event.report)) {
     throw evidence::HarnessError("the proxy refused a rule: " + refused->reason);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps that change nodes and the network: fault, restart, heal, release, sleep.
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -10,13 +11,6 @@
 
 namespace run {
 namespace {
-
-std::vector<proxy::Address> addresses(const Nodes& nodes) {
-  std::vector<proxy::Address> all;
-  for (raft::NodeId node : nodes)
-    all.push_back(static_cast<proxy::Address>(node.value));
-  return all;
-}
 
 // The targets of a fault, in the order in which its start() expects them.
 std::vector<const scenario::Target*> fault_targets(const scenario::FaultStep& step) {
@@ -46,15 +40,6 @@ bool is_about_leaders(const scenario::FaultStep& step) {
   return partition != nullptr && partition->shape == scenario::PartitionFault::Shape::primaries;
 }
 
-proxy::Match match_of(const scenario::LinkSelector& link, const std::vector<Nodes>& resolved) {
-  proxy::Match match;
-  std::size_t next = 0;
-  if (link.src) match.src = addresses(resolved[next++]);
-  if (link.dst) match.dst = addresses(resolved[next]);
-  match.selection = link.selection;
-  return match;
-}
-
 // Waits until everybody who carries out the beginning or the end of a fault has confirmed it. An
 // empty id means all faults.
 class Confirming {
@@ -79,6 +64,62 @@ class Confirming {
   raft::Time deadline_;
 };
 
+// Ends the processes of a fault, together or one by one (node/protocol/process_faults.h).
+class EndingProcesses {
+ public:
+  EndingProcesses(std::string id, const scenario::KillFault& fault, Nodes nodes)
+      : id_(std::move(id)), fault_(fault), waiting_(std::move(nodes)) {}
+
+  // Returns true when the fault is over; `outcome` is set if a process did not exit.
+  bool advance(RunContext& context, std::optional<Outcome>& outcome) {
+    for (;; end_next(context)) {
+      if (exits_ && !exits_->is_over(context, outcome)) return false;
+      exits_.reset();
+      if (outcome) return true;
+      if (fault_.how.restarts && !are_back(context.view())) return false;
+      if (waiting_.empty()) return true;
+    }
+  }
+  std::optional<raft::Time> wake_at() const {
+    return exits_ ? std::optional(exits_->deadline()) : std::nullopt;
+  }
+
+ private:
+  void end_next(RunContext& context) {
+    const node::ProcessFault& how = fault_.how;
+    const bool alone = how.nodes == node::ProcessFault::Nodes::one_by_one;
+    const auto last = alone ? waiting_.begin() + 1 : waiting_.end();
+    Nodes nodes(waiting_.begin(), last);
+    waiting_.erase(waiting_.begin(), last);
+    if (how.end != node::ProcessEnd::wiped) {
+      std::erase_if(nodes, [&](raft::NodeId node) { return !context.view().is_running(node); });
+    }
+    if (nodes.empty()) return;
+    std::optional<raft::Duration> restart_after = fault_.restart_after;
+    if (how.restarts && !restart_after) restart_after.emplace();
+    for (const raft::NodeId node : nodes) {
+      ended_[node] = context.view().at(node).incarnation;
+      context.kill(node, restart_after, how.end);
+    }
+    context.faults().begin({id_, std::string(how.name), nodes}, {}, {});
+    exits_.emplace(id_, context);
+  }
+
+  // Another step may have killed the new process already.
+  bool are_back(const ClusterView& view) const {
+    return std::ranges::all_of(ended_, [&view](const auto& ended) {
+      const NodeView& now = view.at(ended.first);
+      return now.incarnation > ended.second && (now.ready || !now.up);
+    });
+  }
+
+  std::string id_;
+  const scenario::KillFault& fault_;
+  Nodes waiting_;
+  std::map<raft::NodeId, std::uint32_t> ended_;  // incarnations
+  std::optional<Confirming> exits_;
+};
+
 class RunningFault final : public RunningStep {
  public:
   RunningFault(const scenario::FaultStep& step, int number, RunContext& context)
@@ -90,12 +131,14 @@ class RunningFault final : public RunningStep {
       fire(context);
       confirming_.emplace(step_.id, context);
     }
+    if (ending_ && !ending_->advance(context, outcome)) return false;
     if (!outcome && !confirming_->is_over(context, outcome)) return false;
     if (!outcome) context.remember(step_.id, targets_);
     return true;
   }
 
   std::optional<raft::Time> wake_at() const override {
+    if (ending_) return ending_->wake_at();
     return confirming_ ? confirming_->deadline() : leader_deadline_;
   }
 
@@ -168,10 +211,8 @@ class RunningFault final : public RunningStep {
   }
 
   void start(const scenario::KillFault& fault, const std::vector<Nodes>&, RunContext& context) {
-    const Nodes running = running_targets(context);
-    for (raft::NodeId node : running)
-      context.kill(node, fault.restart_after);
-    if (!running.empty()) context.faults().begin({step_.id, "kill", running}, {}, {});
+    if (fault.how.end != node::ProcessEnd::wiped && running_targets(context).empty()) return;
+    ending_.emplace(step_.id, fault, targets_);
   }
 
   // With may_not_match, the fault waits for the next process of a node that is down.
@@ -187,6 +228,7 @@ class RunningFault final : public RunningStep {
   int number_;
   raft::Time leader_deadline_;
   std::optional<Confirming> confirming_;  // once the fault was asked for
+  std::optional<EndingProcesses> ending_;
   Nodes targets_;
 };
 

@@ -71,6 +71,7 @@ struct StartNode {
 };
 struct KillNode {
   raft::NodeId node;
+  node::ProcessEnd how = node::ProcessEnd::killed;
 };
 struct SendToNode {
   raft::NodeId node;

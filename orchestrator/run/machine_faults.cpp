@@ -33,11 +33,16 @@ MachineFaults::Nodes MachineFaults::end(const std::string& id) {
   return nodes;
 }
 
+MachineFaults::Nodes MachineFaults::throttle(const std::string& id, bool stopped) {
+  const auto found = std::ranges::find(active_, id, &Active::id);
+  if (found == active_.end()) return {};
+  found->throttles = stopped;
+  return found->nodes;
+}
+
 bool MachineFaults::is_paused(raft::NodeId node) const {
-  const State state = wanted(node);
-  return std::any_of(state.begin(), state.end(), [](const node::MachineFault& fault) {
-    const auto* pause = std::get_if<node::Pause>(&fault);
-    return pause && pause->stopped;
+  return std::ranges::any_of(active_, [node](const Active& active) {
+    return is_pause(active.fault) && std::ranges::count(active.nodes, node) > 0;
   });
 }
 
@@ -66,11 +71,16 @@ std::vector<node::MachineFault> MachineFaults::update(raft::NodeId node, bool re
 
 MachineFaults::State MachineFaults::wanted(raft::NodeId node) const {
   State state = without_faults();
+  bool throttled = false;
   for (const Active& active : active_) {
     const bool affected =
         std::find(active.nodes.begin(), active.nodes.end(), node) != active.nodes.end();
-    if (affected) state[active.fault.index()] = active.fault;
+    if (!affected) continue;
+    state[active.fault.index()] = active.fault;
+    if (std::holds_alternative<node::SlowDown>(active.fault)) throttled = active.throttles;
   }
+  const node::MachineFault stopped = node::Pause::begun();
+  if (throttled) state[stopped.index()] = stopped;
   return state;
 }
 

@@ -25,6 +25,8 @@ class MachineFaults {
   void begin(const std::string& id, const node::MachineFault& fault, Nodes nodes);
   // Returns the nodes that the fault affected; none if it is not active.
   Nodes end(const std::string& id);
+  // Stops or continues the nodes of a `slow` fault, and returns them. They do not count as paused.
+  Nodes throttle(const std::string& id, bool stopped);
   bool is_paused(raft::NodeId node) const;
 
   // The node's process has ended, and with it the node's pauses. Returns these, each with the nodes
@@ -40,6 +42,7 @@ class MachineFaults {
     std::string id;
     node::MachineFault fault;
     Nodes nodes;
+    bool throttles = false;  // its nodes are stopped now
   };
   // One fault of each type, at its index; a default value if none of that type is active.
   using State = std::array<node::MachineFault, std::variant_size_v<node::MachineFault>>;

@@ -63,12 +63,16 @@ void RunContext::start(raft::NodeId node) {
   out_.actions.push_back(StartNode{node, incarnation});
 }
 
-void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_after) {
-  if (!view_.is_running(node)) return;
-  view_.on_killed(node);
-  if (restart_after) restart_after_[node] = *restart_after;
-  record(NodeKilled{node, view_.at(node).incarnation});
-  out_.actions.push_back(KillNode{node});
+void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_after,
+                      node::ProcessEnd how) {
+  if (view_.at(node).up) {
+    view_.on_killed(node);
+    if (restart_after) restart_after_[node] = *restart_after;
+  } else if (restart_after) {
+    restart_at_[node] = now_ + *restart_after;
+  }
+  record(NodeKilled{node, view_.at(node).incarnation, how});
+  out_.actions.push_back(KillNode{node, how});
 }
 
 // The new process learns of its machine's faults before it gets any other message, and of the

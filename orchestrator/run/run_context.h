@@ -38,11 +38,11 @@ class RunContext {
     append(std::move(out));
   }
 
-  // start() ignores a node that is up, kill() one that is down or about to exit. A node that is
+  // start() ignores a node that is up. A node that is
   // started while its old process ends starts as soon as that has exited.
   void start(raft::NodeId node);
   // The node starts again `restart_after` its exit, unless it was started by then.
-  void kill(raft::NodeId node, std::optional<raft::Duration> restart_after);
+  void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how);
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 

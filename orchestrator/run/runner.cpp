@@ -150,7 +150,7 @@ void Runner::act(const StartNode& start) {
 }
 void Runner::act(const KillNode& kill) {
   ++tally_.kills;
-  cluster_.kill(kill.node);
+  cluster_.end(kill.node, kill.how);
 }
 void Runner::act(const SendToNode& send) {
   if (send.through_proxy) {

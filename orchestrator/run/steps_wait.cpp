@@ -12,6 +12,18 @@
 namespace run {
 namespace {
 
+// Asks the proxy to report the message. Returns the watch, or 0 if a target matches no node.
+std::uint64_t watch_for(const scenario::MessageCondition& message, const BoundCondition& bound,
+                        RunContext& context) {
+  std::vector<Nodes> ends;
+  for (const scenario::Target* target : message.targets()) {
+    if (ends.emplace_back(bound.nodes.at(target)).empty()) return 0;
+  }
+  const std::uint64_t watch = context.new_id();
+  context.command(proxy::Change{proxy::WatchLinks{watch, match_of(message.link, ends)}});
+  return watch;
+}
+
 // Resolves the targets of a condition of step `number`.
 BoundCondition bind_condition(const scenario::Condition& condition, int number,
                               RunContext& context) {
@@ -26,6 +38,9 @@ BoundCondition bind_condition(const scenario::Condition& condition, int number,
     const ClusterView& view = context.view();
     bound.events_before =
         view.events(event->type, event->by ? bound.nodes.at(&*event->by) : view.all());
+  }
+  if (const auto* message = std::get_if<scenario::MessageCondition>(&condition)) {
+    bound.watch = watch_for(*message, bound, context);
   }
   return bound;
 }

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,9 @@ class ClusterView {
   void on_acknowledged(raft::NodeId node, raft::Time now);
   void on_error_reply(node::ClientError error) { ++error_replies_[error]; }
   void on_logged(raft::NodeId node, const std::string& event) { ++events_[event][node]; }
+  // The proxy has seen the message of this watch.
+  void on_seen(std::uint64_t watch) { seen_.insert(watch); }
+  bool has_seen(std::uint64_t watch) const { return seen_.contains(watch); }
   // Message counts per type and outcome; nullopt while the proxy's answer is pending.
   void set_network_totals(std::optional<proxy::Sums> totals) {
     network_totals_ = std::move(totals);
@@ -116,6 +120,7 @@ class ClusterView {
   std::map<raft::Term, raft::NodeId> candidates_;
   std::optional<std::string> two_leaders_;
   std::map<node::ClientError, std::uint64_t> error_replies_;
+  std::set<std::uint64_t> seen_;
   std::optional<proxy::Sums> network_totals_;
 };
 

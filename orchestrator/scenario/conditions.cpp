@@ -137,6 +137,10 @@ void fields(Form& f, EventCondition& c) {
              }));
 }
 
+void fields(Form& f, MessageCondition& c) {
+  f.required("message", map("message", [&c](Form& inside) { link_fields(inside, c.link); }));
+}
+
 template <class... Conditions>
 std::vector<Alternative> alternatives(std::variant<Conditions...>& field) {
   return {alternative<Conditions>(Conditions::kWord, field, fields)...};

@@ -15,6 +15,7 @@
 
 #include "node/protocol/protocol.h"
 #include "orchestrator/scenario/target.h"
+#include "proxy/selection.h"
 #include "proxy/wire/envelope.h"
 
 namespace scenario {
@@ -163,11 +164,33 @@ struct EventCondition {
   friend bool operator==(const EventCondition&, const EventCondition&) = default;
 };
 
+// The messages of a link fault or a condition; empty means all.
+struct LinkSelector {
+  std::optional<Target> src{};
+  std::optional<Target> dst{};
+  proxy::Selection selection{};
+  friend bool operator==(const LinkSelector&, const LinkSelector&) = default;
+};
+
+// Such a message enters the network after the step has started.
+struct MessageCondition {
+  static constexpr std::string_view kWord = "message";
+  LinkSelector link{};
+
+  Targets targets() const {
+    Targets all;
+    if (link.src) all.push_back(&*link.src);
+    if (link.dst) all.push_back(&*link.dst);
+    return all;
+  }
+  friend bool operator==(const MessageCondition&, const MessageCondition&) = default;
+};
+
 using Condition =
     std::variant<LeaderCondition, TermsEqualCondition, AppliedCondition, EntryCondition,
                  ConvergedCondition, StartedElectionCondition, AcknowledgedCondition,
                  MembersCondition, SnapshotCondition, TermAtMostCondition, MessagesCondition,
-                 AffectedCondition, ErrorsCondition, EventCondition>;
+                 AffectedCondition, ErrorsCondition, EventCondition, MessageCondition>;
 
 Targets targets_of(const Condition& condition);
 

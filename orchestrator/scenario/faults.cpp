@@ -104,7 +104,9 @@ void check_has_parameter(Form& f, const Fault& fault) {
 }
 
 void kill_fields(Form& f, KillFault& kill) {
-  f.required("target", target(kill.target));
+  using Nodes = node::ProcessFault::Nodes;
+  if (kill.how.nodes == Nodes::target) f.required("target", target(kill.target));
+  if (kill.how.nodes == Nodes::one_by_one) f.optional("target", target(kill.target));
   f.optional("restart_after", maybe<Duration>(kill.restart_after, [](Duration& after) {
                return duration(after, milliseconds(0), hours(1));
              }));
@@ -115,19 +117,7 @@ Value message_name(proxy::MessageName& name) {
 }
 
 void selection_fields(Form& f, LinkFault& fault) {
-  LinkSelector& link = fault.link;
-  f.shared("messages of a fault", [&link](Form& inside) {
-    inside.optional("src", maybe<Target>(link.src, end_of_link));
-    inside.optional("dst", maybe<Target>(link.dst, end_of_link));
-    proxy::Selection& selection = link.selection;
-    const std::string names = fmt::format("{}", fmt::join(words_of(proxy::MessageName{}), ", "));
-    inside.optional("messages", list<proxy::MessageName>(selection.messages, names, message_name));
-    squall::for_each_parameter(selection, [&inside](const auto& parameter, auto& place) {
-      inside.optional(parameter.name, value_of(parameter, place));
-    });
-    const auto found = selection.contradiction().value_or(squall::Contradiction{});
-    inside.check(found.text.empty(), {found.parameter}, std::string(found.text));
-  });
+  link_fields(f, fault.link);
 }
 
 void selection_fields(Form& f, MachineFault& fault) {
@@ -176,6 +166,15 @@ void add_faults(std::vector<Alternative>& alternatives, FaultStep& step,
   (add(static_cast<const Effects*>(nullptr)), ...);
 }
 
+Alternative fault_of(const node::ProcessFault& how, FaultStep& step) {
+  const auto* kill = std::get_if<KillFault>(&step.fault);
+  return fault_of(how.name, kill != nullptr && kill->how == how, step, /*lasts=*/false,
+                  [&step, how](Form& f, bool fresh) {
+                    if (fresh) step.fault = KillFault{{.kind = Target::Kind::all}, {}, how};
+                    kill_fields(f, std::get<KillFault>(step.fault));
+                  });
+}
+
 // How later steps may use the fault's id.
 Reading::Id use_of(const FaultStep& step) {
   const auto* partition = std::get_if<PartitionFault>(&step.fault);
@@ -205,6 +204,21 @@ void register_id(Form& f, FaultStep& step) {
 
 }  // namespace
 
+void link_fields(Form& f, LinkSelector& link) {
+  f.shared("messages of a fault", [&link](Form& inside) {
+    inside.optional("src", maybe<Target>(link.src, end_of_link));
+    inside.optional("dst", maybe<Target>(link.dst, end_of_link));
+    proxy::Selection& selection = link.selection;
+    const std::string names = fmt::format("{}", fmt::join(words_of(proxy::MessageName{}), ", "));
+    inside.optional("messages", list<proxy::MessageName>(selection.messages, names, message_name));
+    squall::for_each_parameter(selection, [&inside](const auto& parameter, auto& place) {
+      inside.optional(parameter.name, value_of(parameter, place));
+    });
+    const auto found = selection.contradiction().value_or(squall::Contradiction{});
+    inside.check(found.text.empty(), {found.parameter}, std::string(found.text));
+  });
+}
+
 void partition_parameters(Form& f, proxy::Partition& partition) {
   parameter_fields(f, partition);
 }
@@ -214,7 +228,8 @@ void fault_fields(Form& f, FaultStep& step) {
   faults.push_back(fault_of<PartitionFault>("partition", step, /*lasts=*/true, partition_fields));
   faults.push_back(fault_of<SwizzleFault>("swizzle", step, /*lasts=*/true, swizzle_fields));
   add_faults<LinkFault>(faults, step, proxy::MessageFault());
-  faults.push_back(fault_of<KillFault>("kill", step, /*lasts=*/false, kill_fields));
+  for (const node::ProcessFault& how : node::kProcessFaults)
+    faults.push_back(fault_of(how, step));
   add_faults<MachineFault>(faults, step, node::MachineFault());
   f.one_word_of("fault", faults);
   register_id(f, step);

@@ -124,6 +124,9 @@ Value scenario_value(Scenario& s) {
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));
     f.optional("deliver_stale", flag(s.deliver_stale));
+    static const std::vector<Name<Scenario::LogNetwork>> kLogs = {
+        {"capped", Scenario::LogNetwork::capped}, {"all", Scenario::LogNetwork::all}};
+    f.optional("log_network", word(s.log_network, kLogs));
   });
 }
 

@@ -13,6 +13,7 @@ Value scenario_value(Scenario& field);  // a whole file
 Value cluster_value(ClusterSpec& field);
 Value step_value(Step& field);
 void fault_fields(Form& f, FaultStep& field);
+void link_fields(Form& f, LinkSelector& link);
 void partition_fields(Form& f, PartitionFault& field);
 void partition_parameters(Form& f, proxy::Partition& field);
 void swizzle_fields(Form& f, SwizzleFault& field);

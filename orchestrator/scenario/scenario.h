@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/scenario/conditions.h"
 #include "orchestrator/scenario/target.h"
@@ -83,14 +84,6 @@ struct WorkloadSpec {
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
-// How a link fault chooses messages; empty means all.
-struct LinkSelector {
-  std::optional<Target> src{};
-  std::optional<Target> dst{};
-  proxy::Selection selection{};
-  friend bool operator==(const LinkSelector&, const LinkSelector&) = default;
-};
-
 // The links from all nodes of one target to all nodes of another.
 struct TargetLink {
   Target src{};
@@ -140,9 +133,11 @@ struct LinkFault {
   friend bool operator==(const LinkFault&, const LinkFault&) = default;
 };
 
+// A fault that ends processes: kill, terminate, wipe, blackout, restart_all, rolling_restart.
 struct KillFault {
   Target target{};
   std::optional<Duration> restart_after{};
+  node::ProcessFault how = node::kProcessFaults[0];
   friend bool operator==(const KillFault&, const KillFault&) = default;
 };
 
@@ -289,6 +284,10 @@ struct Scenario {
   std::vector<std::string> checks{};  // of check_names(); empty: all checks that apply
   Duration time_limit{120'000'000};
   bool deliver_stale = false;  // deliver messages from and to incarnations that have ended
+  // Whether network.jsonl has a line for each message, or omits untouched ones after
+  // proxy::kLogCap.
+  enum class LogNetwork : std::uint8_t { capped, all };
+  LogNetwork log_network = LogNetwork::capped;
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

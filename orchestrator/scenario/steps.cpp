@@ -50,6 +50,8 @@ void expect_fields(Form& f, ExpectStep& step) {
                condition_fields(inside, step.condition);
                inside.check(!std::holds_alternative<EventCondition>(step.condition), {"event"},
                             "'event' waits for the next event: use it in wait_for or when");
+               inside.check(!std::holds_alternative<MessageCondition>(step.condition), {"message"},
+                            "'message' waits for the next message: use it in wait_for or when");
              }));
 }
 

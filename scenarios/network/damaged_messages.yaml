@@ -8,6 +8,7 @@ cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable}
-  - {fault: corrupt, id: noise, percent: 10, duration: 3s}
+  - {fault: corrupt, id: noise, percent: 10}
+  - {name: a node finds the damage, wait_for: {event: {type: discarded}, timeout: 20s}}
   - sleep: 3s
   - expect: {affected: {by: noise, at_least: 30}}

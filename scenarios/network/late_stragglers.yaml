@@ -8,6 +8,7 @@ cluster: {nodes: 5}
 workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable}
-  - {fault: delay, id: late, latency: 8ms, jitter: 10ms, distribution: pareto, correlation: 30, duration: 3s}
+  - {fault: delay, id: late, latency: 8ms, jitter: 10ms, distribution: pareto, correlation: 30}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
   - expect: {affected: {by: late, at_least: 100}}

@@ -8,6 +8,7 @@ cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:
   - wait_for: {leader: stable}
-  - {fault: loss, id: bursts, percent: 20, burst: 4, duration: 3s}
+  - {fault: loss, id: bursts, percent: 20, burst: 4}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
   - expect: {affected: {by: bursts, at_least: 50}}

@@ -12,5 +12,13 @@ steps:
   - wait_for: {affected: {by: late, at_least: 2}}
   - transfer: old+2
   - agree: {nodes: 3, times: 3}
+  - name: only the old entries make the follower answer the old leader
+    fault: hold
+    id: answers
+    src: old+1
+    dst: old
+    messages: [append_entries_reply]
   - {release: late, order: [2, 1]}
+  - wait_for: {affected: {by: answers, at_least: 2}}
+  - heal: answers
   - agree: {nodes: 3}

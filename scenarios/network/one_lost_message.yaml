@@ -4,9 +4,11 @@ version: 1
 name: one lost message
 description: A lost TimeoutNow delays a transfer of leadership, and no more.
 tags: [network, loss, transfer]
-cluster: {nodes: 3}
+cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}}
 steps:
   - wait_for: {leader: stable, as: first}
   - {fault: loss, id: lost, percent: 100, messages: [timeout_now], next: 1}
+  - transfer: {to: first+1, timeout: 100ms, may_fail: true}
+  - {name: the first attempt was in vain, expect: {leader: one, is: first}}
   - transfer: first+1
   - expect: {affected: {by: lost, at_least: 1, at_most: 1}}

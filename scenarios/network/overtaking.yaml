@@ -8,6 +8,7 @@ cluster: {nodes: 3}
 workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable}
-  - {fault: reorder, id: overtaking, percent: 50, gap: 2, latency: 15ms, duration: 3s}
+  - {fault: reorder, id: overtaking, percent: 50, gap: 2, latency: 15ms}
+  - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
   - expect: {affected: {by: overtaking, at_least: 100}}

@@ -10,4 +10,5 @@ steps:
   - wait_for: {leader: stable}
   - {fault: clog, id: jam, stall: 60ms, duration: 3s}
   - sleep: 3s
+  - {name: a free network carries 450, expect: {acknowledged: {by: all, since: jam, at_most: 300}}}
   - expect: {affected: {by: jam, at_least: 100}}

@@ -10,4 +10,5 @@ steps:
   - wait_for: {leader: stable, as: first}
   - {fault: bandwidth, id: thin, bytes_per_second: 40000, queue_bytes: 20000, src: first, duration: 3s}
   - sleep: 3s
+  - {name: a free network carries 600, expect: {acknowledged: {by: all, since: thin, at_most: 350}}}
   - expect: {affected: {by: thin, at_least: 50}}

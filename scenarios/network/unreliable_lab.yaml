@@ -5,9 +5,11 @@ name: unreliable lab
 description: The cluster still commits, as in TestFigure8Unreliable3C.
 tags: [network, lab]
 cluster: {nodes: 5, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
+workload: {clients: 2, rate: 20}
 steps:
   - {fault: unreliable, id: lossy}
   - agree: {nodes: 3, times: 5, timeout: 30s}
+  - {name: a follower misses an entry, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - {fault: long_reordering, id: late}
   - agree: {nodes: 3, times: 5, timeout: 30s}
   - expect: {affected: {by: lossy, at_least: 20}}

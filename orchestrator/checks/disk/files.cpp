@@ -170,7 +170,7 @@ class Files final : public Check {
     for (const NamedCheck& rule : rules_) {
       if (!rule.check->failed()) held.push_back(&rule);
     }
-    line.detail = *server.started;
+    line.detail.emplace<evidence::Started>(*server.started).wiped = false;
     feed_rules(line);
     line.detail =
         evidence::Recovered{voted_for, found.last, found.snapshot, found.state.digest(), 0};

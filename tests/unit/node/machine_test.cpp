@@ -53,6 +53,24 @@ TEST(Machine, a_jump_changes_the_wall_clock_only) {
   EXPECT_EQ(machine.at(13s, kOffset).wall, 13s + kOffset);
 }
 
+TEST(Machine, a_skew_moves_both_clocks_ahead_for_good) {
+  Machine machine;
+  machine.apply(SetClock{.rate = {}, .skew = 3s}, 10s);
+  EXPECT_EQ(machine.at(10s, kOffset).wall, 13s + kOffset);
+  EXPECT_LT(machine.when(12s), 10s);
+  machine.apply(SetClock{}, 11s);
+  EXPECT_EQ(machine.at(11s, kOffset).mono, 14s);
+}
+
+TEST(Machine, a_drifting_clock_reaches_its_rate_little_by_little) {
+  Machine machine;
+  machine.apply(SetClock{.rate = {2'000'000}, .drift = 8s}, 10s);
+  EXPECT_EQ(machine.at(14s, kOffset).error, 1s);
+  EXPECT_EQ(machine.at(18s, kOffset).error, 4s);
+  EXPECT_EQ(machine.at(20s, kOffset).error, 6s);
+  EXPECT_EQ(machine.when(15s), 14s);
+}
+
 // A timer armed for when(due) must fire at or after `due` on the node's clock, and at most 20 us
 // late.
 TEST(Machine, monotonic_time_never_goes_back_and_timers_are_never_early) {
@@ -63,7 +81,9 @@ TEST(Machine, monotonic_time_never_goes_back_and_timers_are_never_early) {
   raft::Time shown{};
   for (int i = 0; i < 20'000; ++i) {
     if (random.below(50) == 0) {
-      machine.apply(SetClock{random.between(rate.least.ppm, rate.most.ppm), -1s}, now);
+      machine.apply(SetClock{random.between(rate.least.ppm, rate.most.ppm), -1s,
+                             random.below(2) * 1ms, random.below(3) * 10'001us},
+                    now);
     }
     now += raft::Duration(random.below(1000));
     const Instant instant = machine.at(now, kOffset);

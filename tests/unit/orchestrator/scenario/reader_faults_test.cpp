@@ -121,14 +121,14 @@ TEST(ReaderFaults, reads_machine_faults) {
 
 TEST(ReaderFaults, rejects_machine_faults_without_effect) {
   EXPECT_THAT(step_errors({"{fault: clock, target: n1}"}),
-              ElementsAre("5:6: fault: clock needs 'rate' or 'jump'"));
+              ElementsAre("5:6: fault: clock needs 'rate' or 'jump' or 'skew' or 'drift'"));
   EXPECT_THAT(step_errors({"{fault: clock, target: n1, rate: 0}"}),
               ElementsAre(HasSubstr("expected a decimal number from 0.1 to 10")));
   EXPECT_THAT(step_errors({"{fault: clock, target: n1, jump: -25h}"}),
               ElementsAre(HasSubstr("expected a duration from -24h to 24h")));
   EXPECT_THAT(step_errors({"{fault: clock, target: n1, jump: --2s}"}), SizeIs(1));
   EXPECT_THAT(step_errors({"{fault: slow, target: n1}"}),
-              ElementsAre("5:5: fault: slow needs 'per_event'"));
+              ElementsAre("5:6: fault: slow needs 'per_event' or 'cpu_percent'"));
   EXPECT_THAT(step_errors({"{fault: slow, target: n1, per_event: -2ms}"}), SizeIs(1));
   EXPECT_THAT(step_errors({"{fault: clock, target: n1, rate: 1}"}),
               ElementsAre("5:6: fault: clock changes nothing with these values"));
@@ -140,14 +140,16 @@ TEST(ReaderFaults, rejects_invalid_faults) {
       step_errors({"{fault: kil, target: leader}"}),
       ElementsAre(
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
-          "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, pause, slow, "
+          "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, terminate, wipe, "
+          "blackout, restart_all, rolling_restart, pause, slow, "
           "clock, "
           "found 'kil'; did you mean 'kill'?"));
   EXPECT_THAT(
       step_errors({"{fault: [kill]}"}),
       ElementsAre(
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
-          "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, pause, slow, "
+          "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, terminate, wipe, "
+          "blackout, restart_all, rolling_restart, pause, slow, "
           "clock, "
           "found a list"));
   EXPECT_THAT(step_errors({"{fault: drop, percent: 5}"}),

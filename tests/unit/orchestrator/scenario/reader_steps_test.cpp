@@ -228,7 +228,7 @@ TEST(ReaderSteps, rejects_incomplete_and_contradictory_conditions) {
       step_errors({"wait_for: {timeout: 5s}"}),
       ElementsAre("5:15: wait_for needs one of leader, terms, applied, entry, converged, "
                   "started_election, acknowledged, voters, snapshot, term_at_most, messages, "
-                  "affected, errors, event"));
+                  "affected, errors, event, message"));
   EXPECT_THAT(step_errors({"wait_for: {leader: one, converged: true}"}),
               ElementsAre("5:29: wait_for has both 'leader' and 'converged': use one of them"));
   EXPECT_THAT(step_errors({"wait_for: {leadr: one}"}),

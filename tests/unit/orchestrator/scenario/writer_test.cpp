@@ -97,6 +97,7 @@ finish: {converge: true, timeout: 10s}
 checks: all
 time_limit: 120s
 deliver_stale: false
+log_network: capped
 )");
 }
 

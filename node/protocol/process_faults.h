@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Faults that end the processes of nodes. One row of kProcessFaults defines a fault for the
+// scenario language, the interpreter, the evidence and the checks.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace node {
+
+// The ways to end one process. Cluster::end() carries them out.
+enum class ProcessEnd : std::uint8_t {
+  killed,      // SIGKILL
+  terminated,  // SIGTERM: the node completes its writes and exits
+  wiped,       // SIGKILL, and the next process finds an empty disk
+};
+constexpr std::array<std::string_view, 3> words_of(ProcessEnd) {
+  return {"killed", "terminated", "wiped"};
+}
+
+struct ProcessFault {
+  enum class Nodes : std::uint8_t {
+    target,      // the nodes of `target`, at the same time
+    all,         // all nodes at the same time
+    one_by_one,  // the nodes of `target`, or all; each when the one before is ready again
+  };
+  std::string_view name;  // in scenarios and evidence
+  ProcessEnd end = ProcessEnd::killed;
+  Nodes nodes = Nodes::target;
+  bool restarts = false;  // the step starts the nodes again, and waits until they are ready
+  friend bool operator==(const ProcessFault&, const ProcessFault&) = default;
+};
+
+inline constexpr std::array kProcessFaults = {
+    ProcessFault{"kill", ProcessEnd::killed},
+    ProcessFault{"terminate", ProcessEnd::terminated},
+    ProcessFault{"wipe", ProcessEnd::wiped},
+    ProcessFault{"blackout", ProcessEnd::killed, ProcessFault::Nodes::all},
+    ProcessFault{"restart_all", ProcessEnd::terminated, ProcessFault::Nodes::all, true},
+    ProcessFault{"rolling_restart", ProcessEnd::terminated, ProcessFault::Nodes::one_by_one, true},
+};
+
+// Null if no fault of processes has this name.
+constexpr const ProcessFault* process_fault(std::string_view name) {
+  const auto* found = std::find_if(kProcessFaults.begin(), kProcessFaults.end(),
+                                   [name](const ProcessFault& one) { return one.name == name; });
+  return found == kProcessFaults.end() ? nullptr : found;
+}
+
+}  // namespace node

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Raft assumes that servers "recover from state on stable storage" (section 2). Suppose n1 commits
+// an entry with n2, and n2 loses its disk: n2 and n3 can then elect n3, which lacks the entry. No
+// implementation can prevent that, so it proves no bug.
+//
+// A wipe is harmless if the cluster no longer counts on the node: its removal is committed, every
+// node that may lead knows of it, and the wiped nodes cannot form a cluster of their own.
+#pragma once
+
+#include <optional>
+
+#include "orchestrator/replay/course.h"
+
+namespace replay {
+
+// The first node whose wipe was not harmless.
+std::optional<raft::NodeId> first_amnesiac(const Course& course);
+
+}  // namespace replay

@@ -1,0 +1,17 @@
+# The power fails in the whole data centre while clients write. No node survives, so every
+# acknowledged write must come back from the disks.
+version: 1
+name: blackout
+description: All nodes crash at once, three times, and no acknowledged write is lost.
+tags: [faults, crash]
+cluster: {nodes: 5}
+workload: {clients: 6, rate: 300}
+steps:
+  - repeat:
+      times: 3
+      steps:
+        - agree: {nodes: 5}
+        - sleep: 200ms
+        - {when: {message: {messages: [append_entries_reply], entries: some}}, fault: blackout}
+        - expect: {leader: none}
+        - restart: all

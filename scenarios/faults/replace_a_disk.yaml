@@ -1,0 +1,21 @@
+# The safe way to replace a disk: remove the node, erase it, and let it copy the state as a learner
+# before it votes again. Nobody counts on the votes and entries that it has forgotten.
+version: 1
+name: replace a disk
+description: A node that returns with an empty disk gets a snapshot and becomes a voter again.
+tags: [faults, wipe, membership]
+cluster: {nodes: 3, snapshot_threshold: 20, trailing_entries: 10}
+steps:
+  - agree: {nodes: 3, times: 25}
+  - transfer: n1
+  - expect: {messages: {type: install_snapshot, at_most: 0}}
+  - remove: n3
+  - {fault: wipe, target: n3}
+  - sleep: 200ms
+  - restart: n3
+  - add: {nodes: n3, as: learner}
+  - agree: {nodes: 3}
+  - {name: n3 needed a snapshot, expect: {messages: {type: install_snapshot, at_least: 1}}}
+  - promote: n3
+  - transfer: n3
+  - agree: {nodes: 3}

@@ -1,0 +1,17 @@
+# An upgrade: each node gets SIGTERM, and the next one follows when it is ready again. Two of three
+# nodes run at any time. Then an impatient operator restarts all nodes at once.
+version: 1
+name: rolling restart
+description: Clients are served during a rolling restart, and no restart loses a write.
+tags: [faults, restart]
+cluster: {nodes: 3}
+workload: {clients: 4, rate: 100}
+steps:
+  - wait_for: {leader: stable, as: first}
+  - {name: the leader stops in order, fault: terminate, id: stop, target: first}
+  - wait_for: {leader: one, is_not: first}
+  - restart: first
+  - {fault: rolling_restart, restart_after: 600ms}
+  - expect: {acknowledged: {by: all, since: stop, at_least: 10}}
+  - {fault: restart_all}
+  - agree: {nodes: 3}
