@@ -41,6 +41,11 @@ constexpr std::uint64_t kUnlimited = 1 << 30;  // bytes; no snapshot of a run is
 class WithinLimits final : public Check {
  public:
   void on_network(const evidence::NetworkEvent& event) override {
+    if (const auto* message = std::get_if<evidence::MessageEvent>(&event.detail)) {
+      const bool may_read = message->type == proxy::MessageType::client ||
+                            message->type == proxy::MessageType::read_index;
+      if (may_read && message->fate == evidence::MessageEvent::Fate::duplicated) ++copies_;
+    }
     const auto* total = std::get_if<evidence::TypeTotal>(&event.detail);
     if (!total || total->type == "absent") return;
     Totals& totals = totals_[total->type];
@@ -60,13 +65,8 @@ class WithinLimits final : public Check {
     if (operation.phase == evidence::Operation::Phase::invoke) {
       const std::uint64_t bytes = replay::size_of(run().requests().latest().command);
       largest_command_ = std::max(largest_command_, bytes);
-      if (operation.op != node::OpKind::get) return;
-      ++reads_;
-      reading_since_[operation.client] = operation.at;
-    } else if (const auto reading = reading_since_.find(operation.client);
-               reading != reading_since_.end()) {
-      reading_ += operation.at - reading->second;
-      reading_since_.erase(reading);
+    } else if (operation.op == node::OpKind::get) {
+      reads_ += operation.attempts;
     }
   }
 
@@ -207,7 +207,8 @@ class WithinLimits final : public Check {
     return fastest_ * static_cast<std::uint64_t>(std::max<std::int64_t>(time / interval_, 0));
   }
   std::uint64_t heartbeats() const { return intervals(led_) + leaderships_; }
-  std::uint64_t reads() const { return reads_ + intervals(reading_); }  // retries included
+  // A node can't distinguish a read from a copy that the network made of it.
+  std::uint64_t reads() const { return reads_ + copies_; }
   // The most bytes that this number of messages needs without entries and snapshot data.
   std::uint64_t overhead(std::uint64_t messages) const {
     return messages * (kMessageBytes + kMemberBytes * servers_.size());
@@ -283,9 +284,8 @@ class WithinLimits final : public Check {
   std::uint64_t elections_ = 0;
   std::uint64_t rejections_ = 0;
   std::uint64_t largest_command_ = kMessageBytes;
-  std::uint64_t reads_ = 0;
-  std::map<std::string, raft::Time> reading_since_;
-  raft::Time reading_{};  // sum over all clients
+  std::uint64_t reads_ = 0;   // each attempt of a client counts
+  std::uint64_t copies_ = 0;  // that the network made of requests that may be reads
 
   std::uint64_t transfers_ = 0;  // snapshots sent to one node
   std::uint64_t largest_snapshot_ = 0;

@@ -91,6 +91,7 @@ squall::Result<void> read_operation(Fields& f, Operation& event) {
   if (f.has("since")) event.since = f.index("since");
   const bool failed = event.phase == Phase::fail || event.phase == Phase::info;
   if (failed && f.has("error")) event.error = read_error(f);
+  event.attempts = f.has("attempts") ? f.number("attempts") : 1;
   return {};
 }
 
@@ -123,6 +124,7 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
   if (event.phase == Phase::ok) write_reply(line, event);
   if (event.since) line.field("since", event.since->value);
   if (event.error) line.field("error", node::name_of(*event.error));
+  if (event.attempts > 1) line.field("attempts", event.attempts);
   line.end_line();
 }
 

@@ -191,6 +191,7 @@ struct Operation {
   // An outcome has it only if the client repeated the request with a higher one.
   std::optional<raft::Index> since;
   std::optional<node::ClientError> error;  // fail and info: the last error, if a node answered
+  std::uint64_t attempts = 1;              // of an outcome: how often the client sent the request
 };
 const char* name_of(Operation::Phase phase);
 

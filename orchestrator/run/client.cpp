@@ -32,6 +32,7 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
   round_robin_ = target_;
   since_ = known_;
   renewed_ = false;
+  attempts_ = 0;
   pending_attempts_ = 0;
   redirects_ = 0;
   back_off_ = kFirstBackOff;
@@ -44,6 +45,7 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
 void Client::send_request(raft::Time now, ClientOutput& out) {
   state_ = State::waiting;
   deadline_ = now + settings_.request_timeout;
+  ++attempts_;
   ++pending_attempts_;
   out.requests.push_back(
       {target_, {settings_.name, request_, operation_, since_}, settings_.through_proxy});
@@ -145,6 +147,8 @@ evidence::Operation Client::event(Phase phase, raft::Time now) const {
   if (phase == Phase::invoke) {
     event.value = operation_.value;
     event.expected = operation_.expected;
+  } else {
+    event.attempts = attempts_;
   }
   const bool has_since = phase == Phase::invoke || renewed_;
   if (has_since && since_ != raft::Index{}) event.since = since_;

@@ -73,6 +73,7 @@ class Client {
   bool renewed_ = false;      // since_ was raised after the session had expired
   std::uint64_t request_ = 0;
   node::Operation operation_;
+  std::uint64_t attempts_ = 0;
   unsigned pending_attempts_ = 0;  // attempts that may take effect, or already did
   unsigned redirects_ = 0;         // followed since the last pause
   raft::Duration back_off_{};

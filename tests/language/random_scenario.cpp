@@ -41,8 +41,7 @@ constexpr Limits kShort[] = {
     {"per_event", 0, 5},
     {"latency", 0, 200},
     {"sleep", 50, 500},
-    // within_limits expects that a client repeats a read at most once per heartbeat interval.
-    {"request_timeout", 50, 1500},
+    {"request_timeout", 1, 1500},
 };
 constexpr Limits kShortDuration{"", 0, 1500};
 constexpr Limits kShortNumber{"", 0, 300};

@@ -97,5 +97,17 @@ finish: {timeout: 3s}
   }
 }
 
+// Each attempt of a read makes a follower ask its leader.
+TEST_F(FairVerdict, impatient_clients_explain_the_messages_that_they_cause) {
+  const FinishedRun impatient = run(R"(cluster: {nodes: 3}
+workload: {clients: 4, rate: 50, mix: {read: 9, put: 1}, request_timeout: 1ms}
+steps:
+  - wait_for: {leader: stable}
+  - {fault: delay, latency: 30ms}
+  - sleep: 2s
+)");
+  EXPECT_EQ(impatient.exit_code, kPass) << impatient.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
