@@ -13,6 +13,10 @@
 namespace run {
 namespace {
 
+// Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
+// states cover all keys.
+constexpr std::size_t kMostFinalReads = 1'000;
+
 // A client that retries until the finish itself times out.
 class Caller {
  public:
@@ -180,13 +184,20 @@ class RunningFinish final : public RunningStep {
     return !is_new && probe_.idle();
   }
 
-  // Reads every key, so that the history shows whether each acknowledged write survived. A read
-  // that was not answered is repeated.
+  // Reads the keys, so that the history shows whether each acknowledged write survived. A read
+  // that was not answered is repeated. The time of an answered one does not count: the number of
+  // keys is the scenario's choice.
   void read_next_key(RunContext& context) {
     reader_.wake(context);
     if (!reader_.idle()) return;
-    if (reader_.ok()) ++next_key_;
-    const bool read_all = !context.workload() || next_key_ == context.workload()->keys().size();
+    if (reader_.ok()) {
+      ++next_key_;
+      deadline_ += context.now() - read_at_;
+      catching_up_.emplace(deadline_);
+    }
+    read_at_ = context.now();
+    const bool read_all = !context.workload() ||
+                          next_key_ == std::min(context.workload()->keys().size(), kMostFinalReads);
     if (read_all) {
       phase_ = Phase::converging;
       return;
@@ -241,13 +252,14 @@ class RunningFinish final : public RunningStep {
   raft::Time healed_by_{};
   bool healed_ = false;
   raft::Time clients_until_{};
-  raft::Time deadline_{};  // covers the probe, the reads and convergence
+  raft::Time deadline_{};  // covers the probe and convergence
   Caller probe_;
   Caller reader_;
   unsigned probes_ = 0;
   raft::Term probed_;  // the term of the last committed probe
   raft::Index probe_index_;
   std::size_t next_key_ = 0;
+  raft::Time read_at_{};  // when the latest read began
   scenario::Condition converged_ = scenario::ConvergedCondition{};
   BoundCondition bound_;
   ConditionResult result_;

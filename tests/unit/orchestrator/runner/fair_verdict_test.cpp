@@ -109,5 +109,14 @@ steps:
   EXPECT_EQ(impatient.exit_code, kPass) << impatient.reason.line;
 }
 
+TEST_F(FairVerdict, the_final_reads_of_many_keys_do_not_use_up_the_time_to_converge) {
+  const FinishedRun many = run(R"(cluster: {nodes: 3}
+workload: {keys: 100000}
+steps: [{sleep: 1s}]
+finish: {timeout: 200ms}
+)");
+  EXPECT_EQ(many.exit_code, kPass) << many.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
