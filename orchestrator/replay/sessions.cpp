@@ -23,16 +23,28 @@ evidence::Effect Sessions::admit(const std::string& client, std::uint64_t reques
   return evidence::Effect::effective;
 }
 
+// Sorts the sessions once for many evictions. A session that is used or begun after that is newer
+// than all others in the list, so the list need not know of it.
 void Sessions::forget_oldest() {
-  const auto oldest = std::min_element(
-      sessions_.begin(), sessions_.end(),
-      [](const auto& a, const auto& b) { return a.second.last_index < b.second.last_index; });
-  forgotten_up_to_ = oldest->second.last_index;
-  sessions_.erase(oldest);
+  for (;;) {
+    if (by_age_.empty()) {
+      for (const auto& [client, session] : sessions_)
+        by_age_.emplace_back(session.last_index, client);
+      std::sort(by_age_.rbegin(), by_age_.rend());
+    }
+    const auto [index, client] = std::move(by_age_.back());
+    by_age_.pop_back();
+    const auto oldest = sessions_.find(client);
+    if (oldest->second.last_index != index) continue;
+    forgotten_up_to_ = index;
+    sessions_.erase(oldest);
+    return;
+  }
 }
 
 void Sessions::load(std::map<std::string, Session> sessions, raft::Index forgotten_up_to) {
   sessions_ = std::move(sessions);
+  by_age_.clear();
   forgotten_up_to_ = forgotten_up_to;
 }
 

@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "orchestrator/evidence/events.h"
 
@@ -41,6 +43,7 @@ class Sessions {
 
   std::uint64_t most_ = 0;
   std::map<std::string, Session> sessions_;
+  std::vector<std::pair<raft::Index, std::string>> by_age_;  // last index and client; oldest last
   raft::Index forgotten_up_to_;
 };
 

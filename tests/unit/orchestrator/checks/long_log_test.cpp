@@ -7,6 +7,7 @@
 
 #include "orchestrator/checks/check.h"
 #include "orchestrator/replay/log_bytes.h"
+#include "orchestrator/replay/sessions.h"
 
 namespace checks {
 namespace {
@@ -119,6 +120,25 @@ TEST_F(LongLogTest, is_judged_in_seconds) {
     const CheckResult result = check.check->finish(check.name, {});
     EXPECT_EQ(result.verdict, Verdict::pass) << check.name << ": " << result.message;
   }
+}
+
+// With a search for each eviction, this would take ten billion steps and exceed the test's timeout.
+TEST(ManySessions, are_evicted_in_the_order_of_their_last_use) {
+  constexpr std::uint64_t kMost = 100'000;
+  replay::Sessions sessions;
+  sessions.limit(kMost);
+  raft::Index index;
+  const auto use = [&](std::uint64_t client, std::uint64_t request) {
+    ++index;
+    sessions.admit(std::to_string(client), request, index, index);
+  };
+  for (std::uint64_t client = 1; client < 2 * kMost; ++client) {
+    use(client, 1);
+    if (client == kMost + 1) use(2, 2);
+  }
+  EXPECT_EQ(sessions.all().size(), kMost);
+  EXPECT_TRUE(sessions.all().contains("2"));
+  EXPECT_EQ(sessions.forgotten_up_to(), raft::Index{kMost});
 }
 
 }  // namespace
