@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ctime>
 #include <memory>
 #include <optional>
 #include <system_error>
@@ -61,6 +62,19 @@ class Watcher final : public run::RunObserver {
   }
   void on_evidence_written(raft::Time before) override { judge().read_before(before); }
   bool violation_found() override { return !judge().wait().look().empty(); }
+  bool too_costly() override {
+    constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event
+    return affordable_until_ && ++events_ % kEventsPerLook == 0 &&
+           std::clock() > *affordable_until_;
+  }
+
+  // Processor time does not depend on the machine's load. A short limit is raised, so that ordinary
+  // scenarios never reach it, even in a build with sanitizers.
+  void limit_processor_time(raft::Duration limit) {
+    constexpr std::chrono::seconds kLeast{30};
+    const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kLeast);
+    affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
+  }
 
   // Call it once, after the run.
   checks::Result result() { return judge().wait().finish(); }
@@ -79,6 +93,8 @@ class Watcher final : public run::RunObserver {
   report::ConsoleLog& console_;
   evidence::Observer* guest_;
   std::optional<ReadAhead> judge_;
+  std::optional<std::clock_t> affordable_until_;
+  unsigned events_ = 0;
 };
 
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected
@@ -114,6 +130,7 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   // Checking the disks would double the cost of a simulated run, and soaks make thousands of them.
   Watcher watcher(run.folder, options.simulate ? checks::Depth::evidence : checks::Depth::files,
                   console, options.observer);
+  if (options.simulate) watcher.limit_processor_time(scenario.time_limit);
   run::Runner runner(scenario, *cluster, run.folder, origin_of(options), watcher);
   const int signal = runner.run(options.fork);
   run.tally = runner.tally();

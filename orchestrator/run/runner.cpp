@@ -83,7 +83,8 @@ void Runner::handle_next_event() {
   const raft::Time deadline = std::min({wanted, next_check_, fork_ ? began_ + fork_->at : limit});
   const cluster::Event event = cluster_.next(deadline);
   const raft::Time now = cluster_.now();
-  if (now > deadline + kStallLimit) record({Stalled{(now - deadline).count()}}, now);
+  const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
+  if (late > kStallLimit) record({Stalled{late.count()}}, now);
   note_signal(event);
   if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
     perform(interpreter_.on_event(event, now), now);
@@ -95,6 +96,13 @@ void Runner::handle_next_event() {
   }
   if (now >= limit && !interpreter_.finished()) {
     perform(interpreter_.stop(RunEnded::Reason::time_limit, now), now);
+  }
+  if (!interpreter_.finished() && observer_.too_costly()) {
+    record({Expectation{0, 0, "the simulation needs no more processor time than the time_limit",
+                        false, "it needs more; raise the limit, or use fewer nodes or requests",
+                        Expectation::About::scenario}},
+           now);
+    perform(interpreter_.stop(RunEnded::Reason::expectation_failed, now), now);
   }
   observer_.on_progress(interpreter_.counts(), now - began_);
 }

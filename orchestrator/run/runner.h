@@ -33,6 +33,9 @@ class RunObserver {
   // Called about once a second, after all evidence so far was written to the files. Returning true
   // ends the run: a check has failed, and no later event can change that.
   virtual bool violation_found() = 0;
+  // Called after each event. Returning true ends the run as its time limit does: virtual time alone
+  // does not limit a simulation of 101 nodes that handle a million requests a second.
+  virtual bool too_costly() { return false; }
 };
 
 // Counters for the summary of a run.
@@ -87,6 +90,7 @@ class Runner {
   raft::Time written_at_{};
   unsigned events_since_written_ = 0;
   std::optional<Fork> fork_;  // until it is reached
+  raft::Time last_turn_{};  // when the previous event was handled
   int signal_ = 0;
   Tally tally_;
 };

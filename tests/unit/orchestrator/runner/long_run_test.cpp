@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The memory of a run does not depend on its length.
+// The memory of a run does not depend on its length, and its time limit also limits its cost.
 #include <fstream>
 
 #include <fmt/format.h>
@@ -13,17 +13,18 @@
 namespace commands {
 namespace {
 
-// Runs squall in a process of its own, and returns the most memory that it had, in MB.
-long peak_memory(const std::filesystem::path& folder, unsigned seconds) {
+struct Ended {
+  int exit_code = -1;
+  long megabytes = 0;  // the most memory that it had
+  long seconds = 0;    // of processor time
+};
+
+// Simulates the scenario in a process of its own.
+Ended simulate(const std::string& text) {
+  const cluster::TemporaryFolder temporary;
+  const std::filesystem::path folder = temporary.path();
   const std::filesystem::path scenario = folder / "long.yaml";
-  std::ofstream(scenario) << fmt::format(R"(version: 1
-name: long
-time_limit: 1h
-cluster: {{nodes: 3}}
-workload: {{clients: 16, rate: 1000}}
-steps: [{{sleep: {}s}}]
-)",
-                                         seconds);
+  std::ofstream(scenario) << "version: 1\nname: long\n" << text;
   const pid_t child = ::fork();
   if (child == 0) {
     ::execl(SQUALL_BINARY, "squall", "run", "--simulate", "--keep", "never", "--out",
@@ -33,16 +34,36 @@ steps: [{{sleep: {}s}}]
   int status = 0;
   rusage usage{};
   EXPECT_EQ(::wait4(child, &status, 0, &usage), child);
-  EXPECT_EQ(status, 0);
-  return usage.ru_maxrss / 1024;
+  return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, usage.ru_maxrss / 1024,
+          usage.ru_utime.tv_sec};
+}
+
+long peak_memory(unsigned seconds) {
+  const Ended ended = simulate(fmt::format(R"(time_limit: 1h
+cluster: {{nodes: 3}}
+workload: {{clients: 16, rate: 1000}}
+steps: [{{sleep: {}s}}]
+)",
+                                           seconds));
+  EXPECT_EQ(ended.exit_code, 0);
+  return ended.megabytes;
 }
 
 TEST(LongRun, needs_no_more_memory_than_a_short_one) {
-  const cluster::TemporaryFolder folder;
-  const long short_run = peak_memory(folder.path(), 200);
-  const long long_run = peak_memory(folder.path(), 800);
+  const long short_run = peak_memory(200);
+  const long long_run = peak_memory(800);
   EXPECT_LT(long_run, short_run + 40);
   EXPECT_LT(long_run, 400);
+}
+
+TEST(LongRun, of_the_most_nodes_and_clients_ends_with_a_verdict) {
+  const Ended ended = simulate(R"(time_limit: 30s
+cluster: {nodes: 101}
+workload: {clients: 1000, rate: 1000000, keys: 1000000}
+steps: [{sleep: 20s}]
+)");
+  EXPECT_EQ(ended.exit_code, 2);
+  EXPECT_LT(ended.seconds, 120);
 }
 
 }  // namespace
