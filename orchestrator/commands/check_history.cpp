@@ -11,9 +11,13 @@
 #include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
 #include "orchestrator/commands/run_again.h"
+#include "orchestrator/evidence/line_reader.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
 #include "orchestrator/report/history_result.h"
 #include "orchestrator/report/printable.h"
+#include "proxy/edge/log_file.h"
+#include "proxy/wire/log_line.h"
 
 namespace commands {
 namespace {
@@ -29,11 +33,47 @@ std::chrono::microseconds timed(Act&& act) {
                                                                began);
 }
 
+// The history of a long run consists of parts, most of them compressed.
+squall::Result<std::vector<linearizability::HistoryFile>> open_parts(
+    const std::filesystem::path& log) {
+  std::vector<linearizability::HistoryFile> files{{log.string(), {}}};
+  evidence::LineReader lines(log);
+  while (const auto line = lines.next())
+    files.front().text.append(*line) += '\n';
+  if (!lines.problem().empty()) return squall::Error{lines.problem()};
+  return files;
+}
+
+// A warning if the text has the numbered lines that squall writes, and one is missing or changed.
+std::optional<std::string> damage_in(std::string_view text) {
+  std::uint64_t expected = 1;
+  for (std::size_t end; (end = text.find('\n')) != text.npos;
+       text.remove_prefix(end + 1), ++expected) {
+    const std::string_view line = text.substr(0, end);
+    if (expected == 1 && !proxy::number_at_end(line)) break;
+    const auto number = proxy::number_of_log_line(line);
+    if (number && *number == expected) continue;
+    return fmt::format(
+        "Line {} is not the one that squall wrote there. The verdict is about this file, not about "
+        "the run.",
+        expected);
+  }
+  return std::nullopt;
+}
+
 squall::Result<ReadHistory> read(const std::filesystem::path& path,
                                  const linearizability::ReadOptions& options) {
-  const auto files = linearizability::open_history(path);
+  std::error_code none;
+  const auto log =
+      std::filesystem::is_directory(path, none) ? evidence::RunFolder{path}.history_log() : path;
+  const auto files = proxy::is_log_part_finished(log.string(), 1)
+                         ? open_parts(log)
+                         : linearizability::open_history(path);
   if (!files) return squall::Error{files.error()};
-  return linearizability::read_history(*files, options);
+  auto history = linearizability::read_history(*files, options);
+  const auto damage = damage_in(files->front().text);
+  if (history && damage) history->notes.push_back(*damage);
+  return history;
 }
 
 // Suggests an initial value if the first reads saw one that nobody wrote. The history is judged

@@ -12,6 +12,8 @@
 #include <gmock/gmock.h>
 #include <unistd.h>
 
+#include "proxy/wire/log_line.h"
+
 namespace commands {
 namespace {
 
@@ -218,6 +220,26 @@ TEST_F(CheckHistoryTest, a_log_order_that_contradicts_the_answers_is_reported) {
                           HasSubstr("  zones"), HasSubstr("\npass: ")));
   EXPECT_EQ(run(put("c1", "a", 1) + put("c2", "b", 2)), 0);
   EXPECT_THAT(out_, AllOf(HasSubstr("  witness"), Not(HasSubstr("does not explain"))));
+}
+
+TEST_F(CheckHistoryTest, all_parts_of_a_long_log_are_read) {
+  file("run/history.jsonl.0001", kWrite);
+  const auto last = file("run/history.jsonl", "[1 :invoke :read nil]\n[1 :ok :read 1]\n");
+  for (const auto& path : {last, last.parent_path()}) {
+    options_.files = {path};
+    EXPECT_EQ(run(), 0) << out_ << err_;
+    EXPECT_THAT(out_, HasSubstr("2 operations"));
+  }
+}
+
+TEST_F(CheckHistoryTest, missing_lines_of_a_run_are_reported) {
+  const std::string get =
+      R"({"time":"t","mono_us":1,"client":"c1","request":1,"op":"get","key":"k",)";
+  std::string text;
+  proxy::append_log_line(text, get + R"("event":"invoke"})", 1);
+  proxy::append_log_line(text, get + R"("event":"ok","value":"c2.1"})", 4);
+  run(text);
+  EXPECT_THAT(out_, HasSubstr("Line 2 is not the one")) << err_;
 }
 
 }  // namespace
