@@ -11,7 +11,7 @@
 //
 // The bytes of each type are limited in the same way. No more replies are sent than requests were
 // delivered. A node takes a snapshot whenever it has applied `snapshot_threshold` entries since the
-// last one.
+// last one. settings_kept.h judges the other numbers in its settings.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -19,6 +19,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
+#include "orchestrator/checks/settings_kept.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/replay/log_bytes.h"
 
@@ -54,6 +55,7 @@ class WithinLimits final : public Check {
   }
 
   void on_fault(const evidence::FaultEvent& event) override {
+    settings_.on_fault(event);
     if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
       if (fault->fault == "clock") fastest_ = kFastestClock;
     } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
@@ -71,12 +73,14 @@ class WithinLimits final : public Check {
   }
 
   void on_node(const evidence::NodeEvent& event) override {
+    settings_.on_node(event, run().node(event.node));
     std::visit([&](const auto& detail) { on_event(servers_[event.node], event, detail); },
                event.detail);
   }
 
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
+    if (const auto breach = settings_.breach()) violated(breach->message, breach->lines);
     Conclusion conclusion;
     conclusion.applies = !totals_.empty() && interval_ > raft::Time{};
     if (!conclusion.applies) return conclusion;
@@ -90,6 +94,7 @@ class WithinLimits final : public Check {
     judge_reads();
     for (const auto& [type, totals] : totals_)
       judge_replies(type, totals);
+    judge_heartbeats();
     conclusion.saw = fmt::format(
         "{} for {}, {} and {}; at most {} applied since a snapshot",
         evidence::count(sent_, "message"), evidence::count(heartbeats(), "heartbeat"),
@@ -218,6 +223,20 @@ class WithinLimits final : public Check {
     judge("append_entries", others() * (heartbeats() + entries_ + rejections_ + reads()),
           others() * entries_ * largest_command_);
   }
+  // Any request of a leader serves as a heartbeat.
+  void judge_heartbeats() {
+    const Totals& appends = totals_["append_entries"];
+    const std::uint64_t sent =
+        appends.requests.messages + totals_["install_snapshot"].requests.messages;
+    const std::uint64_t owed = settings_.heartbeats_owed();
+    if (2 * sent + kAllowance >= owed) return;
+    violated(
+        fmt::format(
+            "Leaders (Figure 2, section 5.2): repeat heartbeats during idle periods to prevent "
+            "election timeouts. The leaders sent {}, but their heartbeat_interval needs {}.",
+            evidence::count(sent, "message"), evidence::grouped(owed)),
+        {appends.requests_at});
+  }
   void judge_snapshots() {
     const std::uint64_t chunks =
         largest_snapshot_ / std::max<std::uint64_t>(smallest_chunk_, 1) + 2;
@@ -270,6 +289,7 @@ class WithinLimits final : public Check {
             totals.replies_at);
   }
 
+  SettingsKept settings_;
   std::map<std::string, Totals> totals_;  // by type
   replay::ByNode<Server> servers_;
   std::map<Process, raft::Time> exits_;

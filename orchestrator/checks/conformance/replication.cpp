@@ -58,6 +58,9 @@ void guard_own_entries(Judge& judge, const State& s, const evidence::NodeEvent& 
       follows<evidence::RoleChanged>(s, event) || follows<evidence::CommitAdvanced>(s, event);
   judge.require(own && e.entries.size() == 1, kAppendOnly,
                 "no client requested the entry, and it is neither a new leader's no-op nor C_new");
+  judge.require(
+      s.due != Due::nothing || s.members() == nullptr || !follows<evidence::RoleChanged>(s, event),
+      kAppendOnly, "it appends a no-op although noop_on_election is false");
 }
 
 void guard_leaders_entries(Judge& judge, const State& s, const evidence::NodeEvent& event,
