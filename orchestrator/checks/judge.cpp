@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/check.h"
+#include "orchestrator/checks/consistency/comparison.h"
 #include "orchestrator/checks/disk/files.h"
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
@@ -40,6 +41,7 @@ class Judge::Impl final : public evidence::Observer {
     facts_.on_fault(event);
     if (checks_.empty()) choose_checks();
     note_wipe(event);
+    if (event.where.line == 1) choose_comparisons();
     replay_.on_fault(event);
     notify_checks(&evidence::Observer::on_fault, event);
   }
@@ -73,8 +75,9 @@ class Judge::Impl final : public evidence::Observer {
     look();
     const evidence::Damage damage = reader_.damage();
     const std::string gap = damage.found.empty() ? facts_.gap() : damage.found.front();
-    const std::string contradiction =
+    std::string contradiction =
         gap.empty() ? facts_.contradiction(reader_.client_without_outcome()) : "";
+    if (gap.empty() && contradiction.empty()) contradiction = first_of(of_harness_);
     const std::string unsound = gap.empty() ? contradiction : gap;
     const auto conclude = [&](const NamedCheck& c) {
       return excuse_amnesia(
@@ -84,7 +87,8 @@ class Judge::Impl final : public evidence::Observer {
     for (const NamedCheck& c : checks_)
       result.checks.push_back(conclude(c));
     result.verdict = overall(result.checks);
-    const std::string problem = unsound.empty() ? facts_.cut_short(result.verdict) : unsound;
+    std::string problem = unsound.empty() ? facts_.cut_short(result.verdict) : unsound;
+    if (problem.empty()) problem = first_of(of_nodes_);
     for (const NamedCheck& c : mandatory_)
       add(result, conclude(c));
     if (!unknown_check_.empty()) {
@@ -134,6 +138,25 @@ class Judge::Impl final : public evidence::Observer {
     return result;
   }
 
+  // Evidence that names no kind of node was written by another tool, which may log less.
+  void choose_comparisons() {
+    const auto& started = facts_.started();
+    if (!started || started->kind.empty()) return;
+    of_harness_.push_back(compare_course());
+    of_harness_.push_back(compare_processes());
+    of_harness_.push_back(compare_rules());
+    if (!started->is_squall_node()) return;
+    of_nodes_.push_back(compare_answers(replay_));
+    of_nodes_.push_back(compare_receipts());
+    of_nodes_.push_back(compare_stalls());
+  }
+
+  static std::string first_of(const std::vector<std::unique_ptr<Comparison>>& comparisons) {
+    for (const auto& comparison : comparisons)
+      if (const std::string& found = comparison->finish(); !found.empty()) return found;
+    return {};
+  }
+
   template <class Event>
   void notify_checks(void (evidence::Observer::*on_event)(const Event&), const Event& event) {
     if (guest_) (guest_->*on_event)(event);
@@ -141,6 +164,10 @@ class Judge::Impl final : public evidence::Observer {
       (c.check.get()->*on_event)(event);
     for (NamedCheck& c : mandatory_)
       (c.check.get()->*on_event)(event);
+    for (const auto& comparison : of_harness_)
+      (comparison.get()->*on_event)(event);
+    for (const auto& comparison : of_nodes_)
+      (comparison.get()->*on_event)(event);
   }
 
   // Adds a result that can make the verdict worse, but never turn it into a pass. For example, that
@@ -158,6 +185,8 @@ class Judge::Impl final : public evidence::Observer {
   replay::Replay replay_;
   std::vector<NamedCheck> checks_;
   std::vector<NamedCheck> mandatory_ = make_mandatory_checks(replay_);
+  std::vector<std::unique_ptr<Comparison>> of_harness_;
+  std::vector<std::unique_ptr<Comparison>> of_nodes_;
   std::vector<std::string> failed_;
   std::optional<std::vector<std::string>> failed_before_wipe_;  // nullopt: no node was wiped
   std::string unknown_check_;
