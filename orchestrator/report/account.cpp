@@ -20,7 +20,7 @@ using checks::CheckResult;
 using checks::Verdict;
 
 constexpr std::size_t kNameColumn = 11;  // after "  unknown  "
-constexpr std::size_t kReasonLines = 8;
+constexpr std::size_t kReasonLines = 14;
 constexpr std::size_t kMostConsequences = 3;
 
 std::vector<const CheckResult*> with_verdict(const checks::Result& result, Verdict verdict) {
@@ -50,6 +50,13 @@ struct Problem {
   }
 };
 
+// An impossible step, a node that was ended from outside or damaged evidence leaves other checks
+// with nothing to judge. The reader needs the cause.
+std::ptrdiff_t rank_of_unknown(const CheckResult* check) {
+  constexpr std::string_view kCauses[] = {"expectations", "no_crash", "evidence"};
+  return std::find(std::begin(kCauses), std::end(kCauses), check->name) - std::begin(kCauses);
+}
+
 // The failures in the order of their first wrong lines, then the unknown verdicts.
 std::vector<Problem> problems(const checks::Result& result, const std::filesystem::path& folder) {
   std::vector<Problem> found;
@@ -67,9 +74,14 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
     }
   }
   std::stable_sort(found.begin(), found.end(), [](const Problem& a, const Problem& b) {
-    return a.at.value_or(raft::Duration::max()) < b.at.value_or(raft::Duration::max());
+    if (!a.at || !b.at) return a.at.has_value() && !b.at;
+    return std::pair(*a.at, a.check->lines.front()) < std::pair(*b.at, b.check->lines.front());
   });
-  for (const CheckResult* check : with_verdict(result, Verdict::unknown))
+  std::vector<const CheckResult*> unknown = with_verdict(result, Verdict::unknown);
+  std::stable_sort(unknown.begin(), unknown.end(), [](const CheckResult* a, const CheckResult* b) {
+    return rank_of_unknown(a) < rank_of_unknown(b);
+  });
+  for (const CheckResult* check : unknown)
     found.push_back({check});
   return found;
 }

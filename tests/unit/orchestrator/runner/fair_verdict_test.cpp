@@ -70,6 +70,7 @@ steps:
   - {fault: kill, target: leader}
 )");
   EXPECT_EQ(vain.exit_code, kUnknown) << vain.error;
+  EXPECT_THAT(vain.reason.line, HasSubstr("expectations: The scenario could not go on"));
   const FinishedRun in_vain_too = run(R"(cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
