@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/commands/as_written.h"
 #include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
 #include "orchestrator/report/account.h"
@@ -14,6 +15,18 @@
 #include "orchestrator/report/result.h"
 
 namespace commands {
+
+checks::Result judge_again(const std::filesystem::path& folder, checks::Depth depth) {
+  checks::Result result = checks::judge(folder, depth);
+  const auto add = [&result](const char* name, const std::string& contradiction) {
+    if (contradiction.empty()) return;
+    result.checks.push_back({name, checks::Verdict::unknown, {}, contradiction, {}});
+    if (result.verdict == checks::Verdict::pass) result.verdict = checks::Verdict::unknown;
+  };
+  add("result", report::contradiction_in_result(folder, result));
+  add("scenario", contradiction_in_scenario(folder));
+  return result;
+}
 
 int check(const CheckOptions& options) {
   checks::Result result;
@@ -24,12 +37,7 @@ int check(const CheckOptions& options) {
       return kUsage;
     }
     folder = std::filesystem::canonical(folder);  // runs/latest will soon be another run
-    result = checks::judge(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
-    const std::string differs = report::contradiction_in_result(folder, result);
-    if (!differs.empty()) {
-      result.checks.push_back({"result", checks::Verdict::unknown, {}, differs, {}});
-      if (result.verdict == checks::Verdict::pass) result.verdict = checks::Verdict::unknown;
-    }
+    result = judge_again(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall check: {}\n", report::printable(error.what()));
     return kUsage;

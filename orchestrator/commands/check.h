@@ -4,6 +4,8 @@
 
 #include <filesystem>
 
+#include "orchestrator/checks/judge.h"
+
 namespace commands {
 
 struct CheckOptions {
@@ -12,6 +14,10 @@ struct CheckOptions {
   bool no_color = false;
   bool json = false;  // print the line of result.json instead of the table
 };
+
+// Judges the run, and compares it with its result.json and its scenario.yaml. Throws
+// std::runtime_error if the folder holds no run.
+checks::Result judge_again(const std::filesystem::path& folder, checks::Depth depth);
 
 // Returns the exit code of the verdict, or 4 if the folder holds no run.
 int check(const CheckOptions& options);

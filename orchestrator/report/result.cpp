@@ -71,6 +71,18 @@ std::string deciding_check(json::JsonValue list) {
   return unknown;
 }
 
+bool is_of_same_run(json::JsonValue written, const checks::Result& result) {
+  evidence::Fields f(written);
+  evidence::Fields numbers = f.nested("numbers");
+  return f.text("scenario") == result.scenario && f.number("seed") == result.seed &&
+         f.text("cluster") == result.cluster && f.text("commit") == result.commit &&
+         f.text("run_again") == result.run_again &&
+         numbers.number("peers") == result.numbers.peers &&
+         numbers.number("messages") == result.numbers.messages &&
+         numbers.number("bytes") == result.numbers.bytes &&
+         numbers.number("committed") == result.numbers.committed;
+}
+
 }  // namespace
 
 std::string verdict_text(Verdict verdict, std::size_t width, bool colour) {
@@ -166,11 +178,14 @@ std::string contradiction_in_result(const std::filesystem::path& folder,
                          checks::name_of(*verdict), name, checks::name_of(now->verdict));
     }
   }
+  if (!is_of_same_run(record.root(), result))
+    return "result.json describes another run than the evidence";
   // A run may be unknown although no check is, because none of its scenario's checks applied.
   const auto verdict = verdict_of(record.root());
   const Verdict follows = checks::overall(written);
   const bool agrees =
-      verdict == follows || (verdict == Verdict::unknown && follows == Verdict::pass);
+      verdict == follows ||
+      (verdict == Verdict::unknown && follows == Verdict::pass && result.verdict != Verdict::pass);
   return agrees ? "" : "the verdict in result.json does not follow from its checks";
 }
 

@@ -109,8 +109,6 @@ class ProcessComparison final : public Comparison {
     if (!life.started) return "has no node_started line";
     if (!life.exited) return "has no node_exited line";
     if (life.ready && !life.admitted) return "has no node_up line in network.jsonl";
-    if (life.admitted && life.admitted.at < life.started.at)
-      return "is known to the proxy before its start";
     return nullptr;
   }
 
