@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a simulated soak, kills hit unfinished writes often enough that entries are lost and records
-// are torn.
+// A simulated kill that hits unfinished writes loses entries and tears records.
 #include <string>
 
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/run_scenario.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 
@@ -45,25 +44,35 @@ void count(const std::string& log, Restarts& restarts) {
   }
 }
 
-TEST(CrashImages, occur_in_a_soak) {
+// A kill can only lose entries during a sync, which takes 0.2 ms. At 100 writes a second that is
+// one kill in fifty, too few to count on. These clients keep the disks busy.
+TEST(CrashImages, lose_and_tear_the_writes_of_a_busy_node) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
+  const auto read = scenario::read_scenario(std::string_view(R"(version: 1
+name: busy disks
+cluster: {nodes: 3, heartbeat_interval: 2ms, snapshot_threshold: 500}
+workload: {clients: 4, rate: 0, mix: {put: 1}}
+steps:
+  - wait_for: {leader: stable, as: first}
+  - sleep: 100ms
+  - repeat:
+      times: 120
+      steps: [{fault: kill, target: first+1}, {restart: all}, {sleep: 5ms}]
+)"),
+                                            "busy.yaml");
+  const FinishedRun run = run_scenario(std::get<scenario::Scenario>(read),
+                                       {true, false, folder.path(), Keep::always, "again"}, silent);
+  EXPECT_EQ(run.exit_code, kPass) << run.error << run.reason.line;
   Restarts restarts;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    const FinishedRun run =
-        run_scenario(search::generate_scenario(seed),
-                     {true, false, folder.path(), Keep::always, "again"}, silent);
-    EXPECT_EQ(run.exit_code, kPass) << "seed " << seed << ' ' << run.error;
-    for (const auto& [name, text] : files_in(run.folder)) {
-      if (name.rfind("nodes/", 0) == 0) count(text, restarts);
-    }
-    std::filesystem::remove_all(run.folder);
+  for (const auto& [name, text] : files_in(run.folder)) {
+    if (name.starts_with("nodes/")) count(text, restarts);
   }
   SCOPED_TRACE(testing::Message() << restarts.all << " restarts, " << restarts.lost
                                   << " lost entries, " << restarts.torn << " found a torn log");
   EXPECT_GT(restarts.all, 100u);
-  EXPECT_GE(restarts.lost * 100, restarts.all);
-  EXPECT_GE(restarts.torn * 100, restarts.all);
+  EXPECT_GE(restarts.lost * 3, restarts.all);
+  EXPECT_GE(restarts.torn * 10, restarts.all);
 }
 
 }  // namespace
