@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
-#include <set>
+#include <stdexcept>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -58,56 +58,68 @@ void change(Json& value) {
   }
 }
 
-// Calls visit(path) for each value that is no object.
-void for_each_value(const Json& object, const Json::json_pointer& at,
-                    const std::function<void(const Json::json_pointer&)>& visit) {
-  for (const auto& [name, value] : object.items()) {
-    const Json::json_pointer path = at / name;
-    if (value.is_object()) {
-      for_each_value(value, path, visit);
-    } else {
-      visit(path);
-    }
-  }
-}
-
-std::string name_of(const Json::json_pointer& path) {
-  std::string name = path.to_string().substr(1);
-  std::replace(name.begin(), name.end(), '/', '.');
-  return name;
+Json::json_pointer pointer_to(std::string field) {
+  std::replace(field.begin(), field.end(), '.', '/');
+  return Json::json_pointer('/' + field);
 }
 
 }  // namespace
 
-std::vector<Alteration> alterations_of_lines(const Logs& logs) {
-  std::map<std::pair<std::string, std::string>, std::vector<Place>> places;
+void alter_line(Logs& logs, const std::string& log, const std::string& event,
+                const std::string& how) {
+  std::vector<Place> places;
   for (const auto& [file, lines] : logs) {
+    if (log_of(file) != log) continue;
     for (std::size_t i = 0; i < lines.size(); ++i)
-      places[{log_of(file), event_of(lines[i])}].push_back({file, i});
+      if (event_of(lines[i]) == event) places.push_back({file, i});
   }
-  std::vector<Alteration> all;
-  for (const auto& [key, found] : places) {
-    const auto& [log, event] = key;
-    const Place place = found[found.size() / 2];
-    all.push_back({log, event, "removed", [place](Logs& copy) {
-                     Lines& lines = copy.at(place.file);
-                     lines.erase(lines.begin() + static_cast<std::ptrdiff_t>(place.line));
-                   }});
-    all.push_back({log, event, "doubled", [place](Logs& copy) {
-                     Lines& lines = copy.at(place.file);
-                     lines.insert(lines.begin() + static_cast<std::ptrdiff_t>(place.line),
-                                  lines[place.line]);
-                   }});
-    const Json line = Json::parse(logs.at(place.file)[place.line]);
-    for_each_value(line, Json::json_pointer{}, [&](const Json::json_pointer& path) {
-      all.push_back({log, event, name_of(path), [place, line, path](Logs& copy) {
-                       Json changed = line;
-                       change(changed[path]);
-                       copy.at(place.file)[place.line] = changed.dump();
-                     }});
-    });
+  std::rotate(places.begin(), places.begin() + std::ssize(places) / 2, places.end());
+  for (const Place& place : places) {
+    Lines& lines = logs.at(place.file);
+    const auto line = lines.begin() + static_cast<std::ptrdiff_t>(place.line);
+    if (how == "removed") {
+      lines.erase(line);
+    } else if (how == "doubled") {
+      lines.insert(line, std::string(*line));
+    } else {
+      Json fields = Json::parse(*line);
+      if (!fields.contains(pointer_to(how))) continue;
+      change(fields[pointer_to(how)]);
+      *line = fields.dump();
+    }
+    return;
   }
-  return all;
+  throw std::runtime_error(fmt::format("the run has no line for {} {} {}", log, event, how));
+}
+
+void set_field(Logs& logs, const std::string& event, const std::string& field,
+               const std::string& value) {
+  for (auto& [file, lines] : logs) {
+    for (std::string& line : lines) {
+      if (event_of(line) != event) continue;
+      Json fields = Json::parse(line);
+      fields[pointer_to(field)] = Json::parse(value);
+      line = fields.dump();
+    }
+  }
+}
+
+void shift(Lines& lines, std::int64_t by) {
+  for (std::string& line : lines) {
+    Json fields = Json::parse(line);
+    fields["mono_us"] = fields["mono_us"].get<std::int64_t>() + by;
+    line = fields.dump();
+  }
+}
+
+void add_stall(Lines& lines, const std::string& after) {
+  const auto line = std::find_if(lines.rbegin(), lines.rend(),
+                                 [&](const std::string& one) { return event_of(one) == after; });
+  if (line == lines.rend()) throw std::runtime_error("the log has no line " + after);
+  Json fields = Json::parse(*line);
+  fields["event"] = "stalled";
+  fields["late_us"] = 2'000'000;
+  lines.insert(line.base(), fields.dump());
 }
 
 }  // namespace falsifier

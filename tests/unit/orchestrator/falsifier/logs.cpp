@@ -68,7 +68,8 @@ void write_logs(const fs::path& run, const Logs& logs, const Logs& written) {
   count_lines(counted);
   for (const auto& [name, lines] : counted) {
     const auto before = written.find(name);
-    if (before == written.end() || before->second != lines) write_lines(run / name, lines);
+    if (name == kFaults || before == written.end() || before->second != lines)
+      write_lines(run / name, lines);
   }
   for (const auto& [name, lines] : written)
     if (!logs.contains(name)) fs::remove(run / name);
