@@ -177,7 +177,12 @@ void RunReader::pass_until(Time limit, Observer& observer) {
     const auto* event = reader.peek();
     return event && event->at <= limit ? reader.next() : nullptr;
   };
-  while (const FaultEvent* event = next(faults_)) {
+  // The first line names the checks, so it comes first whatever its time is.
+  const auto next_fault = [&] {
+    const FaultEvent* event = faults_.peek();
+    return event && event->where.line == 1 ? faults_.next() : next(faults_);
+  };
+  while (const FaultEvent* event = next_fault()) {
     if (closed_) {
       faults_.reject("a line follows logs_closed");
       break;

@@ -161,6 +161,10 @@ void guard_outcome(Judge& judge, const State& s, const evidence::NodeEvent& even
   judge.require(event.role == s.role, kStepState, "the line's role is not the node's role");
   if (is<evidence::Persisted>(event)) return;  // the line has the term on disk
   judge.require(event.term == s.term, kStepState, "the line's term is not the node's term");
+  if (const auto* recovered = std::get_if<evidence::Recovered>(&event.detail)) {
+    judge.require(recovered->last.term == s.log.last_term(), kStepState,
+                  "its last entry has another term than before the restart");
+  }
 }
 
 void guard(Judge& judge, const State&, const evidence::NodeEvent& event, const evidence::Refused&) {

@@ -27,6 +27,8 @@ class ProcessComparison final : public Comparison {
     if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
       life = &once(&Life::first_line, event, event);
       life->own_pid = started->pid;
+    } else if (std::holds_alternative<evidence::Recovered>(event.detail)) {
+      once(&Life::recovered, event, event);
     } else if (std::holds_alternative<evidence::Stopped>(event.detail)) {
       once(&Life::stopped, event, event);
     }
@@ -40,10 +42,10 @@ class ProcessComparison final : public Comparison {
     explicit operator bool() const { return where.line != 0; }
   };
   struct Life {
-    evidence::Where named;                // the first line about it
-    Line started, ready, killed, exited;  // in faults.jsonl
-    Line admitted;                        // in network.jsonl
-    Line first_line, stopped, last_line;  // in its own log
+    evidence::Where named;                           // the first line about it
+    Line started, ready, killed, exited;             // in faults.jsonl
+    Line admitted;                                   // in network.jsonl
+    Line first_line, recovered, stopped, last_line;  // in its own log
     std::int64_t pid = 0;
     std::int64_t own_pid = 0;
   };
@@ -118,6 +120,7 @@ class ProcessComparison final : public Comparison {
     if (life.last_line.at > life.exited.at) return "writes its log after its exit";
     if (!life.ready)
       return converged_ && life.stopped && !life.killed ? "has no node_ready line" : nullptr;
+    if (!life.recovered) return "has no recovered line";
     if (life.ready.at < life.first_line.at) return "is ready before its log begins";
     return life.pid == life.own_pid ? nullptr : "has another pid in its own log";
   }
