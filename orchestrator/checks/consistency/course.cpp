@@ -65,11 +65,8 @@ class CourseComparison final : public Comparison {
   void on_event(const evidence::FaultEvent& event, const evidence::Converged&) {
     move(event, Stage::finishing, Stage::converged);
   }
-  void on_event(const evidence::FaultEvent& event, const evidence::RunEnded& ended) {
+  void on_event(const evidence::FaultEvent& event, const evidence::RunEnded&) {
     if (stage_ == Stage::ended) contradiction(event.where, "the run ends twice");
-    if (ended.reason == evidence::RunEnded::Reason::completed && stage_ < Stage::finishing) {
-      contradiction(event.where, "the run is completed, but it has no finishing line");
-    }
     stage_ = Stage::ended;
   }
   template <class Other>

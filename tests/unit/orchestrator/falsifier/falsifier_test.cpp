@@ -196,7 +196,8 @@ TEST_F(Falsifier, notices_another_scenario_or_result) {
 TEST_F(Falsifier, fails_nodes_that_violate_their_settings) {
   play(R"(version: 1
 name: settings
-cluster: {nodes: 3, reads: log, pre_vote: false, max_append_entries: 2, snapshot_threshold: 40, trailing_entries: 5}
+cluster: {nodes: 3, reads: log, pre_vote: false, max_append_entries: 2,
+          snapshot_threshold: 40, trailing_entries: 5}
 steps:
   - wait_for: {leader: stable, as: first}
   - {fault: partition, isolate: first+1, direction: to, duration: 1s}
