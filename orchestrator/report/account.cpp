@@ -19,8 +19,8 @@ namespace {
 using checks::CheckResult;
 using checks::Verdict;
 
-constexpr std::size_t kNameColumn = 11;  // after "  unknown  "
-constexpr std::size_t kReasonLines = 14;
+constexpr std::size_t kNameColumn = 11;   // after "  unknown  "
+constexpr std::size_t kLeastExcerpt = 4;  // lines
 constexpr std::size_t kMostConsequences = 3;
 
 std::vector<const CheckResult*> with_verdict(const checks::Result& result, Verdict verdict) {
@@ -95,6 +95,25 @@ std::string capped(const std::string& text, std::size_t most) {
   return text.substr(0, end) + std::string(kNameColumn, ' ') + "...\n";
 }
 
+// A message begins with the name of its rule and ends with the node's deed, so a long one loses its
+// middle.
+std::string abridged(const std::string& message, std::size_t most) {
+  const std::string text = indented(message, kNameColumn);
+  if (lines_in(text) <= most) return text;
+  std::size_t end = 0;
+  for (std::size_t left = lines_in(text); left + 2 > most; --left)
+    end = text.find('\n', end) + 1;
+  return capped(text, 2) + text.substr(end);
+}
+
+// The wrong lines, and their neighbours if there is room for them.
+std::string excerpt_in(std::size_t room, const CheckResult& check,
+                       const std::filesystem::path& folder) {
+  const std::string text = Excerpts(folder, {.before = 2, .after = 1}).text_for(check);
+  if (lines_in(text) <= room) return text;
+  return capped(Excerpts(folder, {.before = 0, .after = 0}).text_for(check), room);
+}
+
 std::string names_of(const std::vector<const CheckResult*>& checks) {
   std::string text;
   for (const CheckResult* check : checks)
@@ -123,7 +142,7 @@ std::string account_of_pass(const checks::Result& result, bool colour) {
   return out;
 }
 
-// One line for each further failure, and the names of all checks that are unknown.
+// One line for each further failure, and one for the checks that are unknown.
 std::string consequences(const std::vector<Problem>& found, bool colour) {
   std::string out;
   std::size_t failures = 0;
@@ -140,7 +159,10 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
   if (failures > kMostConsequences) {
     out += indented(fmt::format("and {} more", failures - kMostConsequences), kNameColumn);
   }
-  return unknown.empty() ? out : out + row(Verdict::unknown, names_of(unknown), colour);
+  return unknown.empty()
+             ? out
+             : out + row(Verdict::unknown, shortened(names_of(unknown), kPageWidth - kNameColumn),
+                         colour);
 }
 
 }  // namespace
@@ -151,15 +173,13 @@ std::string short_account(const checks::Result& result, const std::filesystem::p
   if (found.empty()) return account_of_pass(result, colour) + numbers_text(result.numbers);
   const CheckResult& first = *found.front().check;
   std::string out = row(first.verdict, found.front().heading(), colour);
-  out += capped(indented(first.message, kNameColumn), kReasonLines);
   std::string rest = consequences(found, colour);
   const std::size_t passed = with_verdict(result, Verdict::pass).size();
   if (passed > 0) rest += row(Verdict::pass, evidence::count(passed, "check"), colour);
   rest += numbers_text(result.numbers);
-  if (!folder.empty()) {
-    const std::size_t room = most - std::min(most, lines_in(out) + lines_in(rest));
-    out += capped(Excerpts(folder, {.before = 2, .after = 1}).text_for(first), room);
-  }
+  const auto room = [&] { return std::max(most, kLeastAccount) - lines_in(out) - lines_in(rest); };
+  out += abridged(first.message, room() - kLeastExcerpt);
+  if (!folder.empty()) out += excerpt_in(room(), first, folder);
   return out + rest;
 }
 

@@ -14,7 +14,7 @@ namespace report {
 // the first wrong step with its rule and the log lines that show it, then a line for each other
 // check that did not pass; all in at most `most` lines, which are at least kLeastAccount. `folder`
 // is the run's; if it is empty, its files were deleted, and no log lines are shown.
-inline constexpr std::size_t kLeastAccount = 24;
+inline constexpr std::size_t kLeastAccount = 18;
 std::string short_account(const checks::Result& result, const std::filesystem::path& folder,
                           bool colour, std::size_t most = 40);
 

@@ -25,11 +25,23 @@ constexpr std::size_t kTimeColumns = 9;  // "  12.34  "
 constexpr std::size_t kFirstLines = 16;
 constexpr std::size_t kLastLines = 8;
 constexpr std::size_t kEventLines = 8;  // of one event
-constexpr std::size_t kEndLines = 11;
+constexpr std::size_t kLastLinesOfFailure = 4;
 constexpr raft::Duration kGroupInterval{100'000};
 
 double seconds(raft::Duration duration) {
   return static_cast<double>(duration.count()) / 1e6;
+}
+
+// The lines of a terminal that the caller's end fills. A command is never broken, so that it can be
+// copied, but the terminal wraps it.
+std::size_t lines_of_end(const checks::Result& result, const std::filesystem::path& folder) {
+  constexpr std::size_t kShortLines = 4;  // two empty ones, the commit and the rule
+  constexpr std::size_t kLabel = 30;      // "all checks: ./squall check "
+  constexpr std::size_t kPlace = 30;      // " --around nodes/n1.jsonl:12345"
+  const auto lines = [](std::size_t columns) { return (kLabel + columns) / kPageWidth + 1; };
+  const std::size_t path = columns_of(folder.string());
+  return kShortLines + lines(columns_of(result.scenario) + path) + 2 * lines(path) +
+         lines(path + kPlace) + lines(columns_of(result.run_again));
 }
 
 const char* code(ConsoleLog::Colour colour) {
@@ -73,12 +85,13 @@ ConsoleStyle console_style(bool no_color, bool json) {
 void ConsoleLog::begin(const scenario::Scenario& scenario, std::string_view cluster) {
   steps_.clear();
   add_steps(scenario.steps);
-  lines_ = 1;
   std::string head =
       fmt::format("{}: {}", scenario.name, evidence::count(scenario.cluster.nodes, "node"));
   if (scenario.workload) head += ", " + evidence::count(scenario.workload->clients, "client");
   head += fmt::format(", seed {}, {}", scenario.seed, cluster);
-  prose(coloured(Colour::strong, hanging(printable(head), 0)) + "\n");
+  head = hanging(printable(head), 0);
+  prose(coloured(Colour::strong, head) + "\n");
+  lines_ = 1 + lines_in(head);
   if (!scenario.description.empty()) {
     std::string description = scenario.description;
     std::replace(description.begin(), description.end(), '\n', ' ');
@@ -147,13 +160,16 @@ void ConsoleLog::clients(const run::Counts& counts, raft::Duration since_start) 
 
 void ConsoleLog::result(const checks::Result& result, const std::filesystem::path& folder) {
   print_group();
+  if (result.verdict == checks::Verdict::fail) keep_last(kLastLinesOfFailure);
   print_kept();
   if (stalls_ > 0) {
+    ++lines_;
     prose(indented(fmt::format("This machine is busy: squall ran late {}, by up to {:.0f} ms.",
                                evidence::count(stalls_, "time"), seconds(longest_stall_) * 1000),
                    kTimeColumns));
   }
-  const std::size_t used = std::min(lines_ + kEndLines, kMostLines - kLeastAccount);
+  const std::size_t used =
+      std::min(lines_ + lines_of_end(result, folder), kMostLines - kLeastAccount);
   prose("\n" + short_account(result, folder, colour(), kMostLines - used));
 }
 
@@ -203,12 +219,16 @@ void ConsoleLog::print(raft::Duration since_start, const Line& line) {
   }
   kept_.push_back(std::move(text));
   kept_lines_ += lines;
-  while (kept_lines_ > kLastLines && kept_.size() > 1) {
+  keep_last(kLastLines);
+  if (style_.redraw) show_progress(time + line.text);
+}
+
+void ConsoleLog::keep_last(std::size_t lines) {
+  while (kept_lines_ > lines && kept_.size() > 1) {
     kept_lines_ -= lines_in(kept_.front());
     kept_.pop_front();
     ++left_out_;
   }
-  if (style_.redraw) show_progress(time + line.text);
 }
 
 void ConsoleLog::print_kept() {

@@ -75,6 +75,7 @@ class ConsoleLog {
 
   void add_steps(const std::vector<scenario::Step>& steps);
   void print(raft::Duration since_start, const Line& line);
+  void keep_last(std::size_t lines);
   // Prints the last lines of a long account, which print() has kept.
   void print_kept();
   void show_progress(std::string_view text);

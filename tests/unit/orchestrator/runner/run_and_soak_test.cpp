@@ -98,6 +98,27 @@ TEST_F(CommandsTest, the_last_line_of_a_failure_names_the_check_and_its_rule) {
   EXPECT_LE(last.size(), 81u);
 }
 
+// A long name, many events, and several checks that fail.
+TEST_F(CommandsTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
+  std::ifstream in(SQUALL_SOURCE_DIR "/tests/scenarios/must_fail/lease_on_a_late_clock.yaml");
+  std::string text;
+  for (std::string line; std::getline(in, line);) {
+    text += (line.starts_with("name:") ? "name: " + std::string(60, 'x') : line) + '\n';
+    if (line == "steps:") text += "  - repeat: {times: 40, steps: [{agree: {nodes: 1}}]}\n";
+  }
+  ASSERT_EQ(go(options({write("a.yaml", text)})), 1) << errors_ << prose_;
+  std::size_t rows = 0;
+  for (std::size_t begin = 0, end; (end = prose_.find('\n', begin)) != prose_.npos;
+       begin = end + 1) {
+    const std::string line = prose_.substr(begin, end - begin);
+    rows += std::max<std::size_t>((line.size() + 79) / 80, 1);
+    const bool has_path = line.find(folder_.path().filename().string()) != line.npos;
+    EXPECT_TRUE(line.size() <= 80 || has_path) << line;
+  }
+  EXPECT_LE(rows, 60u) << prose_;
+  EXPECT_LT(prose_.find("\n  > "), prose_.find("Later, perhaps as a consequence")) << prose_;
+}
+
 TEST_F(CommandsTest, filter_matches_the_beginning_of_a_word) {
   write("suite/availability.yaml", kGood);
   RunOptions filtered = options({write("suite/lab_4a.yaml", kGood)});
