@@ -8,6 +8,8 @@ file(MAKE_DIRECTORY ${generated})
 # squall starts the squall-node and squall-proxy beside it.
 install(TARGETS squall squall-node squall-proxy RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${CMAKE_INSTALL_DATADIR}/squall)
+install(FILES ${PROJECT_SOURCE_DIR}/orchestrator/report/logs/lnav.json
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/squall)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
 

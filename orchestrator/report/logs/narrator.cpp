@@ -22,9 +22,9 @@ std::string incarnation_name(raft::NodeId node, std::uint32_t incarnation) {
 }
 
 std::string name_of(const MessageEvent& message) {
-  return fmt::format("{}{} {}.{}.{}", proxy::message_type_name(message.type),
-                     message.reply ? "_reply" : "", end_name(message.src), message.incarnation,
-                     message.number);
+  return fmt::format("{}{}{} {}.{}.{}", message.copy > 0 ? "copy of " : "",
+                     proxy::message_type_name(message.type), message.reply ? "_reply" : "",
+                     end_name(message.src), message.incarnation, message.number);
 }
 
 }  // namespace
@@ -81,15 +81,16 @@ void Narrator::fill(const evidence::NetworkEvent& event, LogLine& line) const {
   line.who = "proxy";
   line.topic = Topic::net;
   if (const auto* message = std::get_if<MessageEvent>(&event.detail)) {
-    const auto held = held_.find({message->src, message->incarnation, message->number});
+    const auto held =
+        held_.find({message->src, message->incarnation, message->number, message->copy});
     const bool arrives = message->fate == MessageEvent::Fate::forwarded && held != held_.end();
     line.node = arrives ? message->dst : message->src;
     line.who =
         arrives ? end_name(message->dst) : incarnation_name(message->src, message->incarnation);
-    line.text =
-        arrives ? fmt::format("{} arrives {} late", name_of(*message), milliseconds(held->second))
-                : fmt::format("{} to {}{}", name_of(*message), end_name(message->dst),
-                              fate_of(*message));
+    line.text = arrives ? fmt::format("{} arrives {} late", name_of(*message),
+                                      milliseconds(event.at - held->second))
+                        : fmt::format("{} to {}{}", name_of(*message), end_name(message->dst),
+                                      fate_of(*message));
   } else if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
     line.topic = Topic::error;
     line.text = fmt::format("the proxy ran {} ms late", stalled->late_us / 1000);
@@ -123,6 +124,7 @@ std::string Narrator::fate_of(const MessageEvent& message) const {
 void Narrator::note(const evidence::NodeEvent& event) {
   Node& node = nodes_[event.node];
   node.context.on_event(event);
+  silence_.on_node(event);
   // `persisted` has the durable term, which may be an older one.
   if (!std::holds_alternative<evidence::Persisted>(event.detail)) node.term = event.term;
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
@@ -131,14 +133,16 @@ void Narrator::note(const evidence::NodeEvent& event) {
 
 void Narrator::note(const evidence::NetworkEvent& event) {
   const auto* message = std::get_if<MessageEvent>(&event.detail);
+  const auto* capped = std::get_if<evidence::Capped>(&event.detail);
+  capped_ = capped_ || (capped && capped->lines == "forwarded");
   if (!message) return;
   silence_.on_message(*message);
-  const Message id{message->src, message->incarnation, message->number};
-  if (message->fate == MessageEvent::Fate::delayed) {
-    held_[id] = message->latency;
-  } else if (message->fate == MessageEvent::Fate::forwarded ||
-             message->fate == MessageEvent::Fate::dropped) {
+  const Message id{message->src, message->incarnation, message->number, message->copy};
+  using Fate = MessageEvent::Fate;
+  if (message->fate == Fate::forwarded || message->fate == Fate::dropped) {
     held_.erase(id);
+  } else if (message->fate != Fate::corrupted && !capped_) {
+    held_.try_emplace(id, event.at);
   }
 }
 

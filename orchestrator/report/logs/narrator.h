@@ -42,7 +42,8 @@ class Narrator {
     raft::Term term;
     raft::Index configuration;  // the entry of its latest one
   };
-  using Message = std::tuple<raft::NodeId, std::uint32_t, std::uint64_t>;  // as in its msg_id
+  using Message =
+      std::tuple<raft::NodeId, std::uint32_t, std::uint64_t, std::uint32_t>;  // id, copy
 
   void fill(const evidence::NodeEvent& event, LogLine& line) const;
   void fill(const evidence::FaultEvent& event, LogLine& line) const;
@@ -58,7 +59,8 @@ class Narrator {
   std::optional<raft::Time> start_;
   std::map<raft::NodeId, Node> nodes_;
   Silence silence_;
-  std::map<Message, raft::Duration> held_;  // messages that the network holds, and for how long
+  std::map<Message, raft::Time> held_;  // messages that the network holds, and since when
+  bool capped_ = false;                 // the proxy logs no more arrivals
 };
 
 }  // namespace report

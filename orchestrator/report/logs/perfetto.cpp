@@ -15,7 +15,7 @@ namespace report {
 namespace {
 
 using evidence::MessageEvent;
-using Message = std::tuple<raft::NodeId, std::uint32_t, std::uint64_t>;
+using Message = std::tuple<raft::NodeId, std::uint32_t, std::uint64_t, std::uint32_t>;
 
 // Processes of the trace. Node n3 is process 3.
 constexpr std::uint64_t kFaults = 1'000;
@@ -63,7 +63,7 @@ class Perfetto final : public Export {
     json.field("ph", phase)
         .field("name", name)
         .field("pid", process)
-        .field("tid", track)
+        .field("tid", process * 100'000 + track)  // no two processes share a thread
         .field("ts", at.count());
     return json;
   }
@@ -180,41 +180,29 @@ class Perfetto final : public Export {
   void visit(const evidence::NetworkEvent& event, const LogLine& line) {
     const auto* message = std::get_if<MessageEvent>(&event.detail);
     if (!message) return instant(line, kFaults, kEvents);
-    // Its delivery follows in a line of its own.
-    if (message->fate == MessageEvent::Fate::held ||
-        message->fate == MessageEvent::Fate::duplicated ||
-        message->fate == MessageEvent::Fate::corrupted) {
-      return instant(line, kFaults, kEvents);
-    }
-    const Message id{message->src, message->incarnation, message->number};
-    const auto held = held_.find(id);
-    if (held == held_.end()) {
-      at_node(message->src, line.text);
-      if (message->fate == MessageEvent::Fate::dropped) return;
-      flow("s", message->src, *message);
-    }
-    if (message->fate == MessageEvent::Fate::delayed) {
-      held_.insert(id);
-      return;
-    }
-    if (held != held_.end()) held_.erase(held);
-    if (message->fate == MessageEvent::Fate::dropped) return;
-    at_node(message->dst, line.text);
-    flow("f", message->dst, *message);
+    using Fate = MessageEvent::Fate;
+    if (message->fate == Fate::corrupted) return instant(line, kFaults, kEvents);
+    const Message id{message->src, message->incarnation, message->number, message->copy};
+    const raft::Duration sent = held_.try_emplace(id, now_).first->second;
+    if (message->fate != Fate::forwarded && message->fate != Fate::dropped) return;
+    held_.erase(id);
+    at_node(message->src, line.text, sent);
+    if (message->fate == Fate::dropped) return;
+    ++flows_;
+    flow("s", message->src, sent);
+    at_node(message->dst, line.text, now_);
+    flow("f", message->dst, now_);
   }
 
   // A flow connects two spans, so each end of a message is a short one.
-  void at_node(raft::NodeId node, const std::string& text) {
-    name_process(node.value, node::node_name(node));
+  void at_node(raft::NodeId node, const std::string& text, raft::Duration at) {
+    name_process(node.value, node == raft::NodeId{} ? "clients' network" : node::node_name(node));
     name_track(node.value, kMessages, "messages");
-    span(text, node.value, kMessages, now_, raft::Duration(1));
+    span(text, node.value, kMessages, at, raft::Duration(1));
   }
-  void flow(const char* phase, raft::NodeId node, const MessageEvent& message) {
-    proxy::JsonLine json =
-        begin(phase, proxy::message_type_name(message.type), node.value, kMessages, now_);
-    json.field("cat", "message")
-        .field("id", fmt::format("{}.{}.{}", node::node_name(message.src), message.incarnation,
-                                 message.number));
+  void flow(const char* phase, raft::NodeId node, raft::Duration at) {
+    proxy::JsonLine json = begin(phase, "message", node.value, kMessages, at);
+    json.field("cat", "message").field("id", flows_);  // Perfetto needs a number
     if (*phase == 'f') json.field("bp", "e");
     finish(json);
   }
@@ -226,8 +214,9 @@ class Perfetto final : public Export {
   std::map<raft::NodeId, Role> roles_;
   std::map<std::string, std::string> faults_;  // that last, by id
   std::map<std::string, std::uint64_t> clients_;
-  std::map<std::string, Operation> open_;  // by client
-  std::set<Message> held_;
+  std::map<std::string, Operation> open_;   // by client
+  std::map<Message, raft::Duration> held_;  // since when
+  std::uint64_t flows_ = 0;
 };
 
 }  // namespace

@@ -21,6 +21,11 @@ std::string process_name(raft::NodeId node, std::uint32_t incarnation) {
 
 class ShiViz final : public Export {
  public:
+  // ShiViz reads the first two lines of a file as the patterns of an event and of a delimiter.
+  void begin(std::string& out) override {
+    out += "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
+  }
+
   void add(const LogEvent& event, const LogLine& line, std::string& out) override {
     if (const auto* node = std::get_if<const evidence::NodeEvent*>(&event)) {
       const auto* cause = std::get_if<evidence::MessageCause>(&(*node)->cause);
@@ -35,7 +40,7 @@ class ShiViz final : public Export {
       const std::string process = process_name(message->src, message->incarnation);
       write(process, line.text, out);
       if (message->fate != MessageEvent::Fate::dropped) {
-        sent_[{message->src, message->incarnation, message->number}] = clocks_[process];
+        sent_.try_emplace({message->src, message->incarnation, message->number}, clocks_[process]);
       }
       return;
     }

@@ -26,6 +26,12 @@ void Silence::on_fault(const evidence::FaultEvent& event) {
   }
 }
 
+// In a long run the proxy stops logging deliveries, but the receiver still shows them.
+void Silence::on_node(const evidence::NodeEvent& event) {
+  if (!evidence::message_of<evidence::AppendEntries>(event.cause)) return;
+  links_[{std::get<evidence::MessageCause>(event.cause).src, event.node}] = {};
+}
+
 void Silence::on_message(const MessageEvent& message) {
   const bool of_leader = !message.reply && (message.type == proxy::MessageType::append_entries ||
                                             message.type == proxy::MessageType::install_snapshot);

@@ -17,6 +17,7 @@ class Silence {
  public:
   void on_fault(const evidence::FaultEvent& event);
   // Counts the messages of leaders, which keep their followers from an election.
+  void on_node(const evidence::NodeEvent& event);
   void on_message(const evidence::MessageEvent& message);
 
   // "4 messages lost by partition 'cut'", "n2 is down". Counts the messages since the last one that

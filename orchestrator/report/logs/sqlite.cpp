@@ -75,7 +75,7 @@ class SQLite final : public Export {
     }
     if (const auto* network = std::get_if<const evidence::NetworkEvent*>(&event)) {
       if (const auto* message = std::get_if<MessageEvent>(&(*network)->detail)) {
-        out += row_of(*message, line);
+        out += row_of(*message, (*network)->name, line);
         return;
       }
     }
@@ -100,8 +100,8 @@ class SQLite final : public Export {
     raft::Duration at{};
   };
 
-  static std::string row_of(const MessageEvent& message, const LogLine& line) {
-    constexpr std::string_view kFates[] = {"forwarded", "delayed", "dropped"};
+  static std::string row_of(const MessageEvent& message, std::string_view fate,
+                            const LogLine& line) {
     return Row("messages")
         .add(line.at)
         .add(node::node_name(message.src))
@@ -111,7 +111,7 @@ class SQLite final : public Export {
         .add(proxy::message_type_name(message.type))
         .add(message.reply ? "reply" : "request")
         .add(message.bytes)
-        .add(kFates[static_cast<std::size_t>(message.fate)])
+        .add(fate)
         .add(message.latency)
         .add(message.rule)
         .add(message.reason)

@@ -29,6 +29,9 @@ class Election {
       visit(event, **node);
     } else if (const auto* fault = std::get_if<const evidence::FaultEvent*>(&event)) {
       visit(event, **fault);
+    } else if (const auto* network = std::get_if<const evidence::NetworkEvent*>(&event)) {
+      const auto* message = std::get_if<evidence::MessageEvent>(&(*network)->detail);
+      if (message && is_hindered_vote(*message)) story_.add(event, narrator_);
     }
     narrator_.on_event(event);
   }
@@ -64,6 +67,12 @@ class Election {
   void visit(const LogEvent& event, const NodeEvent& node_event) {
     last_term_ = std::max(last_term_, node_event.term);
     const auto* changed = std::get_if<evidence::RoleChanged>(&node_event.detail);
+    if (changed) {
+      const bool asks =
+          node_event.role == raft::Role::pre_candidate && node_event.term.next() == term_;
+      campaigns_[node_event.node] =
+          asks || (node_event.role == raft::Role::candidate && node_event.term == term_);
+    }
     if (changed && before_ && before_->end.empty() && node_event.node == before_->node &&
         changed->from_role == raft::Role::leader) {
       before_->end =
@@ -85,6 +94,14 @@ class Election {
     winner_ = node_event.node;
     won_at_ = narrator_.since_start(event);
     quorum_ = changed->votes;
+  }
+
+  // A request for a vote of this election, or its answer, that the network has lost or kept back.
+  bool is_hindered_vote(const evidence::MessageEvent& message) {
+    const bool is_vote = message.type == proxy::MessageType::request_vote ||
+                         message.type == proxy::MessageType::pre_vote;
+    return is_vote && !winner_ && message.fate != evidence::MessageEvent::Fate::forwarded &&
+           campaigns_[message.reply ? message.dst : message.src];
   }
 
   // All votes of the election, and the other events that decide it, until it is won.
@@ -123,6 +140,7 @@ class Election {
   Story story_;
   Narrator narrator_;
   raft::Term last_term_;
+  std::map<raft::NodeId, bool> campaigns_;  // whether the node now asks for votes for this term
   std::optional<Leader> before_;
   std::optional<raft::NodeId> winner_;
   raft::Duration won_at_{};
