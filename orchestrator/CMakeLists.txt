@@ -25,12 +25,15 @@ squall_part(cluster PUBLIC scenario evidence node_server proxy
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
-squall_part(report PUBLIC checks run linearizability printable scenario PRIVATE json)
+squall_part(report PUBLIC checks run linearizability printable scenario PRIVATE json ZLIB::ZLIB)
 
-# page.cpp embeds the page, which the compiler does not see as a source.
-set(page ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html)
-set_source_files_properties(report/page.cpp TARGET_DIRECTORY report PROPERTIES
-  OBJECT_DEPENDS ${page} COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
+# The assembler embeds the page, unseen by the compiler and by ccache. A copy that is named after
+# its content makes both notice a change.
+file(SHA1 ${CMAKE_CURRENT_SOURCE_DIR}/report/page/dist/page.html digest)
+set(page ${CMAKE_CURRENT_BINARY_DIR}/page-${digest}.html)
+configure_file(report/page/dist/page.html ${page} COPYONLY)
+set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
+  COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 squall_part(search PUBLIC scenario evidence)
 set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/default.yaml)
@@ -42,6 +45,10 @@ target_sources(search PRIVATE ${built_in})
 set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 squall_part(commands PUBLIC report search PRIVATE cluster)
+target_link_libraries(commands PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
+# The flags must be those that the library was compiled with: they change its classes.
+set_source_files_properties(commands/web_server.cpp TARGET_DIRECTORY commands PROPERTIES
+  COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)

@@ -28,8 +28,10 @@
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/merge.h"
 #include "orchestrator/commands/page.h"
+#include "orchestrator/commands/play.h"
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/run.h"
+#include "orchestrator/commands/serve.h"
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/commands/test.h"
 #include "orchestrator/commands/validate.h"
@@ -289,9 +291,41 @@ void add_report(CLI::App& app, Command& chosen) {
   report->add_option("--out", options->out, "write the page to FILE")
       ->type_name("FILE")
       ->default_str("report.html in the run's folder");
+  add_duration(*report, "--around", options->around,
+               "show the details of a long run around this time, instead of its failure or end");
   report->add_flag("--json", options->json, "print the data of the page as JSON instead");
   report->callback(
       [options, &chosen] { chosen = [options] { return commands::report(*options); }; });
+}
+
+void add_port(CLI::App& app, std::uint16_t& port) {
+  app.add_option("--port", port, "listen on this port of 127.0.0.1 (default: any free one)")
+      ->check(whole_number(0, 65535))
+      ->type_name("N");
+}
+
+void add_serve(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::ServeOptions>();
+  CLI::App* serve = add_command(app, "serve", "browse and compare the runs in a web page");
+  serve->add_option("DIR", options->runs, "the folder of the runs")->capture_default_str();
+  add_port(*serve, options->port);
+  serve->callback([options, &chosen] { chosen = [options] { return commands::serve(*options); }; });
+}
+
+void add_play(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::PlayOptions>();
+  options->commit = commands::built_from();
+  CLI::App* play = add_command(app, "play", "break a cluster by hand in a web page");
+  const auto add = [&](const char* name, auto& number, const char* help, CLI::Validator range) {
+    play->add_option(name, number, help)->check(range)->type_name("N")->capture_default_str();
+  };
+  add("--nodes", options->nodes, "the number of nodes", whole_number(1, 15));
+  add("--rate", options->rate, "client operations per second; 0: none", whole_number(0, 1000));
+  add("--seed", options->seed, "the seed of all random choices", kSeed);
+  play->add_flag("--simulate", options->simulate, "use virtual time: pause, step, change speed");
+  play->add_option("--out", options->out, "folder for the runs (default: runs)")->type_name("DIR");
+  add_port(*play, options->port);
+  play->callback([options, &chosen] { chosen = [options] { return commands::play(*options); }; });
 }
 
 void add_check_history(CLI::App& app, Command& chosen) {
@@ -522,6 +556,8 @@ int parse_and_run(int argc, char** argv) {
   add_check_history(app, chosen);
   add_logs(app, chosen);
   add_report(app, chosen);
+  add_serve(app, chosen);
+  add_play(app, chosen);
   add_ls(app, chosen);
   add_test(app, chosen);
   // Set after the commands were added: they inherit the footer above.

@@ -3,7 +3,6 @@
 
 #include <exception>
 #include <fstream>
-#include <iterator>
 
 #include <fmt/format.h>
 
@@ -11,7 +10,9 @@
 #include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
 #include "orchestrator/evidence/run_folder.h"
-#include "orchestrator/report/page_data.h"
+#include "orchestrator/report/html/page.h"
+#include "orchestrator/report/html/page_data.h"
+#include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 
@@ -21,43 +22,66 @@ namespace {
 namespace fs = std::filesystem;
 
 // The line of result.json. A run that was cut short has none, and is judged now.
-std::string result_of(const fs::path& folder) {
+std::string result_line_of(const fs::path& folder) {
   std::ifstream file(evidence::RunFolder{folder}.result());
   std::string line;
-  if (std::getline(file, line)) return line;
+  if (report::read_result(folder) && std::getline(file, line)) return line;
   return report::result_json(checks::judge(folder));
+}
+
+std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
+                                      const report::PageOptions& options) {
+  std::vector<std::string> all;
+  for (const fs::path& folder : runs) {
+    const evidence::RunFolder run{folder};
+    if (!fs::exists(run.faults_log())) {
+      throw std::runtime_error(
+          fmt::format("no such run: {}; 'squall ls' lists the runs", folder.string()));
+    }
+    report::PageData data(result_line_of(folder), options);
+    report::Merge merge(folder, {.nodes = run.logged_nodes()});
+    while (const auto event = merge.next())
+      data.add(*event);
+    all.push_back(data.json(merge.damage()));
+  }
+  return all;
 }
 
 }  // namespace
 
+std::string report_page(const std::vector<fs::path>& runs) {
+  return report::html_page(page_data_of(runs, {}));
+}
+
+fs::path write_failure_report(const fs::path& folder) {
+  report::PageOptions options;
+  options.most_details /= 10;
+  fs::path file = folder / "report.html";
+  evidence::write_file(file, report::html_page(page_data_of({folder}, options)));
+  return file;
+}
+
 int report(const ReportOptions& options) {
-  std::vector<std::string> runs;
-  fs::path out;
+  const auto runs = options.runs.empty() ? std::vector<fs::path>{"runs/latest"} : options.runs;
+  int failure = kUsage;
   try {
-    for (const fs::path& run :
-         options.runs.empty() ? std::vector<fs::path>{"runs/latest"} : options.runs) {
-      const fs::path folder = fs::canonical(run);
-      if (out.empty()) out = folder / "report.html";
-      runs.push_back(report::page_data(folder, result_of(folder)));
+    const auto data = page_data_of(runs, {.focus = options.around, .plain = options.json});
+    failure = kHarnessError;
+    Page page(true);
+    if (options.json) {
+      for (const std::string& run : data)
+        page.print(run);
+      return kPass;
     }
+    const fs::path out =
+        options.out.value_or(runs.front() / (runs.size() == 1 ? "report.html" : "comparison.html"));
+    evidence::write_file(out, report::html_page(data));
+    page.print(report::printable(out.string()) + '\n');
+    return kPass;
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall report: {}\n", report::printable(error.what()));
-    return kUsage;
+    return failure;
   }
-  Page page(true);
-  if (options.json) {
-    for (const std::string& run : runs)
-      page.print(run);
-    return 0;
-  }
-  try {
-    report::write_page(options.out.value_or(out), runs);
-  } catch (const std::exception& error) {
-    fmt::print(stderr, "squall report: {}\n", report::printable(error.what()));
-    return kHarnessError;
-  }
-  page.print(fmt::format("{}\n", report::printable(options.out.value_or(out).string())));
-  return 0;
 }
 
 }  // namespace commands

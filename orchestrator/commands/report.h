@@ -2,19 +2,31 @@
 // `squall report [RUN [OTHER]]`: writes a page that shows what happened in a run.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace commands {
 
 struct ReportOptions {
-  std::vector<std::filesystem::path> runs;   // one, or two to compare; empty: runs/latest
-  std::optional<std::filesystem::path> out;  // default: report.html in the folder of the first run
-  bool json = false;                         // print the data of the page instead
+  std::vector<std::filesystem::path> runs;  // one, or two to compare; empty: runs/latest
+  // Default: report.html or comparison.html in the folder of the first run.
+  std::optional<std::filesystem::path> out;
+  std::optional<std::chrono::microseconds> around;  // a long run has its details around this time
+  bool json = false;                                // print the data of the page instead
 };
 
 // Returns 0, 3 if the page cannot be written, or 4 if there is no such run.
 int report(const ReportOptions& options);
+
+// The page of one run or of two. Throws std::runtime_error if a folder holds no run.
+std::string report_page(const std::vector<std::filesystem::path>& runs);
+
+// Writes report.html into the folder of a run that has just failed, and returns its path. It has a
+// tenth of the details that `squall report` allows, because the user waits for the verdict. Throws
+// std::runtime_error.
+std::filesystem::path write_failure_report(const std::filesystem::path& folder);
 
 }  // namespace commands

@@ -129,6 +129,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
     if (!run.folder.empty() && run.error.empty()) {
       const std::string folder = shell_quoted_path(folder_text(run.folder));
       console.prose(fmt::format("all checks: ./squall check {}\n", folder));
+      if (!run.page.empty()) console.prose(fmt::format("picture: {}/report.html\n", folder));
       if (!run.reason.where.empty()) {
         console.prose(
             fmt::format("timeline: ./squall logs {} --around {}\n", folder, run.reason.where));

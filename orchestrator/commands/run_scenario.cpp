@@ -15,6 +15,7 @@
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/commands/read_ahead.h"
+#include "orchestrator/commands/report.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
@@ -132,6 +133,10 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                   console, options.observer);
   if (options.simulate) watcher.limit_processor_time(scenario.time_limit);
   run::Runner runner(scenario, *cluster, run.folder, origin_of(options), watcher);
+  if (options.player) {
+    options.player->begin(run.folder);
+    runner.hand_over_to(*options.player);
+  }
   const int signal = runner.run(options.fork);
   run.tally = runner.tally();
   run.result = watcher.result();
@@ -152,6 +157,15 @@ void keep_or_delete(FinishedRun& run, const ScenarioRunOptions& options,
     return;
   }
   update_latest(options.out, run.folder, console);
+}
+
+// The run has its verdict, so a failure here is only a warning.
+void draw_failure(FinishedRun& run, report::ConsoleLog& console) {
+  try {
+    run.page = write_failure_report(run.folder);
+  } catch (const std::exception& error) {
+    console.warn(fmt::format("warning: the report was not written: {}", error.what()));
+  }
 }
 
 // A result.json that holds an error instead of checks.
@@ -220,6 +234,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     write_harness_error(run, scenario, options);
     return run;
   }
+  if (run.exit_code == kFail && options.keep != Keep::never) draw_failure(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
   run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted

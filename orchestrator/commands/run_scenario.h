@@ -31,6 +31,7 @@ struct ScenarioRunOptions {
   std::string commit = "unknown";          // the commit that squall was built from
   evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
   std::optional<run::Fork> fork{};
+  run::Player* player = nullptr;  // adds steps while the run goes on
 };
 
 struct FinishedRun {
@@ -39,7 +40,8 @@ struct FinishedRun {
   checks::Result result;
   report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
   run::Tally tally;
-  std::string error;  // the harness error; empty if there was none
+  std::filesystem::path page;  // report.html of a failed run that is kept; else empty
+  std::string error;           // the harness error; empty if there was none
 };
 
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.

@@ -25,8 +25,13 @@ void keep_earlier(std::optional<raft::Time>& earliest, std::optional<raft::Time>
 
 Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     : scenario_(scenario), origin_(std::move(origin)), context_(scenario) {
-  number_steps(scenario.steps);
-  frames_.push_back({&scenario.steps, 0, 0});
+  add_steps(scenario.steps);
+}
+
+void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
+  number_steps(steps);
+  frames_.push_back({&steps, 0, 0});
+  idle_since_.reset();
 }
 
 void Interpreter::number_steps(const std::vector<scenario::Step>& steps) {
@@ -208,6 +213,10 @@ bool Interpreter::advance_step() {
     return true;
   }
   if (begin_next_step()) return true;
+  if (open_) {
+    idle_since_ = idle_since_.value_or(context_.now());
+    return false;
+  }
   phase_ = Phase::finishing;
   step_ = nullptr;
   running_ = begin_finish(context_);

@@ -31,6 +31,13 @@ class Interpreter {
   // Ends the run early.
   Output stop(RunEnded::Reason reason, raft::Time now);
 
+  // For a Player. While the run is kept open, it waits after its last step instead of finishing.
+  void keep_open(bool open) { open_ = open; }
+  // Since when it waits; nullopt while a step runs.
+  std::optional<raft::Time> idle_since() const { return idle_since_; }
+  // The steps begin with the next event. Precondition: the run is idle; `steps` outlives it.
+  void add_steps(const std::vector<scenario::Step>& steps);
+
   // When to call on_event with DeadlineReached if no other event occurs first.
   std::optional<raft::Time> wake_at() const;
   // True once the cluster can be shut down.
@@ -72,6 +79,8 @@ class Interpreter {
   Origin origin_;
   RunContext context_;
   Phase phase_ = Phase::booting;
+  bool open_ = false;
+  std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   std::map<const scenario::Step*, int> step_numbers_;
   std::vector<Frame> frames_;

@@ -80,7 +80,8 @@ void Runner::handle_next_event() {
     interpreter_.reseed(fork_->seed);
     fork_.reset();
   }
-  const raft::Time deadline = std::min({wanted, next_check_, fork_ ? began_ + fork_->at : limit});
+  const raft::Time deadline =
+      std::min({wanted, next_check_, next_turn_, fork_ ? began_ + fork_->at : limit});
   const cluster::Event event = cluster_.next(deadline);
   const raft::Time now = cluster_.now();
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
@@ -89,6 +90,7 @@ void Runner::handle_next_event() {
   if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
     perform(interpreter_.on_event(event, now), now);
   }
+  if (now >= next_turn_ && !interpreter_.finished()) give_player_a_turn(now);
   if (now >= next_check_ && !interpreter_.finished()) check_evidence(now);
   if (++events_since_written_ >= kBusyEvents && now >= written_at_ + kWriteInterval) {
     write_evidence(now);
@@ -105,6 +107,22 @@ void Runner::handle_next_event() {
     perform(interpreter_.stop(RunEnded::Reason::expectation_failed, now), now);
   }
   observer_.on_progress(interpreter_.counts(), now - began_);
+}
+
+void Runner::hand_over_to(Player& player) {
+  player_ = &player;
+  next_turn_ = cluster_.now();
+  interpreter_.keep_open(true);
+}
+
+void Runner::give_player_a_turn(raft::Time now) {
+  write_evidence(now);
+  const Player::Move move = player_->turn(now, interpreter_.idle_since());
+  next_turn_ = move.next_turn;
+  if (move.steps) interpreter_.add_steps(*move.steps);
+  if (move.finish) interpreter_.keep_open(false);
+  if (move.steps || move.finish)
+    perform(interpreter_.on_event(cluster::DeadlineReached{}, now), now);
 }
 
 void Runner::write_evidence(raft::Time now) {

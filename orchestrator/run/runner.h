@@ -11,6 +11,7 @@
 #include "orchestrator/evidence/compressor.h"
 #include "orchestrator/evidence/journal.h"
 #include "orchestrator/run/interpreter.h"
+#include "orchestrator/run/player.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace run {
@@ -58,6 +59,9 @@ class Runner {
   Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
          const std::filesystem::path& folder, Origin origin, RunObserver& observer);
 
+  // Call it before run(). `player` must outlive the runner.
+  void hand_over_to(Player& player);
+
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
   // so far is in the files even then.
   int run(std::optional<Fork> fork = {});
@@ -68,6 +72,7 @@ class Runner {
   void flush_evidence();
   void handle_next_event();
   void write_evidence(raft::Time now);
+  void give_player_a_turn(raft::Time now);
   void check_evidence(raft::Time now);
   void note_signal(const cluster::Event& event);
   void perform(Output output, raft::Time now);
@@ -85,6 +90,8 @@ class Runner {
   evidence::Journal journal_;
   evidence::Compressor compressor_;
   Interpreter interpreter_;
+  Player* player_ = nullptr;
+  raft::Time next_turn_ = raft::Time::max();
   raft::Time began_{};
   raft::Time next_check_{};
   raft::Time written_at_{};

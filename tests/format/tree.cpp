@@ -13,6 +13,7 @@ void for_each_file(
   const fs::path root = SQUALL_SOURCE_DIR;
   const auto file = [&](const fs::directory_entry& entry) {
     if (!entry.is_regular_file()) return;
+    if (entry.path().string().find("/node_modules/") != std::string::npos) return;
     std::ifstream in(entry.path());
     visit(entry.path().lexically_relative(root).string(), {std::istreambuf_iterator<char>(in), {}});
   };

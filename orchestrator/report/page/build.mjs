@@ -15,11 +15,12 @@ const bundle = async (entry) => {
 };
 const fill = (page, mark, text) => page.split(mark).join(text);
 
-const licence = (await readFile(here("node_modules/uplot/LICENSE"), "utf8")).trim();
+const licences = await Promise.all(["uplot", "kdbush", "fflate"].map(async (name) =>
+  `/* Contains ${name}:\n${(await readFile(here(`node_modules/${name}/LICENSE`), "utf8")).trim()}\n*/\n`));
 const plots = await readFile(here("node_modules/uplot/dist/uPlot.min.css"), "utf8");
 let page = await readFile(here("page.html"), "utf8");
 page = fill(page, "/*STYLE*/", plots.trim() + (await bundle("style.css")));
-page = fill(page, "/*SCRIPT*/", `/* Contains uPlot:\n${licence}\n*/\n${(await bundle("src/main.js")).replaceAll("</script", "<\\/script")}`);
+page = fill(page, "/*SCRIPT*/", `${licences.join("")}${(await bundle("src/main.js")).replaceAll("</script", "<\\/script")}`);
 
 if (process.argv.includes("--check")) {
   if ((await readFile(here("dist/page.html"), "utf8")) !== page) {

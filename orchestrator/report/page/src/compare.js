@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The first point at which two runs differ: the first notable event, such as an election, that one
-// of them has and the other lacks, or that differs in more than its time.
+// The first difference of two runs. Two simulated runs of one seed are compared event by event,
+// which finds the step in which a changed Raft departs from the original. Other runs differ in every
+// time, so only their elections, restarts and the like count.
 
-import {nodeName} from "./model.js";
+import {item} from "./model.js";
 
-const textOf = (run, event) => event === undefined ? "nothing more" : `${nodeName(run.events.node[event])} ${run.sentence(event)}`;
-
-export function firstDifference(a, b) {
-  const most = Math.max(a.notable.length, b.notable.length);
-  for (let i = 0; i < most; i++) {
-    const [one, other] = [a.notable[i], b.notable[i]];
-    const texts = [textOf(a, one), textOf(b, other)];
-    if (texts[0] === texts[1]) continue;
-    const at = Math.min(one === undefined ? Infinity : a.events.at[one], other === undefined ? Infinity : b.events.at[other]);
-    return {at, text: `${texts[0]}; in the other run, ${texts[1]}.`, events: [one ?? -1, other ?? -1]};
+// An item of each run, or null for a run that has ended before. Null if the runs do not differ.
+export function firstDifference(runs) {
+  const exact = runs.every(({result, data}) => result.cluster === "simulated" && result.seed === runs[0].result.seed && data.details[0] === 0);
+  const rows = runs.map((run) => exact ? Array.from(run.events.at.keys())
+    : run.notable.filter((row) => run.events.term[row] > 0 && !run.kindOf(row).startsWith("vote") && run.kindOf(row) !== "term_advanced"));
+  const keyOf = (run, row) => exact ? run.sentenceOf(item("events", row))
+    : [run.events.node[row], run.kindOf(row), run.events.role[row], run.events.term[row]].join();
+  for (let i = 0; i < Math.max(rows[0].length, rows[1].length); i++) {
+    const [one, other] = runs.map((run, side) => i < rows[side].length && keyOf(run, rows[side][i]));
+    if (one !== other) return rows.map((side) => item("events", side[i]));
   }
   return null;
 }

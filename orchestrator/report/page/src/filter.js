@@ -1,51 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-// The filter line: words that events and messages must match. "n2 vote" keeps events of n2 whose
-// sentence contains "vote"; "term:3" keeps those of term 3.
+// The filter line. "n2 term:3 vote" keeps the events of n2 in term 3 whose name or sentence contains
+// "vote", and its messages of that term whose type or fate does.
 
-import {nodeName} from "./model.js";
+import {item} from "./model.js";
 
 export class Filter {
-  constructor(text = "") {
-    this.nodes = new Set();
-    this.terms = new Set();
-    this.words = [];
-    for (const word of text.toLowerCase().split(/\s+/).filter(Boolean)) {
-      const term = /^term[:=](\d+)$/.exec(word);
-      if (/^n\d+$/.test(word)) this.nodes.add(Number(word.slice(1)) - 1);
-      else if (term) this.terms.add(Number(term[1]));
-      else this.words.push(word);
+  nodes = new Set();
+  terms = new Set();
+  words = [];
+  constructor(run, text = "") {
+    this.run = run;
+    this.text = text.trim();
+    for (const word of this.text.toLowerCase().split(/\s+/).filter(Boolean)) {
+      if (/^n\d+$/.test(word)) this.nodes.add(Number(word.slice(1)));
+      else if (/^term[:=]\d+$/.test(word)) this.terms.add(Number(word.slice(5)));
+      else this.words.push(word.replace(/^type[:=]/, ""));
     }
+    const {types, fates} = run.data;
+    this.wanted = types.map((type) => fates.map(({fate, rule}) => this.#has(`${type} ${fate} ${rule} ${fate === "dropped" ? "lost" : ""}`)));
   }
-  get empty() { return !this.nodes.size && !this.terms.size && !this.words.length; }
+  #has(text) { return this.words.every((word) => text.includes(word)); }
 
-  event(run, event) {
-    const {node, term} = run.events;
-    if (this.nodes.size && !this.nodes.has(node[event])) return false;
-    if (this.terms.size && !this.terms.has(term[event])) return false;
-    if (!this.words.length) return true;
-    const text = `${run.kindOf(event)} ${run.sentence(event)}`.toLowerCase();
-    return this.words.every((word) => text.includes(word));
+  event(row) {
+    const {events} = this.run;
+    if (this.nodes.size && !this.nodes.has(events.node[row])) return false;
+    if (this.terms.size && !this.terms.has(events.term[row])) return false;
+    return !this.words.length || this.#has(`${this.run.kindOf(row)} ${events.text.at(row)}`.toLowerCase());
   }
-
-  // A predicate for the messages to draw; null: all. Only words that occur in a message type count.
-  messages(run) {
-    const types = run.data.types.map((type) => type.replaceAll("_", " "));
-    const words = this.words.filter((word) => types.some((type) => type.includes(word)));
-    if (!this.nodes.size && !words.length) return null;
-    const wanted = types.map((type) => words.every((word) => type.includes(word)));
-    const {src, dst, type} = run.messages;
-    return (message) => wanted[type[message]] &&
-      (!this.nodes.size || this.nodes.has(src[message]) || this.nodes.has(dst[message]));
+  // The term of a message is that of its sender.
+  message(row) {
+    if (!this.text) return true;
+    const {run} = this;
+    const {src, dst, type, fate, at} = run.messages;
+    if (!this.wanted[type[row]][fate[row]]) return false;
+    if (this.nodes.size && !this.nodes.has(src[row]) && !this.nodes.has(dst[row])) return false;
+    return !this.terms.size || this.terms.has(run.events.term[run.byNode[src[row]][run.latest(src[row], at[row])]]);
   }
 
-  // The first events that match, from `from` on in the direction `step`.
-  find(run, from, step = 1, most = 1) {
+  // The first events that match, from row `from` on in the direction `step`.
+  find(from, step, most) {
     const found = [];
-    for (let event = from; event >= 0 && event < run.events.count && found.length < most; event += step) {
-      if (this.event(run, event)) found.push(event);
+    for (let row = from; row >= 0 && row < this.run.events.count && found.length < most; row += step) {
+      if (this.event(row)) found.push(item("events", row));
     }
     return found;
   }
 }
-
-export const subject = (run, event) => nodeName(run.events.node[event]);

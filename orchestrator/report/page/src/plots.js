@@ -1,82 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers per second, and their latency, on the time axis of the timeline.
+// Throughput, latency, and the lateness of disks and loops, on the time axis of the timeline.
 
 import uPlot from "uplot";
 
-import {colours} from "./theme.js";
+import {element, fill, oncePerFrame, whenQuiet} from "./dom.js";
+import {kLeft} from "./frame.js";
+import {kOk} from "./model.js";
+import {lowerBound} from "./table.js";
+import {colours, kFont, onTheme} from "./theme.js";
+import {duration} from "./view.js";
 
-const kBins = 300;
-const kLeft = 46;
+const kBins = 120;
+const kHeight = 64;
+const kPlots = [
+  {title: "Throughput", lines: {rate: ["leader", "answers per second"]}},
+  {title: "Latency", lines: {median: ["good", "median"], tail: ["candidate", "99th percentile"]}},
+  {title: "Lateness", lines: {disk: ["leader", "slowest write to disk"], loop: ["bad", "loop woke up late"]}},
+];
 
-function quantile(sorted, share) {
-  return sorted.length ? sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] : null;
-}
-
-// [times, answers per second, median ms, 99th percentile ms] over equal spans of the run.
-export function series(run) {
-  const {at, took, outcome, count} = run.operations;
-  const width = run.duration / kBins;
-  const bins = Array.from({length: kBins}, () => []);
-  for (let i = 0; i < count; i++) {
-    if (outcome[i] !== 1) continue;
-    bins[Math.min(kBins - 1, Math.max(0, Math.floor((at[i] + took[i]) / width)))].push(took[i] / 1000);
-  }
-  const columns = [[], [], [], []];
-  bins.forEach((bin, i) => {
-    bin.sort((a, b) => a - b);
-    columns[0].push((i + 0.5) * width);
-    columns[1].push(bin.length / (width / 1e6));
-    columns[2].push(quantile(bin, 0.5));
-    columns[3].push(quantile(bin, 0.99));
-  });
-  return columns;
+// A value for each of `bins` equal parts of the span; null where nothing was measured.
+export function series(run, from, to, bins = kBins) {
+  const width = (to - from) / bins;
+  const made = (value) => Array.from({length: bins}, (_, i) => value(i));
+  const binOf = (time) => Math.floor((time - from) / width);
+  const [answers, disk, loop] = [made(() => []), made(() => null), made(() => null)];
+  const {at: invoked, took: latency, outcome} = run.operations;
+  for (let row = 0; invoked[row] < to; row++) if (outcome[row] === kOk) answers[binOf(invoked[row] + latency[row])]?.push(latency[row]);
+  const raise = (values, time, value) => values[binOf(time)] = Math.max(1, values[binOf(time)], value);
+  const {at, took, kind} = run.events;
+  const target = run.data.kinds.map((name) => ({persisted: disk, stalled: loop})[name]);
+  for (let row = lowerBound(at, from); at[row] < to; row++) if (took[row] >= 0 && target[kind[row]]) raise(target[kind[row]], at[row], took[row]);
+  for (const mark of run.marks) if (mark.late_us && mark.at >= from && mark.at < to) raise(loop, mark.at, mark.late_us);
+  const sorted = answers.map((bin) => Float64Array.from(bin).sort());
+  const quantile = (share) => sorted.map((bin) => bin[Math.floor(share * bin.length)] || null);
+  return {times: made((i) => from + (i + 0.5) * width), rate: answers.map((bin) => bin.length * 1e6 / width),
+    median: quantile(0.5), tail: quantile(0.99), disk, loop};
 }
 
 export class Plots {
-  #plots = []; #view; #box; #data;
-  constructor(run, view, box) {
-    this.#view = view;
-    this.#box = box;
-    this.#data = series(run);
-    this.#make();
-    view.on_change(() => this.#follow());
-    new ResizeObserver(() => {
-      for (const plot of this.#plots) plot.setSize({width: box.clientWidth, height: 84});
-    }).observe(box);
+  box = element("div.plots");
+  #plots = [];
+  constructor(run, view) {
+    Object.assign(this, {run, view});
+    // A few answers make no curve.
+    this.shown = run.operations.outcome.filter((outcome) => outcome === kOk).length < 10 ? kPlots.slice(2) : kPlots;
+    this.box.style.minHeight = `${this.shown.length * (kHeight + 28)}px`;
+    const make = whenQuiet(() => this.#make());
+    const follow = oncePerFrame(() => this.#plots.forEach((plot) => plot.setScale("x", {min: view.from, max: view.to})));
+    view.onChange(follow);
+    view.onChange(make);
+    view.onChange(() => this.box.ariaBusy = true);
+    onTheme(make);
+    addEventListener("resize", make);
   }
-  recolour() {
-    for (const plot of this.#plots) plot.destroy();
-    this.#make();
-  }
+
   #make() {
-    const c = colours();
-    const [times, rate, median, tail] = this.#data;
-    const axis = {stroke: c.soft, grid: {stroke: c.line, width: 1}, ticks: {show: false}, font: "11px system-ui", size: kLeft};
-    const make = (title, data, lines, scale) => new uPlot({
-      width: this.#box.clientWidth || 600, height: 84, cursor: {show: false}, legend: {show: false}, padding: [14, 0, 0, 0],
-      scales: {x: {time: false, range: () => [this.#view.from, this.#view.to]}, y: {distr: scale, ...(scale === 1 && {range: (_, __, most) => [0, most || 1]})}},
-      axes: [{show: false}, axis],
-      series: [{}, ...lines],
-      hooks: {draw: [(plot) => {
-        const ratio = window.devicePixelRatio || 1;
-        plot.ctx.fillStyle = c.soft;
-        plot.ctx.textAlign = "left";
-        plot.ctx.font = `${11 * ratio}px system-ui`;
-        plot.ctx.fillText(title, (kLeft + 4) * ratio, 9 * ratio);
-      }]},
-    }, data, this.#box);
-    this.#plots = [
-      make("answers per second", [times, rate], [{stroke: c.leader, fill: `${c.leader}22`, width: 1.5}], 1),
-      make("latency in ms: median, 99%", [times, median, tail], [{stroke: c.good, width: 1.5}, {stroke: c.candidate, width: 1.5}], 3),
-    ];
+    const {run, view} = this;
+    const from = Math.max(run.data.details[0], view.from);
+    const to = Math.max(from + 1, Math.min(run.data.details[1], view.to));
+    const operations = lowerBound(run.operations.at, to) - lowerBound(run.operations.at, from);
+    const values = series(run, from, to, Math.max(24, Math.min(kBins, operations >> 3)));
+    const old = this.#plots;
+    this.#plots = [];
+    fill(this.box, this.shown.map(({title, lines}) => {
+      const legend = Object.values(lines).map(([colour, text], i) =>
+        element("span", element("i", {style: `color:var(--${colour})`, "aria-hidden": true}, i ? "○" : "●"), text));
+      const box = element("div", element("p.legend", element("b", title), legend));
+      this.#plots.push(new uPlot(this.#options(lines), [values.times, ...Object.keys(lines).map((name) => values[name])], box));
+      return box;
+    }));
+    for (const plot of old) plot.destroy();
+    this.box.ariaBusy = false;
   }
-  #follow() {
-    if (this.#waiting) return;
-    this.#waiting = true;
-    requestAnimationFrame(() => {
-      this.#waiting = false;
-      for (const plot of this.#plots) plot.setScale("x", {min: this.#view.from, max: this.#view.to});
-    });
+
+  #options(lines) {
+    const decade = (round, value) => 10 ** round(Math.log10(value ?? 100));
+    const y = lines.rate ? {range: (_, __, most) => [0, Math.ceil((most || 1) / decade(Math.floor, most || 1)) * decade(Math.floor, most || 1)]}
+      : {distr: 3, range: (_, least, most) => [decade(Math.floor, least), 10 * decade(Math.floor, most)]};
+    return {
+      width: this.box.clientWidth, height: kHeight, cursor: {show: false}, legend: {show: false}, padding: [7, 0, 7, 0],
+      scales: {x: {time: false, range: () => [this.view.from, this.view.to]}, y},
+      axes: [{show: false}, {
+        size: kLeft, stroke: colours.soft, font: `10px ${kFont}`, grid: {stroke: colours.line, width: 1}, ticks: {show: false}, space: 1,
+        splits: (_, __, least, most) => [least, most], filter: (_, splits) => splits,
+        values: (_, splits) => splits.map((value) => lines.rate ? value : duration(value).replace(/\.0+/, ""))}],
+      series: [{}, ...Object.values(lines).map(([name], i) => ({
+        stroke: colours[name], width: i ? 0 : 1.5, fill: lines.rate && `${colours[name]}22`,
+        points: {show: !lines.rate, size: i ? 6 : 3, width: 1, stroke: colours[name], fill: i ? "#0000" : colours[name]}}))],
+    };
   }
-  #waiting = false;
 }

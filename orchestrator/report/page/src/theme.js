@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Colours that people with any colour vision can tell apart (after Okabe and Ito), for the canvas.
-// The page's own colours are in style.css.
+// The colours of style.css, for the canvases. They follow the palette of Okabe and Ito, and shapes or
+// words repeat whatever they mean.
 
-export const kTerms = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8a6d3b", "#7b68c8"];
-export const termColour = (term) => term === 0 ? "#8886" : kTerms[term % kTerms.length];
+export const kFont = "Inter, system-ui, sans-serif";
+export const colours = {};
+const kNames = ["ink", "soft", "line", "card", "lane", "candidate", "leader", "bad", "late", "good"];
+const listeners = [];
 
-const kNames = ["ink", "soft", "faint", "line", "ground", "lane", "follower", "candidate", "leader", "bad", "late",
-  "fault", "good"];
-
-export function colours() {
+function setTheme(dark) {
+  document.documentElement.dataset.theme = dark ? "dark" : "light";
   const style = getComputedStyle(document.documentElement);
-  return Object.fromEntries(kNames.map((name) => [name, style.getPropertyValue(`--${name}`).trim()]));
+  for (const name of kNames) colours[name] = style.getPropertyValue(`--${name}`).trim();
+  for (const listener of listeners) listener();
+}
+export const onTheme = (listener) => listeners.push(listener);
+
+export function startTheme(toggle) {
+  const system = matchMedia("(prefers-color-scheme: dark)");
+  system.addEventListener("change", () => setTheme(system.matches));
+  toggle.addEventListener("click", () => setTheme(document.documentElement.dataset.theme !== "dark"));
+  setTheme(system.matches);
 }

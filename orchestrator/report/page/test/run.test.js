@@ -1,84 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
-// A run of two nodes: n1 sends AppendEntries to n2, which appends entry 1 and answers.
 import assert from "node:assert/strict";
 import test from "node:test";
+import {deflateSync} from "node:zlib";
 
-import {causeOf, chainOf, effectsOf} from "../src/causes.js";
+import {chainOf, effectsOf} from "../src/causes.js";
 import {firstDifference} from "../src/compare.js";
+import {Density} from "../src/density.js";
+import {indexesOf, termAt} from "../src/film.js";
 import {Filter} from "../src/filter.js";
-import {Run} from "../src/model.js";
+import {item, Run} from "../src/model.js";
+import {series} from "../src/plots.js";
+import {byCommit, interval} from "../src/runs.js";
 import {mermaid, story, svg} from "../src/snippet.js";
-import {Film, lastEntries} from "../src/state.js";
+import {readTable} from "../src/table.js";
+import {partsOf} from "../src/verdict.js";
 
-const kDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-const unsigned = (numbers) => numbers.map((number) => {
-  let text = "";
-  do {
-    text += kDigits[number % 32 + (number > 31 ? 32 : 0)];
-    number = Math.floor(number / 32);
-  } while (number);
-  return text;
-}).join("");
-const signed = (numbers) => unsigned(numbers.map((number) => number < 0 ? -number * 2 + 1 : number * 2));
+const table = (names, rows) => ({count: rows.length, ...Object.fromEntries(names.split(" ").map((name, i) => [name, rows.map((row) => row[i])]))});
 
-export const data = () => ({
-  squall: 1, nodes: 2, start: 1000, end: 2000, texts: ["starts", "becomes leader of term 1"],
-  result: {scenario: "two", seed: 1, verdict: "fail", numbers: {}, checks: [
-    {name: "log_matching", verdict: "fail", saw: "", message: "wrong", lines: [{file: "nodes/n2.jsonl", line: 2}]}]},
-  kinds: ["started", "role_changed", "entries_appended"], types: ["append_entries"], fates: [["delivered", "", ""]],
-  clients: ["c1"], keys: ["k1"],
-  // n1 starts, n2 starts, n1 leads, n1 appends, n2 appends because of message 0.
-  events: {count: 5, at: unsigned([0, 0, 100, 0, 50]), node: unsigned([0, 1, 0, 0, 1]), line: unsigned([1, 1, 1, 1, 1]),
-    kind: unsigned([0, 0, 1, 2, 2]), role: unsigned([0, 0, 3, 3, 0]), term: signed([0, 0, 1, 0, 1]),
-    why: unsigned([0, 0, 1, 2, 5]), message: "B".repeat(4) + signed([1]), a: signed([0, 0, 0, 1, 1]),
-    b: unsigned([0, 0, 0, 0, 0]), text: unsigned([1, 1, 2, 0, 0])},
-  messages: {count: 1, at: unsigned([110]), link: unsigned([1]), type: unsigned([0]), took: unsigned([20]),
-    fate: unsigned([0]), bytes: unsigned([90]), number: signed([1])},
-  operations: {count: 1, at: unsigned([100]), client: unsigned([0]), request: signed([1]), op: unsigned([1]), key: unsigned([0]),
-    took: unsigned([61]), outcome: unsigned([1]), node: unsigned([1]), index: signed([1]), line: unsigned([1]), end: unsigned([1])},
-  faults: [], marks: [], stalls: [],
-  processes: [0, 1].map((node) => ({at: 1000, node, incarnation: 1, event: "node_started", line: node + 2})),
+// n1 replicates entry 1 to n2, and appends entry 2 in between. Then a partition makes n2 time out.
+const data = () => ({
+  nodes: 2, duration: 1000, details: [0, 1000], clients: ["c1"], terms: {n1: [[[1, 1]]], n2: [[[1, 1]]]},
+  result: {cluster: "simulated", seed: 1, checks: [
+    {name: "later", verdict: "fail", lines: [{file: "history.jsonl", line: 2}, {file: "history.jsonl", line: 1}]},
+    {name: "first", verdict: "fail", lines: [{file: "nodes/n2.jsonl", line: 1}]}]},
+  marks: [{at: 0, event: "node_started", node: 1, inc: 1}, {at: 0, event: "node_started", node: 2, inc: 1},
+    {at: 300, event: "fault_started", id: "cut", lasts: true, nodes: [1], text: "cut; n1 <-> n2", file: "faults.jsonl", line: 3},
+    {at: 900, event: "node_killed", node: 1, inc: 1}],
+  kinds: ["role_changed", "entries_appended", "persisted", "commit_advanced", "applied", "timed_out"],
+  events: table("at node line kind role term log_index commit_index terms cause message took text", [
+    [10, 1, 1, 0, 3, 1, 0, 0, 0, 5, -1, -1, "leads"],
+    [100, 1, 2, 1, 3, 1, 1, 0, 0, 2, -1, -1, "appends 1"],
+    [105, 1, 3, 1, 3, 1, 2, 0, 0, 2, -1, -1, "appends 2"],
+    [130, 2, 1, 1, 0, 1, 1, 0, 0, 5, 0, -1, "appends 1"],
+    [170, 2, 2, 2, 0, 1, 1, 0, 0, 0, -1, 40, "persists 1"],
+    [190, 1, 4, 3, 3, 1, 2, 1, 0, 5, 1, -1, "commits 1"],
+    [190, 1, 5, 4, 3, 1, 2, 1, 0, 0, -1, -1, "applies 1"],
+    [630, 2, 3, 5, 0, 1, 1, 0, 0, 1, -1, 500, "times out"]]),
+  types: ["append_entries", "append_entries_reply"],
+  fates: [{fate: "delivered", rule: ""}, {fate: "dropped", reason: "partition", rule: "cut"}],
+  messages: table("at took src inc msg_id dst type fate term log_index log_term entries commit_index granted", [
+    [110, 20, 1, 1, 1, 2, 0, 0, 1, 0, 0, 1, 0, -1],
+    [171, 19, 2, 1, 1, 1, 1, 0, 1, 1, -1, -1, -1, 1],
+    [400, 0, 1, 1, 2, 2, 0, 1, -1, -1, -1, -1, -1, -1]]),
+  operations: table("at took client request outcome node log_index line end_line text", [[90, 110, 0, 1, 1, 1, 1, 1, 2, "put k1"]]),
 });
+const run = new Run(data());
+const [answer, timeout] = [item("operations", 0), item("events", 7)].map((one) => chainOf(run, one));
 
-test("the columns become events with sentences and places", () => {
-  const run = new Run(data());
-  assert.deepEqual([0, 1, 2, 3, 4].map((event) => `${run.place(event)} ${run.sentence(event)}`), [
-    "nodes/n1.jsonl:1 starts", "nodes/n2.jsonl:1 starts", "nodes/n1.jsonl:2 becomes leader of term 1",
-    "nodes/n1.jsonl:3 appends entry 1 of term 1", "nodes/n2.jsonl:2 appends entry 1 of term 1"]);
-  assert.equal(run.eventAt(1, 2), 4);
-  assert.equal(run.eventAt(1, 3), -1);
-  assert.match(run.operationText(0), /^c1\/1 puts k1: ok after 0.06 ms, by n1 at index 1$/);
+test("an answer leads back to the append of its own entry, not to the sender's latest event", () => {
+  assert.deepEqual(answer.map((one) => run.sentenceOf(one)), [
+    "c1/1 put k1: ok from n1 at index 1 after 110 µs", "n1 applies 1", "n1 commits 1", "n2 → n1 append_entries_reply (term 1, yes, index 1)",
+    "n2 persists 1", "n2 appends 1", "n1 → n2 append_entries (term 1, 1 entry after 0 of term 0, commit 0)", "n1 appends 1"]);
 });
-test("the violation leads to the event of its line", () => {
-  assert.deepEqual(new Run(data()).violation.proof.map(({event, at}) => [event, at]), [[4, 150]]);
+test("a timeout leads to the lost message and its fault", () => {
+  assert.deepEqual(timeout, [item("events", 7), item("messages", 2), item("marks", 2)]);
 });
-test("a received message leads to the step that sent it, and back", () => {
-  const run = new Run(data());
-  assert.deepEqual(causeOf(run, 4), {event: 3, message: 0});
-  assert.deepEqual(effectsOf(run, 3), [{message: 0, event: 4}]);
-  assert.deepEqual(chainOf(run, 4), [{event: 4, message: 0}, {event: 3, message: -1}]);
+test("effects are the inverse of causes, and places the inverse of items", () => {
+  for (const chain of [answer, timeout]) {
+    chain.slice(1).forEach((cause, i) => assert.deepEqual(effectsOf(run, cause), [chain[i]]));
+    for (const one of chain) assert.deepEqual(run.itemAt(run.placeOf(one)), one);
+  }
+  for (const place of ["", "nodes/", "nodes/n9.jsonl:1", "nodes/n1.jsonl:6", "history.jsonl", "n1.1.9"]) assert.equal(run.itemAt(place), null);
 });
-test("the film strip shows each log at any time", () => {
-  const film = new Film(new Run(data()));
-  assert.deepEqual(lastEntries(film.at(1, 149).log, 5), []);
-  assert.deepEqual(lastEntries(film.at(1, 150).log, 5), [{index: 1, term: 1}]);
-  assert.equal(film.at(0, 150).role, 3);
+test("the earliest violation comes first, and names an operation once", () => {
+  assert.deepEqual(run.violations.map(({name, at, proof}) => [name, at, proof.length]), [["first", 130, 1], ["later", 200, 1]]);
 });
-test("the filter takes nodes, terms and words", () => {
-  const run = new Run(data());
-  assert.deepEqual(new Filter("n2 entry").find(run, 0, 1, 9), [4]);
-  assert.deepEqual(new Filter("term:1").find(run, 0, 1, 9), [2, 3, 4]);
-  assert.equal(new Filter("n2").messages(run)(0), true);
+test("a rule ends after its quotation", () => {
+  assert.deepEqual(partsOf('Rule (5.4): "One. Two." n1 erred. Twice.\n\n|--|'), {rule: 'Rule (5.4): "One. Two."', finding: "n1 erred. Twice.", drawing: "|--|"});
+  assert.equal(partsOf("Sessions (Terry et al., 1994): be good. c1 erred.").finding, "c1 erred.");
+  assert.equal(partsOf("n1 crashed").finding, "n1 crashed");
 });
-test("two runs are compared by their notable events", () => {
+test("the film strip has the state at any time, and the ends of all logs", () => {
+  assert.deepEqual([129, 130].map((time) => run.stateOf(2, time).last), [0, 1]);
+  assert.deepEqual([899, 900].map((time) => run.stateOf(1, time).life?.inc), [1, undefined]);
+  const states = [{last: 900, commit: 900, terms: [[1, 1], [50, 2]]}, {last: 60, commit: 49, terms: [[1, 1]]}];
+  assert.deepEqual(indexesOf(states, 6), [1, 49, 50, 60, 899, 900]);
+  assert.deepEqual(states.map((state) => termAt(state, 50)), [2, 1]);
+});
+test("the filter takes nodes, terms, types and words", () => {
+  assert.deepEqual(new Filter(run, "n2 term:1 appends").find(0, 1, 9), [item("events", 3)]);
+  const kept = (text) => [0, 1, 2].filter((row) => new Filter(run, text).message(row));
+  assert.deepEqual(["lost", "type:append_entries_reply", "term:2", "n3", "n2"].map(kept), [[2], [1], [], [], [0, 1, 2]]);
+});
+test("runs of one seed differ in any event, other runs only in elections", () => {
   const other = data();
-  other.texts[1] = "becomes leader of term 2";
-  assert.equal(firstDifference(new Run(data()), new Run(data())), null);
-  assert.equal(firstDifference(new Run(data()), new Run(other)).at, 100);
+  other.events.text[5] = "commits 2";
+  assert.deepEqual(firstDifference([run, new Run(other)]), [item("events", 5), item("events", 5)]);
+  other.result.seed = 2;
+  assert.equal(firstDifference([run, new Run(other)]), null);
 });
-test("the last messages make a diagram", () => {
-  const run = new Run(data());
-  const steps = story(run, 150, chainOf(run, 4));
-  assert.match(mermaid(run, steps), /n1->>n2: 0.000110 append entries\n {2}Note over n2/);
-  assert.match(svg(run, steps), /^<svg [^]*append entries[^]*<\/svg>\n$/);
+test("diagrams escape the signs of their languages", () => {
+  assert.match(mermaid(run, story(run, timeout)), /cut#59; n1 #60;-#62; n2\n {2}n1-xn2/);
+  assert.match(svg(run, story(run, timeout)), /n1 &#60;-&#62; n2/);
+});
+test("the plots count answers and keep the slowest write", () => {
+  const {rate, median, disk} = series(run, 0, 1000, 2);
+  assert.deepEqual({rate, median, disk}, {rate: [2000, 0], median: [110, null], disk: [40, null]});
+});
+test("each level of the pyramid counts like a loop over the messages", () => {
+  const rows = Array.from({length: 40_000}, (_, i) => [i * 7, 1 + i % 2, 2 - i % 2, i % 3 ? 0 : 1]);
+  const large = new Run({...data(), messages: table("at src dst fate", rows)});
+  const density = new Density(large, new Filter(large));
+  for (const least of [16, 100, 5000]) {
+    const {from, width, counts} = density.between(100_000, 200_000, least);
+    for (const column of [0, 1, 2, 3, 4]) {
+      const lost = rows.filter(([at, src, , fate]) => src === 2 && fate && Math.floor((at - from) / width) === column);
+      assert.equal(counts[column * 6 + 5], lost.length);
+    }
+  }
+});
+test("a packed column holds large numbers, steps back and gaps", () => {
+  const bytes = Buffer.from([129, 128, 128, 128, 128, 1, 0, 6]);
+  const at = {delta: "row", max: 2 ** 34, bytes: 8, zlib: deflateSync(bytes).toString("base64")};
+  assert.deepEqual([...readTable({count: 3, at}).at], [2 ** 34, -1, 2 ** 34 - 3]);
+});
+test("a commit's likelihood of failure counts only decided runs", () => {
+  const runs = [["b", "pass", "4"], ["a", "fail", "1"], ["a", "unknown", "2"], ["a", "pass", "3"]].map(([commit, verdict, time]) => ({commit, verdict, time}));
+  assert.deepEqual(byCommit(runs).map(({commit, failed, decided}) => [commit, failed, decided]), [["a", 1, 2], ["b", 0, 1]]);
+  assert.deepEqual(interval(1, 10).map((share) => share.toFixed(3)), ["0.018", "0.404"]);
 });

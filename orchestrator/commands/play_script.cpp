@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/commands/play_script.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/watched.h"
+#include "orchestrator/scenario/reader.h"
+
+namespace commands {
+
+PlayScript::PlayScript(const PlayOptions& options)
+    : text_(fmt::format("version: 1\nname: play\nseed: {}\ncluster: {{nodes: {}}}\n", options.seed,
+                        options.nodes)) {
+  if (options.rate > 0) {
+    text_ += fmt::format("workload: {{clients: 3, rate: {}, keys: 2}}\n", options.rate);
+  }
+  text_ += "time_limit: 24h\nsteps:\n  - sleep: 1ms\n";  // a scenario needs a step
+}
+
+squall::Result<scenario::Scenario> PlayScript::read() const {
+  scenario::ReadResult result = scenario::read_scenario(text_, "play");
+  if (const auto* errors = std::get_if<scenario::Errors>(&result)) {
+    return squall::Error{errors->front().message};
+  }
+  return std::get<scenario::Scenario>(std::move(result));
+}
+
+squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
+  if (std::any_of(step.begin(), step.end(), [](unsigned char c) { return c < ' '; })) {
+    return squall::Error{"write the step on one line: {fault: kill, target: leader}"};
+  }
+  PlayScript longer = *this;
+  longer.text_ += "  - " + step + '\n';
+  squall::Result<scenario::Scenario> whole = longer.read();
+  if (!whole) return squall::Error{whole.error()};
+  // Nodes learn at their start which events they must report.
+  if (run::watched_by(*whole)) {
+    return squall::Error{"only a scenario file can wait for an event of a node"};
+  }
+  *this = std::move(longer);
+  return std::move(whole->steps.back());
+}
+
+void PlayScript::add_pause(raft::Duration pause) {
+  constexpr raft::Duration kLongest = std::chrono::hours(1);  // of one sleep
+  for (; pause.count() > 0; pause -= kLongest) {
+    const auto us = std::clamp(pause, kShortestPause, kLongest).count();
+    text_ += fmt::format("  - sleep: {}.{:06}s\n", us / 1'000'000, us % 1'000'000);
+  }
+}
+
+}  // namespace commands

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/html/page.h"
+
+#include <string_view>
+
+asm(".section .rodata\n"
+    ".global squall_page\n"
+    "squall_page: .incbin \"" SQUALL_PAGE
+    "\"\n"
+    ".byte 0\n"
+    ".previous");
+extern "C" const char squall_page[];
+
+namespace report {
+
+std::string html_page(const std::vector<std::string>& runs) {
+  constexpr std::string_view kPlace = "<!--DATA-->";
+  const std::string_view page(squall_page);
+  const std::size_t place = page.find(kPlace);
+  std::string text(page.substr(0, place));
+  for (const std::string& run : runs) {
+    text += "<script type=\"application/json\">\n";
+    // "</script" or "<!--" in a text of the run must not reach the browser's HTML parser.
+    for (const char c : run)
+      c == '<' ? text += "\\u003c" : text += c;
+    text += "</script>";
+  }
+  text += page.substr(place + kPlace.size());
+  return text;
+}
+
+}  // namespace report

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects everything that the page shows of a run, and writes it as the JSON object of
+// docs/report-data.md. The sentences are those of `squall logs`.
+//
+// A long run does not fit into a page. Faults, elections and the lines that prove a failure are
+// always kept. The details (messages, operations, routine events) are kept for one span of time:
+// that around the focus, or the end of the run.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/report/html/message_table.h"
+#include "orchestrator/report/html/node_picture.h"
+#include "orchestrator/report/logs/narrator.h"
+
+namespace report {
+
+struct PageOptions {
+  std::size_t most_details = 5'000'000;   // rows; each needs about 170 bytes of memory
+  std::optional<raft::Duration> focus{};  // default: the first wrong step
+  bool plain = false;                     // never pack columns
+};
+
+class PageData {
+ public:
+  // `result` is the text of result.json; anything else than a JSON object means that there is none.
+  PageData(std::string_view result, const PageOptions& options);
+
+  // Add the events in the order of their times.
+  void add(const LogEvent& event);
+  // The run has reached this time, even if nothing has happened.
+  void extend_to(raft::Time now);
+  // `damage` names the logs that could not be read to their ends.
+  std::string json(const std::vector<std::string>& damage = {}) const;
+
+ private:
+  struct EventRow {
+    std::int64_t at = 0;
+    std::int64_t message = -1;  // serial number
+    std::int64_t took = -1;
+    std::uint64_t term = 0;
+    std::uint64_t log_index = 0;
+    std::uint64_t commit_index = 0;
+    std::uint32_t node = 0;
+    std::uint32_t line = 0;
+    std::uint32_t kind = 0;
+    std::uint32_t terms = 0;
+    raft::Role role = raft::Role::follower;
+    std::uint8_t cause = 0;
+    bool is_detail = true;
+    std::string text;
+  };
+  struct OperationRow {
+    std::int64_t at = 0;
+    std::int64_t took = -1;
+    std::int64_t log_index = -1;
+    std::int64_t end_line = -1;
+    std::uint64_t request = 0;
+    std::uint64_t node = 0;
+    std::uint32_t client = 0;
+    std::uint32_t line = 0;
+    evidence::Operation::Phase outcome = evidence::Operation::Phase::invoke;
+    bool is_detail = true;
+    std::string text;
+  };
+
+  void on(const evidence::NodeEvent& event);
+  void on(const evidence::Operation& event);
+  void on(const evidence::NetworkEvent& event);
+  void on(const evidence::FaultEvent& event);
+  proxy::JsonLine begin_mark(const LogEvent& event);
+  void make_room();
+  void write_events(proxy::JsonLine& json, bool packed) const;
+  void write_operations(proxy::JsonLine& json, bool packed) const;
+  void write_terms(proxy::JsonLine& json) const;
+
+  PageOptions options_;
+  std::string result_ = "null";
+  std::set<evidence::Where> proof_;        // the lines that the checks name
+  std::set<evidence::Where> wrong_steps_;  // the first line of each
+  Narrator narrator_;
+  std::optional<raft::Time> start_;
+  std::int64_t now_ = 0;  // microseconds since the start, like all times here
+  std::int64_t end_ = 0;
+  std::int64_t details_from_ = 0;
+  std::optional<std::int64_t> details_to_;
+  std::size_t kept_ = 0;  // rows before details_from_
+
+  unsigned nodes_ = 0;
+  std::map<raft::NodeId, NodePicture> pictures_;
+  std::deque<EventRow> events_;
+  std::deque<OperationRow> operations_;         // that have ended
+  std::map<std::uint32_t, OperationRow> open_;  // by client
+  MessageTable messages_;
+  std::string marks_;  // JSON objects with commas between them
+  NameList kinds_;
+  NameList clients_;
+};
+
+}  // namespace report

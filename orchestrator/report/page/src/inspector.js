@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// The column beside the timeline: the selected item with its causes, effects and log lines. Without a
+// selection it lists the matches of the filter, or the turning points of the run.
+
+import {effectsOf} from "./causes.js";
+import {button, copyButton, element, itemLine} from "./dom.js";
+import {item, kLeader, same} from "./model.js";
+import {mermaid, story, svg} from "./snippet.js";
+import {lowerBound} from "./table.js";
+import {clock} from "./view.js";
+
+const kMost = 200;  // lines of a list
+
+function turningPoints(run) {
+  const isOne = (row) => run.kindOf(row) === "role_changed" ? run.events.role[row] === kLeader
+    : ["timed_out", "vote_denied", "log_truncated", "snapshot_installed"].includes(run.kindOf(row));
+  const marks = [...run.marks.keys()].filter((row) => run.marks[row].event.startsWith("fault_"));
+  return [...marks.map((row) => item("marks", row)), ...run.notable.filter(isOne).map((row) => item("events", row))]
+    .sort((a, b) => run.timeOf(a) - run.timeOf(b));
+}
+
+// The item and its neighbours in its log; for a message, those of its link.
+function linesAround(run, {table, row}) {
+  const near = (count) => Array.from({length: 400}, (_, i) => row - 200 + i).filter((other) => other >= 0 && other < count);
+  const {src, dst} = run.messages;
+  const rows = table === "events" ? run.byNode[run.events.node[row]] : table === "operations" ? run.byClient[run.operations.client[row]]
+    : table === "marks" ? near(run.marks.length) : near(src.length).filter((other) => src[other] === src[row] && dst[other] === dst[row]);
+  const at = lowerBound(rows, row);
+  return Array.from(rows.slice(Math.max(0, at - 4), at + 4), (other) => item(table, other));
+}
+
+export function inspector(panel) {
+  const {run, selected, chain, filter} = panel;
+  // A live panel has a newer run by the time of the click, in which rows have moved.
+  const now = (one) => panel.run === run ? one : panel.run.itemAt(run.placeOf(one));
+  const list = (name, title, items, select = (one) => panel.select(one)) => [element("h3", title),
+    element(`ol.items.${name}`, items.map((one) => itemLine(run, one, () => select(now(one)), same(one, selected))))];
+  if (!selected) {
+    const found = filter.text ? filter.find(0, 1, kMost + 1) : turningPoints(run);
+    if (panel.live) found.reverse();
+    const title = filter.text ? `Events that match: ${found.length > kMost ? "many" : found.length}` : "Elections and faults";
+    return [list("found", title, found.slice(0, kMost)),
+      element("p.soft", found.length > kMost ? `The list ends after ${kMost}. Try a filter: term:40.` : "Select anything to see why it happened.")];
+  }
+  const effects = effectsOf(run, selected);
+  const steps = story(run, chain);
+  const place = selected.table === "messages" ? `${clock(run.timeOf(selected))} --messages` : run.placeOf(selected);
+  return [
+    element("p.tools", button("← Cause", () => panel.back(), {title: "b"}), button("Effect →", () => panel.forth(), {title: "f"}),
+      button("Zoom in", () => panel.closeUp(), {title: "z"}), button("Close", () => panel.select(null), {title: "Escape"})),
+    list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),
+    effects.length > 0 && list("effects", "Its effects", effects),
+    list("lines", `Log lines around ${run.placeOf(selected)}`, linesAround(run, selected)),
+    element("p", element("code", `squall logs --around ${place}`)),
+    element("h3", "The last messages as a diagram"),
+    element("p.tools", copyButton("Copy Mermaid", () => "```mermaid\n" + mermaid(run, steps) + "```\n"),
+      element("a.button", {download: "messages.svg", href: `data:image/svg+xml,${encodeURIComponent(svg(run, steps))}`}, "Save SVG")),
+  ];
+}

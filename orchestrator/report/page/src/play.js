@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of `squall play`. Each button sends one step of the scenario language.
+
+import {addControls} from "./controls.js";
+import {badge, button, copyButton, element, fill, scrolling} from "./dom.js";
+import {kRoles, Run} from "./model.js";
+import {Panel} from "./panel.js";
+import {reportLink} from "./runs.js";
+import {clock} from "./view.js";
+
+const kWindow = 2.5e6;  // microseconds on the timeline at normal speed
+const fault = (words) => `{fault: ${words}, may_not_match: true}`;
+const kClusterSteps = {
+  "Split in halves": fault("partition, shape: halves"), "Lose 30%": fault("loss, percent: 30"),
+  "Delay 40 ms": fault("delay, latency: 40ms, jitter: 20ms"), "Duplicate": fault("duplicate, percent: 50, latency: 30ms"), "Heal all": "heal: all",
+};
+const setText = (box, text) => box.textContent === text || fill(box, text);
+
+// Returns the card, and the function that updates it.
+function nodeCard(node, act) {
+  const name = `n${node}`;
+  const action = (text, step) => button(text, () => act("do", step), {title: step, "aria-label": `${text} ${name}`});
+  const ofRunning = [action("Kill", fault(`kill, target: ${name}`)), action("Isolate", fault(`partition, isolate: ${name}`)),
+    action("Pause", fault(`pause, target: ${name}, duration: 1s`)), action("Lead", `transfer: {to: ${name}, timeout: 1s, may_fail: true}`)];
+  const [restart, state] = [action("Restart", `restart: ${name}`), element("span")];
+  const box = element("div.card.node", element("p", element("b", name), " ", state), element("p.tools", ofRunning, restart));
+  return {box, update(run) {
+    const {life, role, term} = run.stateOf(node, run.duration);
+    box.dataset.role = life ? kRoles[role] : "down";
+    setText(state, life ? `${kRoles[role]}, term ${term}` : "down");
+    for (const one of ofRunning) one.hidden = !life;
+    restart.hidden = Boolean(life);
+  }};
+}
+
+class Play {
+  #token = new URLSearchParams(location.hash.slice(1)).get("token");
+  #last = "";
+
+  constructor(main, state) {
+    const run = new Run(state.data);
+    const act = (verb, argument) => this.#act(verb, argument);
+    this.time = element("time.now");
+    this.error = element("p.note", {role: "alert"});
+    this.end = element("p.tools");
+    this.faults = element("p.tools.faults");
+    this.script = element("pre");
+    this.cards = run.nodes.map((node) => nodeCard(node, act));
+    const speed = element("select", {"aria-label": "Speed", onchange: () => {
+      this.#follow(kWindow * speed.value);
+      if (this.state.speed) act("speed", speed.value);
+    }}, [0.001, 0.01, 0.1, 1, 10].map((value) => element("option", {value}, `${value}×`)));
+    speed.value = state.speed || 1;
+    this.toggle = button("Pause", () => act("speed", this.state.speed ? 0 : speed.value), {class: "toggle"});
+    const input = element("input", {placeholder: "Any step: {fault: clock, target: leader, rate: 0.5}", "aria-label": "A step of a scenario"});
+    const onsubmit = async (event) => {
+      event.preventDefault();
+      if (await act("do", input.value)) input.value = "";
+    };
+    this.controls = element("fieldset", {"aria-label": "Cluster"},
+      element("div.title", element("h2", `${run.nodes.length} nodes, ${state.simulated ? "simulated" : "on processes"}`), this.time,
+        state.simulated && element("span.tools", this.toggle, button("Step", () => act("step"), {title: "Go on until the next event"}), speed),
+        button("Finish and judge", () => act("finish"))),
+      element("div.nodes", this.cards.map(({box}) => box)),
+      element("form.tools", {onsubmit}, Object.entries(kClusterSteps).map(([text, step]) => button(text, () => act("do", step), {title: step})),
+        input, element("button", "Do it")), this.faults);
+    main.append(this.controls, this.error, this.end);
+    this.panel = new Panel(run, main, true);
+    main.append(element("div.card.script", element("p.tools", element("b", "Your steps as a scenario"), element("code", state.file),
+      copyButton("Copy", () => this.state.scenario)), scrolling("Scenario", this.script)));
+    addControls([this.panel]);
+    this.#follow(kWindow);
+    this.#show(state);
+    this.#poll();
+  }
+
+  async #act(verb, argument = "") {
+    const response = await fetch(`/play/${verb}`, {method: "POST", headers: {Authorization: `Bearer ${this.#token}`}, body: String(argument)});
+    fill(this.error, !response.ok && await response.text());
+    return response.ok;
+  }
+
+  async #poll() {
+    const text = await fetch("/play.json").then((response) => response.text()).catch(() => null);
+    if (text === null) {
+      this.controls.disabled = true;
+      return fill(this.error, "squall has ended.");
+    }
+    if (text !== this.#last) this.#show(JSON.parse(text));
+    this.#last = text;
+    if (!this.state.verdict) setTimeout(() => this.#poll(), document.hidden ? 1000 : 80);
+  }
+
+  #follow(span) {
+    const {view, run} = this.panel;
+    view.last = Math.max(span, run.duration);
+    const to = Math.max(span, run.duration + span / 40);
+    view.set(to - span, to);
+  }
+
+  #show(state) {
+    const {panel} = this;
+    const run = new Run(state.data);
+    const moved = run.duration !== panel.run.duration;
+    this.state = state;
+    panel.load(run);
+    if (moved && !panel.selected) this.#follow(panel.view.span);
+    for (const card of this.cards) card.update(run);
+    setText(this.time, `${clock(run.duration, state.speed < 1 ? 6 : 1)} s`);
+    setText(this.toggle, state.speed ? "Pause" : "Play");
+    setText(this.script, state.scenario);
+    const lasting = run.faults.filter(({to}) => to === Infinity);
+    const heals = element("span.tools", lasting.length ? lasting.map(({id, text}) => button(`Heal ${text}`, () => this.#act("do", `heal: ${id}`)))
+      : element("span.soft", "No fault is in force."));
+    if (!heals.isEqualNode(this.faults.firstChild)) fill(this.faults, heals);
+    if (!state.verdict) return;
+    this.controls.disabled = true;
+    fill(this.end, badge(state.verdict), element("a", {href: reportLink(state.run)}, "Open the report"));
+  }
+}
+
+export async function showPlay(main) {
+  document.title = "Play · squall";
+  for (;;) {
+    const state = await (await fetch("/play.json")).json();
+    if (state.data.nodes) return [new Play(main, state).panel];
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}

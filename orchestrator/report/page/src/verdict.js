@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// The head of a report: the verdict, and for a failure the broken rule with the events that prove it.
+
+import {badge, button, copyButton, element, fill, grouped, itemLine, scrolling} from "./dom.js";
+import {clock, duration} from "./view.js";
+
+// The message of a check is its rule, then the finding, and perhaps a drawing after an empty line.
+export function partsOf(message) {
+  const [text, ...drawing] = message.split("\n\n");
+  const [, rule, finding] = /^([^:]*: (?:[^"]|"[^"]*")*?(?:\.|"[^"]*\.")) (?!")(.+)$/s.exec(text) ?? [text, "", text];
+  return {rule, finding, drawing: drawing.join("\n\n")};
+}
+
+function violationCard(panel) {
+  const {run} = panel;
+  const body = element("div.halves");
+  const tabs = run.violations.map((one) => button(one.name, () => {
+    show(one);
+    panel.showViolation(one);
+  }));
+  function show(violation) {
+    const {rule, finding, drawing} = partsOf(violation.message);
+    tabs.forEach((tab, i) => tab.setAttribute("aria-pressed", run.violations[i] === violation));
+    fill(body, element("div", element("p.finding", finding), rule && element("blockquote", rule),
+      drawing && element("details", element("summary", "The operations in their order"), scrolling("Operations", element("pre", drawing)))),
+    element("ol.items.proof", violation.proof.map((one) => itemLine(run, one, () => panel.select(one)))));
+  }
+  show(run.violations[0]);
+  return element("div.card.violation",
+    element("p.tools", element("b", `First wrong step at ${clock(run.violations[0].at)} s`), tabs[0],
+      tabs.length > 1 && element("span.soft", "also failed:"), tabs.slice(1)), body);
+}
+
+export function verdictOf(panel) {
+  const {result, data, violations, marks, duration: length} = panel.run;
+  const {numbers, checks = []} = result;
+  const facts = [`seed ${result.seed}`, result.cluster, `${data.nodes} nodes`, duration(length),
+    numbers && `${grouped(numbers.messages)} messages`, numbers && `${grouped(numbers.committed)} entries committed`];
+  const capped = marks.find(({event}) => event === "capped");
+  const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
+    ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
+    data.details[1] - data.details[0] < data.duration && `The run is long. The page has messages and entries from ${clock(data.details[0], 1)} s ` +
+      `to ${clock(data.details[1], 1)} s; squall report --around TIME chooses another span.`,
+    capped && `The proxy stopped logging deliveries at ${clock(capped.at, 1)} s. Later messages appear if a fault or their receiver logged them.`];
+  return [element("div",
+    element("div.title", badge(result.verdict), element("h2", result.scenario), element("span.soft", facts.filter(Boolean).join(" · ")),
+      result.run_again && copyButton("Copy command", () => result.run_again)),
+    notes.filter(Boolean).map((text) => element("p.note", text))), violations.length > 0 && violationCard(panel)];
+}
+
+export function checksOf({result: {checks = []}}) {
+  const passed = checks.filter(({verdict}) => verdict === "pass").length;
+  return element("details.card.checks", element("summary", `All ${checks.length} checks, of which ${passed} pass`),
+    scrolling("Checks", element("table.list", checks.map(({name, verdict, saw}) =>
+      element("tr", element("td", badge(verdict)), element("th", {scope: "row"}, name), element("td", saw))))));
+}
