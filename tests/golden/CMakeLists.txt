@@ -7,3 +7,9 @@ add_test(NAME golden.logs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
   $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/logs.md
   ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.yaml)
 set_tests_properties(golden.logs PROPERTIES LABELS quick TIMEOUT 60)
+
+foreach(page failures tutorial)
+  add_test(NAME golden.${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
+    $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/${page}.md)
+  set_tests_properties(golden.${page} PROPERTIES LABELS suite TIMEOUT 300 RUN_SERIAL ON)
+endforeach()

@@ -1,21 +1,31 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Runs the commands in the console blocks of a page, in a folder with one simulated run, and
-# compares their output with the page:
-#   console.sh SQUALL PAGE SCENARIO
+# Runs the commands in the console blocks of a page, and compares their output with the page. They
+# run in a folder that looks like the repository, after a simulated run of SCENARIO.
+#   console.sh SQUALL PAGE [SCENARIO]
 # SQUALL_REWRITE=1 writes the output into the page instead: read the difference like code. A block
 # whose tools are not installed keeps its output.
 set -euo pipefail
 
 program=$1
 page=$2
-scenario=$3
+scenario=${3-}
+root=$(realpath "$(dirname "$0")/../../..")
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
 
 squall() { "$program" "$@"; }
-squall run --simulate "$scenario" >run.txt || { cat run.txt; exit 1; }
+lnav() { HOME=$folder XDG_CONFIG_HOME='' command lnav "$@"; }
+ln -s "$program" "$root"/{docs,orchestrator,raft,scenarios,tests} .
+export SQUALL_BUILD=${program%/bin/squall}
+unset COLUMNS
+[[ ! $scenario ]] || squall run --simulate "$scenario" >run.txt || { cat run.txt; exit 1; }
+
+without_time_and_commit() {
+  sed -E 's/[0-9]{8}T[0-9]{6}Z(-[0-9]+)([-.][0-9]+)?/TIME\1/g; s/ +$//' |
+    sed -E 's/(commit:?) ([0-9a-f]{12}|unknown)\S*/\1 COMMIT/'
+}
 
 has_tools() {  # all programs that the block of commands on stdin starts
   local tool
@@ -33,7 +43,7 @@ print_block() {
   while IFS= read -r line; do
     [[ $line == '$ '* ]] || continue
     printf '%s\n' "$line"
-    eval "${line#\$ }" 2>&1 </dev/null || true
+    eval "${line#\$ }" 2>&1 </dev/null | without_time_and_commit || true
   done <<<"$block"
 }
 

@@ -1,0 +1,210 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests report, serve, play and the exports of logs without a browser: commands_test.py SQUALL."""
+import collections
+import http.client
+import json
+import os
+import pathlib
+import re
+import signal
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import unittest
+
+SQUALL = os.path.abspath(sys.argv.pop(1))
+HERE = pathlib.Path(__file__).resolve().parent
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        os.chdir(folder.name)
+
+    def squall(self, *words, code=0):
+        done = subprocess.run([SQUALL, *words], capture_output=True, text=True, timeout=120)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def start(self, *words):
+        self.server = subprocess.Popen([SQUALL, *words], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(self.server.communicate)
+        self.addCleanup(self.server.terminate)
+        url = re.match(r"http://127.0.0.1:(\d+)/(?:play#token=(\w+))?", next(self.server.stdout))
+        self.port, self.token = url.groups()
+
+    def ask(self, path, body=None, **headers):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
+        connection.request("GET" if body is None else "POST", path, body, headers)
+        with connection.getresponse() as response:
+            return response.status, response.read().decode()
+
+
+class Exports(InFolder):
+    def setUp(self):
+        super().setUp()
+        self.squall("run", "--simulate", HERE / "stormy.yaml")
+        lines = pathlib.Path("runs/latest/network.jsonl").read_text().splitlines()
+        self.fates = collections.Counter(json.loads(x)["event"] for x in lines if '"msg_id"' in x)
+        self.assertEqual(len(self.fates), 6)
+
+    def test_sqlite_has_each_line_of_the_proxy(self):
+        database = sqlite3.connect(":memory:")
+        database.executescript(self.squall("logs", "--format", "sqlite"))
+        rows = database.execute("SELECT fate, count(*) FROM messages GROUP BY fate")
+        self.assertEqual(dict(rows), self.fates)
+
+    def test_perfetto_has_a_flow_between_two_spans_for_each_delivery(self):
+        phases = collections.defaultdict(list)
+        for event in json.loads(self.squall("logs", "--format", "perfetto"))["traceEvents"]:
+            phases[event["ph"]].append(event)
+        spans = {(x["tid"], x["ts"]) for x in phases["X"]}
+        for ends in phases["s"], phases["f"]:
+            self.assertEqual([x["id"] - 1 for x in ends], list(range(self.fates["forwarded"])))
+            self.assertLessEqual({(x["tid"], x["ts"]) for x in ends}, spans)
+        self.assertEqual({x["name"] for x in phases["C"]}, {"term", "commit_index"})
+        self.assertIn("leader, term 1", {x["name"] for x in phases["X"]})
+        self.assertEqual(len(phases["b"]), len(phases["e"]))
+
+    def test_shiviz_gets_clocks_without_gaps_also_of_a_part(self):
+        for words in [], ["--from", "1", "--node", "n1,n2,n3,n4"]:
+            text = self.squall("logs", "--format", "shiviz", *words)
+            pattern, _, log = text.split("\n", 2)
+            events = re.findall(f"^{pattern.replace('(?<', '(?P<')}$", log, re.MULTILINE)
+            self.assertEqual(2 * len(events), log.count("\n"))
+            self.assertTrue(any("," in clock for _, _, clock in events))
+            seen = collections.Counter()
+            for _, host, clock in events:
+                seen[host] += 1
+                self.assertEqual(json.loads(clock)[host], seen[host])
+                self.assertLessEqual(collections.Counter(json.loads(clock)), seen)
+            if "SQUALL_SHIVIZ" in os.environ:
+                subprocess.run(["node", HERE / "shiviz.mjs"], input=text, text=True, check=True)
+
+    def test_logs_says_how_late_held_messages_and_copies_arrive(self):
+        text = self.squall("logs", "--messages", "--json")
+        held = re.search(r"(\w+ n[\d.]+) to n\d: held", text)[1]
+        self.assertRegex(text, rf"{held} arrives \d+ ms late")
+        self.assertRegex(text, r"copy of \w+ n[\d.]+ arrives [\d.]+ ms late")
+
+    def test_five_columns_fit_into_80_characters(self):
+        lines = self.squall("logs", "--columns", "--messages").splitlines()
+        self.assertEqual(lines[0].split(), ["n1", "n2", "n3", "n4", "n5"])
+        self.assertEqual([line for line in lines if len(line) > 80], [])
+
+
+class Report(InFolder):
+    def test_a_failed_run_writes_and_names_its_page_with_data_as_json(self):
+        scenario = HERE.parent / "scenarios/must_fail/lease_on_a_late_clock.yaml"
+        account = self.squall("run", "--simulate", scenario, code=1)
+        self.assertLessEqual(sum(max(1, -(-len(x) // 80)) for x in account.splitlines()), 60)
+        page = pathlib.Path(re.search(r"\S+report.html", account)[0]).read_text()
+        [data] = [json.loads(line) for line in page.splitlines() if line.startswith('{"squall"')]
+        self.assertEqual(data["result"]["verdict"], "fail")
+        self.assertEqual(data["messages"]["count"], data["result"]["numbers"]["messages"])
+
+    def test_a_run_without_result_and_with_a_damaged_log_has_a_page(self):
+        self.squall("run", "--simulate", HERE / "stormy.yaml")
+        self.assertFalse(os.path.exists("runs/latest/report.html"))
+        os.remove("runs/latest/result.json")
+        log = pathlib.Path("runs/latest/nodes/n1.jsonl")
+        log.write_text(log.read_text().replace('"seq":30,', '"seq":3,'))
+        data = json.loads(self.squall("report", "--json"))
+        self.assertEqual(data["result"]["verdict"], "unknown")
+        self.assertIn("n1.jsonl:30", data["damage"][0])
+        self.squall("report", "nowhere", code=4)
+        self.squall("report", "--out", "nowhere/page.html", code=3)
+
+
+class Serve(InFolder):
+    def test_it_shows_only_its_folder_only_to_its_own_pages_and_writes_nothing(self):
+        for out in "runs", "private":
+            self.squall("run", "--simulate", "--out", out, HERE / "stormy.yaml")
+        os.symlink("../private/latest", "runs/link")
+        files = set(pathlib.Path().rglob("*"))
+        self.start("serve")
+        [run] = json.loads(self.ask("/runs.json")[1])["runs"]
+        self.assertIn('"verdict":"pass"', self.ask("/report?run=" + run["run"])[1])
+        for name in "../private/latest", os.path.abspath("private/latest"), "link", "":
+            self.assertEqual(self.ask("/report?run=" + name)[0], 404)
+        self.assertEqual(self.ask("/runs.json", Host="evil.example:" + self.port)[0], 403)
+        self.assertEqual(self.ask("/runs.json", Origin="http://127.0.0.1:1")[0], 403)
+        self.assertRaises(OSError, http.client.HTTPConnection("127.0.0.2", self.port).connect)
+        self.squall("serve", "--port", self.port, code=3)
+        self.server.send_signal(signal.SIGINT)
+        self.assertEqual(self.server.wait(30), 130)
+        self.assertEqual(set(pathlib.Path().rglob("*")), files)
+
+
+class Play(InFolder):
+    def act(self, verb, argument="", status=200, **headers):
+        headers["Authorization"] = "Bearer " + self.token
+        answer = self.ask("/play/" + verb, argument, **headers)
+        self.assertEqual(answer[0], status, answer[1])
+        return answer[1]
+
+    def until(self, condition):
+        while not condition(state := json.loads(self.ask("/play.json")[1])):
+            self.assertFalse(state["verdict"], "the run has ended")
+        return state
+
+    def depose_two_leaders(self):
+        steps = "{fault: partition, isolate: leader}", "{fault: kill, target: leader}", "heal: all"
+        for before, step in enumerate(steps):
+            self.until(lambda s: str(s["data"]["events"]).count("becomes leader") > before)
+            self.act("do", step)
+        self.act("do", "{fault: kill, target: follower}")
+        self.act("finish")
+        return self.until(lambda state: state["verdict"])
+
+    def test_the_saved_scenario_repeats_a_simulated_run(self):
+        self.start("play", "--simulate")
+        state = self.depose_two_leaders()
+        self.assertEqual(state["verdict"], "pass")
+        self.assertEqual(self.ask("/report?run=" + state["run"])[0], 200)
+        self.squall("check")
+        played = self.squall("logs", "--just", "leader,vote,log,commit,client")
+        self.squall("run", "--simulate", "runs/play-1.yaml")
+        self.assertEqual(self.squall("logs", "--just", "leader,vote,log,commit,client"), played)
+
+    def test_it_plays_on_processes_and_logs_follows(self):
+        self.start("play")
+        self.act("speed", "0", 422)
+        self.until(lambda state: state["data"]["events"]["count"] and not state["busy"])
+        follower = subprocess.Popen([SQUALL, "logs", "--follow"], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(follower.terminate)
+        self.assertTrue(any("becomes leader" in line for line in follower.stdout))
+        state = self.depose_two_leaders()
+        with follower:
+            self.assertIn("end of the run", follower.stdout.read())
+        self.assertIn(state["verdict"], ["pass", "unknown"])  # unknown on a starved machine
+        self.squall("check", code=0 if state["verdict"] == "pass" else 2)
+
+    def test_a_stopped_cluster_refuses_bad_requests_steps_and_obeys_a_signal(self):
+        self.start("play", "--simulate", "--rate", "0")
+        self.act("speed", "0")
+        self.assertEqual(self.ask("/play/finish", "")[0], 401)
+        self.assertEqual(self.ask("/play/finish", "", Authorization="Bearer " + "0" * 32)[0], 401)
+        self.act("finish", status=403, Origin="http://evil.example")
+        self.assertIn("kill", self.act("do", "{fault: kil, target: n1}", 422))
+        for step in "", "sleep: 1s\nseed: 2", "restart: n9", "wait_for: {event: {type: applied}}":
+            self.act("do", step, 422)
+        self.act("speed", "nan", 422)
+        times = set()
+        for _ in range(5):
+            self.act("step")
+            state = self.until(lambda state: not state["busy"])
+            times.add(state["data"]["duration"])
+        self.assertEqual(len(times), 5)
+        self.assertEqual(json.loads(self.ask("/play.json")[1]), state)
+        for step in "{fault: kill, target: n1}", "restart: n1":
+            self.act("do", step)
+        self.assertIn("restart: n1", self.until(lambda state: not state["busy"])["scenario"])
+        self.server.terminate()
+        self.assertEqual(self.server.wait(30), 143)
+        self.squall("validate", "runs/play-1.yaml")
+
+
+unittest.main()
