@@ -67,6 +67,17 @@ struct SetClock {
   friend bool operator==(const SetClock&, const SetClock&) = default;
 };
 
-using MachineFault = std::variant<Pause, SlowDown, SetClock>;
+// No timer of the node fires: it starts no election and sends no heartbeat. Its clocks go on, and
+// it handles messages.
+struct FreezeTimers {
+  bool frozen = false;
+
+  static constexpr std::string_view kName = "freeze_timers";
+  static constexpr auto parameters() { return std::tuple(); }
+  static constexpr FreezeTimers begun() { return {true}; }
+  friend bool operator==(const FreezeTimers&, const FreezeTimers&) = default;
+};
+
+using MachineFault = std::variant<Pause, SlowDown, SetClock, FreezeTimers>;
 
 }  // namespace node

@@ -88,7 +88,10 @@ std::string encode_one(const Stop& /*stop*/) {
 }
 
 std::string encode_one(const StatusRequest& request) {
-  return Writer("status_request").field("id", request.id).finish();
+  Writer writer("status_request");
+  writer.field("id", request.id);
+  if (!request.key.empty()) writer.field("key", request.key);
+  return writer.finish();
 }
 
 std::string encode_one(const ClientRequest& request) {
@@ -116,6 +119,9 @@ std::string encode_one(const TransferLeadership& transfer) {
 }
 
 std::string encode_one(const ChangeMachine& change) {
+  if (const auto* timers = std::get_if<FreezeTimers>(&change.fault)) {
+    return Writer("freeze_timers").field("id", change.id).field("frozen", timers->frozen).finish();
+  }
   return std::visit(
       [&](const auto& fault) {
         return Writer(fault.kName).field("id", change.id).parameters(fault).finish();
@@ -188,6 +194,13 @@ std::string encode_one(const Status& status) {
   writer.field("voters", status.configuration.voters);
   if (status.configuration.joint()) writer.field("old_voters", status.configuration.old_voters);
   writer.field("learners", status.configuration.learners);
+  if (status.voted_for) writer.field("voted_for", node_name(*status.voted_for));
+  if (status.log_term) writer.field("log_term", *status.log_term);
+  if (const auto& sizes = status.sizes) {
+    writer.field("log_entries", sizes->log_entries).field("log_bytes", sizes->log_bytes);
+    writer.field("state_bytes", sizes->state_bytes).field("snapshot_bytes", sizes->snapshot_bytes);
+  }
+  if (!status.key.empty()) writer.field("key", status.key).field("value", status.value);
   return writer.finish();
 }
 
@@ -268,11 +281,16 @@ ToNode read_to_node(Reader& in) {
   const std::string type = in.text("type");
   if (type == "go") return Go{};
   if (type == "stop") return Stop{};
-  if (type == "status_request") return StatusRequest{in.number("id")};
+  if (type == "status_request") {
+    return StatusRequest{in.number("id"), in.has("key") ? in.text("key") : ""};
+  }
   if (type == "request") return read_request(in);
   if (type == "change_members") return read_change_members(in);
   if (type == "transfer_leadership") return read_transfer_leadership(in);
   if (type == "watch") return Watch{in.flag("progress"), in.texts("events")};
+  if (type == FreezeTimers::kName) {
+    return ChangeMachine{in.number("id"), FreezeTimers{in.flag("frozen")}};
+  }
   if (auto fault = squall::read_fault<MachineFault>(in, type)) {
     return ChangeMachine{in.number("id"), *fault};
   }
@@ -337,6 +355,16 @@ Status read_status(Reader& in) {
   status.configuration.voters = in.nodes("voters");
   if (in.has("old_voters")) status.configuration.old_voters = in.nodes("old_voters");
   status.configuration.learners = in.nodes("learners");
+  if (in.has("voted_for")) {
+    status.voted_for = in.text("voted_for").empty() ? raft::NodeId{} : in.node("voted_for");
+  }
+  if (in.has("log_term")) status.log_term = raft::Term{in.number("log_term")};
+  if (in.has("log_bytes")) {
+    status.sizes = Sizes{in.number("log_entries"), in.number("log_bytes"), in.number("state_bytes"),
+                         in.number("snapshot_bytes")};
+  }
+  if (in.has("key")) status.key = in.text("key");
+  if (!status.key.empty()) status.value = in.text("value");
   return status;
 }
 

@@ -15,6 +15,7 @@
 //                                         `progress` is true, a status at once whenever the log or
 //                                         the commit index changes
 //   {"type":"clock","id":6,"rate_ppm":1100000,"jump_us":-2000000}
+//   {"type":"freeze_timers","id":8,"frozen":true}
 //   {"type":"slow","id":7,"per_event_us":2000}
 //                                         a machine fault (machine_faults.h). It takes effect at
 //                                         once, whatever else the node still has to handle
@@ -120,6 +121,13 @@ struct ClientReply {
   raft::NodeId leader;    // error: the leader, or 0 if unknown
 };
 
+struct Sizes {
+  std::uint64_t log_entries = 0;
+  std::uint64_t log_bytes = 0;  // the commands, and 9 bytes per entry for its term and kind
+  std::uint64_t state_bytes = 0;
+  std::uint64_t snapshot_bytes = 0;
+};
+
 struct Status {
   std::uint64_t id = 0;  // the id of the StatusRequest; 0 if the node sends it unasked
   raft::NodeId node;
@@ -136,6 +144,12 @@ struct Status {
   // The latest configuration in the log. It is committed once commit_index >= configuration_index.
   raft::Configuration configuration;
   raft::Index configuration_index;  // 0 for the first configuration
+  // A node may leave out the following fields.
+  std::optional<raft::NodeId> voted_for{};  // in `term`; 0: nobody
+  std::optional<raft::Term> log_term{};     // of the last entry
+  std::optional<Sizes> sizes{};             // only if `id` is set
+  std::string key{};                        // of the StatusRequest
+  std::string value{};                      // of that key in the node's own store
 };
 
 // Makes these nodes voters or learners, or removes them. Other members keep their role. A repeated
@@ -180,6 +194,7 @@ struct Go {};
 struct Stop {};
 struct StatusRequest {
   std::uint64_t id = 0;
+  std::string key{};  // if not empty, the status has its value
 };
 struct Ready {
   raft::NodeId node;

@@ -16,9 +16,10 @@ namespace node {
 
 // One moment as the node's two clocks show it, in microseconds.
 struct Instant {
-  raft::Time mono{};       // the monotonic clock
-  raft::Time wall{};       // the wall clock, since 1970
-  raft::Duration error{};  // how far a clock fault has put `mono` ahead of the machine's clock
+  raft::Time mono{};           // the monotonic clock
+  raft::Time wall{};           // the wall clock, since 1970
+  raft::Duration error{};      // how far a clock fault has put `mono` ahead of the machine's clock
+  bool timers_frozen = false;  // by the fault FreezeTimers
 };
 
 // The input that caused a step.

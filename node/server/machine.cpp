@@ -26,7 +26,7 @@ void Machine::begin(const SetClock& clock, raft::Time now) {
 
 Instant Machine::at(raft::Time now, raft::Duration wall_offset) const {
   const raft::Duration error = error_at(now);
-  return {now + error, now + error + wall_offset + clock_.jump, error};
+  return {now + error, now + error + wall_offset + clock_.jump, error, timers_frozen_};
 }
 
 raft::Time Machine::when(raft::Time shown) const {

@@ -33,8 +33,10 @@ class Machine {
   void begin(const Pause& /*pause*/, raft::Time /*now*/) {}
   void begin(const SlowDown& slow, raft::Time now);
   void begin(const SetClock& clock, raft::Time now);
+  void begin(const FreezeTimers& timers, raft::Time /*now*/) { timers_frozen_ = timers.frozen; }
   raft::Duration error_at(raft::Time now) const;
 
+  bool timers_frozen_ = false;
   SetClock clock_;
   raft::Time since_{};      // when `clock_` took effect
   raft::Duration error_{};  // how far ahead the monotonic clock was then

@@ -64,6 +64,21 @@ raft::Message fields_of(raft::Message& message, std::size_t& entries) {
   return fields;
 }
 
+Sizes sizes_of(const raft::Raft& raft, const Store& store) {
+  Sizes sizes{.state_bytes = store.save().size(),
+              .snapshot_bytes = raft.snapshot() ? raft.snapshot()->data->size() : 0};
+  for (Index i = raft.log().first_index(); i <= raft.log().last_index(); ++i) {
+    const raft::Entry& entry = raft.log().at(i);
+    ++sizes.log_entries;
+    sizes.log_bytes +=
+        sizeof entry.term + sizeof entry.kind + (entry.command ? entry.command->size() : 0);
+  }
+  return sizes;
+}
+
+// A timer that came due while it was frozen fires at most so long after the fault has ended.
+constexpr raft::Duration kThawInterval{20'000};
+
 }  // namespace
 
 std::string connection_id(const ServerSettings& settings) {
@@ -137,7 +152,7 @@ Output& Server::step(Instant now, Input&& input) {
     on_control(*control);
   } else if (const auto* written = std::get_if<Written>(&input)) {
     on_written(*written);
-  } else {
+  } else if (!now.timers_frozen) {
     run_raft(raft::Tick{}, TimerCause{});
   }
   compact_if_due();
@@ -170,7 +185,11 @@ void Server::on_damaged_frame(const DamagedFrame& input) {
 void Server::on_control(const Control& input) {
   if (std::holds_alternative<Go>(input.message)) return run_raft(raft::Begin{}, BeginCause{});
   if (const auto* request = std::get_if<StatusRequest>(&input.message)) {
-    out_.replies.push_back(status(request->id));
+    Status answer = status(request->id);
+    answer.sizes = sizes_of(raft_, store_);
+    answer.key = request->key;
+    if (!answer.key.empty()) answer.value = store_.get(answer.key).value;
+    out_.replies.push_back(std::move(answer));
     return;
   }
   if (const auto* change = std::get_if<ChangeMembers>(&input.message)) {
@@ -285,15 +304,18 @@ Status Server::status(std::uint64_t id) const {
                 .state_digest = id == 0 ? 0 : store_.state_digest(),
                 .snapshot_index = raft_.snapshot() ? raft_.snapshot()->index : Index{},
                 .configuration = raft_.configuration(),
-                .configuration_index = raft_.configuration_index()};
+                .configuration_index = raft_.configuration_index(),
+                .voted_for = raft_.hard_state().voted_for,
+                .log_term = raft_.log().last_term()};
 }
 
-// Sends a status without a request: at once when the role, term or leader changed, and at most
-// every status_interval when only the applied index or the configuration advanced. A Watch can ask
-// for all progress at once.
+// Sends a status without a request: at once when the role, term, vote or leader changed, and at
+// most every status_interval when only the applied index or the configuration advanced. A Watch can
+// ask for all progress at once.
 void Server::report_status() {
   const bool role_changed = raft_.role() != reported_.role || raft_.term() != reported_.term ||
-                            raft_.leader_id() != reported_.leader;
+                            raft_.leader_id() != reported_.leader ||
+                            raft_.hard_state().voted_for != reported_.voted_for.value_or(NodeId{});
   const bool progressed = progressed_since_report();
   const bool is_due = reports_progress_at_once_ || now_.mono >= status_due_;
   if (!role_changed && !(progressed && is_due)) return;
@@ -333,6 +355,9 @@ void Server::begin_step(Instant now) {
 }
 
 Output& Server::finish_step() {
+  if (now_.timers_frozen && raft_wake_at_ && *raft_wake_at_ <= now_.mono) {
+    raft_wake_at_ = now_.mono + kThawInterval;
+  }
   wake_at_ = raft_wake_at_;
   if (progressed_since_report() && (!wake_at_ || status_due_ < *wake_at_)) wake_at_ = status_due_;
   for (std::string& event : evidence_.watched())

@@ -18,7 +18,7 @@ class Expectations final : public Check {
     ++seen_;
     if (expectation->met) return;
     Unmet unmet{fmt::format("Expected: {}. Observed: {}", expectation->text, expectation->observed),
-                event.at, event.where};
+                event.at, event.where, raft::Duration(expectation->span_us)};
     switch (expectation->about) {
       case evidence::Expectation::About::safety:
         return violated(std::move(unmet.message), {unmet.where});
@@ -39,7 +39,7 @@ class Expectations final : public Check {
       conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);
     }
     if (!unmet_) return conclusion;
-    const std::string late = run().lateness().worst_stall_at(unmet_->at);
+    const std::string late = run().lateness().worst_stall_at(unmet_->at, unmet_->span);
     if (late.empty()) {
       violated(unmet_->message, {unmet_->where});
     } else {
@@ -54,6 +54,7 @@ class Expectations final : public Check {
     std::string message;
     raft::Time at{};
     evidence::Where where;
+    raft::Duration span{};
   };
 
   std::optional<Unmet> unmet_;  // the first one about time

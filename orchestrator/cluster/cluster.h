@@ -11,6 +11,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/scenario.h"
 #include "proxy/control.h"
 #include "raft/types.h"
 
@@ -61,6 +62,8 @@ class Cluster {
   // one. The node sends Ready and then waits for Go. A killed node can start at once: NodeExited of
   // the old incarnation may come after this call.
   virtual void start(NodeId node, std::uint32_t incarnation) = 0;
+  // The node's later incarnations have these settings.
+  virtual void configure(NodeId node, const scenario::NodeSettings& settings) = 0;
   // kill -9; NodeExited follows. No effect on a node that is down. A real process loses nothing
   // that it has written. A simulated node loses power: unsynced writes survive in part, as
   // node/storage/crash_image.h describes.

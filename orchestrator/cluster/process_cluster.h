@@ -31,6 +31,9 @@ class ProcessCluster final : public Cluster {
 
   Time now() const override { return proxy::monotonic_now(); }
   Time wall() const override { return now() + wall_offset_; }
+  void configure(NodeId id, const scenario::NodeSettings& settings) override {
+    scenario_.cluster.node_settings[id] = settings;
+  }
   void start(NodeId node, std::uint32_t incarnation) override;
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
@@ -85,7 +88,7 @@ class ProcessCluster final : public Cluster {
   void reject(std::string_view peer, std::string_view detail, std::size_t bytes);
   Node& node_at(NodeId node) { return nodes_[node.value - 1]; }
 
-  const scenario::Scenario scenario_;
+  scenario::Scenario scenario_;
   const evidence::RunFolder folder_;
   const std::filesystem::path binaries_;
   const Time wall_offset_ = proxy::wall_offset();

@@ -42,6 +42,9 @@ class SimulatedCluster : public Cluster {
 
   Time now() const override { return now_; }
   Time wall() const override { return kWallOrigin + now_; }
+  void configure(NodeId id, const scenario::NodeSettings& settings) override {
+    scenario_.cluster.node_settings[id] = settings;
+  }
   void start(NodeId node, std::uint32_t incarnation) override;
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
@@ -158,7 +161,7 @@ class SimulatedCluster : public Cluster {
   // The node, or null if this incarnation of it does not run.
   Node* running(NodeId node, std::uint32_t incarnation);
 
-  const scenario::Scenario scenario_;
+  scenario::Scenario scenario_;
   const Messages messages_;
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;

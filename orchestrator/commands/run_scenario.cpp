@@ -127,12 +127,13 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
          report::ConsoleLog& console, FinishedRun& run) {
   const evidence::RunFolder folder{run.folder};
   evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
-  const auto cluster = make_cluster(scenario, folder, options);
+  const scenario::Scenario scaled = scenario::in_real_time(scenario);
+  const auto cluster = make_cluster(scaled, folder, options);
   // Checking the disks would double the cost of a simulated run, and soaks make thousands of them.
   Watcher watcher(run.folder, options.simulate ? checks::Depth::evidence : checks::Depth::files,
                   console, options.observer);
-  if (options.simulate) watcher.limit_processor_time(scenario.time_limit);
-  run::Runner runner(scenario, *cluster, run.folder, origin_of(options), watcher);
+  if (options.simulate) watcher.limit_processor_time(scaled.time_limit);
+  run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher);
   if (options.player) {
     options.player->begin(run.folder);
     runner.hand_over_to(*options.player);
@@ -225,7 +226,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   try {
     const std::string size = check_room(scenario, options.out);
     run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
-    console.begin(scenario, options.simulate ? "simulated" : "on processes");
+    console.begin(scenario::in_real_time(scenario),
+                  options.simulate ? "simulated" : "on processes");
     if (!size.empty()) console.prose(size);
     run_and_judge(scenario, options, console, run);
   } catch (const std::exception& error) {

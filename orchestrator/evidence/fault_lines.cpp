@@ -176,6 +176,14 @@ void read(Fields& f, StepFired& e) {
   e.text = f.text("text");
 }
 
+void write(JsonLine& line, const Decided& e) {
+  line.field("number", e.number).field("text", e.text);
+}
+void read(Fields& f, Decided& e) {
+  e.number = static_cast<int>(f.integer("number"));
+  e.text = f.text("text");
+}
+
 void write(JsonLine& line, const TargetResolved& e) {
   line.field("number", e.number).field("word", e.word);
   write_nodes(line, "nodes", e.nodes);
@@ -224,11 +232,13 @@ void write(JsonLine& line, const Expectation& e) {
       .field("met", e.met)
       .field("observed", e.observed)
       .field("about", kAbout.at(static_cast<std::size_t>(e.about)));
+  if (e.span_us != 0) line.field("span_us", e.span_us);
 }
 void read(Fields& f, Expectation& e) {
   if (f.has("number")) e.number = static_cast<int>(f.integer("number"));
   e.text = f.text("text");
   e.met = f.flag("met");
+  if (f.has("span_us")) e.span_us = f.integer("span_us");
   e.observed = f.text("observed");
   const auto* about = std::find(kAbout.begin(), kAbout.end(), f.view("about"));
   if (about == kAbout.end()) return f.fail("about is neither time, safety nor scenario");

@@ -77,6 +77,12 @@ struct StepFired {
   int number = 0;  // position in the scenario, nested steps counted, from 1
   std::string text;
 };
+// A draw or a condition chose how a step goes on.
+struct Decided {
+  static constexpr std::string_view kName = "decided";
+  int number = 0;    // of the step
+  std::string text;  // "skipped by its chance of 20%"
+};
 struct TargetResolved {
   static constexpr std::string_view kName = "target_resolved";
   int number = 0;    // of the step
@@ -113,6 +119,7 @@ struct Expectation {
   bool met = false;
   std::string observed;
   About about = About::time;
+  std::int64_t span_us = 0;  // it judges this much time before it; 0: only the moment
 };
 // The last step is over.
 struct Finishing {
@@ -154,7 +161,7 @@ struct LogsClosed {
 
 struct FaultEvent {
   using Detail =
-      std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired,
+      std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
                    TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
                    Converged, NotConverged, Stalled, RunEnded, LogsClosed>;
   Where where;

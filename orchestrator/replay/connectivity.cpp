@@ -164,7 +164,8 @@ void Connectivity::update_nodes() {
       }
     };
     note(each.steady_since, runs(each) && each.faults.empty());
-    note(each.right_clock_since, !each.faults.contains("clock"));
+    note(each.right_clock_since,
+         !each.faults.contains("clock") && !each.faults.contains("freeze_timers"));
   }
 }
 

@@ -60,10 +60,10 @@ void Lateness::add(raft::Time at, const evidence::Stalled& stalled, std::string 
     stalls_.push_back({at, raft::Time{stalled.late_us}, process});
 }
 
-std::string Lateness::worst_stall_at(raft::Time time) const {
+std::string Lateness::worst_stall_at(raft::Time time, raft::Duration span) const {
   const Stall* worst = nullptr;
   for (const Stall& stall : stalls_) {
-    const bool matters = stall.at - stall.late <= time && time <= stall.at + kAftermath;
+    const bool matters = stall.at - stall.late <= time && time - span <= stall.at + kAftermath;
     if (!matters || unexplained(stall) < kLimit) continue;
     if (!worst || unexplained(stall) > unexplained(*worst)) worst = &stall;
   }

@@ -27,8 +27,8 @@ class Lateness {
   static constexpr raft::Time kAftermath{5'000'000};
 
   // Describes the worst stall that may still affect the run at `time`, for example "n2 ran 300 ms
-  // too late". Empty if there is no stall that matters.
-  std::string worst_stall_at(raft::Time time) const;
+  // too late". Empty if there is no stall that matters. `span` extends the time backwards.
+  std::string worst_stall_at(raft::Time time, raft::Duration span = {}) const;
 
  private:
   struct Stall {

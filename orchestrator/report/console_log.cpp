@@ -89,6 +89,7 @@ void ConsoleLog::begin(const scenario::Scenario& scenario, std::string_view clus
       fmt::format("{}: {}", scenario.name, evidence::count(scenario.cluster.nodes, "node"));
   if (scenario.workload) head += ", " + evidence::count(scenario.workload->clients, "client");
   head += fmt::format(", seed {}, {}", scenario.seed, cluster);
+  if (scenario.time_scale != 1) head += fmt::format(", time_scale {}", scenario.time_scale);
   head = hanging(printable(head), 0);
   prose(coloured(Colour::strong, head) + "\n");
   lines_ = 1 + lines_in(head);
@@ -112,18 +113,18 @@ void ConsoleLog::add_steps(const std::vector<scenario::Step>& steps) {
       if (fault->duration) {
         known.duration = fmt::format(", for {}", scenario::duration_text(*fault->duration));
       }
+    } else if (std::holds_alternative<scenario::DisconnectStep>(step.action)) {
+      known.effect = Effect::fault;
     } else if (std::holds_alternative<scenario::HealStep>(step.action)) {
       known.effect = Effect::heal;
     } else if (std::holds_alternative<scenario::RestartStep>(step.action)) {
       known.effect = Effect::restart;
     } else if (std::holds_alternative<scenario::SleepStep>(step.action) ||
-               std::holds_alternative<scenario::RepeatStep>(step.action)) {
+               scenario::inner_steps(step)) {
       known.effect = Effect::none;
     }
     steps_.push_back(std::move(known));
-    if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step.action)) {
-      add_steps(repeat->steps);
-    }
+    if (const auto* inner = scenario::inner_steps(step)) add_steps(*inner);
   }
 }
 

@@ -215,6 +215,9 @@ struct FaultSentence {
   std::string operator()(const evidence::FaultEnded& e) const {
     return fmt::format("healed '{}'", e.id);
   }
+  std::string operator()(const evidence::Decided& e) const {
+    return fmt::format("step {}: {}", e.number, e.text);
+  }
   std::string operator()(const evidence::TargetResolved& e) const {
     return fmt::format("{} is {}", e.word, names_of_nodes(e.nodes));
   }

@@ -24,12 +24,12 @@ std::optional<raft::Time> Client::wake_at() const {
   return std::min(deadline_, give_up_at_);
 }
 
-void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out) {
+void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct) {
   RAFT_ASSERT(idle());
   ++request_;
   operation_ = std::move(operation);
-  set_target(goes_to_any_node() ? draw_node() : leader_);
-  round_robin_ = target_;
+  conduct_ = std::move(conduct);
+  target_first_node();
   since_ = known_;
   renewed_ = false;
   attempts_ = 0;
@@ -37,14 +37,30 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
   redirects_ = 0;
   back_off_ = kFirstBackOff;
   last_error_.reset();
-  give_up_at_ = now + settings_.give_up_after;
+  give_up_at_ = now + conduct_.give_up_after.value_or(settings_.give_up_after);
   out.history.push_back(event(Phase::invoke, now));
   send_request(now, out);
 }
 
+void Client::resend(std::vector<raft::NodeId> only, raft::NodeId first, raft::Time now,
+                    ClientOutput& out) {
+  RAFT_ASSERT(!idle());
+  conduct_.only = std::move(only);
+  conduct_.first = first;
+  target_first_node();
+  send_request(now, out);
+}
+
 void Client::send_request(raft::Time now, ClientOutput& out) {
+  if (!conduct_.session && pending_attempts_ > 0) {
+    give_up(now, out);
+    Conduct rest = conduct_;
+    rest.first = target_;
+    rest.give_up_after = give_up_at_ - now;
+    return invoke(operation_, now, out, std::move(rest));
+  }
   state_ = State::waiting;
-  deadline_ = now + settings_.request_timeout;
+  deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
   ++attempts_;
   ++pending_attempts_;
   out.requests.push_back(
@@ -104,8 +120,9 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
       break;
   }
   if (state_ != State::waiting || from != target_) return;
-  const bool redirect =
-      !goes_to_any_node() && reply.leader != raft::NodeId{} && reply.leader != from;
+  if (!conduct_.retry) return give_up(now, out);
+  const bool redirect = !goes_to_any_node() && reply.leader != raft::NodeId{} &&
+                        reply.leader != from && may_ask(reply.leader);
   const bool busy = error == Error::transferring || error == Error::overloaded;
   if (redirect && ++redirects_ <= settings_.nodes) {
     set_target(reply.leader);
@@ -159,8 +176,22 @@ evidence::Operation Client::event(Phase phase, raft::Time now) const {
 // and n5 were removed and each believes that the other leads: following redirects alone, a client
 // would never leave the two.
 void Client::target_next_node() {
-  round_robin_ = raft::NodeId{round_robin_.value % settings_.nodes + 1};
+  do {
+    round_robin_ = raft::NodeId{round_robin_.value % settings_.nodes + 1};
+  } while (!may_ask(round_robin_));
   set_target(goes_to_any_node() ? draw_node() : round_robin_);
+}
+
+void Client::target_first_node() {
+  if (conduct_.first != raft::NodeId{}) leader_ = conduct_.first;
+  if (!may_ask(leader_)) leader_ = conduct_.only.front();
+  set_target(goes_to_any_node() ? draw_node() : leader_);
+  round_robin_ = target_;
+}
+
+bool Client::may_ask(raft::NodeId node) const {
+  return conduct_.only.empty() ||
+         std::binary_search(conduct_.only.begin(), conduct_.only.end(), node);
 }
 
 bool Client::goes_to_any_node() const {

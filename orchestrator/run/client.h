@@ -23,6 +23,16 @@ struct ClientSettings {
   std::uint64_t seed = 0;
 };
 
+// How a client treats one operation, if not as usual.
+struct Conduct {
+  std::vector<raft::NodeId> only{};  // it asks only these nodes, ascending; empty: all
+  raft::NodeId first{};              // it asks this node first, if it may
+  bool retry = true;                 // false: it sends one request
+  // False: an attempt without an answer ends as `info`, and the next is a new request.
+  bool session = true;
+  std::optional<raft::Duration> give_up_after{};
+};
+
 class Client {
  public:
   explicit Client(const ClientSettings& settings);
@@ -37,7 +47,10 @@ class Client {
   std::optional<raft::Time> wake_at() const;
 
   // Precondition: idle().
-  void invoke(node::Operation operation, raft::Time now, ClientOutput& out);
+  void invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct = {});
+  // Repeats the open request now, and asks only these nodes from now on. Precondition: !idle().
+  void resend(std::vector<raft::NodeId> only, raft::NodeId first, raft::Time now,
+              ClientOutput& out);
   // Ignores replies to earlier operations.
   void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
                 ClientOutput& out);
@@ -61,8 +74,11 @@ class Client {
   bool goes_to_any_node() const;  // a read with reads_from_any
   void set_target(raft::NodeId node);
   void target_next_node();
+  bool may_ask(raft::NodeId node) const;
+  void target_first_node();
 
   ClientSettings settings_;
+  Conduct conduct_;
   raft::Random random_;
   State state_ = State::idle;
   raft::NodeId leader_;       // the node that answered last, or was named as leader

@@ -11,6 +11,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions.h"
 #include "orchestrator/run/describe.h"
+#include "orchestrator/run/run_context.h"
 
 namespace run {
 
@@ -54,6 +55,34 @@ ConditionResult judge(const scenario::SnapshotCondition& c, const Facts& facts);
 std::string clause(const scenario::ConvergedCondition& c, const BoundCondition& bound);
 ConditionResult judge(const scenario::ConvergedCondition& c, const Facts& facts);
 
+// ---- The status of single nodes (conditions_of_status.cpp)
+std::string clause(const scenario::RoleCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::RoleCondition& c, const Facts& facts);
+std::string clause(const scenario::VoteCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::VoteCondition& c, const Facts& facts);
+std::string clause(const scenario::GaugeCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::GaugeCondition& c, const Facts& facts);
+std::string clause(const scenario::ValueCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::ValueCondition& c, const Facts& facts);
+
+// ---- Clerks, times and earlier steps (conditions_of_steps.cpp)
+std::string clause(const scenario::OperationCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::OperationCondition& c, const Facts& facts);
+std::string clause(const scenario::ElapsedCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::ElapsedCondition& c, const Facts& facts);
+std::string clause(const scenario::LatencyCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::LatencyCondition& c, const Facts& facts);
+std::string clause(const scenario::GapCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::GapCondition& c, const Facts& facts);
+std::string clause(const scenario::CountCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::CountCondition& c, const Facts& facts);
+std::string clause(const scenario::DownCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::DownCondition& c, const Facts& facts);
+std::string clause(const scenario::AcceptedCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::AcceptedCondition& c, const Facts& facts);
+std::string clause(const scenario::TermChangedCondition& c, const BoundCondition& bound);
+ConditionResult judge(const scenario::TermChangedCondition& c, const Facts& facts);
+
 // ---- Messages, answers and events (conditions_of_traffic.cpp)
 std::string clause(const scenario::AcknowledgedCondition& c, const BoundCondition& bound);
 ConditionResult judge(const scenario::AcknowledgedCondition& c, const Facts& facts);
@@ -71,5 +100,23 @@ ConditionResult judge(const scenario::MessageCondition& c, const Facts& facts);
 // "n2 (cut)": the nodes, and the scenario's word for them. Before the step has started: "cut".
 std::string subject(const scenario::Target& target, const BoundCondition& bound);
 ConditionResult no_answer(raft::NodeId node);
+// " since cut"; empty without an id.
+inline std::string since_text(const std::string& id) {
+  return id.empty() ? "" : " since " + id;
+}
+
+template <class Counting>
+bool is_within(std::uint64_t number, const Counting& c) {
+  return number >= c.at_least && (!c.at_most || number <= *c.at_most);
+}
+
+// "at least 2 and at most 4 operations"
+template <class Counting>
+std::string quantity(const Counting& c, std::string_view noun) {
+  std::string text = c.at_least > 0 ? fmt::format("at least {}", c.at_least) : std::string();
+  if (c.at_most == 0U) text = "no";
+  if (c.at_most > 0U) text += fmt::format("{}at most {}", text.empty() ? "" : " and ", *c.at_most);
+  return fmt::format("{} {}", text, evidence::plural(c.at_most.value_or(c.at_least), noun));
+}
 
 }  // namespace run

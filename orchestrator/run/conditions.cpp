@@ -36,7 +36,32 @@ ConditionResult no_answer(raft::NodeId node) {
 ConditionResult evaluate(const BoundCondition& bound, const ClusterView& view,
                          std::uint64_t request) {
   const Facts facts(bound, view, request);
-  return std::visit([&](const auto& one) { return judge(one, facts); }, *bound.condition);
+  return std::visit(
+      [&](const auto& one) -> ConditionResult {
+        if constexpr (requires { one.since; }) {
+          const Moment* since = bound.run->moment(one.since);
+          if (!since) {
+            return {false, fmt::format("the step '{}' has not run", one.since),
+                    Expectation::About::scenario};
+          }
+          ConditionResult result = judge(one, facts);
+          result.span = bound.run->now() - since->at;
+          return result;
+        } else {
+          return judge(one, facts);
+        }
+      },
+      *bound.condition);
+}
+
+bool is_local(const scenario::Condition& condition) {
+  return std::visit(
+      []<class Condition>(const Condition&) {
+        return requires {
+          Condition::kLocal;
+        };
+      },
+      condition);
 }
 
 bool needs_quorum(const scenario::Condition& condition) {
@@ -48,6 +73,12 @@ bool needs_quorum(const scenario::Condition& condition) {
   }
   if (const auto* entry = std::get_if<scenario::EntryCondition>(&condition)) {
     return entry->committed == true;
+  }
+  if (const auto* role = std::get_if<scenario::RoleCondition>(&condition)) {
+    return role->role == raft::Role::leader;
+  }
+  if (const auto* operation = std::get_if<scenario::OperationCondition>(&condition)) {
+    return operation->is == scenario::OperationCondition::State::ok;
   }
   return std::holds_alternative<scenario::ConvergedCondition>(condition) ||
          std::holds_alternative<scenario::MembersCondition>(condition) ||

@@ -12,6 +12,8 @@
 
 namespace run {
 
+class RunContext;
+
 // A condition, and the state of the run when its step started.
 struct BoundCondition {
   const scenario::Condition* condition = nullptr;
@@ -20,6 +22,7 @@ struct BoundCondition {
   std::string since_fault{};                         // and its kind: "partition"
   std::uint64_t events_before = 0;                   // event: logged already
   std::uint64_t watch = 0;                           // message: the proxy's watch; 0: no link
+  const RunContext* run = nullptr;
 };
 
 struct ConditionResult {
@@ -27,6 +30,7 @@ struct ConditionResult {
   std::string observed;
   Expectation::About about = Expectation::About::time;
   std::optional<raft::NodeId> leader{};  // found by a leader condition
+  raft::Duration span{};                 // the time before now that was judged
 };
 
 // Judges nodes only by their answers to status request number `request`; with kLatestReports by
@@ -35,6 +39,8 @@ inline constexpr std::uint64_t kLatestReports = 0;
 ConditionResult evaluate(const BoundCondition& bound, const ClusterView& view,
                          std::uint64_t request);
 
+// Whether the condition can be judged without the status of any node.
+bool is_local(const scenario::Condition& condition);
 // Whether the condition can only become true if a quorum is connected.
 bool needs_quorum(const scenario::Condition& condition);
 

@@ -29,10 +29,37 @@ std::string members_not_following(raft::NodeId leader, const Facts& facts) {
   return others;
 }
 
+// An isolated leader counts: it is the usual second one.
+ConditionResult two_leaders(const Facts& facts) {
+  std::string observed;
+  unsigned leaders = 0;
+  for (const raft::NodeId node : facts.view.all()) {
+    const node::Status* status = facts.status(node);
+    if (!status || status->role != raft::Role::leader) continue;
+    append(observed, fmt::format("{} leads term {}", node::node_name(node), status->term.value));
+    ++leaders;
+  }
+  return {leaders >= 2, leaders == 0 ? "no node leads" : observed};
+}
+
+// The number of nodes that have applied all commands that this `start` got accepted.
+unsigned applied_commands(const std::string& start, const Facts& facts) {
+  const Moment* moment = facts.bound.run->moment(start);
+  if (!moment || moment->commands.empty()) return 0;
+  raft::Index last;
+  for (const std::string& client : moment->commands) {
+    const std::optional<raft::Index>& index = facts.bound.run->submissions().at(client).applied_at;
+    if (!index) return 0;
+    last = std::max(last, *index);
+  }
+  return facts.view.applied_by(last);
+}
+
 }  // namespace
 
 std::string clause(const scenario::LeaderCondition& c, const BoundCondition& bound) {
   if (c.kind == LeaderKind::none) return "no connected node leads";
+  if (c.kind == LeaderKind::two) return "two nodes lead two terms";
   std::string text = c.is ? subject(*c.is, bound) : "a node";
   if (c.is_not) text += fmt::format(" other than {}", subject(*c.is_not, bound));
   text += " leads";
@@ -42,6 +69,7 @@ std::string clause(const scenario::LeaderCondition& c, const BoundCondition& bou
 }
 
 ConditionResult judge(const scenario::LeaderCondition& c, const Facts& facts) {
+  if (c.kind == LeaderKind::two) return two_leaders(facts);
   // The nodes that answered may still have a leader. But `none` and `stable` need every answer.
   const auto missing = facts.first_without_status(facts.view.connected());
   if (missing && c.kind != LeaderKind::one) return no_answer(*missing);
@@ -118,11 +146,13 @@ std::string clause(const scenario::AppliedCondition& c, const BoundCondition&) {
   const std::string nodes = !c.exactly        ? "at least " + nodes_have(c.at_least)
                             : *c.exactly == 0 ? "no node has"
                                               : "exactly " + nodes_have(*c.exactly);
+  if (!c.commands.empty()) return fmt::format("{} applied the commands of {}", nodes, c.commands);
   return fmt::format("{} applied index {}", nodes, c.log_index.value);
 }
 
 ConditionResult judge(const scenario::AppliedCondition& c, const Facts& facts) {
-  const unsigned number = facts.view.applied_by(c.log_index);
+  const unsigned number =
+      c.commands.empty() ? facts.view.applied_by(c.log_index) : applied_commands(c.commands, facts);
   return {number >= c.at_least && (!c.exactly || number == *c.exactly),
           fmt::format("{} {} applied it", number, evidence::plural(number, "node"))};
 }

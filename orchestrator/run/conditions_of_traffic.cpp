@@ -3,23 +3,6 @@
 #include "orchestrator/run/condition_rules.h"
 
 namespace run {
-namespace {
-
-template <class Counting>
-bool is_within(std::uint64_t number, const Counting& c) {
-  return number >= c.at_least && (!c.at_most || number <= *c.at_most);
-}
-
-// "at least 2 and at most 4 operations"
-template <class Counting>
-std::string quantity(const Counting& c, std::string_view noun) {
-  std::string text = c.at_least > 0 ? fmt::format("at least {}", c.at_least) : std::string();
-  if (c.at_most == 0U) text = "no";
-  if (c.at_most > 0U) text += fmt::format("{}at most {}", text.empty() ? "" : " and ", *c.at_most);
-  return fmt::format("{} {}", text, evidence::plural(c.at_most.value_or(c.at_least), noun));
-}
-
-}  // namespace
 
 std::string clause(const scenario::AcknowledgedCondition& c, const BoundCondition& bound) {
   return fmt::format(
@@ -38,19 +21,33 @@ ConditionResult judge(const scenario::AcknowledgedCondition& c, const Facts& fac
 }
 
 std::string clause(const scenario::MessagesCondition& c, const BoundCondition&) {
-  return fmt::format("the network delivered {}",
-                     quantity(c, fmt::format("{} message", proxy::message_type_name(c.type))));
+  using Messages = scenario::MessagesCondition;
+  std::string noun = c.type ? fmt::format("{} ", proxy::message_type_name(*c.type)) : "";
+  if (c.kind == Messages::Kind::reply) noun += "reply ";
+  if (c.kind == Messages::Kind::request && !c.type) noun += "request ";
+  noun += c.word == Messages::Word::bytes ? "byte" : "message";
+  return fmt::format(
+      "{} {}{}", c.counted == Messages::Counted::sent ? "the nodes sent" : "the network delivered",
+      quantity(c, noun), since_text(c.since));
 }
 
 ConditionResult judge(const scenario::MessagesCondition& c, const Facts& facts) {
+  using Messages = scenario::MessagesCondition;
   if (!facts.view.network_totals()) return {false, "the proxy did not answer"};
-  std::uint64_t number = 0;
-  for (const proxy::TypeSum& sum : facts.view.network_totals()->types) {
-    if (sum.type == c.type && sum.kind != proxy::MessageKind::reply) {
-      number += sum.outcomes.delivered.messages;
+  const bool sent = c.counted == Messages::Counted::sent;
+  const auto total = [&](const proxy::Sums& sums) {
+    proxy::Count count;
+    for (const proxy::TypeSum& sum : sums.types) {
+      const bool is_reply = sum.kind == proxy::MessageKind::reply;
+      if (c.type ? sum.type != c.type : sum.type == proxy::MessageType::client) continue;
+      if (c.kind != Messages::Kind::any && is_reply != (c.kind == Messages::Kind::reply)) continue;
+      count += sent ? sum.outcomes.sent : sum.outcomes.delivered;
     }
-  }
-  return {is_within(number, c), fmt::format("{} were delivered", number)};
+    return c.word == Messages::Word::bytes ? count.bytes : count.messages;
+  };
+  const std::uint64_t number =
+      total(*facts.view.network_totals()) - total(facts.bound.run->moment(c.since)->totals);
+  return {is_within(number, c), fmt::format("{} were {}", number, sent ? "sent" : "delivered")};
 }
 
 std::string clause(const scenario::AffectedCondition& c, const BoundCondition&) {

@@ -5,6 +5,7 @@
 
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/clerks.h"
 
 namespace run {
 namespace {
@@ -111,6 +112,7 @@ std::string words(const scenario::RestartStep& s) {
 }
 
 std::string words(const scenario::HealStep& s) {
+  if (s.nodes) return fmt::format("heal the faults of {}", describe(*s.nodes));
   return s.id.empty() ? "heal all" : fmt::format("heal {}", s.id);
 }
 
@@ -120,7 +122,8 @@ std::string words(const scenario::ReleaseStep& s) {
 }
 
 std::string words(const scenario::SleepStep& s) {
-  return fmt::format("sleep {}", duration_text(s.duration));
+  return fmt::format("sleep {}{}", duration_text(s.duration),
+                     s.longest ? " to " + duration_text(*s.longest) : "");
 }
 
 std::string words(const scenario::WaitForStep& s) {
@@ -134,6 +137,7 @@ std::string words(const scenario::ExpectStep& s) {
 std::string words(const scenario::AgreeStep& s) {
   std::string text = fmt::format("commit {} {} on {} nodes", s.times,
                                  evidence::plural(s.times, "command"), s.nodes);
+  if (s.parallel > 1) text += fmt::format(", by each of {} clients", s.parallel);
   if (s.log_index) text += fmt::format(", from index {}", s.log_index->value);
   return text + (s.retry ? "" : ", without retry");
 }
@@ -167,7 +171,55 @@ std::string words(const scenario::TransferStep& s) {
 }
 
 std::string words(const scenario::RepeatStep& s) {
-  return fmt::format("repeat {} times", s.times);
+  std::string text = "repeat";
+  if (s.most_times) text += fmt::format(" {} to", s.times);
+  if (s.times > 0) text += fmt::format(" {} times", s.most_times.value_or(s.times));
+  if (s.duration) text += fmt::format(" for {}", duration_text(*s.duration));
+  return s.until ? fmt::format("{} until {}", text, describe(*s.until)) : text;
+}
+
+std::string words(const scenario::BlockStep& s) {
+  const std::string steps = evidence::count(s.steps.size(), "step");
+  if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
+  return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
+}
+
+std::string words(const scenario::AttemptsStep& s) {
+  return "make up to " + evidence::count(s.attempts, "attempt");
+}
+
+std::string words(const scenario::ForEachStep& s) {
+  return fmt::format("for each {} of {}", s.as, describe(s.nodes));
+}
+
+std::string words(const scenario::MarkStep& s) {
+  return fmt::format("mark {} as {}", s.nodes ? describe(*s.nodes) : "this moment", s.id);
+}
+
+std::string words(const scenario::ElectStep& s) {
+  return "elect " + describe(s.node);
+}
+
+std::string words(const scenario::DisconnectStep& s) {
+  return "disconnect " + describe(s.nodes);
+}
+
+std::string words(const scenario::SetStep& s) {
+  if (s.rate) return fmt::format("set the rate of the clients to {}", *s.rate);
+  return fmt::format("change the settings of {} for the next start", describe(s.target));
+}
+
+std::string words(const scenario::OperationStep& s) {
+  return describe(s) + (s.wait ? "" : ", without waiting");
+}
+
+std::string words(const scenario::ResendStep& s) {
+  return fmt::format("{} sends its request again, to {}", s.client, describe(s.at));
+}
+
+std::string words(const scenario::ClientsStep& s) {
+  return fmt::format("clients: {}",
+                     scenario::ClientsStep::kOrders[static_cast<std::size_t>(s.order)]);
 }
 
 }  // namespace
@@ -203,6 +255,31 @@ std::string describe(const proxy::Fault& fault) {
 
 std::string describe(const node::MachineFault& fault) {
   return parameters_of(fault);
+}
+
+std::string describe(const scenario::OperationStep& step) {
+  const std::string value = step.value ? value_text(*step.value) : "a value";
+  std::string text = step.client;
+  switch (step.kind) {
+    case node::OpKind::get:
+      text += fmt::format(" gets {} from {}", value, step.key);
+      break;
+    case node::OpKind::put:
+      text += fmt::format(" puts {} into {}", value, step.key);
+      break;
+    case node::OpKind::append:
+      text += fmt::format(" appends {} to {}", value, step.key);
+      break;
+    case node::OpKind::cas:
+      text += fmt::format(" {} {} from {} to {}",
+                          !step.swapped   ? "tries to change"
+                          : *step.swapped ? "changes"
+                                          : "fails to change",
+                          step.key, value_text(step.from), value);
+      break;
+  }
+  if (step.at) text += " at " + describe(*step.at);
+  return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
 }
 
 std::string describe(const scenario::Step& step) {

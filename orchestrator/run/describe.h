@@ -16,6 +16,7 @@ std::string describe(const proxy::Selection& selection);         // "term 4, nex
 std::string describe(const proxy::Fault& fault);                 // "latency 80ms, jitter 40ms"
 std::string describe(const node::MachineFault& fault);           // "rate 1.1, jump -2s"
 std::string describe(const scenario::Condition& condition);      // "no connected node leads"
-std::string describe(const scenario::Step& step);                // "cut it off: partition ..."
+std::string describe(const scenario::OperationStep& step);
+std::string describe(const scenario::Step& step);  // "cut it off: partition ..."
 
 }  // namespace run

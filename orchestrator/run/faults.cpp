@@ -36,7 +36,8 @@ void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Durat
     isolated = fault.targets;
   }
   if (fault.rule || fault.machine) {
-    active_[fault.id] = {.of_network = fault.rule.has_value(), .duration = duration};
+    active_[fault.id] = {
+        .of_network = fault.rule.has_value(), .duration = duration, .fault = fault};
   }
   if (fault.rule) return add_rule(std::move(fault), std::move(isolated));
   Change change{fault.id, fault, {}};
@@ -68,6 +69,10 @@ void Faults::throttle(const std::string& id, bool stopped, raft::Duration length
 }
 
 void Faults::add_rule(FaultStarted fault, Nodes isolated) {
+  if (const auto active = active_.find(fault.id); active != active_.end()) {
+    active->second.fault = fault;
+    active->second.isolated = isolated;
+  }
   if (!isolated.empty()) run_.view().isolate(fault.id, std::move(isolated));
   if (!fault.cut().empty()) run_.view().cut(fault.id, fault.cut());
   const std::uint64_t command = run_.command(proxy::Change{proxy::AddRule{*fault.rule}});
@@ -141,6 +146,7 @@ void Faults::on_ready(raft::NodeId node) {
 
 void Faults::on_exited(raft::NodeId node) {
   for (auto& [id, paused] : machines_.on_exited(node)) {
+    active_.at(id).fault.targets = paused;
     run_.view().isolate(id, std::move(paused));
     for (Change& change : changes_) {
       auto* started = std::get_if<FaultStarted>(&change.event);

@@ -43,6 +43,12 @@ class Faults {
   // Returns false if the fault is not active.
   bool heal(const std::string& id);
   void heal_all();
+  // Ends the partitions and machine faults of these nodes. Other nodes keep their part of a fault.
+  void heal_nodes(const Nodes& nodes);
+  // An active fault of machines affects these nodes from now on; for those that it affected before,
+  // it is not interrupted. Returns false if it is not active.
+  bool move_to(const std::string& id, Nodes nodes);
+  bool is_active(const std::string& id) const { return active_.contains(id); }
   // Ends all faults of machines without recording it, so that the nodes can stop in order.
   void abandon();
 
@@ -67,6 +73,8 @@ class Faults {
     std::optional<raft::Time> ends_at{};
     std::optional<raft::Time> changes_at{};
     std::function<void(RunContext&)> change{};
+    FaultStarted fault{};  // its current phase
+    Nodes isolated{};      // by a partition
   };
   struct Confirmation {
     std::uint64_t id = 0;  // 0: only the exit of `node` confirms
@@ -81,6 +89,7 @@ class Faults {
 
   // Begins one phase of the duty cycle of `cpu_percent`. The other phase follows after `length`.
   void throttle(const std::string& id, bool stopped, raft::Duration length);
+  void reconnect(const Active& partition, const Nodes& nodes);
   void add_rule(FaultStarted fault, Nodes isolated);
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/describe.h"
 
 namespace run {
@@ -14,12 +15,8 @@ namespace {
 constexpr scenario::Duration kReadyTimeout{30'000'000};
 // Steps that take no time, such as a million times `heal: all`, make a pause after so many turns:
 // the cluster goes on, signals are served, and the time limit is reached.
-constexpr unsigned kTurnsAtOnce = 200;
+constexpr unsigned kTurnsAtOnce = 500;
 constexpr scenario::Duration kBreather{10'000};
-
-void keep_earlier(std::optional<raft::Time>& earliest, std::optional<raft::Time> at) {
-  if (at && (!earliest || *at < *earliest)) earliest = at;
-}
 
 }  // namespace
 
@@ -29,18 +26,9 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
 }
 
 void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
-  number_steps(steps);
-  frames_.push_back({&steps, 0, 0});
+  context_.number_steps(steps);
+  running_ = begin_steps(steps);
   idle_since_.reset();
-}
-
-void Interpreter::number_steps(const std::vector<scenario::Step>& steps) {
-  for (const scenario::Step& step : steps) {
-    const int next = static_cast<int>(step_numbers_.size()) + 1;
-    step_numbers_[&step] = next;
-    if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step.action))
-      number_steps(repeat->steps);
-  }
 }
 
 Output Interpreter::start(raft::Time now) {
@@ -74,29 +62,27 @@ Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
 Output Interpreter::stop(RunEnded::Reason reason, raft::Time now) {
   context_.set_now(now);
   if (reason == RunEnded::Reason::time_limit) {
-    context_.record(Expectation{
-        step_ ? step_numbers_.at(step_) : 0, step_ ? step_->line : 0,
+    const scenario::Step* step = context_.latest_step;
+    Outcome late = impossible(
         fmt::format("the scenario ends within its time_limit, {}",
                     scenario::duration_text(scenario_.time_limit)),
-        false,
-        step_ ? fmt::format("the current step was: {}", describe(*step_)) : "no step was running",
-        Expectation::About::scenario});
+        step ? fmt::format("the current step was: {}", describe(*step)) : "no step was running");
+    late.step = step;
+    record_outcome(late, context_);
   }
   end(reason);
   return context_.release_output();
 }
 
 std::optional<raft::Time> Interpreter::wake_at() const {
-  std::optional<raft::Time> earliest = context_.wake_at();
-  keep_earlier(earliest, context_.clients_wake_at());
-  const std::optional<raft::Time> step = running_ ? running_->wake_at() : std::nullopt;
+  std::optional<raft::Time> earliest = earlier(context_.wake_at(), context_.clients_wake_at());
   if (context_.now() < next_steps_at_) {
-    keep_earlier(earliest, next_steps_at_);
-  } else {
-    keep_earlier(earliest, step);
+    earliest = earlier(earliest, next_steps_at_);
+  } else if (running_) {
+    earliest = earlier(earliest, running_->wake_at());
   }
   for (const auto& [node, since] : starting_)
-    keep_earlier(earliest, since + kReadyTimeout);
+    earliest = earlier(earliest, since + kReadyTimeout);
   return earliest;
 }
 
@@ -110,6 +96,7 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     if (is_current) on_ready(event.node, *ready);
   } else if (const auto* accepted = std::get_if<node::Accepted>(&event.message)) {
     context_.submissions().on_accepted(*accepted);
+    context_.clerks().on_accepted(*accepted);
   } else if (const auto* reply = std::get_if<node::ClientReply>(&event.message)) {
     on_client_reply(event.node, *reply);
   } else if (const auto* status = std::get_if<node::Status>(&event.message)) {
@@ -141,6 +128,7 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   }
   context_.with_clients([&](ClientOutput& out) {
     if (context_.workload()) context_.workload()->on_reply(node, reply, context_.now(), out);
+    context_.clerks().on_reply(node, reply, context_.now(), out);
     context_.submissions().on_reply(node, reply, context_.now(), out);
   });
   if (running_) running_->on_reply(node, reply, context_);
@@ -176,20 +164,28 @@ void Interpreter::advance() {
     if (view.up && !view.ready) starting_.try_emplace(node, context_.now());
   }
   check_readiness();
-  if (context_.workload()) {
-    context_.with_clients(
-        [&](ClientOutput& out) { context_.workload()->on_wake(context_.now(), out); });
-  }
-  if (const auto& two = context_.view().two_leaders()) {
-    record_outcome({false, "no term has two leaders", *two, Expectation::About::safety});
-  }
+  context_.with_clients([&](ClientOutput& out) {
+    if (context_.workload()) context_.workload()->on_wake(context_.now(), out);
+    context_.clerks().on_wake(context_.now(), out);
+  });
+  check_invariants();
   if (context_.now() < next_steps_at_) return;
-  for (unsigned turns = 0; phase_ != Phase::over; ++turns) {
-    if (turns == kTurnsAtOnce) {
-      next_steps_at_ = context_.now() + kBreather;
-      break;
-    }
+  context_.turns_left = kTurnsAtOnce;
+  while (phase_ != Phase::over) {
     if (!(phase_ == Phase::booting ? advance_boot() : advance_step())) break;
+  }
+  if (context_.turns_left == 0) next_steps_at_ = context_.now() + kBreather;
+}
+
+void Interpreter::check_invariants() {
+  const auto violated = [this](const std::string& invariant, const std::string& how) {
+    conclude({false, invariant, how, Expectation::About::safety, false, {}, context_.latest_step});
+  };
+  const Workload* workload = context_.workload();
+  if (const auto& two = context_.view().two_leaders()) {
+    violated("no term has two leaders", *two);
+  } else if (workload && workload->model().violation()) {
+    violated(workload->model().invariant(), *workload->model().violation());
   }
 }
 
@@ -199,70 +195,35 @@ bool Interpreter::advance_boot() {
     context_.send(node, node::Go{});
   if (context_.workload()) context_.workload()->run(context_.now());
   phase_ = Phase::stepping;
+  context_.mark("");
   return true;
 }
 
 bool Interpreter::advance_step() {
-  if (running_) {
-    lacked_quorum_ = lacked_quorum_ || !context_.view().has_quorum();
-    if (!running_->advance(context_)) return false;
-    const std::unique_ptr<RunningStep> over = std::move(running_);
-    if (over->outcome) record_outcome(*over->outcome);
-    if (phase_ == Phase::finishing) end(RunEnded::Reason::completed);
-    if (std::exchange(waits_for_when_, false) && phase_ == Phase::stepping) begin_action();
-    return true;
-  }
-  if (begin_next_step()) return true;
-  if (open_) {
+  context_.measurements().look(context_.view(), context_.now());
+  if (running_ && !running_->advance(context_)) return false;
+  const Running over = std::move(running_);
+  if (over && over->outcome) conclude(*over->outcome);
+  if (phase_ == Phase::stepping && open_) {
     idle_since_ = idle_since_.value_or(context_.now());
     return false;
   }
-  phase_ = Phase::finishing;
-  step_ = nullptr;
-  running_ = begin_finish(context_);
-  return true;
-}
-
-bool Interpreter::begin_next_step() {
-  while (!frames_.empty()) {
-    Frame& frame = frames_.back();
-    if (frame.next == frame.steps->size()) {
-      if (frame.rounds_left == 0) {
-        frames_.pop_back();
-      } else {
-        frame.next = 0;
-        --frame.rounds_left;
-      }
-      continue;
+  if (phase_ == Phase::stepping) {
+    phase_ = Phase::finishing;
+    context_.latest_step = nullptr;
+    // The finish runs even after a missed threshold: it may show a violation of safety.
+    for (const Outcome& threshold : judge_thresholds(context_))
+      record_outcome(threshold, context_);
+    running_ = begin_finish(context_);
+  } else if (phase_ == Phase::finishing) {
+    const Workload* workload = context_.workload();
+    if (workload && workload->model().judged() > 0) {
+      conclude({true, workload->model().invariant(),
+                evidence::count(workload->model().judged(), "answer") + " judged",
+                Expectation::About::safety});
     }
-    step_ = &(*frame.steps)[frame.next++];
-    lacked_quorum_ = false;
-    const int number = step_numbers_.at(step_);
-    context_.record(StepFired{number, describe(*step_)});
-    if (step_->when) {
-      running_ = begin_when(*step_->when, number, context_);
-      waits_for_when_ = true;
-      return true;
-    }
-    if (begin_action()) return true;
+    end(RunEnded::Reason::completed);
   }
-  return false;
-}
-
-bool Interpreter::begin_action() {
-  if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step_->action)) {
-    if (repeat->times > 0 && !repeat->steps.empty()) {
-      frames_.push_back({&repeat->steps, 0, repeat->times - 1});
-    }
-    return false;
-  }
-  std::visit(
-      [&](const auto& step) {
-        if constexpr (!std::is_same_v<std::decay_t<decltype(step)>, scenario::RepeatStep>) {
-          running_ = begin(step, step_numbers_.at(step_), context_);
-        }
-      },
-      step_->action);
   return true;
 }
 
@@ -275,14 +236,8 @@ void Interpreter::check_readiness() const {
   }
 }
 
-void Interpreter::record_outcome(Outcome outcome) {
-  const bool late = !outcome.met && outcome.about == Expectation::About::time;
-  if (late && outcome.needs_quorum && lacked_quorum_) {
-    outcome.observed += "; meanwhile, no quorum was connected";
-    outcome.about = Expectation::About::scenario;
-  }
-  context_.record(Expectation{step_ ? step_numbers_.at(step_) : 0, step_ ? step_->line : 0,
-                              outcome.text, outcome.met, outcome.observed, outcome.about});
+void Interpreter::conclude(const Outcome& outcome) {
+  record_outcome(outcome, context_);
   if (!outcome.met) end(RunEnded::Reason::expectation_failed);
 }
 
@@ -293,13 +248,8 @@ void Interpreter::end(RunEnded::Reason reason) {
   running_.reset();
   starting_.clear();
   context_.faults().abandon();
-  context_.with_clients([&](ClientOutput& out) {
-    if (context_.workload()) {
-      context_.workload()->pause();
-      context_.workload()->give_up(context_.now(), out);
-    }
-    context_.submissions().give_up(context_.now(), out);
-  });
+  if (context_.workload()) context_.workload()->pause();
+  context_.give_up_clients();
   context_.record(RunEnded{reason});
 }
 

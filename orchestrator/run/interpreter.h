@@ -50,11 +50,6 @@ class Interpreter {
 
  private:
   enum class Phase : std::uint8_t { booting, stepping, finishing, over };
-  struct Frame {  // the scenario's steps, or those of a `repeat`
-    const std::vector<scenario::Step>* steps = nullptr;
-    std::size_t next = 0;
-    unsigned rounds_left = 0;  // after the current round
-  };
 
   void on_node_message(const cluster::NodeMessage& event);
   void on_node_exited(const cluster::NodeExited& event);
@@ -66,14 +61,11 @@ class Interpreter {
   // Both return false if they wait for an event.
   bool advance_boot();
   bool advance_step();
-  // Begins the next step, or the wait of its `when`. Returns false after the last one.
-  bool begin_next_step();
-  // Begins the action of step_. Returns false for `repeat`, whose own steps are next.
-  bool begin_action();
+  void check_invariants();
   void check_readiness() const;
-  void record_outcome(Outcome outcome);
+  // Records it, and ends the run if it is not met.
+  void conclude(const Outcome& outcome);
   void end(RunEnded::Reason reason);
-  void number_steps(const std::vector<scenario::Step>& steps);
 
   const scenario::Scenario& scenario_;
   Origin origin_;
@@ -82,13 +74,8 @@ class Interpreter {
   bool open_ = false;
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
-  std::map<const scenario::Step*, int> step_numbers_;
-  std::vector<Frame> frames_;
-  raft::Time next_steps_at_{};  // no step begins or ends before
-  const scenario::Step* step_ = nullptr;
-  std::unique_ptr<RunningStep> running_;
-  bool lacked_quorum_ = false;   // at some time during the current step
-  bool waits_for_when_ = false;  // running_ waits until step_ may begin
+  raft::Time next_steps_at_{};                   // no step begins or ends before
+  Running running_;                              // the sequence of all steps, then the finish
 };
 
 }  // namespace run

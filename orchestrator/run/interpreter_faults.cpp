@@ -123,7 +123,9 @@ class EndingProcesses {
 class RunningFault final : public RunningStep {
  public:
   RunningFault(const scenario::FaultStep& step, int number, RunContext& context)
-      : step_(step), number_(number), leader_deadline_(context.now() + kLeaderPatience) {}
+      : step_(step),
+        number_(number),
+        leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
 
   bool advance(RunContext& context) override {
     if (!confirming_) {
@@ -252,6 +254,7 @@ class RunningRestart final : public RunningStep {
 
 class RunningHeal final : public RunningStep {
  public:
+  explicit RunningHeal(RunContext& context) : confirming_("", context) {}
   RunningHeal(const scenario::HealStep& step, RunContext& context) : confirming_(step.id, context) {
     if (step.id.empty()) {
       context.faults().heal_all();
@@ -282,8 +285,7 @@ class RunningRelease final : public RunningStep {
 
 class RunningSleep final : public RunningStep {
  public:
-  RunningSleep(const scenario::SleepStep& step, RunContext& context)
-      : until_(context.now() + step.duration) {}
+  explicit RunningSleep(raft::Time until) : until_(until) {}
   bool advance(RunContext& context) override { return context.now() >= until_; }
   std::optional<raft::Time> wake_at() const override { return until_; }
 
@@ -305,23 +307,40 @@ std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number
     return context.view().is_running(node);
   });
   std::unique_ptr<RunningStep> restart = begin_restart(nodes, context);
-  if (all_run && step.target.kind != scenario::Target::Kind::all) {
+  using Kind = scenario::Target::Kind;
+  if (all_run && step.target.kind != Kind::all && step.target.kind != Kind::down) {
     restart->outcome = impossible(fmt::format("a node of '{}' is down", describe(step.target)),
                                   nodes.empty() ? "it matches no node" : "all are up");
   }
   return restart;
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::HealStep& step, int, RunContext& context) {
-  return std::make_unique<RunningHeal>(step, context);
+std::unique_ptr<RunningStep> begin(const scenario::HealStep& step, int number,
+                                   RunContext& context) {
+  if (!step.nodes) return std::make_unique<RunningHeal>(step, context);
+  return begin_with_nodes(*step.nodes, number, [](const Nodes& nodes, RunContext& then) {
+    then.faults().heal_nodes(nodes);
+    return begin_settling(then);
+  });
+}
+
+Running begin_settling(RunContext& context) {
+  return std::make_unique<RunningHeal>(context);
 }
 
 std::unique_ptr<RunningStep> begin(const scenario::ReleaseStep& step, int, RunContext& context) {
   return std::make_unique<RunningRelease>(step, context);
 }
 
-std::unique_ptr<RunningStep> begin(const scenario::SleepStep& step, int, RunContext& context) {
-  return std::make_unique<RunningSleep>(step, context);
+std::unique_ptr<RunningStep> begin(const scenario::SleepStep& step, int number,
+                                   RunContext& context) {
+  raft::Duration time = step.duration;
+  if (step.longest) {
+    const auto range = static_cast<std::uint64_t>((*step.longest - time).count());
+    time += raft::Duration(static_cast<std::int64_t>(context.random().below(range + 1)));
+    context.record(evidence::Decided{number, "sleeps for " + scenario::duration_text(time)});
+  }
+  return std::make_unique<RunningSleep>(context.now() + time);
 }
 
 std::unique_ptr<RunningStep> begin_restart(const std::vector<raft::NodeId>& nodes,

@@ -68,6 +68,7 @@ struct Record {
 struct StartNode {
   raft::NodeId node;
   std::uint32_t incarnation = 0;
+  const scenario::NodeSettings* settings = nullptr;  // of a `set` step; null: those of the cluster
 };
 struct KillNode {
   raft::NodeId node;

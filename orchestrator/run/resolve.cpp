@@ -27,6 +27,22 @@ Nodes followers(const ClusterView& view) {
   return nodes;
 }
 
+Nodes old_leader(const ClusterView& view) {
+  for (auto term = view.leaders().rbegin(); term != view.leaders().rend(); ++term) {
+    if (term->second != view.leader()) return {term->second};
+  }
+  return {};
+}
+
+template <class Predicate>
+Nodes those_of(const Nodes& nodes, Predicate&& holds) {
+  Nodes chosen;
+  for (const raft::NodeId node : nodes) {
+    if (holds(node)) chosen.push_back(node);
+  }
+  return chosen;
+}
+
 Nodes resolve_unordered(const scenario::Target& target, const ClusterView& view,
                         const Remembered& remembered, raft::Random& random) {
   const Nodes& voters = view.configuration().voters;
@@ -60,6 +76,32 @@ Nodes resolve_unordered(const scenario::Target& target, const ClusterView& view,
       return drawn(voters, (voters.size() - 1) / 2, random);
     case scenario::Target::Kind::all:
       return view.all();
+    case scenario::Target::Kind::old_leader:
+      return old_leader(view);
+    case scenario::Target::Kind::up:
+      return those_of(view.all(), [&](raft::NodeId node) { return view.is_running(node); });
+    case scenario::Target::Kind::down:
+      return those_of(view.all(), [&](raft::NodeId node) { return !view.is_running(node); });
+    case scenario::Target::Kind::connected:
+      return view.connected();
+    case scenario::Target::Kind::isolated:
+      return those_of(view.all(), [&](raft::NodeId node) { return view.is_isolated(node); });
+    case scenario::Target::Kind::some:
+      return those_of(view.configuration().members(),
+                      [&](raft::NodeId) { return random.below(2) == 0; });
+    case scenario::Target::Kind::list: {
+      Nodes nodes;
+      for (const scenario::Target& part : target.parts) {
+        for (const raft::NodeId node : resolve(part, view, remembered, random))
+          nodes.push_back(node);
+      }
+      return nodes;
+    }
+    case scenario::Target::Kind::difference: {
+      const Nodes whole = resolve(target.parts[0], view, remembered, random);
+      const Nodes except = resolve(target.parts[1], view, remembered, random);
+      return those_of(whole, [&](raft::NodeId node) { return !contains(except, node); });
+    }
     case scenario::Target::Kind::clients:
       return {raft::NodeId{static_cast<std::uint64_t>(proxy::kClients)}};
     case scenario::Target::Kind::remembered: {
@@ -77,7 +119,8 @@ bool needs_leader(const scenario::Target& target) {
   return target.kind == scenario::Target::Kind::leader ||
          target.kind == scenario::Target::Kind::leader_plus ||
          target.kind == scenario::Target::Kind::follower ||
-         target.kind == scenario::Target::Kind::followers;
+         target.kind == scenario::Target::Kind::followers ||
+         std::any_of(target.parts.begin(), target.parts.end(), needs_leader);
 }
 
 Nodes resolve(const scenario::Target& target, const ClusterView& view, const Remembered& remembered,

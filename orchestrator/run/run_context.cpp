@@ -46,6 +46,11 @@ void RunContext::send(raft::NodeId node, node::ToNode message) {
 }
 
 void RunContext::append(ClientOutput out) {
+  for (const evidence::Operation& event : out.history) {
+    clerks_.on_history(event);
+    measurements_.on_history(event);
+    if (workload_) workload_->on_history(event);
+  }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
     out_.actions.push_back(
@@ -60,7 +65,7 @@ void RunContext::start(raft::NodeId node) {
   const std::uint32_t incarnation = view_.at(node).incarnation + 1;
   view_.on_started(node, incarnation);
   record(NodeStarted{node, incarnation});
-  out_.actions.push_back(StartNode{node, incarnation});
+  out_.actions.push_back(StartNode{node, incarnation, settings_[node]});
 }
 
 void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_after,
@@ -116,13 +121,13 @@ void RunContext::request_network_totals() {
   command(proxy::AskTotals{});
 }
 
-std::uint64_t RunContext::request_status() {
+std::uint64_t RunContext::request_status(const std::string& key) {
   ++last_status_request_;
   asked_.clear();
   for (raft::NodeId node : view_.all()) {
     if (!view_.at(node).ready || faults_.is_paused(node)) continue;
     asked_.push_back(node);
-    send(node, node::StatusRequest{last_status_request_});
+    send(node, node::StatusRequest{last_status_request_, key});
   }
   return last_status_request_;
 }
@@ -145,13 +150,30 @@ std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, in
 void RunContext::remember(const std::string& id, std::vector<raft::NodeId> nodes) {
   if (id.empty()) return;
   remembered_[id] = std::move(nodes);
-  fired_at_[id] = now_;
+  mark(id);
 }
 
-std::optional<raft::Time> RunContext::fired_at(const std::string& id) const {
-  const auto found = fired_at_.find(id);
-  if (found == fired_at_.end()) return std::nullopt;
-  return found->second;
+std::vector<raft::NodeId> RunContext::peek(const scenario::Target& target) const {
+  raft::Random unused = random_;
+  return run::resolve(target, view_, remembered_, unused);
+}
+
+const Moment* RunContext::moment(const std::string& id) const {
+  const auto found = moments_.find(id);
+  return found == moments_.end() ? nullptr : &found->second;
+}
+
+void RunContext::number_steps(const std::vector<scenario::Step>& steps) {
+  for (const scenario::Step* step : scenario::all_steps(steps))
+    numbers_.emplace(step, static_cast<int>(numbers_.size()) + 1);
+}
+
+void RunContext::give_up_clients() {
+  with_clients([&](ClientOutput& out) {
+    if (workload_) workload_->give_up(now_, out);
+    clerks_.give_up(now_, out);
+    submissions_.give_up(now_, out);
+  });
 }
 
 std::string RunContext::fault_kind(const std::string& id) const {
@@ -160,7 +182,7 @@ std::string RunContext::fault_kind(const std::string& id) const {
 }
 
 std::optional<raft::Time> RunContext::clients_wake_at() const {
-  return workload_ ? workload_->wake_at() : std::nullopt;
+  return earlier(clerks_.wake_at(), workload_ ? workload_->wake_at() : std::nullopt);
 }
 
 }  // namespace run

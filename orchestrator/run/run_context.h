@@ -7,13 +7,23 @@
 #include <string>
 #include <utility>
 
+#include "orchestrator/run/clerks.h"
 #include "orchestrator/run/faults.h"
 #include "orchestrator/run/interpreter_output.h"
+#include "orchestrator/run/measurements.h"
 #include "orchestrator/run/resolve.h"
 #include "orchestrator/run/submissions.h"
 #include "orchestrator/run/workload.h"
 
 namespace run {
+
+// The state of the run when the step with an id last ran.
+struct Moment {
+  raft::Time at{};
+  raft::Term term{};                    // the highest one
+  proxy::Sums totals{};                 // of a mark
+  std::vector<std::string> commands{};  // of a `start`: the clients whose commands were accepted
+};
 
 class RunContext {
  public:
@@ -23,10 +33,26 @@ class RunContext {
   ClusterView& view() { return view_; }
   const ClusterView& view() const { return view_; }
   Submissions& submissions() { return submissions_; }
+  const Submissions& submissions() const { return submissions_; }
+  Clerks& clerks() { return clerks_; }
+  const Clerks& clerks() const { return clerks_; }
+  Measurements& measurements() { return measurements_; }
+  const Measurements& measurements() const { return measurements_; }
   // Null if the scenario has no workload.
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
   raft::Time now() const { return now_; }
   void set_now(raft::Time now) { now_ = now; }
+
+  // A time limit of the interpreter itself, stretched like those of the scenario.
+  raft::Duration scaled(raft::Duration limit) const { return limit * scenario_.time_scale; }
+
+  // Gives the next numbers to these steps and to all inside them.
+  void number_steps(const std::vector<scenario::Step>& steps);
+  int number_of(const scenario::Step* step) const { return step ? numbers_.at(step) : 0; }
+  // The step that began last; null before the first and after the last one.
+  const scenario::Step* latest_step = nullptr;
+  // So many more steps may begin before the cluster and signals get their turn.
+  unsigned turns_left = 0;
 
   void record(RunEvent event);
   void send(raft::NodeId node, node::ToNode message);
@@ -38,6 +64,13 @@ class RunContext {
     append(std::move(out));
   }
 
+  // Ends the open operations of the workload, of clerks and of submissions.
+  void give_up_clients();
+
+  // The node's next start uses these settings, which must outlive the run.
+  void configure(raft::NodeId node, const scenario::NodeSettings& settings) {
+    settings_[node] = &settings;
+  }
   // start() ignores a node that is up. A node that is
   // started while its old process ends starts as soon as that has exited.
   void start(raft::NodeId node);
@@ -65,11 +98,11 @@ class RunContext {
   void request_network_totals();
 
   // Asks every node that is ready and not paused for its status. The returned id marks the answers.
-  std::uint64_t request_status();
+  std::uint64_t request_status(const std::string& key = {});
   // True once every node that was asked, and is still up, has answered.
   bool all_answered(std::uint64_t request) const;
 
-  // The source of all random choices of nodes.
+  // The source of all random choices of steps.
   raft::Random& random() { return random_; }
   // Later targets and client operations come from this seed.
   void reseed(std::uint64_t seed);
@@ -77,7 +110,12 @@ class RunContext {
   std::vector<raft::NodeId> resolve(const scenario::Target& target, int step);
   // Saves the nodes that step `id` resolved to, and the time.
   void remember(const std::string& id, std::vector<raft::NodeId> nodes);
-  std::optional<raft::Time> fired_at(const std::string& id) const;
+  // The nodes of a target that is not random. Records nothing.
+  std::vector<raft::NodeId> peek(const scenario::Target& target) const;
+  // Saves this moment under the id. The empty id is the moment of the first step.
+  Moment& mark(const std::string& id) { return moments_[id] = {now_, view_.term()}; }
+  // Null if no step with this id has run.
+  const Moment* moment(const std::string& id) const;
   // "partition" for the id of a partition; empty if no fault has started under this id.
   std::string fault_kind(const std::string& id) const;
 
@@ -95,7 +133,11 @@ class RunContext {
   Submissions submissions_;
   std::optional<Workload> workload_;
   Remembered remembered_;
-  std::map<std::string, raft::Time> fired_at_;
+  Clerks clerks_{scenario_};
+  Measurements measurements_{scenario_};
+  std::map<std::string, Moment> moments_;
+  std::map<const scenario::Step*, int> numbers_;
+  std::map<raft::NodeId, const scenario::NodeSettings*> settings_;
   std::map<std::string, std::string> fault_kinds_;  // by fault id
   // A node has at most one restart ahead. It is forgotten when the node starts for another reason.
   std::map<raft::NodeId, raft::Duration>

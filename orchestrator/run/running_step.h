@@ -3,6 +3,7 @@
 // until the step is over. No step blocks.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,12 +21,16 @@ struct Outcome {
   Expectation::About about = Expectation::About::time;
   // Without a quorum nobody can meet the expectation, for example that a node leads.
   bool needs_quorum = false;
+  raft::Duration span{};                 // the time before now that the expectation judges
+  const scenario::Step* step = nullptr;  // the innermost one, once a failure has left it
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.
 inline Outcome impossible(std::string text, std::string observed) {
   return {false, std::move(text), std::move(observed), Expectation::About::scenario};
 }
+
+void record_outcome(const Outcome& outcome, RunContext& context);
 
 class RunningStep {
  public:
@@ -42,14 +47,16 @@ class RunningStep {
   virtual void on_reply(raft::NodeId, const node::ClientReply&, RunContext&) {}
   // A leader's answer to ChangeMembers or TransferLeadership.
   virtual void on_answer(raft::NodeId, const node::Answer&, RunContext&) {}
-  // The run ends during this step. Operations of the step's own clients end as `info`.
+  // The run ends during this step, or a parallel step has failed. Operations of the step's own
+  // clients end as `info`.
   virtual void give_up(RunContext&) {}
 
   std::optional<Outcome> outcome;
 };
 
-// One overload for each kind of step; `number` is the step's number in the file. The interpreter
-// itself performs RepeatStep.
+using Running = std::unique_ptr<RunningStep>;
+
+// One overload for each kind of step; `number` is the step's number in the file.
 std::unique_ptr<RunningStep> begin(const scenario::FaultStep& step, int number,
                                    RunContext& context);
 std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number,
@@ -71,6 +78,35 @@ std::unique_ptr<RunningStep> begin(const scenario::MembersStep& step, int number
                                    RunContext& context);
 std::unique_ptr<RunningStep> begin(const scenario::TransferStep& step, int number,
                                    RunContext& context);
+Running begin(const scenario::RepeatStep& step, int number, RunContext& context);
+Running begin(const scenario::BlockStep& step, int number, RunContext& context);
+Running begin(const scenario::AttemptsStep& step, int number, RunContext& context);
+Running begin(const scenario::ForEachStep& step, int number, RunContext& context);
+Running begin(const scenario::MarkStep& step, int number, RunContext& context);
+Running begin(const scenario::ElectStep& step, int number, RunContext& context);
+Running begin(const scenario::DisconnectStep& step, int number, RunContext& context);
+Running begin(const scenario::SetStep& step, int number, RunContext& context);
+Running begin(const scenario::OperationStep& step, int number, RunContext& context);
+Running begin(const scenario::ResendStep& step, int number, RunContext& context);
+Running begin(const scenario::ClientsStep& step, int number, RunContext& context);
+
+// Runs the steps one after the other, and records their outcomes, except for a failure: it ends
+// the sequence and becomes its outcome.
+Running begin_steps(const std::vector<scenario::Step>& steps);
+// Ends when all have ended, or when one has failed.
+Running begin_together(std::vector<Running> steps);
+// A step that is over already.
+Running ended_with(std::optional<Outcome> outcome = {});
+// Waits for a leader if the target needs one, resolves it, and runs the step that `then` returns.
+Running begin_with_nodes(
+    const scenario::Target& target, int number,
+    std::function<Running(const std::vector<raft::NodeId>&, RunContext&)> then);
+// Judges the condition once. `number` is 0 if its step has not begun: no target is recorded then.
+Running begin_look(const scenario::Condition& condition, int number, RunContext& context);
+// Waits until every beginning and end of a fault is confirmed.
+Running begin_settling(RunContext& context);
+// The outcomes of the scenario's thresholds, for the time from the first step until now.
+std::vector<Outcome> judge_thresholds(const RunContext& context);
 
 // Waits until the step with this `when` may begin.
 std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,

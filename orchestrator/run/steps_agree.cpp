@@ -21,10 +21,11 @@ constexpr std::size_t kMostUnanswered = 1'000;
 // The pause after all connected nodes have refused.
 constexpr scenario::Duration kRetryInterval{50'000};
 
-std::string put(const char* client, raft::NodeId to, RunContext& context) {
+std::string put(const char* client, raft::NodeId to, RunContext& context, std::size_t bytes = 0) {
   std::string name;
-  context.with_clients(
-      [&](ClientOutput& out) { name = context.submissions().put(client, to, context.now(), out); });
+  context.with_clients([&](ClientOutput& out) {
+    name = context.submissions().put(client, to, context.now(), out, bytes);
+  });
   return name;
 }
 
@@ -70,8 +71,8 @@ class RunningAgree final : public RunningStep {
     if (to_ask_.empty()) return retry_later(context);
     const raft::NodeId node = to_ask_.back();
     to_ask_.pop_back();
-    client_ = put("agree", node, context);
-    attempt_deadline_ = context.now() + kAcceptTimeout;
+    client_ = put("agree", node, context, step_.value_bytes);
+    attempt_deadline_ = context.now() + context.scaled(kAcceptTimeout);
     accepted_ = false;
     return Progress::proceed;
   }
@@ -85,7 +86,7 @@ class RunningAgree final : public RunningStep {
     const Submission& submission = context.submissions().at(client_);
     if (!accepted_ && (submission.accepted || submission.applied_at)) {
       accepted_ = true;
-      attempt_deadline_ = context.now() + kApplyTimeout;
+      attempt_deadline_ = context.now() + context.scaled(kApplyTimeout);
     }
     if (!accepted_ && (submission.error || context.now() >= attempt_deadline_)) {
       client_.clear();  // the node is no leader or did not answer
@@ -121,7 +122,7 @@ class RunningAgree final : public RunningStep {
             : fmt::format(
                   "{} of {} nodes applied it within {}",
                   submission.applied_at ? context.view().applied_by(*submission.applied_at) : 0,
-                  step_.nodes, scenario::duration_text(kApplyTimeout));
+                  step_.nodes, scenario::duration_text(context.scaled(kApplyTimeout)));
     last_failure_ = "; last attempt: " + detail;
     if (!step_.retry) fail(detail);
     client_.clear();
@@ -168,7 +169,9 @@ class RunningAgree final : public RunningStep {
 class RunningStart final : public RunningStep {
  public:
   RunningStart(const scenario::StartStep& step, int number, RunContext& context)
-      : step_(step), number_(number), leader_deadline_(context.now() + kLeaderPatience) {}
+      : step_(step),
+        number_(number),
+        leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
 
   bool advance(RunContext& context) override {
     if (!fired_) {
@@ -181,8 +184,10 @@ class RunningStart final : public RunningStep {
     }
     if (outcome) return true;
     submit(context);
+    if (!step_.wait && clients_.size() == commands()) return true;
     if (settled_ < commands() && context.now() < answers_due_) return false;
     evaluate(context);
+    if (!step_.as.empty()) save_accepted(context);
     return true;
   }
 
@@ -197,7 +202,8 @@ class RunningStart final : public RunningStep {
     std::vector<raft::NodeId> silent = nodes_;
     std::erase_if(silent, [&](raft::NodeId node) { return answers(node, context); });
     std::erase_if(nodes_, [&](raft::NodeId node) { return !answers(node, context); });
-    if (nodes_.empty() || (step_.accepted && !silent.empty())) {
+    if ((nodes_.empty() && (step_.as.empty() || step_.accepted)) ||
+        (step_.accepted && !silent.empty())) {
       outcome = impossible(expected(), silent.empty()
                                            ? describe(step_.target) + " matches no node"
                                            : describe(silent) + " cannot answer: down or paused");
@@ -205,7 +211,8 @@ class RunningStart final : public RunningStep {
   }
 
   static bool answers(raft::NodeId node, const RunContext& context) {
-    return context.view().is_running(node) && !context.faults().is_paused(node);
+    return context.view().is_running(node) && context.view().at(node).ready &&
+           !context.faults().is_paused(node);
   }
 
   std::size_t commands() const { return nodes_.size() * step_.count; }
@@ -218,7 +225,7 @@ class RunningStart final : public RunningStep {
     }
     while (clients_.size() < std::min(commands(), settled_ + kMostUnanswered)) {
       clients_.push_back(put("start", nodes_[clients_.size() / step_.count], context));
-      answers_due_ = context.now() + kApplyTimeout;
+      answers_due_ = context.now() + context.scaled(kApplyTimeout);
     }
   }
 
@@ -245,6 +252,19 @@ class RunningStart final : public RunningStep {
                                                  *index) != step_.log_index.end();
       }
     }
+  }
+
+  void save_accepted(RunContext& context) const {
+    std::vector<raft::NodeId> last;
+    std::vector<std::string> accepted;
+    for (const std::string& client : clients_) {
+      const Submission& submission = context.submissions().at(client);
+      if (!index_of(submission)) continue;
+      accepted.push_back(client);
+      if (context.view().is_connected(submission.to)) last = {submission.to};
+    }
+    context.remember(step_.as, last);
+    context.mark(step_.as).commands = std::move(accepted);
   }
 
   static std::optional<raft::Index> index_of(const Submission& submission) {
@@ -276,7 +296,10 @@ class RunningStart final : public RunningStep {
 }  // namespace
 
 std::unique_ptr<RunningStep> begin(const scenario::AgreeStep& step, int, RunContext& context) {
-  return std::make_unique<RunningAgree>(step, context);
+  std::vector<Running> clients;
+  for (unsigned i = 0; i < step.parallel; ++i)
+    clients.push_back(std::make_unique<RunningAgree>(step, context));
+  return begin_together(std::move(clients));
 }
 
 std::unique_ptr<RunningStep> begin(const scenario::StartStep& step, int number,

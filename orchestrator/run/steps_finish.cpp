@@ -82,7 +82,7 @@ class RunningFinish final : public RunningStep {
 
   bool advance(RunContext& context) override {
     if (!context.scenario().finish.converge) {
-      end_clients(context);
+      context.give_up_clients();
       return true;
     }
     for (;;) {
@@ -134,7 +134,7 @@ class RunningFinish final : public RunningStep {
       case Phase::draining:
         if (context.workload() && !context.workload()->idle() && context.now() < clients_until_)
           return;
-        end_clients(context);
+        context.give_up_clients();
         phase_ = Phase::probing;
         deadline_ = context.now() + context.scenario().finish.timeout;
         catching_up_.emplace(deadline_);
@@ -151,13 +151,6 @@ class RunningFinish final : public RunningStep {
       case Phase::over:
         return;
     }
-  }
-
-  void end_clients(RunContext& context) {
-    context.with_clients([&](ClientOutput& out) {
-      if (context.workload()) context.workload()->give_up(context.now(), out);
-      context.submissions().give_up(context.now(), out);
-    });
   }
 
   // Commits an entry in the term of the latest leader; returns true once that is done. A leader

@@ -27,11 +27,11 @@ std::uint64_t watch_for(const scenario::MessageCondition& message, const BoundCo
 // Resolves the targets of a condition of step `number`.
 BoundCondition bind_condition(const scenario::Condition& condition, int number,
                               RunContext& context) {
-  BoundCondition bound{.condition = &condition};
+  BoundCondition bound{.condition = &condition, .run = &context};
   for (const scenario::Target* target : scenario::targets_of(condition))
-    bound.nodes[target] = context.resolve(*target, number);
+    bound.nodes[target] = number == 0 ? context.peek(*target) : context.resolve(*target, number);
   if (const auto* acknowledged = std::get_if<scenario::AcknowledgedCondition>(&condition)) {
-    bound.since = context.fired_at(acknowledged->since).value_or(context.now());
+    if (const Moment* since = context.moment(acknowledged->since)) bound.since = since->at;
     bound.since_fault = context.fault_kind(acknowledged->since);
   }
   if (const auto* event = std::get_if<scenario::EventCondition>(&condition)) {
@@ -49,12 +49,13 @@ class RunningWait final : public RunningStep {
  public:
   // A `patience` of 0 evaluates the condition once. With `at_once`, every report counts.
   RunningWait(const scenario::Condition& condition, std::string leader_id,
-              scenario::Duration patience, bool at_once, int number, RunContext& context,
-              bool may_fail = false)
+              scenario::Duration patience, bool at_once, bool may_fail, int number,
+              RunContext& context)
       : bound_(bind_condition(condition, number, context)),
         leader_id_(std::move(leader_id)),
         patience_(patience),
-        at_once_(at_once),
+        // No report that a node sends by itself has the value of a key.
+        at_once_(at_once && !std::holds_alternative<scenario::ValueCondition>(condition)),
         may_fail_(may_fail),
         deadline_(context.now() + patience) {
     needs_totals_ = std::holds_alternative<scenario::MessagesCondition>(condition) ||
@@ -62,12 +63,17 @@ class RunningWait final : public RunningStep {
     if (std::holds_alternative<scenario::ConvergedCondition>(condition) && patience.count() > 0) {
       converging_.emplace(deadline_);
       // The clients pause, because members rarely agree on the applied index while writes arrive.
-      if (context.workload()) context.workload()->pause();
+      if (context.workload()) context.workload()->hold();
     }
-    ask(context);
+    if (!is_local(condition)) ask(context);
   }
 
   bool advance(RunContext& context) override {
+    if (is_local(*bound_.condition)) {
+      const ConditionResult now = evaluate(bound_, context.view(), kLatestReports);
+      next_ask_ = std::min(deadline_, context.now() + kLookInterval);
+      return (now.met || context.now() >= deadline_) && finish(now, context);
+    }
     if (at_once_) {
       const ConditionResult now = evaluate(bound_, context.view(), kLatestReports);
       if (now.met) return finish(now, context);
@@ -94,27 +100,33 @@ class RunningWait final : public RunningStep {
 
   std::optional<raft::Time> wake_at() const override { return asked_ ? answers_due_ : next_ask_; }
 
+  void give_up(RunContext& context) override {
+    if (converging_ && context.workload()) context.workload()->release(context.now());
+  }
+
  private:
   bool finish(const ConditionResult& result, RunContext& context) {
     std::string text = describe(bound_);
     if (patience_.count() > 0)
       text += fmt::format(" within {}", scenario::duration_text(patience_));
-    outcome = Outcome{result.met, std::move(text), result.observed, result.about,
-                      needs_quorum(*bound_.condition)};
+    outcome = Outcome{
+        result.met, std::move(text), result.observed, result.about, needs_quorum(*bound_.condition),
+        result.span};
     if (converging_ && !result.met && converging_->seen()) {
       outcome->observed += "; they were still catching up";
       if (result.about == Expectation::About::time) outcome->about = Expectation::About::scenario;
     }
-    if (may_fail_ && !result.met && result.about != Expectation::About::safety) outcome.reset();
     if (result.met && result.leader) context.remember(leader_id_, {*result.leader});
-    if (converging_ && context.workload()) context.workload()->run(context.now());
+    if (!result.met && may_fail_ && result.about != Expectation::About::safety) outcome.reset();
+    give_up(context);
     return true;
   }
 
   void ask(RunContext& context) {
-    asked_ = context.request_status();
+    const auto* value = std::get_if<scenario::ValueCondition>(bound_.condition);
+    asked_ = context.request_status(value ? value->key : "");
     if (needs_totals_) context.request_network_totals();
-    answers_due_ = context.now() + kAnswerPatience;
+    answers_due_ = context.now() + context.scaled(kAnswerPatience);
   }
 
   // A leader commits the entries of earlier terms only with one of its own term (section 5.4.2). In
@@ -165,19 +177,23 @@ class RunningWait final : public RunningStep {
 
 std::unique_ptr<RunningStep> begin(const scenario::WaitForStep& step, int number,
                                    RunContext& context) {
-  return std::make_unique<RunningWait>(step.condition, step.as, step.timeout, false, number,
-                                       context, step.may_fail);
+  return std::make_unique<RunningWait>(step.condition, step.as, step.timeout, false, step.may_fail,
+                                       number, context);
 }
 
 std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,
                                         RunContext& context) {
-  return std::make_unique<RunningWait>(when.condition, when.as, when.timeout, true, number, context,
-                                       when.may_fail);
+  return std::make_unique<RunningWait>(when.condition, when.as, when.timeout, true, when.may_fail,
+                                       number, context);
 }
 
 std::unique_ptr<RunningStep> begin(const scenario::ExpectStep& step, int number,
                                    RunContext& context) {
-  return std::make_unique<RunningWait>(step.condition, "", scenario::Duration(0), false, number,
+  return begin_look(step.condition, number, context);
+}
+
+Running begin_look(const scenario::Condition& condition, int number, RunContext& context) {
+  return std::make_unique<RunningWait>(condition, "", scenario::Duration(0), false, false, number,
                                        context);
 }
 

@@ -25,14 +25,15 @@ evidence::Operation event(const std::string& client, const std::string& key, Pha
 }  // namespace
 
 std::string Submissions::put(const std::string& prefix, raft::NodeId to, raft::Time now,
-                             ClientOutput& out) {
+                             ClientOutput& out, std::size_t bytes) {
   std::string client = fmt::format("{}.{}", prefix, ++last_);
   evidence::Operation invoked = event(client, prefix, Phase::invoke, now);
-  invoked.value = client;
+  const std::string value = fmt::format("{:_<{}}", client, bytes);
+  invoked.value = value;
   if (known_ != raft::Index{}) invoked.since = known_;
   out.history.push_back(std::move(invoked));
   const node::Operation put{
-      .kind = node::OpKind::put, .key = prefix, .value = client, .expected = {}};
+      .kind = node::OpKind::put, .key = prefix, .value = value, .expected = {}};
   out.requests.push_back({to, {client, kRequest, put, known_}});
   Submission command;
   command.to = to;

@@ -23,8 +23,10 @@ struct Submission {
 
 class Submissions {
  public:
-  // Sends a put of a unique value to `to`. Returns the client's name, PREFIX.N.
-  std::string put(const std::string& prefix, raft::NodeId to, raft::Time now, ClientOutput& out);
+  // Sends a put of a unique value to `to`. Returns the client's name, PREFIX.N. The value is padded
+  // to `bytes`.
+  std::string put(const std::string& prefix, raft::NodeId to, raft::Time now, ClientOutput& out,
+                  std::size_t bytes = 0);
   const Submission& at(const std::string& client) const { return submissions_.at(client); }
 
   // Both ignore messages for other clients.

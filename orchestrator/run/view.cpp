@@ -42,6 +42,9 @@ bool ClusterView::on_status(const node::Status& status) {
   NodeView& view = of(status.node);
   view.applied = std::max(view.applied, status.applied_index);
   commit_index_ = std::max(commit_index_, status.commit_index);
+  term_ = std::max(term_, status.term);
+  if (status.voted_for > raft::NodeId{}) view.votes[status.term] = *status.voted_for;
+  if (!status.key.empty()) view.values[status.key] = status.value;
   if (view.up && view.incarnation == status.incarnation) {
     view.status = status;
     if (status.id != 0) view.answer = status;

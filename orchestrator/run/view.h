@@ -22,10 +22,12 @@ struct NodeView {
   bool ready = false;   // the process has reported that it is ready
   bool ending = false;  // the process was killed, and its exit has not been reported yet
   std::uint32_t incarnation = 0;
-  std::optional<node::Status> status;       // the latest status of this incarnation
-  std::optional<node::Status> answer;       // the latest status sent in reply to a status request
-  raft::Index applied;                      // the highest index that any incarnation has applied
-  std::deque<raft::Time> acknowledgements;  // arrival times of the last `ok` replies, ascending
+  std::optional<node::Status> status;         // the latest status of this incarnation
+  std::optional<node::Status> answer;         // the latest status sent in reply to a status request
+  raft::Index applied;                        // the highest index that any incarnation has applied
+  std::deque<raft::Time> acknowledgements;    // arrival times of the last `ok` replies, ascending
+  std::map<raft::Term, raft::NodeId> votes;   // as reported
+  std::map<std::string, std::string> values;  // by key, as last reported
 };
 
 bool contains(const std::vector<raft::NodeId>& nodes, raft::NodeId node);
@@ -92,6 +94,8 @@ class ClusterView {
   // leader can be elected in a given term" (Figure 3).
   const std::optional<std::string>& two_leaders() const { return two_leaders_; }
 
+  // The highest term that any node has reported.
+  raft::Term term() const { return term_; }
   // The highest commit index that any node has reported.
   raft::Index commit_index() const { return commit_index_; }
   // How often these nodes have logged this event. Only counts what WatchLog asks for.
@@ -114,6 +118,7 @@ class ClusterView {
   std::map<std::string, std::vector<raft::NodeId>> isolated_;  // by fault id
   std::map<std::string, std::vector<proxy::Link>> cut_;        // by fault id
   std::vector<raft::NodeId> outside_;                          // isolated by all of cut_ together
+  raft::Term term_;
   raft::Index commit_index_;
   std::map<std::string, std::map<raft::NodeId, std::uint64_t>> events_;
   std::map<raft::Term, raft::NodeId> leaders_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/workload.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <utility>
@@ -39,6 +40,30 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
 void Workload::run(raft::Time now) {
   if (running_) return;
   running_ = true;
+  draw_starts(now);
+}
+
+void Workload::release(raft::Time now) {
+  if (--holds_ == 0) draw_starts(now);
+}
+
+void Workload::set_rate(double rate, raft::Time now) {
+  spec_.rate = rate;
+  for (ClientState& state : clients_)
+    state.next_start = now;
+  draw_starts(now);
+}
+
+bool Workload::has_work(const ClientState& state) const {
+  return running_ && (spec_.operations == 0 || state.client.request() < spec_.operations);
+}
+
+bool Workload::is_finished() const {
+  return idle() && std::none_of(clients_.begin(), clients_.end(),
+                                [this](const ClientState& state) { return has_work(state); });
+}
+
+void Workload::draw_starts(raft::Time now) {
   for (std::size_t i = 0; i < clients_.size(); ++i) {
     clients_[i].next_start = std::max(clients_[i].next_start, now + draw_interarrival());
     schedule(i);
@@ -106,22 +131,29 @@ void Workload::step(std::size_t index, ClientOutput& out, Step&& act) {
 
 void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   state.next_start = now + draw_interarrival();
-  state.key = random_.below(keys_.size());
+  state.key = spec_.private_keys ? static_cast<std::size_t>(&state - clients_.data())
+                                 : random_.below(keys_.size());
   node::Operation operation{
       .kind = draw_kind(), .key = keys_[state.key], .value = {}, .expected = {}};
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
   if (operation.kind == node::OpKind::append) {
     operation.value = padded(id, spec_.value_bytes > 0 ? spec_.value_bytes - 1 : 0) + ' ';
     std::size_t& appended = appended_[state.key];
-    if (appended > 0 && appended + operation.value.size() > kMaxValueBytes) {
+    if (spec_.type == scenario::WorkloadSpec::Type::list_append) {
+      const bool is_full = appended + operation.value.size() > node::kMaxValue;
+      if (is_full) operation = {node::OpKind::get, operation.key, {}, {}};
+    } else if (appended > 0 && appended + operation.value.size() > kMaxValueBytes) {
       operation.kind = node::OpKind::put;
       appended = 0;
     }
     appended += operation.value.size();
-  } else if (operation.kind != node::OpKind::get) {
+  } else if (operation.kind == node::OpKind::cas) {
+    operation.expected = state.last_seen[state.key];
+    const std::string number = model_.next_number(state.client.name(), operation.expected, random_);
+    operation.value = padded(number + id, spec_.value_bytes);
+  } else if (operation.kind == node::OpKind::put) {
     operation.value = padded(id, spec_.value_bytes);
   }
-  if (operation.kind == node::OpKind::cas) operation.expected = state.last_seen[state.key];
   state.client.invoke(std::move(operation), now, out);
 }
 
@@ -155,7 +187,7 @@ void Workload::schedule(std::size_t index) {
 
 std::optional<raft::Time> Workload::next_wake(const ClientState& state) const {
   if (!state.client.idle()) return state.client.wake_at();
-  if (!running_) return std::nullopt;
+  if (holds_ > 0 || !has_work(state)) return std::nullopt;
   return state.next_start;
 }
 

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "orchestrator/run/client.h"
+#include "orchestrator/run/workload_model.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace run {
@@ -34,6 +35,10 @@ class Workload {
   void run(raft::Time now);
   // Clients finish their open operations and start no new ones.
   void pause();
+  // The same for the time of one step. Clients work again once each hold() has its release().
+  void hold() { ++holds_; }
+  void release(raft::Time now);
+  void set_rate(double rate, raft::Time now);
   // Ends every open operation, as Client::give_up() does.
   void give_up(raft::Time now, ClientOutput& out);
 
@@ -45,6 +50,13 @@ class Workload {
 
   bool idle() const { return open_ == 0; }
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
+  // No operation is open, and no client will start one.
+  bool is_finished() const;
+  // Call for every line of the history, also for those of other clients.
+  void on_history(const evidence::Operation& event) {
+    model_.on_history(event, find_client(event.client) != nullptr);
+  }
+  const WorkloadModel& model() const { return model_; }
   const Counts& counts() const { return counts_; }
   const std::vector<std::string>& keys() const { return keys_; }
 
@@ -70,6 +82,8 @@ class Workload {
   void on_operation_end(ClientState& state, const evidence::Operation& end);
   template <class Step>
   void step(std::size_t index, ClientOutput& out, Step&& act);
+  void draw_starts(raft::Time now);
+  bool has_work(const ClientState& state) const;
   void schedule(std::size_t index);
   std::optional<raft::Time> next_wake(const ClientState& state) const;
   ClientState* find_client(std::string_view client);
@@ -78,7 +92,9 @@ class Workload {
 
   scenario::WorkloadSpec spec_;
   raft::Random random_;
+  WorkloadModel model_{spec_.type};
   bool running_ = false;
+  unsigned holds_ = 0;
   std::vector<ClientState> clients_;
   std::vector<std::string> keys_;
   // By key: the bytes appended since the last put of this kind, whether the appends succeeded or

@@ -126,11 +126,15 @@ Value node_settings(ClusterSpec& c) {
     }
     return nodes;
   };
-  value.sample = [&c](Sampler& sampler) {
+  const auto sample = [&c](Sampler& sampler) {
     NodeSettings settings = c.settings;
     YamlNode one = sampler.map([&settings](Form& f) { settings_fields(f, settings); });
     one.key = sampler.node().text;
     return YamlNode{.kind = YamlNode::Kind::map, .children = {std::move(one)}};
+  };
+  value.sample = [sample](Sampler& s) {
+    return s.edited(R"({"type": "object", "propertyNames": {"pattern": "^n[1-9][0-9]*$"}})",
+                    sample);
   };
   return value;
 }
@@ -183,7 +187,33 @@ Value cluster_value(ClusterSpec& c) {
     f.check(leases_are_safe(c), {"node_settings"},
             "reads: lease must be set on all nodes or on none. With it all nodes need "
             "leader_stickiness and the same minimum election_timeout");
+    if (reading != nullptr) reading->cluster = c;
   });
+}
+
+void set_fields(Form& f, SetStep& field) {
+  f.required("set", map("set", [&field](Form& inside) {
+               const Reading* reading = inside.reading();
+               inside.optional("rate", maybe<double>(field.rate, [](double& rate) {
+                                 return decimal(rate, 0, 1'000'000);
+                               }));
+               if (field.rate && (reading != nullptr || inside.writing())) {
+                 if (reading != nullptr) *field.rate /= reading->time_scale;
+                 return inside.check(!reading || reading->has_workload, {"rate"},
+                                     "the scenario has no workload");
+               }
+               inside.optional("target", target(field.target));
+               if (reading != nullptr) field.settings = reading->cluster.settings;
+               inside.shared("cluster",
+                             [&field](Form& same) { settings_fields(same, field.settings); });
+               if (reading == nullptr) return;
+               // For some time, nodes with the old and with the new settings run together.
+               ClusterSpec mixed = reading->cluster;
+               mixed.node_settings[raft::NodeId{++mixed.nodes}] = field.settings;
+               inside.check(leases_are_safe(mixed), {"reads", "election_timeout"},
+                            "a run cannot turn leases on or off, or change the minimum "
+                            "election_timeout while they are on");
+             }));
 }
 
 }  // namespace scenario

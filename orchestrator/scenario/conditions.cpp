@@ -10,8 +10,10 @@ namespace {
 
 using LeaderKind = LeaderCondition::Kind;
 
-const std::vector<Name<LeaderKind>> kLeaderKinds = {
-    {"one", LeaderKind::one}, {"stable", LeaderKind::stable}, {"none", LeaderKind::none}};
+const std::vector<Name<LeaderKind>> kLeaderKinds = {{"one", LeaderKind::one},
+                                                    {"stable", LeaderKind::stable},
+                                                    {"none", LeaderKind::none},
+                                                    {"two", LeaderKind::two}};
 
 const std::vector<Name<node::ClientError>>& error_names() {
   static const auto all = [] {
@@ -32,14 +34,33 @@ Value constant(std::string_view text) {
       {text}, [] { return std::size_t{0}; }, [](std::size_t) {});
 }
 
+Value start_id(std::string& field) {
+  return fault_id(field, &Reading::Id::commands, "the id of an earlier start");
+}
+
+template <class C>
+std::string_view word_of(const C& c) {
+  return C::kWords[static_cast<std::size_t>(c.word)];
+}
+
+// A map whose keys the reference page lists together with those of other maps.
+Value map_listed_as(const std::string& section, std::string_view name,
+                    const std::function<void(Form&)>& keys) {
+  Value value = map(std::string(name), keys);
+  value.list = map(section, keys).list;
+  return value;
+}
+
 void fields(Form& f, LeaderCondition& c) {
   f.required("leader", word(c.kind, kLeaderKinds));
   f.optional("is", maybe<Target>(c.is, fixed_target));
   f.optional("is_not", maybe<Target>(c.is_not, fixed_target));
   f.optional("term", maybe<raft::Term>(
                          c.term, [](raft::Term& term) { return number(term, 1, kMostNumber); }));
-  f.check(c.kind != LeaderKind::none || (!c.is && !c.is_not && !c.term), {"is", "is_not", "term"},
-          "'leader: none' cannot be combined with this key");
+  const bool is_single = c.kind == LeaderKind::one || c.kind == LeaderKind::stable;
+  f.check(is_single || (!c.is && !c.is_not && !c.term), {"is", "is_not", "term"},
+          fmt::format("'leader: {}' cannot be combined with this key",
+                      c.kind == LeaderKind::two ? "two" : "none"));
 }
 
 void fields(Form& f, TermsEqualCondition&) {
@@ -48,7 +69,11 @@ void fields(Form& f, TermsEqualCondition&) {
 
 void fields(Form& f, AppliedCondition& c) {
   f.required("applied", map("applied", [&c](Form& inside) {
-               inside.required("log_index", number(c.log_index, 1, kMostNumber));
+               inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
+               inside.optional("commands", start_id(c.commands));
+               inside.check(inside.has("log_index") != inside.has("commands"),
+                            {"commands", "log_index"},
+                            "applied needs either 'log_index' or 'commands'");
                inside.optional("at_least", nonzero_number(c.at_least, 1, kMaxNodes));
                inside.optional("exactly", maybe<unsigned>(c.exactly, [](unsigned& n) {
                                  return number(n, 0, kMaxNodes);
@@ -84,7 +109,7 @@ void fields(Form& f, StartedElectionCondition& c) {
 void fields(Form& f, AcknowledgedCondition& c) {
   f.required("acknowledged", map("acknowledged", [&c](Form& inside) {
                inside.required("by", fixed_target(c.by));
-               inside.required("since", fault_id(c.since));
+               inside.required("since", moment_id(c.since));
                inside.optional(
                    "after", duration(c.after, std::chrono::milliseconds(0), std::chrono::hours(1)));
                count_fields(inside, "acknowledged", c.at_least, c.at_most, {"by", "since"});
@@ -108,10 +133,110 @@ void fields(Form& f, TermAtMostCondition& c) {
 }
 
 void fields(Form& f, MessagesCondition& c) {
-  f.required("messages", map("messages", [&c](Form& inside) {
-               inside.required("type", word(c.type, message_names()));
-               count_fields(inside, "messages", c.at_least, c.at_most, {"type"});
+  static constexpr std::string_view kKinds[] = {"request", "reply", "any"};
+  static constexpr std::string_view kCounted[] = {"delivered", "sent"};
+  const auto keys = [&c](Form& inside) {
+    inside.optional("type", maybe<proxy::MessageType>(c.type, [](proxy::MessageType& type) {
+                      return word(type, message_names());
+                    }));
+    inside.optional("kind", enumerator(c.kind, kKinds));
+    inside.optional("counted", enumerator(c.counted, kCounted));
+    inside.optional(
+        "since", fault_id(c.since, &Reading::Id::mark, "the id of an earlier mark without nodes"));
+    count_fields(inside, word_of(c), c.at_least, c.at_most, {"type"});
+  };
+  f.required(word_of(c), map_listed_as("messages", word_of(c), keys));
+}
+
+void fields(Form& f, RoleCondition& c) {
+  static constexpr std::string_view kRoles[] = {"follower", "pre_candidate", "candidate", "leader"};
+  f.required("role", enumerator(c.role, kRoles));
+  f.required("of", fixed_target(c.of));
+  f.optional("term", nonzero_number(c.term, 1, kMostNumber));
+}
+
+void fields(Form& f, VoteCondition& c) {
+  f.required("vote", map("vote", [&c](Form& inside) {
+               inside.required("by", fixed_target(c.by));
+               inside.required("for", fixed_target(c.candidate));
+               inside.optional("term", nonzero_number(c.term, 1, kMostNumber));
+               inside.optional("granted", flag(c.granted));
              }));
+}
+
+void fields(Form& f, GaugeCondition& c) {
+  f.required(word_of(c), map_listed_as("numbers of a node", word_of(c), [&c](Form& inside) {
+               inside.optional("of", maybe<Target>(c.of, fixed_target));
+               count_fields(inside, word_of(c), c.at_least, c.at_most, {"at_least", "at_most"});
+             }));
+}
+
+void fields(Form& f, ValueCondition& c) {
+  f.required("value", map("value", [&c](Form& inside) {
+               inside.required("key", text(c.key, kLongestKey));
+               inside.required("is", stored_text(c.is));
+               inside.optional("of", maybe<Target>(c.of, fixed_target));
+             }));
+}
+
+void fields(Form& f, OperationCondition& c) {
+  using State = OperationCondition::State;
+  f.required("operation", map("operation", [&c](Form& inside) {
+               known_clerk_field(inside, c.client);
+               inside.required("is", enumerator(c.is, OperationCondition::kStates));
+               inside.optional("value", maybe<std::string>(c.value, stored_text));
+               inside.optional("log_index", nonzero_number(c.log_index, 1, kMostNumber));
+               inside.check(!c.value || c.is == State::ok, {"value"}, "'value' needs 'is: ok'");
+             }));
+}
+
+template <class C>
+void period_fields(Form& f, C& c) {
+  f.required(C::kWord, map_listed_as("elapsed, gap", C::kWord, [&c](Form& inside) {
+               inside.optional("since", moment_id(c.since));
+               inside.optional("at_least", duration(c.at_least, {}, std::chrono::hours(24)));
+               inside.optional("at_most", maybe_duration(c.at_most, {}, std::chrono::hours(24)));
+               inside.check(c.at_least > Duration{} || c.at_most, {"at_least"},
+                            fmt::format("{} needs 'at_least', 'at_most' or both", C::kWord));
+               inside.check(!c.at_most || c.at_least <= *c.at_most, {"at_least", "at_most"},
+                            "at_least is greater than at_most");
+             }));
+}
+
+void fields(Form& f, ElapsedCondition& c) {
+  period_fields(f, c);
+}
+
+void fields(Form& f, GapCondition& c) {
+  period_fields(f, c);
+}
+
+void fields(Form& f, LatencyCondition& c) {
+  f.required("latency", map("latency", [&c](Form& inside) {
+               inside.optional("percentile", percent(c.percentile));
+               inside.required("at_most", duration(c.at_most, Duration(1), std::chrono::hours(1)));
+               inside.optional("since", moment_id(c.since));
+             }));
+}
+
+void fields(Form& f, CountCondition& c) {
+  f.required("count", map("count", [&c](Form& inside) {
+               inside.required("of", fixed_target(c.of));
+               count_fields(inside, "count", c.at_least, c.at_most, {"at_least", "at_most"});
+               check_within_cluster(inside, "at_least", c.at_least);
+             }));
+}
+
+void fields(Form& f, DownCondition& c) {
+  f.required("down", fixed_target(c.nodes));
+}
+
+void fields(Form& f, AcceptedCondition& c) {
+  f.required("accepted", start_id(c.start));
+}
+
+void fields(Form& f, TermChangedCondition& c) {
+  f.required(word_of(c), moment_id(c.since));
 }
 
 void fields(Form& f, AffectedCondition& c) {
@@ -141,9 +266,23 @@ void fields(Form& f, MessageCondition& c) {
   f.required("message", map("message", [&c](Form& inside) { link_fields(inside, c.link); }));
 }
 
+template <class C>
+void add_words(std::vector<Alternative>& all, Condition& field) {
+  if constexpr (requires { C::kWord; }) {
+    all.push_back(alternative<C>(C::kWord, field, fields));
+  } else {
+    for (std::size_t i = 0; i < std::size(C::kWords); ++i) {
+      all.push_back(
+          alternative<C>(C::kWords[i], field, &C::word, static_cast<typename C::Word>(i), fields));
+    }
+  }
+}
+
 template <class... Conditions>
 std::vector<Alternative> alternatives(std::variant<Conditions...>& field) {
-  return {alternative<Conditions>(Conditions::kWord, field, fields)...};
+  std::vector<Alternative> all;
+  (add_words<Conditions>(all, field), ...);
+  return all;
 }
 
 }  // namespace

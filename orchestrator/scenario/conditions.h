@@ -2,6 +2,7 @@
 // The conditions of `wait_for`, `expect` and `when`. A condition is a struct with its parameters:
 //   - kWord, the key that it has in a scenario;
 //   - targets(), if some of its parameters are targets; they are resolved when the step starts;
+//   - kLocal, if the orchestrator can judge it without asking the nodes;
 //   - its keys in conditions.cpp;
 //   - its meaning, in words and as a judgement, in orchestrator/run/condition_rules.h.
 // A node is connected if it is up and not isolated.
@@ -28,6 +29,7 @@ struct LeaderCondition {
     one,     // a connected node leads (checkOneLeader of the lab)
     stable,  // and every connected member follows it in its term
     none,    // no connected node leads
+    two,     // two running nodes lead two terms
   };
   Kind kind = Kind::one;
   std::optional<Target> is{};      // the leader is one of these
@@ -56,6 +58,7 @@ struct AppliedCondition {
   raft::Index log_index{};
   unsigned at_least = 0;
   std::optional<unsigned> exactly{};
+  std::string commands{};  // in place of an index: all that the `start` with this id got accepted
   friend bool operator==(const AppliedCondition&, const AppliedCondition&) = default;
 };
 
@@ -127,13 +130,160 @@ struct TermAtMostCondition {
   friend bool operator==(const TermAtMostCondition&, const TermAtMostCondition&) = default;
 };
 
-// The number of messages of a type delivered since the run began, without replies.
+// The number of messages, or the bytes of their frames.
 struct MessagesCondition {
-  static constexpr std::string_view kWord = "messages";
-  proxy::MessageType type = proxy::MessageType::append_entries;
+  enum class Word : std::uint8_t { messages, bytes };
+  static constexpr std::string_view kWords[] = {"messages", "bytes"};
+  enum class Kind : std::uint8_t { request, reply, any };
+  enum class Counted : std::uint8_t { delivered, sent };
+  std::optional<proxy::MessageType> type{};  // without it: all types
   unsigned at_least = 0;
   std::optional<unsigned> at_most{};
+  Word word = Word::messages;
+  Kind kind = Kind::request;
+  Counted counted = Counted::delivered;
+  std::string since{};  // the id of a mark; empty: the start of the run
   friend bool operator==(const MessagesCondition&, const MessagesCondition&) = default;
+};
+
+// Each of these nodes has this role.
+struct RoleCondition {
+  static constexpr std::string_view kWord = "role";
+  raft::Role role = raft::Role::follower;
+  Target of{};
+  raft::Term term{};  // 0: any
+
+  Targets targets() const { return {&of}; }
+  friend bool operator==(const RoleCondition&, const RoleCondition&) = default;
+};
+
+// Each node of `by` has voted for a node of `candidate`; or none has, if `granted` is false.
+struct VoteCondition {
+  static constexpr std::string_view kWord = "vote";
+  Target by{};
+  Target candidate{};
+  raft::Term term{};  // 0: the voter's current term
+  bool granted = true;
+
+  Targets targets() const { return {&by, &candidate}; }
+  friend bool operator==(const VoteCondition&, const VoteCondition&) = default;
+};
+
+// A number in the status of each of these nodes is within limits. The words are in the order of
+// the enumerators, here and in other conditions with several words.
+struct GaugeCondition {
+  enum class Word : std::uint8_t {
+    current_term,
+    commit_index,
+    applied_index,
+    last_index,
+    last_term,
+    log_entries,
+    log_bytes,
+    state_bytes,
+    snapshot_bytes
+  };
+  static constexpr std::string_view kWords[] = {"current_term", "commit_index", "applied_index",
+                                                "last_index",   "last_term",    "log_entries",
+                                                "log_bytes",    "state_bytes",  "snapshot_bytes"};
+  Word word = Word::current_term;
+  std::optional<Target> of{};  // without it: all nodes that can answer
+  unsigned at_least = 0;
+  std::optional<unsigned> at_most{};
+
+  Targets targets() const { return of ? Targets{&*of} : Targets{}; }
+  friend bool operator==(const GaugeCondition&, const GaugeCondition&) = default;
+};
+
+// The store of each of these nodes holds this value, whether a client could read it or not.
+struct ValueCondition {
+  static constexpr std::string_view kWord = "value";
+  std::string key{};
+  std::string is{};
+  std::optional<Target> of{};  // without it: all nodes that can answer
+
+  Targets targets() const { return of ? Targets{&*of} : Targets{}; }
+  friend bool operator==(const ValueCondition&, const ValueCondition&) = default;
+};
+
+// The state of a clerk's latest operation.
+struct OperationCondition {
+  static constexpr std::string_view kWord = "operation";
+  static constexpr bool kLocal = true;
+  enum class State : std::uint8_t { open, accepted, ok, failed };
+  static constexpr std::string_view kStates[] = {"open", "accepted", "ok", "failed"};
+  std::string client = "clerk";
+  State is = State::ok;
+  std::optional<std::string> value{};
+  raft::Index log_index{};  // 0: any
+  friend bool operator==(const OperationCondition&, const OperationCondition&) = default;
+};
+
+// The time since the step with this id.
+struct ElapsedCondition {
+  static constexpr std::string_view kWord = "elapsed";
+  static constexpr bool kLocal = true;
+  std::string since{};  // empty: the first step, here and below
+  Duration at_least{};
+  std::optional<Duration> at_most{};
+  friend bool operator==(const ElapsedCondition&, const ElapsedCondition&) = default;
+};
+
+// A percentile of the times from the invocation of an operation to its successful answer.
+struct LatencyCondition {
+  static constexpr std::string_view kWord = "latency";
+  static constexpr bool kLocal = true;
+  double percentile = 100;
+  Duration at_most{};
+  std::string since{};
+  friend bool operator==(const LatencyCondition&, const LatencyCondition&) = default;
+};
+
+// The longest time in which no operation succeeded.
+struct GapCondition {
+  static constexpr std::string_view kWord = "gap";
+  static constexpr bool kLocal = true;
+  std::string since{};
+  Duration at_least{};
+  std::optional<Duration> at_most{};
+  friend bool operator==(const GapCondition&, const GapCondition&) = default;
+};
+
+// The number of nodes that the target means now. It is resolved anew for each judgement.
+struct CountCondition {
+  static constexpr std::string_view kWord = "count";
+  static constexpr bool kLocal = true;
+  Target of{};
+  unsigned at_least = 0;
+  std::optional<unsigned> at_most{};
+  friend bool operator==(const CountCondition&, const CountCondition&) = default;
+};
+
+// None of these nodes runs.
+struct DownCondition {
+  static constexpr std::string_view kWord = "down";
+  static constexpr bool kLocal = true;
+  Target nodes{};
+
+  Targets targets() const { return {&nodes}; }
+  friend bool operator==(const DownCondition&, const DownCondition&) = default;
+};
+
+// A connected node accepted a command of the `start` with this id.
+struct AcceptedCondition {
+  static constexpr std::string_view kWord = "accepted";
+  static constexpr bool kLocal = true;
+  std::string start{};
+  friend bool operator==(const AcceptedCondition&, const AcceptedCondition&) = default;
+};
+
+// Whether any node has reported a higher term since the step with this id.
+struct TermChangedCondition {
+  enum class Word : std::uint8_t { changed, unchanged };
+  static constexpr std::string_view kWords[] = {"term_changed", "term_unchanged"};
+  Word word = Word::changed;
+  std::string since{};
+  friend bool operator==(const TermChangedCondition&, const TermChangedCondition&) = default;
 };
 
 // The number of messages that a fault of the network has affected since the run began.
@@ -190,7 +340,10 @@ using Condition =
     std::variant<LeaderCondition, TermsEqualCondition, AppliedCondition, EntryCondition,
                  ConvergedCondition, StartedElectionCondition, AcknowledgedCondition,
                  MembersCondition, SnapshotCondition, TermAtMostCondition, MessagesCondition,
-                 AffectedCondition, ErrorsCondition, EventCondition, MessageCondition>;
+                 AffectedCondition, ErrorsCondition, EventCondition, MessageCondition,
+                 RoleCondition, VoteCondition, GaugeCondition, ValueCondition, OperationCondition,
+                 ElapsedCondition, LatencyCondition, GapCondition, CountCondition, DownCondition,
+                 AcceptedCondition, TermChangedCondition>;
 
 Targets targets_of(const Condition& condition);
 

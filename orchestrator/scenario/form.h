@@ -38,14 +38,21 @@ struct Reading {
 
   // The ways in which later steps may use an id.
   struct Id {
-    bool heals = false;    // `heal` can end the fault
-    bool holds = false;    // `release` can let its messages go
-    bool network = false;  // `affected` can count its messages
-    bool nodes = false;    // it is a target
-    bool leader = false;   // ID+K is a target
-    bool fault = false;    // `since` may refer to it
+    bool heals = false;     // `heal` can end the fault
+    bool holds = false;     // `release` can let its messages go
+    bool network = false;   // `affected` can count its messages
+    bool nodes = false;     // it is a target
+    bool leader = false;    // ID+K is a target
+    bool fault = false;     // no other step may have the same id
+    bool mark = false;      // messages can be counted from it
+    bool commands = false;  // it names the commands of a `start`
+    bool moment = true;     // `since` may refer to it
   };
   std::map<std::string, Id, std::less<>> ids{};
+  std::set<std::string> clerks{};  // of the operations read so far
+  ClusterSpec cluster{};
+  bool has_workload = false;
+  unsigned time_scale = 1;  // multiplies the durations that are read
 
   void fail(Position at, std::string message);
   // Reports "expected a duration, found 'soon'", followed by the hint.
@@ -86,6 +93,16 @@ class Sampler {
   virtual YamlNode list(const std::function<Value()>& next) = 0;
   virtual YamlNode map(const std::function<void(Form&)>& fields) = 0;
   virtual YamlNode one_of(const std::vector<Sample>& alternatives) = 0;
+
+  // For a sampler that describes all values instead of making one up, as the JSON Schema does.
+  // A value that may contain itself has a name.
+  virtual YamlNode named(const std::string& /*name*/, const Sample& sample) {
+    return sample(*this);
+  }
+  // `sample` edits what it draws, so only `schema`, a JSON Schema, describes its values.
+  virtual YamlNode edited(std::string_view /*schema*/, const Sample& sample) {
+    return sample(*this);
+  }
 };
 
 // Binds a field of the scenario to the syntax of its value.
@@ -114,6 +131,17 @@ Alternative alternative(std::string_view word, std::variant<Ts...>& field,
                         void (*fields)(Form&, T&)) {
   return {word, std::holds_alternative<T>(field), [&field, fields](Form& form, bool fresh) {
             if (fresh) field.template emplace<T>();
+            fields(form, std::get<T>(field));
+          }};
+}
+
+// For a struct that serves several words, which its member `which` tells apart.
+template <class T, class Which, class... Ts>
+Alternative alternative(std::string_view word, std::variant<Ts...>& field, Which T::*which,
+                        Which value, void (*fields)(Form&, T&)) {
+  const T* now = std::get_if<T>(&field);
+  return {word, now != nullptr && now->*which == value, [=, &field](Form& form, bool fresh) {
+            if (fresh) field.template emplace<T>().*which = value;
             fields(form, std::get<T>(field));
           }};
 }

@@ -31,11 +31,40 @@ bool any_node_reads_through_log(const ClusterSpec& c) {
   return false;
 }
 
+constexpr std::string_view kWorkloadTypes[] = {"mixed",   "register", "append",     "cas",
+                                               "counter", "bank",     "unique_ids", "list_append"};
+
+Mix mix_of(WorkloadSpec::Type type) {
+  using Type = WorkloadSpec::Type;
+  if (type == Type::mixed) return {};
+  if (type == Type::registers) return {50, 50, 0, 0};
+  if (type == Type::append || type == Type::list_append) return {50, 0, 50, 0};
+  return type == Type::unique_ids ? Mix{0, 0, 0, 100} : Mix{50, 0, 0, 50};
+}
+
+bool mix_fits_type(const WorkloadSpec& w) {
+  const Mix own = mix_of(w.type);
+  return w.type == WorkloadSpec::Type::mixed ||
+         ((own.put > 0 || w.mix.put == 0) && (own.append > 0 || w.mix.append == 0) &&
+          (own.cas > 0 || w.mix.cas == 0));
+}
+
 Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
   return map("workload", [&w, &c](Form& f) {
+    f.optional("type", enumerator(w.type, kWorkloadTypes));
     f.optional("clients", number(w.clients, 1, 1'000));
     f.optional("rate", decimal(w.rate, 0, 1'000'000));
+    f.optional("operations", nonzero_number(w.operations, 1, kMostNumber));
+    f.optional("private_keys", flag(w.private_keys));
+    if (Reading* reading = f.reading()) {
+      reading->has_workload = true;
+      w.rate /= reading->time_scale;
+      w.mix = mix_of(w.type);
+      if (w.private_keys) w.keys = w.clients;
+    }
     f.optional("keys", number(w.keys, 1, 1'000'000));
+    f.check(!w.private_keys || w.keys == w.clients, {"keys"},
+            "with private_keys each client has one key: remove 'keys'");
     f.optional("mix", map("mix", [&mix = w.mix](Form& inside) {
                  if (!inside.writing())
                    mix = {0, 0, 0, 0};  // operations without a weight do not occur
@@ -47,6 +76,8 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
                               {"read", "put", "append", "cas"},
                               "mix: at least one of read, put, append, cas must be greater than 0");
                }));
+    f.check(mix_fits_type(w), {"mix", "type"},
+            "the mix has a write that this type of workload does not use");
     f.optional("reads_from", word(w.reads_from, kReadsFrom));
     f.check(w.reads_from == WorkloadSpec::ReadsFrom::leader || !any_node_reads_through_log(c),
             {"reads_from"},
@@ -101,6 +132,13 @@ Value checks_value(std::vector<std::string>& checks) {
   return value;
 }
 
+void copy_lines(const std::vector<Step>& from, std::vector<Step>& to) {
+  for (std::size_t i = 0; i < to.size(); ++i) {
+    to[i].line = from[i].line;
+    if (std::vector<Step>* inner = inner_steps(to[i])) copy_lines(*inner_steps(from[i]), *inner);
+  }
+}
+
 }  // namespace
 
 Value scenario_value(Scenario& s) {
@@ -116,18 +154,31 @@ Value scenario_value(Scenario& s) {
     f.optional("workload", maybe<WorkloadSpec>(s.workload, [&cluster = s.cluster](WorkloadSpec& w) {
                  return workload_value(w, cluster);
                }));
-    f.required("steps", list<Step>(s.steps, "steps", step_value));
+    f.required("steps", steps_value(s.steps));
+    f.optional("thresholds", thresholds_value(s.thresholds));
     f.optional("finish", finish_value(s.finish));
     f.optional("checks", checks_value(s.checks));
     f.optional("time_limit", duration(s.time_limit, seconds(1), hours(24)));
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));
+    f.optional("time_scale", number(s.time_scale, 1, 100));
     f.optional("deliver_stale", flag(s.deliver_stale));
     static const std::vector<Name<Scenario::LogNetwork>> kLogs = {
         {"capped", Scenario::LogNetwork::capped}, {"all", Scenario::LogNetwork::all}};
     f.optional("log_network", word(s.log_network, kLogs));
   });
+}
+
+// The writer fills in every default, so the reader meets every duration.
+Scenario in_real_time(const Scenario& scenario) {
+  Scenario given = scenario;
+  if (scenario.time_scale == 1) return given;
+  Scenario real;
+  Reading reading{.file = scenario.name, .time_scale = scenario.time_scale};
+  scenario_value(real).read(*scenario_value(given).write(), reading);
+  copy_lines(scenario.steps, real.steps);
+  return real;
 }
 
 std::vector<Word> all_words() {

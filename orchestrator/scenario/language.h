@@ -12,6 +12,7 @@ namespace scenario {
 Value scenario_value(Scenario& field);  // a whole file
 Value cluster_value(ClusterSpec& field);
 Value step_value(Step& field);
+Value steps_value(std::vector<Step>& field);  // steps without weights
 void fault_fields(Form& f, FaultStep& field);
 void link_fields(Form& f, LinkSelector& link);
 void partition_fields(Form& f, PartitionFault& field);
@@ -20,6 +21,16 @@ void swizzle_fields(Form& f, SwizzleFault& field);
 // Whether the id of the partition can be a target.
 bool has_named_nodes(const PartitionFault& partition);
 void condition_fields(Form& f, Condition& field);
+// A condition that is judged once, under the key `name`.
+Value condition_value(const std::string& name, Condition& field);
+std::vector<Alternative> block_actions(Step& field);
+std::vector<Alternative> client_actions(Step& field);
+// The key `client`, which names a clerk of an earlier step.
+void known_clerk_field(Form& f, std::string& field);
+void set_fields(Form& f, SetStep& field);
+Value thresholds_value(Thresholds& field);
+
+inline constexpr std::size_t kLongestKey = 1'000;  // of the store, in characters
 
 // Every key of the language, map by map.
 std::vector<Word> all_words();

@@ -37,10 +37,13 @@ Value target_link(TargetLink& link) {
     pair.children = {*target(link.src).write(), *target(link.dst).write()};
     return pair;
   };
-  value.sample = [&link](Sampler& sampler) {
+  const auto sample = [&link](Sampler& sampler) {
     YamlNode pair{.kind = YamlNode::Kind::sequence};
     pair.children = {target(link.src).sample(sampler), target(link.dst).sample(sampler)};
     return pair;
+  };
+  value.sample = [sample](Sampler& s) {
+    return s.edited(R"({"type": "array", "minItems": 2, "maxItems": 2})", sample);
   };
   return value;
 }

@@ -2,8 +2,35 @@
 #include "orchestrator/scenario/scenario.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace scenario {
+namespace {
+
+// More than any time limit, and so little that a million times as much is still a duration.
+constexpr Duration kLongestSleep = std::chrono::hours(1000);
+
+Duration least_sleep(const Step& step) {
+  if (step.chance || step.only_if || step.unless) return {};
+  if (const auto* sleep = std::get_if<SleepStep>(&step.action)) return sleep->duration;
+  const std::vector<Step>* inner = inner_steps(step);
+  if (inner == nullptr || inner->empty()) return {};
+  const auto* block = std::get_if<BlockStep>(&step.action);
+  if (block != nullptr && block->kind != BlockStep::Kind::serial) {
+    std::vector<Duration> each;
+    for (const Step& one : *inner)
+      each.push_back(least_sleep(one));
+    const auto [shortest, longest] = std::minmax_element(each.begin(), each.end());
+    return block->kind == BlockStep::Kind::parallel ? *longest : *shortest;
+  }
+  const Duration round = total_sleep(*inner);
+  const auto* repeat = std::get_if<RepeatStep>(&step.action);
+  if (repeat == nullptr || repeat->until) return round;
+  return std::min<Duration>(repeat->times > 0 ? round * repeat->times : kLongestSleep,
+                            repeat->duration.value_or(kLongestSleep));
+}
+
+}  // namespace
 
 NodeSettings settings_of(Profile profile) {
   if (profile == Profile::default_profile) return {};
@@ -37,25 +64,57 @@ Targets targets_of(const Condition& condition) {
       condition);
 }
 
-bool operator==(const RepeatStep& a, const RepeatStep& b) {
-  return a.times == b.times && a.steps == b.steps;
-}
+bool RepeatStep::operator==(const RepeatStep&) const = default;
+bool BlockStep::operator==(const BlockStep&) const = default;
+bool AttemptsStep::operator==(const AttemptsStep&) const = default;
+bool ForEachStep::operator==(const ForEachStep&) const = default;
 
 bool operator==(const Step& a, const Step& b) {
-  return a.action == b.action && a.name == b.name && a.when == b.when;
+  return a.action == b.action && a.name == b.name && a.when == b.when && a.chance == b.chance &&
+         a.only_if == b.only_if && a.unless == b.unless && a.weight == b.weight;
+}
+
+const std::vector<Step>* inner_steps(const Step& step) {
+  return std::visit(
+      [](const auto& action) -> const std::vector<Step>* {
+        if constexpr (requires { action.steps; }) return &action.steps;
+        return nullptr;
+      },
+      step.action);
+}
+
+std::vector<Step>* inner_steps(Step& step) {
+  return const_cast<std::vector<Step>*>(inner_steps(std::as_const(step)));
+}
+
+std::vector<const Step*> all_steps(const std::vector<Step>& steps) {
+  std::vector<const Step*> all;
+  for (const Step& step : steps) {
+    all.push_back(&step);
+    if (const std::vector<Step>* inner = inner_steps(step)) {
+      for (const Step* one : all_steps(*inner))
+        all.push_back(one);
+    }
+  }
+  return all;
+}
+
+std::vector<const Condition*> conditions_of(const Step& step) {
+  std::vector<const Condition*> all;
+  if (step.only_if) all.push_back(&*step.only_if);
+  if (step.unless) all.push_back(&*step.unless);
+  if (step.when) all.push_back(&step.when->condition);
+  if (const auto* wait = std::get_if<WaitForStep>(&step.action)) all.push_back(&wait->condition);
+  if (const auto* once = std::get_if<ExpectStep>(&step.action)) all.push_back(&once->condition);
+  const auto* repeat = std::get_if<RepeatStep>(&step.action);
+  if (repeat != nullptr && repeat->until) all.push_back(&*repeat->until);
+  return all;
 }
 
 Duration total_sleep(const std::vector<Step>& steps) {
-  // More than any time limit, and so little that a million times as much is still a duration.
-  constexpr Duration kMost = std::chrono::hours(1000);
   Duration total{};
-  for (const Step& step : steps) {
-    if (const auto* sleep = std::get_if<SleepStep>(&step.action)) total += sleep->duration;
-    if (const auto* repeat = std::get_if<RepeatStep>(&step.action)) {
-      total += total_sleep(repeat->steps) * repeat->times;
-    }
-    total = std::min(total, kMost);
-  }
+  for (const Step& step : steps)
+    total = std::min(total + least_sleep(step), kLongestSleep);
   return total;
 }
 

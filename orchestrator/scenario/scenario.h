@@ -13,6 +13,7 @@
 
 #include "node/protocol/process_faults.h"
 #include "node/protocol/protocol.h"
+#include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
 #include "orchestrator/scenario/target.h"
 #include "proxy/faults.h"
@@ -81,6 +82,20 @@ struct WorkloadSpec {
   // Requests and answers pass the network, where faults can lose, delay and repeat them. Otherwise
   // clients and nodes are connected directly.
   bool through_proxy = false;
+  // The first four differ in their mix only; run/workload_model.h describes the others.
+  enum class Type : std::uint8_t {
+    mixed,
+    registers,
+    append,
+    cas,
+    counter,
+    bank,
+    unique_ids,
+    list_append
+  };
+  Type type = Type::mixed;
+  bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
+  std::uint64_t operations = 0;  // of each client; 0: no limit
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
 };
 
@@ -163,7 +178,8 @@ struct RestartStep {
 };
 
 struct HealStep {
-  std::string id{};  // empty: all faults
+  std::string id{};               // empty: all faults
+  std::optional<Target> nodes{};  // if set: only the partitions and machine faults of these nodes
   friend bool operator==(const HealStep&, const HealStep&) = default;
 };
 
@@ -177,6 +193,7 @@ struct ReleaseStep {
 
 struct SleepStep {
   Duration duration{};
+  std::optional<Duration> longest{};  // if set: a random time from `duration` to this one
   friend bool operator==(const SleepStep&, const SleepStep&) = default;
 };
 
@@ -202,6 +219,8 @@ struct AgreeStep {
   std::optional<raft::Index> log_index{};  // expected index of the first command
   unsigned times = 1;                      // the number of commands, submitted one after the other
   Duration timeout{10'000'000};
+  unsigned value_bytes = 0;  // values are padded to this size
+  unsigned parallel = 1;     // so many clients submit `times` commands each
   friend bool operator==(const AgreeStep&, const AgreeStep&) = default;
 };
 
@@ -211,6 +230,9 @@ struct StartStep {
   unsigned count = 1;
   std::optional<bool> accepted{};        // the expected answer
   std::vector<raft::Index> log_index{};  // expected index of the first command: one of these
+  std::string
+      as{};  // the id of the accepted commands, and of the last connected node that accepted
+  bool wait = true;  // for the nodes to accept or refuse
   friend bool operator==(const StartStep&, const StartStep&) = default;
 };
 
@@ -241,26 +263,96 @@ struct TransferStep {
   friend bool operator==(const TransferStep&, const TransferStep&) = default;
 };
 
-struct Step;
-struct RepeatStep {
-  unsigned times = 1;
-  std::vector<Step> steps;
+// Names this moment, for `since`, or these nodes.
+struct MarkStep {
+  std::string id{};
+  std::optional<Target> nodes{};
+  friend bool operator==(const MarkStep&, const MarkStep&) = default;
 };
-bool operator==(const RepeatStep& a, const RepeatStep& b);
+
+// Freezes the timers of all other nodes until this one leads.
+struct ElectStep {
+  Target node{};
+  Duration timeout{10'000'000};
+  bool keep = false;  // they stay frozen until the next `elect` or a `heal`
+  friend bool operator==(const ElectStep&, const ElectStep&) = default;
+};
+
+// Isolates each node by a partition of its own, like disconnect() in the lab.
+struct DisconnectStep {
+  Target nodes{};
+  friend bool operator==(const DisconnectStep&, const DisconnectStep&) = default;
+};
+
+// Changes the rate of the workload at once, or the settings of nodes from their next start on.
+struct SetStep {
+  std::optional<double> rate{};
+  Target target{};
+  NodeSettings settings{};  // complete; without effect if `rate` is set
+  friend bool operator==(const SetStep&, const SetStep&) = default;
+};
+
+struct Step;
+// Ends after the round in which one of its limits is reached.
+struct RepeatStep {
+  unsigned times = 1;  // 0: no limit
+  std::vector<Step> steps;
+  std::optional<unsigned> most_times{};  // if set: a random number from `times` to this one
+  std::optional<Duration> duration{};
+  std::optional<Condition> until{};
+  bool operator==(const RepeatStep&) const;
+};
+
+struct BlockStep {
+  enum class Kind : std::uint8_t { serial, parallel, choose };
+  Kind kind = Kind::serial;
+  std::vector<Step> steps;
+  bool operator==(const BlockStep&) const;
+};
+
+// Starts its steps again if one of them fails, unless safety was violated.
+struct AttemptsStep {
+  unsigned attempts = 1;
+  std::vector<Step> steps;
+  Duration interval{};  // between two attempts
+  bool operator==(const AttemptsStep&) const;
+};
+
+struct ForEachStep {
+  Target nodes{};
+  std::vector<Step> steps;
+  std::string as = "node";  // the id of the node whose turn it is
+  bool operator==(const ForEachStep&) const;
+};
 
 struct Step {
   std::variant<FaultStep, RestartStep, HealStep, ReleaseStep, SleepStep, WaitForStep, ExpectStep,
-               AgreeStep, StartStep, MembersStep, TransferStep, RepeatStep>
+               AgreeStep, StartStep, MembersStep, TransferStep, RepeatStep, BlockStep, AttemptsStep,
+               ForEachStep, MarkStep, ElectStep, DisconnectStep, SetStep, OperationStep, ResendStep,
+               ClientsStep>
       action{};
   std::string name{};  // free text, shown when the step starts
   int line = 0;        // 1-based; 0: the step comes from no file
   // The step begins at the moment at which this condition holds.
   std::optional<WaitForStep> when{};
+  // These three may skip the step. They are judged in this order, before `when`.
+  std::optional<double> chance{};  // in percent
+  std::optional<Condition> only_if{};
+  std::optional<Condition> unless{};
+  std::optional<unsigned> weight{};  // among the steps of a `choose`; without it, 1
 };
 // Ignores the line.
 bool operator==(const Step& a, const Step& b);
 
-// The steps sleep so long in all, so the run lasts longer.
+// The steps inside a block such as `repeat`; null for other steps.
+const std::vector<Step>* inner_steps(const Step& step);
+std::vector<Step>* inner_steps(Step& step);
+// These steps and all inside them, in the order of the file. The first has the number 1.
+std::vector<const Step*> all_steps(const std::vector<Step>& steps);
+// The conditions of the step itself: of its action, `when`, `only_if` and `unless`.
+std::vector<const Condition*> conditions_of(const Step& step);
+
+// The steps sleep at least so long in all, so the run lasts longer.
 Duration total_sleep(const std::vector<Step>& steps);
 
 struct Finish {
@@ -288,8 +380,14 @@ struct Scenario {
   // proxy::kLogCap.
   enum class LogNetwork : std::uint8_t { capped, all };
   LogNetwork log_network = LogNetwork::capped;
+  Thresholds thresholds{};
+  unsigned time_scale = 1;  // see in_real_time()
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
+
+// The scenario as a cluster must run it: every duration is multiplied by its time_scale, and every
+// rate divided by it. The result keeps the time_scale, for the interpreter's own time limits.
+Scenario in_real_time(const Scenario& scenario);
 
 // Whether the clients of the workload send their requests through the proxy.
 inline bool has_remote_clients(const Scenario& scenario) {

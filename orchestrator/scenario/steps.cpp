@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps, except for the fields of faults and conditions.
+// The steps, except for faults, conditions, blocks and the steps of clients.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -19,18 +19,17 @@ constexpr std::size_t kLongestStepName = 200;
 Value wait(const std::string& name, WaitForStep& step) {
   return map(name, [&step](Form& inside) {
     condition_fields(inside, step.condition);
-    inside.optional("as", new_id(step.as));
+    inside.optional("as", saved_id(step.as));
     inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
     inside.optional("may_fail", flag(step.may_fail));
     const auto* leader = std::get_if<LeaderCondition>(&step.condition);
-    const bool finds = leader != nullptr && leader->kind != LeaderCondition::Kind::none;
+    const bool finds = leader != nullptr && leader->kind != LeaderCondition::Kind::none &&
+                       leader->kind != LeaderCondition::Kind::two;
     inside.check(step.as.empty() || finds, {"as"},
                  "'as' names a leader: wait for 'leader: one' or 'leader: stable'");
     inside.check(!std::holds_alternative<AcknowledgedCondition>(step.condition), {"acknowledged"},
                  "'acknowledged' counts past replies: use it in expect");
-    if (Reading* reading = inside.reading(); reading != nullptr && !step.as.empty()) {
-      reading->ids.emplace(step.as, Reading::Id{.nodes = true, .leader = true});
-    }
+    register_saved_id(inside, "as", step.as, {.nodes = true, .leader = true});
   });
 }
 
@@ -46,13 +45,7 @@ void wait_for_fields(Form& f, WaitForStep& step) {
 }
 
 void expect_fields(Form& f, ExpectStep& step) {
-  f.required("expect", map("expect", [&step](Form& inside) {
-               condition_fields(inside, step.condition);
-               inside.check(!std::holds_alternative<EventCondition>(step.condition), {"event"},
-                            "'event' waits for the next event: use it in wait_for or when");
-               inside.check(!std::holds_alternative<MessageCondition>(step.condition), {"message"},
-                            "'message' waits for the next message: use it in wait_for or when");
-             }));
+  f.required("expect", condition_value("expect", step.condition));
 }
 
 void restart_fields(Form& f, RestartStep& step) {
@@ -60,7 +53,7 @@ void restart_fields(Form& f, RestartStep& step) {
 }
 
 void heal_fields(Form& f, HealStep& step) {
-  f.required("heal", fault_to_heal(step.id));
+  f.required("heal", what_to_heal(step));
 }
 
 void release_fields(Form& f, ReleaseStep& step) {
@@ -71,7 +64,9 @@ void release_fields(Form& f, ReleaseStep& step) {
 }
 
 void sleep_fields(Form& f, SleepStep& step) {
-  f.required("sleep", duration(step.duration, milliseconds(1), hours(24)));
+  const Value fixed = duration(step.duration, milliseconds(1), hours(24));
+  const auto end = [](Duration& time) { return duration(time, {}, hours(24)); };
+  f.required("sleep", fixed_or_range<Duration>("sleep", fixed, step.duration, step.longest, end));
 }
 
 void agree_fields(Form& f, AgreeStep& step) {
@@ -84,6 +79,10 @@ void agree_fields(Form& f, AgreeStep& step) {
                                }));
                inside.optional("times", number(step.times, 1, 1'000'000));
                inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+               inside.optional("value_size", number(step.value_bytes, 0, node::kMaxValue));
+               inside.optional("parallel", number(step.parallel, 1, 1'000));
+               inside.check(step.parallel == 1 || !step.log_index, {"log_index"},
+                            "parallel commands have no fixed log_index");
                check_within_cluster(inside, "nodes", step.nodes);
              }));
 }
@@ -109,14 +108,21 @@ Value indexes(std::vector<raft::Index>& field) {
 }
 
 void start_fields(Form& f, StartStep& step) {
-  f.required("start", map("start", [&step](Form& inside) {
-               inside.required("target", target(step.target));
-               inside.optional("count", number(step.count, 1, 1'000'000));
-               inside.optional("accepted", maybe<bool>(step.accepted, flag));
-               inside.optional("log_index", indexes(step.log_index));
-               inside.check(step.log_index.empty() || step.accepted.value_or(true), {"log_index"},
-                            "a refused command has no log_index");
-             }));
+  f.required(
+      "start", map("start", [&step](Form& inside) {
+        inside.required("target", target(step.target));
+        inside.optional("count", number(step.count, 1, 1'000'000));
+        inside.optional("accepted", maybe<bool>(step.accepted, flag));
+        inside.optional("log_index", indexes(step.log_index));
+        inside.optional("as", saved_id(step.as));
+        inside.optional("wait", flag(step.wait));
+        register_saved_id(inside, "as", step.as, {.nodes = true, .leader = true, .commands = true});
+        inside.check(step.wait || (!step.accepted && step.log_index.empty() && step.as.empty()),
+                     {"wait"},
+                     "'accepted', 'log_index' and 'as' need the answers: remove 'wait: false'");
+        inside.check(step.log_index.empty() || step.accepted.value_or(true), {"log_index"},
+                     "a refused command has no log_index");
+      }));
 }
 
 // Common to the steps that send a request to the leader.
@@ -133,6 +139,7 @@ bool is_one_node(const Target& target, unsigned) {
     case Target::Kind::leader:
     case Target::Kind::leader_plus:
     case Target::Kind::follower:
+    case Target::Kind::old_leader:
     case Target::Kind::one:
     case Target::Kind::remembered:
       return true;
@@ -171,7 +178,8 @@ Value target_or(const Value& single, const std::string& name, std::string_view k
   });
   Value value{.expected = "a target, or a map", .write = whole.write, .list = whole.list};
   value.read = [whole, single](const YamlNode& node, Reading& reading) {
-    const bool is_long_form = node.kind == YamlNode::Kind::map && node.find("random") == nullptr;
+    const bool is_long_form =
+        node.kind == YamlNode::Kind::map && !node.find("random") && !node.find("except");
     (is_long_form ? whole : single).read(node, reading);
   };
   value.sample = [whole, single](Sampler& sampler) {
@@ -223,38 +231,101 @@ void transfer_fields(Form& f, TransferStep& step) {
                                    [&step](Form& inside) { request_fields(inside, step); }));
 }
 
-void repeat_fields(Form& f, RepeatStep& step) {
-  f.required("repeat", map("repeat", [&step](Form& inside) {
-               inside.required("times", number(step.times, 1, 1'000'000));
-               inside.required("steps", list<Step>(step.steps, "steps", step_value));
+void elect_fields(Form& f, ElectStep& step) {
+  const Value who = target_that(step.node, is_one_node, "only one node can be elected");
+  f.required("elect", target_or(who, "elect", "node", [&step](Form& inside) {
+               inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+               inside.optional("keep", flag(step.keep));
              }));
+}
+
+void disconnect_fields(Form& f, DisconnectStep& step) {
+  f.required("disconnect", target(step.nodes));
+}
+
+void mark_fields(Form& f, MarkStep& step) {
+  f.required("mark", saved_id(step.id));
+  f.optional("nodes", maybe<Target>(step.nodes, target));
+  const bool names = step.nodes.has_value();
+  register_saved_id(f, "mark", step.id, {.nodes = names, .leader = names, .mark = !names});
+}
+
+// `submit: 5` is short for a `start`, and is written as one.
+Alternative submit_action(Step& step) {
+  return {"submit", false, [&step](Form& f, bool /*fresh*/) {
+            step.action = StartStep{.target = {.kind = Target::Kind::leader}, .wait = false};
+            f.required("submit", number(std::get<StartStep>(step.action).count, 1, 1'000));
+          }};
+}
+
+std::vector<Alternative> step_actions(Step& step) {
+  std::vector<Alternative> all = {
+      alternative<WaitForStep>("wait_for", step.action, wait_for_fields),
+      alternative<ExpectStep>("expect", step.action, expect_fields),
+      alternative<FaultStep>("fault", step.action, fault_fields),
+      alternative<DisconnectStep>("disconnect", step.action, disconnect_fields),
+      alternative<HealStep>("heal", step.action, heal_fields),
+      alternative<ReleaseStep>("release", step.action, release_fields),
+      alternative<RestartStep>("restart", step.action, restart_fields),
+      alternative<SleepStep>("sleep", step.action, sleep_fields),
+      alternative<MarkStep>("mark", step.action, mark_fields),
+      alternative<SetStep>("set", step.action, set_fields),
+      alternative<ElectStep>("elect", step.action, elect_fields),
+      alternative<AgreeStep>("agree", step.action, agree_fields),
+      alternative<StartStep>("start", step.action, start_fields),
+      submit_action(step),
+      members("add", {Change::add, Change::add_learner}, step),
+      members("promote", {Change::promote}, step),
+      members("demote", {Change::demote}, step),
+      members("remove", {Change::remove}, step),
+      alternative<TransferStep>("transfer", step.action, transfer_fields),
+  };
+  for (const auto& more : {client_actions(step), block_actions(step)})
+    all.insert(all.end(), more.begin(), more.end());
+  return all;
 }
 
 }  // namespace
 
+Value condition_value(const std::string& name, Condition& field) {
+  return map(name, [&field](Form& inside) {
+    condition_fields(inside, field);
+    inside.check(!std::holds_alternative<MessageCondition>(field), {"message"},
+                 "'message' waits for the next message: use it in wait_for or when");
+    inside.check(!std::holds_alternative<EventCondition>(field), {"event"},
+                 "'event' waits for the next event: use it in wait_for or when");
+  });
+}
+
 Value step_value(Step& step) {
-  return map("a step", [&step](Form& f) {
-    step.line = f.at().line;
+  Value value = map("a step", [&step](Form& f) {
+    if (f.reading() != nullptr) step = {.line = f.at().line};
     f.optional("name", text(step.name, kLongestStepName));
+    f.optional("weight",
+               maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));
+    f.optional("chance", maybe<double>(step.chance, percent));
+    f.optional("only_if", maybe<Condition>(step.only_if, [](Condition& c) {
+                 return condition_value("only_if", c);
+               }));
+    f.optional("unless", maybe<Condition>(step.unless, [](Condition& c) {
+                 return condition_value("unless", c);
+               }));
     f.optional("when", maybe<WaitForStep>(step.when, when_value));
-    f.one_key_of("step actions",
-                 {
-                     alternative<WaitForStep>("wait_for", step.action, wait_for_fields),
-                     alternative<ExpectStep>("expect", step.action, expect_fields),
-                     alternative<FaultStep>("fault", step.action, fault_fields),
-                     alternative<HealStep>("heal", step.action, heal_fields),
-                     alternative<ReleaseStep>("release", step.action, release_fields),
-                     alternative<RestartStep>("restart", step.action, restart_fields),
-                     alternative<SleepStep>("sleep", step.action, sleep_fields),
-                     alternative<AgreeStep>("agree", step.action, agree_fields),
-                     alternative<StartStep>("start", step.action, start_fields),
-                     members("add", {Change::add, Change::add_learner}, step),
-                     members("promote", {Change::promote}, step),
-                     members("demote", {Change::demote}, step),
-                     members("remove", {Change::remove}, step),
-                     alternative<TransferStep>("transfer", step.action, transfer_fields),
-                     alternative<RepeatStep>("repeat", step.action, repeat_fields),
-                 });
+    f.one_key_of("step actions", step_actions(step));
+  });
+  value.sample = [sample = value.sample](Sampler& s) { return s.named("step", sample); };
+  return value;
+}
+
+Value steps_value(std::vector<Step>& field) {
+  return list<Step>(field, "steps", [](Step& step) {
+    Value value = step_value(step);
+    value.read = [&step, read = value.read](const YamlNode& node, Reading& reading) {
+      read(node, reading);
+      if (step.weight)
+        reading.fail(node.find("weight")->key_at, "only the steps of 'choose' have a weight");
+    };
+    return value;
   });
 }
 

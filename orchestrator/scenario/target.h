@@ -29,11 +29,20 @@ struct Target {
     remembered,  // ID: the nodes that the earlier step with this id resolved to.
                  // ID+K: the K-th voter after the leader that a wait_for found
     clients,     // only at the end of a link: the clients whose messages pass the network
+    old_leader,  // the latest leader other than `leader`
+    up,          // the nodes whose processes run
+    down,
+    connected,  // up and not isolated
+    isolated,
+    some,        // each member with a chance of one half
+    list,        // [first, first+1]: the nodes of all parts
+    difference,  // {of: A, except: B}: the nodes of parts[0] that are not in parts[1]
   };
   Kind kind = Kind::all;
   std::vector<raft::NodeId> nodes{};
   unsigned number = 0;  // K; 0 for a plain ID
   std::string id{};     // remembered
+  std::vector<Target> parts{};
   friend bool operator==(const Target&, const Target&) = default;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The values that refer to nodes or to earlier steps: node names, ids and targets.
+// The values that refer to nodes: node names and targets.
 #include <algorithm>
 #include <charconv>
 
@@ -21,10 +21,17 @@ constexpr Name<Kind> kTargetWords[] = {
     {"one", Kind::one},       {"majority", Kind::majority}, {"minority", Kind::minority},
     {"all", Kind::all},
 };
+// These are not reserved: an id of the same name hides the word.
+constexpr Name<Kind> kStateWords[] = {
+    {"old_leader", Kind::old_leader},
+    {"up", Kind::up},
+    {"down", Kind::down},
+    {"connected", Kind::connected},
+    {"isolated", Kind::isolated},
+    {"some", Kind::some},
+};
 // More words that cannot be ids.
 constexpr std::string_view kReserved[] = {"random", "none", "nobody", "stable", "clients"};
-
-constexpr std::size_t kLongestId = 64;
 
 std::optional<unsigned> positive_number(std::string_view text) {
   unsigned n = 0;
@@ -88,6 +95,10 @@ std::optional<Target> read_remembered(const YamlNode& node, std::string_view wor
     std::vector<std::string_view> known;
     for (const auto& name : kTargetWords)
       known.push_back(name.word);
+    for (const auto& name : kStateWords) {
+      if (name.word == node.text) return Target{.kind = name.value};
+      known.push_back(name.word);
+    }
     for (const auto& [name, use] : reading.ids) {
       if (use.nodes) known.push_back(name);
     }
@@ -97,8 +108,8 @@ std::optional<Target> read_remembered(const YamlNode& node, std::string_view wor
     return std::nullopt;
   }
   if (!id->second.nodes) {
-    reading.fail(node.at,
-                 fmt::format("'{}' is the id of a fault that has no single set of nodes", word));
+    reading.fail(node.at, fmt::format("'{}' is the id of a {} that has no single set of nodes",
+                                      word, id->second.fault ? "fault" : "mark"));
     return std::nullopt;
   }
   if (plus && !id->second.leader) {
@@ -140,13 +151,35 @@ std::optional<Target> read_random(const YamlNode& node, Reading& reading) {
   return reading.errors.size() == errors ? std::optional(target) : std::nullopt;
 }
 
+void difference_fields(Form& f, Target& difference) {
+  difference = {.kind = Kind::difference, .parts = {Target{}, Target{}}};
+  f.required("of", target(difference.parts[0]));
+  f.required("except", target(difference.parts[1]));
+}
+
+// [first, n3] or {of: all, except: first}.
+std::optional<Target> read_parts(const YamlNode& node, Reading& reading) {
+  Target whole{.kind = Kind::list};
+  const std::size_t errors = reading.errors.size();
+  if (node.kind == YamlNode::Kind::map) {
+    map("a target", [&](Form& f) { difference_fields(f, whole); }).read(node, reading);
+  } else {
+    list<Target>(whole.parts, "targets", target).read(node, reading);
+  }
+  return reading.errors.size() == errors ? std::optional(whole) : std::nullopt;
+}
+
 std::optional<Target> read_target(const YamlNode& node, Reading& reading) {
   switch (node.kind) {
     case YamlNode::Kind::scalar:
       return read_word(node, reading);
     case YamlNode::Kind::sequence:
+      for (const YamlNode& item : node.children) {
+        if (!is_node_name(item.text)) return read_parts(node, reading);
+      }
       return read_nodes(node, "a target", reading);
     case YamlNode::Kind::map:
+      if (node.find("of") || node.find("except")) return read_parts(node, reading);
       return read_random(node, reading);
     case YamlNode::Kind::nothing:
       break;
@@ -155,9 +188,11 @@ std::optional<Target> read_target(const YamlNode& node, Reading& reading) {
   return std::nullopt;
 }
 
-bool is_random(Kind kind) {
+bool is_random(const Target& target) {
+  const Kind kind = target.kind;
   return kind == Kind::follower || kind == Kind::one || kind == Kind::random ||
-         kind == Kind::majority || kind == Kind::minority;
+         kind == Kind::majority || kind == Kind::minority || kind == Kind::some ||
+         std::any_of(target.parts.begin(), target.parts.end(), is_random);
 }
 
 YamlNode scalar(std::string text) {
@@ -184,6 +219,17 @@ YamlNode write_target(const Target& target) {
       random.children.back().key = "random";
       return random;
     }
+    case Kind::list:
+    case Kind::difference: {
+      YamlNode parts{.kind = YamlNode::Kind::sequence};
+      for (const Target& part : target.parts)
+        parts.children.push_back(write_target(part));
+      if (target.kind == Kind::list) return parts;
+      parts.kind = YamlNode::Kind::map;
+      parts.children[0].key = "of";
+      parts.children[1].key = "except";
+      return parts;
+    }
     case Kind::clients:
       return scalar("clients");
     case Kind::remembered:
@@ -193,6 +239,9 @@ YamlNode write_target(const Target& target) {
       break;
   }
   for (const auto& name : kTargetWords) {
+    if (name.value == target.kind) return scalar(std::string(name.word));
+  }
+  for (const auto& name : kStateWords) {
     if (name.value == target.kind) return scalar(std::string(name.word));
   }
   return {};
@@ -205,8 +254,11 @@ YamlNode sample_nodes(Sampler& sampler) {
 
 // "leader+2", "first+1"
 YamlNode plus_number(YamlNode leader, Sampler& sampler) {
-  leader.text += '+' + sampler.number(1, kMaxNodes - 1).text;
-  return leader;
+  return sampler.edited(R"({"type": "string", "pattern": "^[a-z][a-z0-9_-]*[+][1-9][0-9]*$"})",
+                        [&leader](Sampler& s) {
+                          leader.text += '+' + s.number(1, kMaxNodes - 1).text;
+                          return leader;
+                        });
 }
 
 YamlNode sample_target(Sampler& sampler) {
@@ -215,10 +267,20 @@ YamlNode sample_target(Sampler& sampler) {
         std::vector<std::string_view> words;
         for (const Name<Kind>& name : kTargetWords)
           words.push_back(name.word);
+        for (const Name<Kind>& name : kStateWords)
+          words.push_back(name.word);
         return s.word(words);
       },
       [](Sampler& s) { return s.node(); },
       sample_nodes,
+      [](Sampler& s) {
+        Target any;
+        return s.list([&any] { return target(any); });
+      },
+      [](Sampler& s) {
+        Target any;
+        return s.map([&any](Form& f) { difference_fields(f, any); });
+      },
       [](Sampler& s) { return plus_number(scalar("leader"), s); },
       [](Sampler& s) { return s.id(&Reading::Id::nodes); },
       [](Sampler& s) { return plus_number(s.id(&Reading::Id::leader), s); },
@@ -229,36 +291,6 @@ YamlNode sample_target(Sampler& sampler) {
         });
       },
   });
-}
-
-bool is_id(std::string_view text) {
-  const auto lower = [](char c) { return c >= 'a' && c <= 'z'; };
-  return !text.empty() && text.size() <= kLongestId && lower(text.front()) &&
-         std::all_of(text.begin(), text.end(), [&](char c) {
-           return lower(c) || (c >= '0' && c <= '9') || c == '_' || c == '-';
-         });
-}
-
-// Reads the id of an earlier step that has the property `use`.
-std::optional<std::string> read_id(const YamlNode& node, Reading& reading, bool Reading::Id::*use,
-                                   std::string_view expected) {
-  const auto id = reading.ids.find(node.text);
-  if (node.kind == YamlNode::Kind::scalar && id != reading.ids.end() && id->second.*use) {
-    return node.text;
-  }
-  std::vector<std::string_view> known;
-  for (const auto& [name, uses] : reading.ids) {
-    if (uses.*use) known.push_back(name);
-  }
-  reading.refuse(node, expected, did_you_mean(node.text, known));
-  return std::nullopt;
-}
-
-bool is_reserved(std::string_view text) {
-  const bool target = std::any_of(std::begin(kTargetWords), std::end(kTargetWords),
-                                  [&](const Name<Kind>& name) { return name.word == text; });
-  return target || is_node_name(text) ||
-         std::find(std::begin(kReserved), std::end(kReserved), text) != std::end(kReserved);
 }
 
 }  // namespace
@@ -296,7 +328,7 @@ Value target(Target& field) {
     if (auto read = read_target(node, reading)) field = *std::move(read);
   };
   value.write = [&field] { return write_target(field); };
-  value.sample = sample_target;
+  value.sample = [](Sampler& s) { return s.named("target", sample_target); };
   return value;
 }
 
@@ -310,7 +342,7 @@ Value fixed_target(Target& field) {
   value.read = [&field](const YamlNode& node, Reading& reading) {
     auto read = read_target(node, reading);
     if (!read) return;
-    if (is_random(read->kind)) {
+    if (is_random(*read)) {
       reading.fail(node.at, fmt::format("'{}' is a random target: use node names, the leader or "
                                         "the id of an earlier step",
                                         target_text(*read)));
@@ -330,55 +362,11 @@ Value end_of_link(Target& field) {
   return value;
 }
 
-Value new_id(std::string& field) {
-  Value value{.expected = "an id"};
-  value.read = [&field](const YamlNode& node, Reading& reading) {
-    if (node.kind != YamlNode::Kind::scalar || !is_id(node.text)) {
-      return reading.refuse(
-          node, "an id (a lower-case letter, then lower-case letters, digits, '_' or '-')");
-    }
-    if (is_reserved(node.text)) {
-      return reading.fail(node.at, fmt::format("'{}' is a reserved word: choose another "
-                                               "id",
-                                               node.text));
-    }
-    if (reading.ids.count(node.text) != 0) {
-      return reading.fail(node.at, fmt::format("an earlier step has the id '{}'", node.text));
-    }
-    field = node.text;
-  };
-  value.write = [&field]() -> std::optional<YamlNode> {
-    return field.empty() ? std::nullopt : std::optional(scalar(field));
-  };
-  value.sample = [](Sampler& sampler) { return sampler.new_id(); };
-  return value;
-}
-
-Value fault_id(std::string& field, bool Reading::Id::*use, const std::string& expected) {
-  Value value{.expected = expected};
-  value.read = [&field, use, expected](const YamlNode& node, Reading& reading) {
-    if (const auto id = read_id(node, reading, use, expected)) field = *id;
-  };
-  value.write = [&field] { return scalar(field); };
-  value.sample = [](Sampler& sampler) { return sampler.id(&Reading::Id::fault); };
-  return value;
-}
-
-Value fault_to_heal(std::string& field) {
-  Value value{.expected = "all, or the id of an earlier fault that can heal"};
-  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
-    if (node.text == "all") {
-      field.clear();
-    } else if (const auto id = read_id(node, reading, &Reading::Id::heals, expected)) {
-      field = *id;
-    }
-  };
-  value.write = [&field] { return scalar(field.empty() ? "all" : field); };
-  value.sample = [](Sampler& sampler) {
-    return sampler.one_of({[](Sampler& s) { return s.word({"all"}); },
-                           [](Sampler& s) { return s.id(&Reading::Id::heals); }});
-  };
-  return value;
+bool is_reserved(std::string_view text) {
+  const bool target = std::any_of(std::begin(kTargetWords), std::end(kTargetWords),
+                                  [&](const Name<Kind>& name) { return name.word == text; });
+  return target || is_node_name(text) ||
+         std::find(std::begin(kReserved), std::end(kReserved), text) != std::end(kReserved);
 }
 
 }  // namespace scenario

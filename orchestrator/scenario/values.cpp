@@ -101,6 +101,30 @@ Value text(std::string& field, std::size_t longest) {
   return value;
 }
 
+Value stored_text(std::string& field) {
+  constexpr std::size_t kLongestValue = 10'000;
+  Value value = text(field, kLongestValue);
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    if (node.kind == YamlNode::Kind::scalar && node.text.empty()) return field.clear();
+    read(node, reading);
+  };
+  value.write = [&field] {
+    return YamlNode{.kind = YamlNode::Kind::scalar, .text = field, .quoted = true};
+  };
+  return value;
+}
+
+Value single_or_map(const Value& single, const Value& whole, const std::string& keys,
+                    const std::function<bool()>& is_whole) {
+  Value value{.expected = fmt::format("{}, or {}", single.expected, keys)};
+  value.read = [single, whole](const YamlNode& node, Reading& reading) {
+    (node.kind == YamlNode::Kind::map ? whole : single).read(node, reading);
+  };
+  value.write = [single, whole, is_whole] { return (is_whole() ? whole : single).write(); };
+  value.sample = [single, whole](Sampler& s) { return s.one_of({whole.sample, single.sample}); };
+  return value;
+}
+
 Value flag(bool& field) {
   Value value{.expected = "true or false"};
   value.read = [&field](const YamlNode& node, Reading& reading) {
@@ -254,11 +278,15 @@ Value duration(Duration& field, Duration least, Duration most) {
     if (node.kind != YamlNode::Kind::scalar) return reading.refuse(node, expected);
     const squall::Result<Duration> duration = parse_duration(node.text, least, most);
     if (!duration) return reading.fail(node.at, duration.error());
-    field = *duration;
+    field = *duration * reading.time_scale;
   };
   value.write = [&field] { return plain(duration_text(field)); };
   value.sample = [least, most](Sampler& s) { return s.duration(least, most); };
   return value;
+}
+
+Value maybe_duration(std::optional<Duration>& field, Duration least, Duration most) {
+  return maybe<Duration>(field, [=](Duration& given) { return duration(given, least, most); });
 }
 
 std::string duration_text(Duration duration) {

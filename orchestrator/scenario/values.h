@@ -19,6 +19,9 @@ namespace scenario {
 // Free text of 1 to `longest` characters.
 Value text(std::string& field, std::size_t longest);
 
+// A value of the store, which may be empty.
+Value stored_text(std::string& field);
+
 // `true` or `false`; no other spelling.
 Value flag(bool& field);
 
@@ -60,6 +63,8 @@ Value percent(double& field);
 squall::Result<Duration> parse_duration(const std::string& text, Duration least, Duration most);
 Value duration(Duration& field, Duration least, Duration most);
 
+Value maybe_duration(std::optional<Duration>& field, Duration least, Duration most);
+
 // One word of a fixed set.
 template <class E>
 struct Name {
@@ -91,6 +96,15 @@ Value word(E& field, const std::vector<Name<E>>& names) {
       [&field, names](std::size_t i) { field = names[i].value; });
 }
 
+// The words are in the order of the enumerators.
+template <class E, std::size_t N>
+Value enumerator(E& field, const std::string_view (&words)[N]) {
+  return word(
+      std::vector<std::string_view>(words, words + N),
+      [&field] { return static_cast<std::size_t>(field); },
+      [&field](std::size_t i) { field = static_cast<E>(i); });
+}
+
 // The field has a value only if the key is present.
 template <class T>
 Value maybe(std::optional<T>& field, const std::function<Value(T&)>& inside) {
@@ -111,6 +125,22 @@ Value maybe(std::optional<T>& field, const std::function<Value(T&)>& inside) {
     };
   }
   return value;
+}
+
+// Either `single`, or a map that `whole` reads. The writer uses the map if `is_whole` says so.
+Value single_or_map(const Value& single, const Value& whole, const std::string& keys,
+                    const std::function<bool()>& is_whole);
+
+// A fixed value, or {min, max}, from which each run of the step draws one.
+template <class T>
+Value fixed_or_range(const std::string& name, const Value& fixed, T& least, std::optional<T>& most,
+                     const std::function<Value(T&)>& end) {
+  const Value range = map(name, [&least, &most, end](Form& f) {
+    f.required("min", end(least));
+    f.required("max", maybe<T>(most, end));
+    f.check(!most || least <= *most, {"min", "max"}, "min is greater than max");
+  });
+  return single_or_map(fixed, range, "{min, max}", [&most] { return most.has_value(); });
 }
 
 // A non-empty list. `items` completes "expected a list of ...".
@@ -145,14 +175,23 @@ Value list(std::vector<T>& field, const std::string& items,
   return value;
 }
 
+// Whether the text is a node name or a word such as `leader`, and so cannot be an id.
+bool is_reserved(std::string_view text);
 // A new id for a step: [a-z][a-z0-9_-]*, but neither a target word such as `leader` nor a node
 // name.
 Value new_id(std::string& field);
+// The same for a step that is no fault. A later step may give the id again, for the same uses.
+Value saved_id(std::string& field);
+void register_saved_id(Form& f, std::string_view key, const std::string& id, Reading::Id uses);
+// The name of a clerk; with `is_known`, of one that has an earlier operation.
+Value clerk_name(std::string& field, bool is_known);
+// The id of any earlier step, for `since`.
+Value moment_id(std::string& field);
 // The id of an earlier fault that has this use.
 Value fault_id(std::string& field, bool Reading::Id::*use = &Reading::Id::fault,
                const std::string& expected = "the id of an earlier fault");
-// The id of an earlier fault that can heal, or `all`, which leaves the field empty.
-Value fault_to_heal(std::string& field);
+// `all`, the id of an earlier fault that can heal, or nodes.
+Value what_to_heal(HealStep& field);
 
 // "n3" for NodeId{3}. The cluster must have the node.
 Value node(raft::NodeId& field);

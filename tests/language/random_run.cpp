@@ -59,8 +59,7 @@ struct Outcome {
 
 bool has_clock_fault(const std::vector<Step>& steps) {
   return std::any_of(steps.begin(), steps.end(), [](const Step& step) {
-    if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step.action))
-      return has_clock_fault(repeat->steps);
+    if (const auto* inner = scenario::inner_steps(step)) return has_clock_fault(*inner);
     const auto* fault = std::get_if<scenario::FaultStep>(&step.action);
     const auto* machine = fault ? std::get_if<scenario::MachineFault>(&fault->fault) : nullptr;
     return machine && std::holds_alternative<node::SetClock>(machine->effect);
@@ -97,7 +96,8 @@ Outcome simulate(const Scenario& scenario) {
     cluster::SimulatedCluster cluster(scenario, evidence::RunFolder{folder.path()});
     run::Runner(scenario, cluster, folder.path(), {"simulated", "", ""}, observer).run();
     const auto& failed = observer.failed;
-    if (failed && failed->about == run::Expectation::About::safety) {
+    if (failed && failed->about == run::Expectation::About::safety &&
+        !may_fail("linearizable", scenario)) {
       return {fmt::format("expected: {}; observed: {}", failed->text, failed->observed), {}};
     }
     return {first_accusation(checks::judge(folder.path()), scenario, observer.was_cut_short),
@@ -133,12 +133,7 @@ std::optional<Scenario> without(Scenario scenario, std::size_t step) {
 }
 
 unsigned number_of_steps(const Step& step) {
-  unsigned number = 1;
-  if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step.action)) {
-    for (const Step& inner : repeat->steps)
-      number += number_of_steps(inner);
-  }
-  return number;
+  return static_cast<unsigned>(scenario::all_steps({step}).size());
 }
 
 // The place in `steps` of the step with this number, or of the `repeat` around it.

@@ -36,6 +36,9 @@ constexpr Limits kShort[] = {
     {"snapshot_chunk_bytes", 64, 65'536},
     {"times", 1, 4},
     {"count", 1, 20},
+    {"submit", 1, 20},
+    {"parallel", 1, 4},
+    {"attempts", 1, 3},
     {"log_index", 1, 40},
     {"term", 1, 5},
     {"per_event", 0, 5},
@@ -141,7 +144,8 @@ class RandomSampler : public Sampler {
 
   // Draws the value of this key.
   YamlNode at(std::string_view key, const Value& value) {
-    const std::string_view outer = std::exchange(key_, key);
+    const bool is_end = (key == "min" || key == "max") && key_ != "election_timeout";
+    const std::string_view outer = std::exchange(key_, is_end ? key_ : key);
     YamlNode drawn = depth_ == 1 ? of_the_scenario(value) : value.sample(*this);
     key_ = outer;
     return drawn;
@@ -214,7 +218,9 @@ class RandomForm : public Form {
     map_.children.push_back(std::move(node));
   }
   void optional(std::string_view key, const Value& value) override {
-    const bool is_drawn = sampler_.below(4) == 0;
+    // These keys skip a step, or are valid in few places.
+    const bool is_rare = key == "weight" || key == "chance" || key == "only_if" || key == "unless";
+    const bool is_drawn = sampler_.below(is_rare ? 16 : 4) == 0;
     if (is_drawn != (sampler_.depth() == 1)) required(key, value);
   }
   void one_key_of(std::string_view /*group*/,
@@ -233,9 +239,16 @@ class RandomForm : public Form {
  private:
   // Lists of steps are not nested without end.
   const Alternative& pick(const std::vector<Alternative>& alternatives) {
-    constexpr unsigned kDeepest = 4;
+    // One word stands for all faults, and `applied` needs the id of a `start` for one of its keys.
+    for (const Alternative& one : alternatives) {
+      if (one.word == "fault" && sampler_.below(3) == 0) return one;
+      if ((one.word == "start" || one.word == "applied") && sampler_.below(6) == 0) return one;
+    }
+    constexpr unsigned kDeepest = 3;
     const Alternative& chosen = alternatives[sampler_.below(alternatives.size())];
-    const bool is_too_deep = chosen.word == "repeat" && sampler_.depth() > kDeepest;
+    const std::set<std::string_view> blocks = {"repeat", "serial",   "parallel",
+                                               "choose", "attempts", "for_each"};
+    const bool is_too_deep = blocks.contains(chosen.word) && sampler_.depth() > kDeepest;
     return is_too_deep ? alternatives.front() : chosen;
   }
 
@@ -273,6 +286,7 @@ Scenario random_short_scenario(std::uint64_t seed) {
   scenario.description.clear();
   scenario.tags.clear();
   scenario.checks.clear();
+  scenario.time_scale = 1;
   scenario.time_limit = std::chrono::seconds(15);
   scenario.finish.timeout = std::chrono::seconds(10);
   return scenario;

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// The keys of the steps that control clerks and the workload.
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+using std::chrono::hours;
+using std::chrono::milliseconds;
+
+void clerk_fields(Form& f, OperationStep& step) {
+  f.optional("client", clerk_name(step.client, /*is_known=*/false));
+  f.optional("at", maybe<Target>(step.at, target));
+  f.optional("wait", flag(step.wait));
+  f.optional("retry", flag(step.retry));
+  f.optional("session", flag(step.session));
+  f.optional("times", number(step.times, 1, 1'000'000));
+  f.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+  f.optional("may_fail", flag(step.may_fail));
+  f.check(step.wait || step.times == 1, {"times"},
+          "a clerk has one open operation: 'times' needs 'wait: true'");
+  const bool expects = step.swapped || (step.kind == node::OpKind::get && step.value);
+  f.check(step.wait || !expects, {"wait"},
+          "the step cannot judge a result that it does not wait for: use the condition 'operation' "
+          "later");
+  if (f.reading() != nullptr) f.reading()->clerks.insert(step.client);
+}
+
+void operation_fields(Form& f, OperationStep& step) {
+  const char* verb = node::name_of(step.kind);
+  f.required(verb, map(verb, [&step](Form& inside) {
+               inside.required("key", text(step.key, kLongestKey));
+               const bool is_cas = step.kind == node::OpKind::cas;
+               if (is_cas) inside.required("from", stored_text(step.from));
+               inside.optional(is_cas ? "to" : "value",
+                               maybe<std::string>(step.value, stored_text));
+               if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
+               inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
+             }));
+}
+
+void resend_fields(Form& f, ResendStep& step) {
+  f.required("resend", map("resend", [&step](Form& inside) {
+               known_clerk_field(inside, step.client);
+               inside.optional("at", target(step.at));
+             }));
+}
+
+void clients_fields(Form& f, ClientsStep& step) {
+  f.required("clients", enumerator(step.order, ClientsStep::kOrders));
+  f.shared("clients", [&step](Form& inside) {
+    inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+  });
+  f.check(!f.reading() || f.reading()->has_workload, {"clients"}, "the scenario has no workload");
+}
+
+}  // namespace
+
+void known_clerk_field(Form& f, std::string& field) {
+  f.optional("client", clerk_name(field, /*is_known=*/true));
+  f.check(!f.reading() || f.reading()->clerks.contains(field), {"client"},
+          fmt::format("no earlier step has the clerk '{}': name one with 'client'", field));
+}
+
+std::vector<Alternative> client_actions(Step& field) {
+  using Op = node::OpKind;
+  std::vector<Alternative> all;
+  for (const Op kind : {Op::put, Op::append, Op::get, Op::cas}) {
+    all.push_back(alternative<OperationStep>(node::name_of(kind), field.action,
+                                             &OperationStep::kind, kind, operation_fields));
+  }
+  all.push_back(alternative<ResendStep>("resend", field.action, resend_fields));
+  all.push_back(alternative<ClientsStep>("clients", field.action, clients_fields));
+  return all;
+}
+
+}  // namespace scenario

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The key `thresholds`, and the notation of k6 for one threshold.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+using std::chrono::hours;
+using Statistic = Threshold::Statistic;
+
+constexpr std::string_view kStatistics[] = {"p(N)", "avg", "min", "med", "max", "count", "rate"};
+constexpr std::string_view kComparisons[] = {"<=", ">=", "<", ">"};
+constexpr double kHighestLimit = 1e9;
+
+void read_threshold(const YamlNode& node, Threshold& threshold, bool of_times, Reading& reading) {
+  std::string whole = node.text;
+  std::erase(whole, ' ');
+  const std::size_t sign = whole.find_first_of("<>");
+  const std::size_t limit = whole.find_first_not_of("<>=", sign);
+  if (limit == whole.npos) {
+    return reading.refuse(node, of_times ? "a threshold such as \"p(95) < 1s\""
+                                         : "a threshold such as \"rate > 50\"");
+  }
+  const auto part = [&](std::size_t from, std::size_t to) {
+    return YamlNode{
+        .kind = YamlNode::Kind::scalar, .at = node.at, .text = whole.substr(from, to - from)};
+  };
+  const std::size_t errors = reading.errors.size();
+  threshold = {.statistic = Statistic::percentile};
+  if (whole.starts_with("p(") && whole[sign - 1] == ')') {
+    percent(threshold.percentile).read(part(2, sign - 1), reading);
+  } else {
+    enumerator(threshold.statistic, kStatistics).read(part(0, sign), reading);
+  }
+  enumerator(threshold.comparison, kComparisons).read(part(sign, limit), reading);
+  if (reading.errors.size() != errors) return;
+  if (of_times ? threshold.statistic == Statistic::rate : threshold.is_duration()) {
+    return reading.refuse(part(0, sign),
+                          of_times ? "p(N), avg, min, med, max or count" : "rate or count");
+  }
+  if (threshold.is_duration()) {
+    Duration time{};
+    duration(time, {}, hours(24)).read(part(limit, whole.size()), reading);
+    threshold.limit = static_cast<double>(time.count());
+  } else {
+    decimal(threshold.limit, 0, kHighestLimit).read(part(limit, whole.size()), reading);
+    if (threshold.statistic == Statistic::rate) threshold.limit /= reading.time_scale;
+  }
+}
+
+Value threshold_list(std::vector<Threshold>& field, bool of_times) {
+  return list<Threshold>(field, "thresholds", [of_times](Threshold& threshold) {
+    Value value{.expected = "a threshold"};
+    value.read = [&threshold, of_times](const YamlNode& node, Reading& reading) {
+      read_threshold(node, threshold, of_times, reading);
+    };
+    value.write = [&threshold] {
+      return YamlNode{
+          .kind = YamlNode::Kind::scalar, .text = threshold_text(threshold), .quoted = true};
+    };
+    value.sample = [](Sampler& sampler) {
+      return sampler.edited(R"({"type": "string", "pattern": "^[a-z0-9(). ]+[<>]=? *[0-9]"})",
+                            [](Sampler& s) {
+                              return s.word({"p(99.9) < 5s", "avg<=2s", "min >= 1us", "med < 1s",
+                                             "max < 1m", "count >= 0", "rate > 0.5"});
+                            });
+    };
+    return value;
+  });
+}
+
+}  // namespace
+
+std::string threshold_text(const Threshold& threshold) {
+  double limit = threshold.limit;
+  return fmt::format("{} {} {}",
+                     threshold.statistic == Statistic::percentile
+                         ? fmt::format("p({})", threshold.percentile)
+                         : std::string(kStatistics[static_cast<std::size_t>(threshold.statistic)]),
+                     kComparisons[static_cast<std::size_t>(threshold.comparison)],
+                     threshold.is_duration()
+                         ? duration_text(Duration(static_cast<Duration::rep>(limit)))
+                         : decimal(limit, 0, kHighestLimit).write()->text);
+}
+
+Value thresholds_value(Thresholds& field) {
+  Value value = map("thresholds", [&field](Form& f) {
+    f.optional("election_duration", threshold_list(field.election_duration, /*of_times=*/true));
+    f.optional("latency", threshold_list(field.latency, /*of_times=*/true));
+    f.optional("throughput", threshold_list(field.throughput, /*of_times=*/false));
+    f.optional("availability_gap", threshold_list(field.availability_gap, /*of_times=*/true));
+  });
+  value.write = [&field, write = value.write] {
+    return field == Thresholds{} ? std::nullopt : write();
+  };
+  return value;
+}
+
+}  // namespace scenario
