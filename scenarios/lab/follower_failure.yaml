@@ -1,20 +1,20 @@
-# 6.5840 TestFollowerFailure3B. With one follower isolated the other two nodes still agree. With
-# both followers isolated the leader accepts a command and must not commit it.
+# 6.5840 TestFollowerFailure3B. A leader commits with one of its two followers. Without both it
+# still accepts a command, and must not commit it.
 version: 1
 name: follower failure
-tags: [lab, replication, partition]
-cluster: {nodes: 3, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
+tags: [lab, raft, replication, partition]
+include: parts/raft.yml
+cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3, retry: false}
-  - wait_for: {leader: one, as: first, timeout: 5500ms}
-  - {name: a follower is isolated, fault: partition, isolate: first+1}
+  - {include: parts/check_one_leader.yml, with: {as: first}}
+  - {name: one follower is isolated, disconnect: first+1}
   - agree: {nodes: 2, retry: false}
   - sleep: 1s
   - agree: {nodes: 2, retry: false}
 
-  - wait_for: {leader: one, as: second, timeout: 5500ms}
-  - {name: both followers are isolated, fault: partition, isolate: second+1}
-  - {fault: partition, isolate: second+2}
+  - {include: parts/check_one_leader.yml, with: {as: second}}
+  - {name: both followers are isolated, disconnect: [second+1, second+2]}
   - start: {target: second, accepted: true, log_index: 4}
   - sleep: 2s
   - {name: the command is not committed, expect: {applied: {log_index: 4, exactly: 0}}}

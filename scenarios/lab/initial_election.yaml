@@ -1,13 +1,15 @@
-# 6.5840 TestInitialElection3A. Three nodes elect a leader. While nothing fails, the leader and the
-# term stay the same.
+# 6.5840 TestInitialElection3A. Three nodes elect a leader, agree on its term, and still have a
+# leader two seconds later. The lab only warns if the term changes meanwhile, so this is no failure.
 version: 1
 name: initial election
-tags: [lab, election]
-cluster: {nodes: 3, profile: figure2, election_timeout: {min: 300ms, max: 600ms}, heartbeat_interval: 100ms}
+tags: [lab, raft, election]
+include: parts/raft.yml
+cluster: {nodes: 3}
 steps:
-  - wait_for: {leader: one, timeout: 5500ms}
-  - {name: a second election may still be in progress, sleep: 50ms}
+  - include: parts/check_one_leader.yml
+  - sleep: 50ms
   - expect: {terms: equal}
-  - {name: nothing fails, sleep: 2s}
+  - expect: {current_term: {at_least: 1}}
+  - sleep: 2s
   - expect: {terms: equal}
-  - wait_for: {leader: one, timeout: 5500ms}
+  - include: parts/check_one_leader.yml

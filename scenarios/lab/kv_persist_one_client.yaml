@@ -1,0 +1,18 @@
+# 6.5840 TestPersistOneClient4A. In three rounds, one client works. All nodes crash after each
+# round. Every append must be there once, in order. Unlike the lab's clients, these are limited to
+# 60 operations per second, which keeps the evidence small.
+version: 1
+name: kv persist one client
+tags: [lab, kv, kill]
+include: parts/kv.yml
+cluster: {nodes: 5}
+workload: {clients: 1, rate: 60}
+steps:
+  - repeat:
+      times: 3
+      steps:
+        - include: parts/kv_work.yml
+        - include: parts/kv_crash.yml
+        - {clients: finish, timeout: 30s}
+        - clients: read_all
+        - expect: {snapshot_bytes: {at_most: 0}}

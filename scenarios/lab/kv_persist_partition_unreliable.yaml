@@ -1,0 +1,20 @@
+# 6.5840 TestPersistPartitionUnreliable4A. In three rounds, 5 clients work over the unreliable
+# network while partitions change. All nodes crash after each round. Every append must be there
+# once, in order. Unlike the lab's clients, these are limited to 150 operations per second, which
+# keeps the evidence small.
+version: 1
+name: kv persist partition unreliable
+tags: [lab, kv, unreliable, kill, partition]
+include: parts/kv.yml
+cluster: {nodes: 5}
+workload: {clients: 5, rate: 150}
+steps:
+  - {fault: unreliable}
+  - repeat:
+      times: 3
+      steps:
+        - include: parts/kv_work_with_partitions.yml
+        - include: parts/kv_crash.yml
+        - {clients: finish, timeout: 30s}
+        - clients: read_all
+        - expect: {snapshot_bytes: {at_most: 0}}

@@ -1,0 +1,18 @@
+# 6.5840 TestSnapshotRecover4B. In three rounds, one client works. All nodes crash after each round.
+# Every append must be there once, in order. Snapshots keep the logs within 8,000 bytes. Unlike the
+# lab's clients, these are limited to 60 operations per second, which keeps the evidence small.
+version: 1
+name: kv snapshot recover
+tags: [lab, kv, kill, snapshots]
+include: parts/kv.yml
+cluster: {nodes: 5, snapshot_threshold: 14}
+workload: {clients: 1, rate: 60}
+steps:
+  - repeat:
+      times: 3
+      steps:
+        - include: parts/kv_work.yml
+        - include: parts/kv_crash.yml
+        - {clients: finish, timeout: 30s}
+        - clients: read_all
+        - expect: {log_bytes: {at_most: 8000}}

@@ -1,0 +1,13 @@
+# 6.5840 TestSpeed4B. One client appends 1,000 times while the nodes take snapshots, at least three
+# times per heartbeat interval. The check linearizable judges the final read.
+version: 1
+name: kv snapshot speed
+tags: [lab, kv, snapshots]
+include: parts/raft.yml
+cluster: {nodes: 3, snapshot_threshold: 14}
+steps:
+  - {name: wait for a leader, get: {key: x}}
+  - mark: before
+  - append: {key: x, times: 1000}
+  - expect: {elapsed: {since: before, at_most: 33333ms}}
+  - get: {key: x}

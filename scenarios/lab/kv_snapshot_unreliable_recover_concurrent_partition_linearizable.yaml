@@ -1,0 +1,26 @@
+# 6.5840 TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4B. In three rounds, 15 clients
+# work on shared keys over the unreliable network while partitions change. All nodes crash after
+# each round. The history must be linearizable. Snapshots keep the logs within 8,000 bytes. Unlike
+# the lab's clients, these are limited to 450 operations per second, which keeps the evidence small.
+version: 1
+name: kv snapshot unreliable recover concurrent partition linearizable
+tags: [lab, kv, unreliable, kill, partition, snapshots]
+include: parts/kv.yml
+cluster: {nodes: 7, snapshot_threshold: 14}
+workload:
+  type: mixed
+  clients: 15
+  rate: 450
+  private_keys: false
+  keys: 15
+  mix: {append: 50, put: 5, read: 45}
+steps:
+  - {fault: unreliable}
+  - repeat:
+      times: 3
+      steps:
+        - include: parts/kv_work_with_partitions.yml
+        - include: parts/kv_crash.yml
+        - {clients: finish, timeout: 30s}
+        - clients: read_all
+        - expect: {log_bytes: {at_most: 8000}}

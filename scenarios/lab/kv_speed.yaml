@@ -1,0 +1,13 @@
+# 6.5840 TestSpeed4A. One client appends 1,000 times, at least three times per heartbeat interval.
+# The check linearizable judges the final read.
+version: 1
+name: kv speed
+tags: [lab, kv]
+include: parts/raft.yml
+cluster: {nodes: 3}
+steps:
+  - {name: wait for a leader, get: {key: x}}
+  - mark: before
+  - append: {key: x, times: 1000}
+  - expect: {elapsed: {since: before, at_most: 33333ms}}
+  - get: {key: x}

@@ -1,0 +1,11 @@
+# Offers a command to every node, and waits up to 380 ms for it. It runs as long as the lab's driver
+# sleeps.
+- repeat:
+    duration: 15s
+    steps:
+      - start: {target: up, as: $offer}
+      - only_if: {accepted: $offer}
+        serial:
+          - sleep: 10ms
+          - wait_for: {applied: {commands: $offer, at_least: 1}, timeout: 370ms, may_fail: true}
+      - {unless: {accepted: $offer}, sleep: $pause}

@@ -1,0 +1,9 @@
+# The others may compact the entries that the isolated victim lacks.
+- disconnect: $victim
+- agree: {nodes: 2}
+- repeat: {times: {min: 5, max: 14}, steps: [{start: {target: $sender}}]}
+- agree: {nodes: 2}
+- expect: {log_bytes: {at_most: 1999}}
+- heal: $victim
+- agree: {nodes: 3}
+- {include: check_one_leader.yml, with: {as: first}}

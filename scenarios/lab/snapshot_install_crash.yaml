@@ -1,0 +1,10 @@
+# 6.5840 TestSnapshotInstallCrash3D. Nodes take a snapshot every ten entries, and their logs stay
+# below 2,000 bytes. In each of 30 rounds one node crashes, and must catch up.
+version: 1
+name: snapshot install crash
+tags: [lab, raft, snapshots, kill]
+include: parts/raft.yml
+cluster: {nodes: 3, snapshot_threshold: 10}
+steps:
+  - {include: parts/snapshot_rounds.yml, with: {round: parts/snapshot_round_crash.yml}}
+  - expect: {messages: {type: install_snapshot, at_least: 1}}

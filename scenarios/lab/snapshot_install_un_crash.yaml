@@ -1,0 +1,12 @@
+# 6.5840 TestSnapshotInstallUnCrash3D. Nodes take a snapshot every ten entries, and their logs stay
+# below 2,000 bytes. In each of 30 rounds one node crashes, and must catch up. The network is
+# unreliable.
+version: 1
+name: snapshot install un crash
+tags: [lab, raft, snapshots, kill, unreliable]
+include: parts/raft.yml
+cluster: {nodes: 3, snapshot_threshold: 10}
+steps:
+  - {fault: unreliable}
+  - {include: parts/snapshot_rounds.yml, with: {round: parts/snapshot_round_crash.yml}}
+  - expect: {messages: {type: install_snapshot, at_least: 1}}

@@ -1,0 +1,13 @@
+# 6.5840 TestUnreliableAgree3C. Five clients commit 49 commands each on the unreliable network.
+# Unlike in the lab, each client waits for its own last command, and the network stays unreliable
+# until all five are done.
+version: 1
+name: unreliable agree
+tags: [lab, raft, replication, unreliable]
+include: parts/raft.yml
+cluster: {nodes: 5}
+steps:
+  - {fault: unreliable}
+  - agree: {nodes: 1, times: 49, parallel: 5}
+  - heal: all
+  - agree: {nodes: 5}
