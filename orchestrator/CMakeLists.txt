@@ -44,6 +44,13 @@ set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
 target_sources(search PRIVATE ${built_in})
 set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+set(reference ${CMAKE_SOURCE_DIR}/docs/scenarios.md)
+# A compiler cache does not see the embedded file, but it sees its hash.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${reference})
+file(SHA1 ${reference} hash)
+set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS "SQUALL_REFERENCE=\"${reference}\";SQUALL_REFERENCE_HASH=\"${hash}\"")
+
 squall_part(commands PUBLIC report search PRIVATE cluster)
 target_link_libraries(commands PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
 # The flags must be those that the library was compiled with: they change its classes.

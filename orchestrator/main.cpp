@@ -23,6 +23,7 @@
 #include "orchestrator/commands/check.h"
 #include "orchestrator/commands/check_history.h"
 #include "orchestrator/commands/confirm.h"
+#include "orchestrator/commands/explain.h"
 #include "orchestrator/commands/logs.h"
 #include "orchestrator/commands/ls.h"
 #include "orchestrator/commands/manual.h"
@@ -161,6 +162,14 @@ void add_output(CLI::App& app, Options& options, const std::string& default_keep
                "print the events as JSON lines on stdout, and the account on stderr");
 }
 
+void add_set(CLI::App& command, std::vector<std::string>& overrides) {
+  command
+      .add_option("--set", overrides,
+                  "set a variable of the scenario, or a key such as cluster.nodes")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+}
+
 void add_run(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::RunOptions>();
   CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
@@ -182,6 +191,7 @@ void add_run(CLI::App& app, Command& chosen) {
   run->add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
   add_duration(*run, "--time-limit", options->time_limit,
                "use this time limit instead of the scenario's");
+  add_set(*run, options->overrides);
   add_simulate(*run, *options);
   add_output(*run, *options, "always");
   run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
@@ -267,8 +277,23 @@ void add_validate(CLI::App& app, Command& chosen) {
   CLI::App* validate = add_command(app, "validate", "check scenario files without running them");
   validate->add_option("SCENARIO", *paths, "scenario files, or folders with .yaml files")
       ->required();
+  auto options = std::make_shared<commands::ValidateOptions>();
+  add_set(*validate, options->overrides);
+  validate->add_flag("--json", options->json, "print one JSON line per file");
   validate->footer("Exit codes: 0 all are valid, 4 a file has errors, 5 there is no scenario.");
-  validate->callback([paths, &chosen] { chosen = [paths] { return commands::validate(*paths); }; });
+  validate->callback([paths, options, &chosen] {
+    chosen = [=] { return commands::validate(*paths, std::cout, std::cerr, *options); };
+  });
+}
+
+void add_explain(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::ExplainOptions>();
+  CLI::App* explain = add_command(app, "explain", "explain a word of the scenario language");
+  explain->add_option("WORD", options->word, "a step, fault, condition or key; default: list them");
+  explain->add_flag("--schema", options->schema, "print the JSON Schema of scenarios, for editors");
+  explain->footer("Exit codes: 0, or 4 for an unknown word.");
+  explain->callback(
+      [options, &chosen] { chosen = [options] { return commands::explain(*options); }; });
 }
 
 void add_check(CLI::App& app, Command& chosen) {
@@ -552,6 +577,7 @@ int parse_and_run(int argc, char** argv) {
   add_confirm(app, chosen);
   add_merge(app, chosen);
   add_validate(app, chosen);
+  add_explain(app, chosen);
   add_check(app, chosen);
   add_check_history(app, chosen);
   add_logs(app, chosen);

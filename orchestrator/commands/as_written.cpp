@@ -56,18 +56,9 @@ std::string contradiction_in_settings(const scenario::Scenario& scenario,
   return {};
 }
 
-void number_steps(const std::vector<scenario::Step>& steps,
-                  std::vector<const scenario::Step*>& all) {
-  for (const scenario::Step& step : steps) {
-    all.push_back(&step);
-    if (const auto* repeat = std::get_if<scenario::RepeatStep>(&step.action))
-      number_steps(repeat->steps, all);
-  }
-}
-
 bool must_have_outcome(const scenario::Step& step) {
+  if (const auto* wait = std::get_if<scenario::WaitForStep>(&step.action)) return !wait->may_fail;
   return std::holds_alternative<scenario::ExpectStep>(step.action) ||
-         std::holds_alternative<scenario::WaitForStep>(step.action) ||
          std::holds_alternative<scenario::AgreeStep>(step.action);
 }
 
@@ -75,8 +66,7 @@ bool must_have_outcome(const scenario::Step& step) {
 // step once, and each expectation among them has its outcome.
 std::string contradiction_in_steps(const scenario::Scenario& scenario,
                                    evidence::EventReader<evidence::FaultEvent>& faults) {
-  std::vector<const scenario::Step*> steps;
-  number_steps(scenario.steps, steps);
+  const std::vector<const scenario::Step*> steps = scenario::all_steps(scenario.steps);
   const auto step_of = [&](int number) {
     return number >= 1 && number <= std::ssize(steps) ? steps[static_cast<std::size_t>(number - 1)]
                                                       : nullptr;
@@ -99,6 +89,7 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
   }
   if (!event) return {};
   for (const scenario::Step& step : scenario.steps) {
+    if (taken[&step] == 0 && (step.chance || step.only_if || step.unless)) continue;
     if (taken[&step] != 1)
       return fmt::format("scenario.yaml:{}: the run took this step {} times", step.line,
                          taken[&step]);
@@ -123,7 +114,7 @@ std::string contradiction_in_scenario(const std::filesystem::path& folder) {
     // The scenario of another kind of node may need files that this machine doesn't have.
     return started.is_squall_node() ? errors->front().text() : "";
   }
-  const auto& scenario = std::get<scenario::Scenario>(read);
+  const scenario::Scenario scenario = scenario::in_real_time(std::get<scenario::Scenario>(read));
   if (const char* field = field_that_differs(scenario, started)) {
     return fmt::format("faults.jsonl:1 and scenario.yaml differ in their {}", field);
   }

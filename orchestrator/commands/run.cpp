@@ -59,7 +59,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
   std::vector<ScenarioFile> files;
   std::string errors;
   for (const fs::path& path : scenario::scenario_files(options.paths)) {
-    scenario::ReadResult read = scenario::read_scenario(path);
+    scenario::ReadResult read = scenario::read_scenario(path, options.overrides);
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
       for (const scenario::Error& error : *found)
         errors += report::printable(error.text()) + "\n";
@@ -88,6 +88,8 @@ std::string command_for(const RunOptions& options, const std::string& path, std:
   if (options.time_limit) {
     command += fmt::format(" --time-limit {}", scenario::duration_text(*options.time_limit));
   }
+  for (const std::string& assignment : options.overrides)
+    command += " --set " + shell_quoted(assignment);
   return command;
 }
 

@@ -26,6 +26,7 @@ struct RunOptions {
   std::string commit = "unknown";  // the commit that squall was built from
   bool no_color = false;
   bool json = false;
+  std::vector<std::string> overrides{};  // of --set
 };
 
 // Returns the exit code of the worst run.

@@ -10,10 +10,52 @@
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"
+#include "proxy/wire/json.h"
 
 namespace commands {
+namespace {
 
-int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostream& errors) {
+struct Validated {
+  std::string content{};  // of a valid file: "3 steps, 5 nodes"
+  scenario::Errors errors{};
+};
+
+Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides) {
+  if (scenario::is_grammar(file)) {
+    const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
+    return mistake ? Validated{.errors = {*mistake}} : Validated{"a grammar"};
+  }
+  const scenario::ReadResult result = scenario::read_scenario(file, overrides);
+  const auto* valid = std::get_if<scenario::Scenario>(&result);
+  if (valid == nullptr) return {.errors = std::get<scenario::Errors>(result)};
+  return {fmt::format("{}, {}", evidence::count(valid->steps.size(), "step"),
+                      evidence::count(valid->cluster.nodes, "node"))};
+}
+
+std::string validated_json(const std::string& file, const scenario::Errors& errors) {
+  std::vector<std::string> each;
+  for (const scenario::Error& error : errors) {
+    proxy::JsonLine(each.emplace_back())
+        .field("file", error.file)
+        .field("line", error.at.line)
+        .field("column", error.at.column)
+        .field("message", error.message)
+        .end_line();
+    each.back().pop_back();
+  }
+  std::string json;
+  proxy::JsonLine(json)
+      .field("file", file)
+      .field("valid", errors.empty())
+      .raw("errors", fmt::format("[{}]", fmt::join(each, ",")))
+      .end_line();
+  return json;
+}
+
+}  // namespace
+
+int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostream& errors,
+             const ValidateOptions& options) {
   const auto files = scenario::yaml_files(paths);
   if (files.empty()) {
     errors << fmt::format("no scenario (*.yaml) in {}\n",
@@ -22,25 +64,15 @@ int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostr
   }
   int exit_code = kPass;
   for (const std::filesystem::path& file : files) {
-    if (scenario::is_grammar(file)) {
-      const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
-      if (mistake) exit_code = kUsage;
-      (mistake ? errors : out) << report::printable(mistake
-                                                        ? mistake->text()
-                                                        : "ok  " + file.string() + "  (a grammar)")
-                               << '\n';
-      continue;
-    }
-    const scenario::ReadResult result = scenario::read_scenario(file);
-    if (const auto* scenario = std::get_if<scenario::Scenario>(&result)) {
-      out << fmt::format("ok  {}  ({}, {})\n", report::printable(file.string()),
-                         evidence::count(scenario->steps.size(), "step"),
-                         evidence::count(scenario->cluster.nodes, "node"));
-      continue;
-    }
-    exit_code = kUsage;
-    for (const scenario::Error& error : std::get<scenario::Errors>(result)) {
-      errors << report::printable(error.text()) << '\n';
+    const Validated result = validated(file, options.overrides);
+    if (!result.errors.empty()) exit_code = kUsage;
+    if (options.json) {
+      out << validated_json(file.string(), result.errors);
+    } else if (result.errors.empty()) {
+      out << fmt::format("ok  {}  ({})\n", report::printable(file.string()), result.content);
+    } else {
+      for (const scenario::Error& error : result.errors)
+        errors << report::printable(error.text()) << '\n';
     }
   }
   return exit_code;

@@ -55,6 +55,9 @@ ConditionResult evaluate(const BoundCondition& bound, const ClusterView& view,
 }
 
 bool is_local(const scenario::Condition& condition) {
+  // Nodes report their progress by themselves. A request would make each digest its whole store.
+  const auto* applied = std::get_if<scenario::AppliedCondition>(&condition);
+  if (applied != nullptr && !applied->commands.empty()) return true;
   return std::visit(
       []<class Condition>(const Condition&) {
         return requires {

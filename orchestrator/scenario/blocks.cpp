@@ -52,6 +52,14 @@ void for_each_fields(Form& f, ForEachStep& step) {
   });
 }
 
+void include_fields(Form& f, bool /*fresh*/) {
+  f.required("include", expanded("a path", R"({"type": "string"})"));
+  f.shared("include", [](Form& inside) {
+    inside.optional("with", expanded("a map from names to values", R"({"type": "object"})"));
+  });
+  f.check(false, {"include"}, "'include' is not possible here");
+}
+
 }  // namespace
 
 std::vector<Alternative> block_actions(Step& field) {
@@ -63,6 +71,7 @@ std::vector<Alternative> block_actions(Step& field) {
   all.push_back(alternative<RepeatStep>("repeat", field.action, repeat_fields));
   all.push_back(alternative<AttemptsStep>("attempts", field.action, attempts_fields));
   all.push_back(alternative<ForEachStep>("for_each", field.action, for_each_fields));
+  all.push_back({"include", false, include_fields});
   return all;
 }
 

@@ -238,6 +238,7 @@ class ListForm : public Form {
   }
   void shared(std::string_view group, const std::function<void(Form&)>& fields) override {
     const std::string inner_name(group);
+    listing_.shared.emplace(name_, inner_name);
     if (!listing_.maps.insert(inner_name).second) return;
     ListForm inner(inner_name, listing_);
     fields(inner);

@@ -68,6 +68,7 @@ struct Word {
 };
 struct Listing {
   std::vector<Word> words;
+  std::multimap<std::string, std::string> shared;  // by map: the groups of keys that it has, too
   std::set<std::string> maps;  // already listed; ends the recursion, since `repeat` contains steps
 };
 

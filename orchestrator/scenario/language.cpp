@@ -148,6 +148,8 @@ Value scenario_value(Scenario& s) {
     f.optional("description", text(s.description, kLongestDescription));
     f.optional("tags", list<std::string>(s.tags, "texts",
                                          [](std::string& tag) { return text(tag, kLongestName); }));
+    f.optional("include", expanded("a path", R"({"type": "string"})"));
+    f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
     f.optional("seed", number(s.seed, 0, std::numeric_limits<std::uint64_t>::max()));
     if (f.reading() != nullptr && !f.has("cluster")) f.reading()->nodes = s.cluster.nodes;
     f.optional("cluster", cluster_value(s.cluster));
@@ -181,11 +183,11 @@ Scenario in_real_time(const Scenario& scenario) {
   return real;
 }
 
-std::vector<Word> all_words() {
+Listing all_words() {
   Scenario any;
   Listing listing;
   scenario_value(any).list(listing);
-  return std::move(listing.words);
+  return listing;
 }
 
 }  // namespace scenario

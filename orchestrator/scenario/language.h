@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The scenario language: its keys, their values and the rules between them. Reader, writer and
-// reference page all use this description. To add a key, add its line here and its row in
-// docs/scenarios.md.
+// The scenario language: its keys, their values and the rules between them. Reader, writer,
+// JSON Schema and reference all use this description. CONTRIBUTING.md says how to add a key.
 #pragma once
 
 #include "orchestrator/scenario/form.h"
@@ -33,6 +32,6 @@ Value thresholds_value(Thresholds& field);
 inline constexpr std::size_t kLongestKey = 1'000;  // of the store, in characters
 
 // Every key of the language, map by map.
-std::vector<Word> all_words();
+Listing all_words();
 
 }  // namespace scenario

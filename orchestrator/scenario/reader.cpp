@@ -12,31 +12,43 @@ namespace {
 
 void sort_and_limit(Errors& errors) {
   std::sort(errors.begin(), errors.end());
+  // A file that is included twice has its errors twice.
+  std::set<std::string> seen;
+  std::erase_if(errors, [&seen](const Error& error) { return !seen.insert(error.text()).second; });
   if (errors.size() <= kMaxErrors) return;
   errors[kMaxErrors - 1].message =
       fmt::format("this and {} more errors are not shown", errors.size() - kMaxErrors);
   errors.resize(kMaxErrors);
 }
 
-ReadResult read(Document document, std::string_view file) {
+ReadResult read(Document document, std::string_view file, const Overrides& overrides = {}) {
   if (const YamlNode* grammar = document.root.find("grammar")) {
     return Errors{{std::string(file), grammar->key_at,
                    "this file is a grammar of random scenarios: run it with 'squall soak'"}};
   }
   Reading reading{.file = std::string(file), .errors = std::move(document.errors)};
+  Expansion whole{.sources = {reading.file}};
+  if (document.complete) {
+    whole = expand(std::move(document.root), reading.file, overrides);
+    document = {std::move(whole.root), /*complete=*/whole.errors.empty()};
+    reading.errors.insert(reading.errors.end(), whole.errors.begin(), whole.errors.end());
+  }
   Scenario scenario;
   // After a syntax error the rest of the file is unknown, and keys would wrongly be reported as
   // missing.
   if (document.complete) scenario_value(scenario).read(document.root, reading);
   if (reading.errors.empty()) return scenario;
+  for (Error& error : reading.errors) {
+    if (error.at.source != 0) error.file = whole.sources[static_cast<std::size_t>(error.at.source)];
+  }
   sort_and_limit(reading.errors);
   return std::move(reading.errors);
 }
 
 }  // namespace
 
-ReadResult read_scenario(const std::filesystem::path& path) {
-  return read(parse_yaml_file(path.string()), path.string());
+ReadResult read_scenario(const std::filesystem::path& path, const Overrides& overrides) {
+  return read(parse_yaml_file(path.string()), path.string(), overrides);
 }
 
 ReadResult read_scenario(std::string_view text, std::string_view name) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <variant>
 
+#include "orchestrator/scenario/expand.h"
 #include "orchestrator/scenario/scenario.h"
 #include "orchestrator/scenario/yaml_tree.h"
 
@@ -18,7 +19,7 @@ inline constexpr std::size_t kMaxErrors = 20;
 
 using ReadResult = std::variant<Scenario, Errors>;
 
-ReadResult read_scenario(const std::filesystem::path& path);
+ReadResult read_scenario(const std::filesystem::path& path, const Overrides& overrides = {});
 // `name` takes the place of the file name in error messages.
 ReadResult read_scenario(std::string_view text, std::string_view name);
 // The same for a tree that was parsed or generated before.

@@ -288,18 +288,22 @@ std::vector<Alternative> step_actions(Step& step) {
 }  // namespace
 
 Value condition_value(const std::string& name, Condition& field) {
-  return map(name, [&field](Form& inside) {
+  Value value = map(name, [&field](Form& inside) {
     condition_fields(inside, field);
     inside.check(!std::holds_alternative<MessageCondition>(field), {"message"},
                  "'message' waits for the next message: use it in wait_for or when");
     inside.check(!std::holds_alternative<EventCondition>(field), {"event"},
                  "'event' waits for the next event: use it in wait_for or when");
   });
+  value.sample = [sample = value.sample](Sampler& s) { return s.named("condition", sample); };
+  return value;
 }
 
 Value step_value(Step& step) {
   Value value = map("a step", [&step](Form& f) {
-    if (f.reading() != nullptr) step = {.line = f.at().line};
+    if (f.reading() != nullptr) {
+      step = {.line = f.at().source == 0 ? f.at().line : f.at().included_at};
+    }
     f.optional("name", text(step.name, kLongestStepName));
     f.optional("weight",
                maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));

@@ -157,6 +157,16 @@ void difference_fields(Form& f, Target& difference) {
   f.required("except", target(difference.parts[1]));
 }
 
+// [[n1], n2] is [n1, n2], which is how the writer spells it.
+Target flattened(Target list) {
+  std::set<raft::NodeId> all;
+  for (const Target& part : list.parts) {
+    if (part.kind != Kind::nodes) return list;
+    all.insert(part.nodes.begin(), part.nodes.end());
+  }
+  return {.kind = Kind::nodes, .nodes = {all.begin(), all.end()}};
+}
+
 // [first, n3] or {of: all, except: first}.
 std::optional<Target> read_parts(const YamlNode& node, Reading& reading) {
   Target whole{.kind = Kind::list};
@@ -165,6 +175,7 @@ std::optional<Target> read_parts(const YamlNode& node, Reading& reading) {
     map("a target", [&](Form& f) { difference_fields(f, whole); }).read(node, reading);
   } else {
     list<Target>(whole.parts, "targets", target).read(node, reading);
+    whole = flattened(std::move(whole));
   }
   return reading.errors.size() == errors ? std::optional(whole) : std::nullopt;
 }

@@ -125,6 +125,15 @@ Value single_or_map(const Value& single, const Value& whole, const std::string& 
   return value;
 }
 
+Value expanded(const std::string& expected, std::string_view schema) {
+  return {
+      .expected = expected,
+      .read = [](const YamlNode&, Reading&) {},
+      .write = [] { return std::nullopt; },
+      .sample =
+          [schema](Sampler& s) { return s.edited(schema, [](Sampler&) { return YamlNode{}; }); }};
+}
+
 Value flag(bool& field) {
   Value value{.expected = "true or false"};
   value.read = [&field](const YamlNode& node, Reading& reading) {

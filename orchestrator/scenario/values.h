@@ -22,6 +22,9 @@ Value text(std::string& field, std::size_t longest);
 // A value of the store, which may be empty.
 Value stored_text(std::string& field);
 
+// The value of a key that expand() removes before the reader runs. `schema` is a JSON Schema.
+Value expanded(const std::string& expected, std::string_view schema);
+
 // `true` or `false`; no other spelling.
 Value flag(bool& field);
 

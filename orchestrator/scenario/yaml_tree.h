@@ -18,6 +18,8 @@ namespace scenario {
 struct Position {
   int line = 0;
   int column = 0;
+  int source = 0;       // 0: the scenario's own file; otherwise see Expansion::sources
+  int included_at = 0;  // in an included file: the line of the scenario that includes it
   friend auto operator<=>(const Position&, const Position&) = default;
 };
 
@@ -28,7 +30,7 @@ struct Error {
 
   std::string text() const;  // "scenarios/x.yaml:7:5: message"
   friend bool operator<(const Error& a, const Error& b) {
-    return std::tie(a.at, a.message) < std::tie(b.at, b.message);
+    return std::tie(a.at.source, a.at, a.message) < std::tie(b.at.source, b.at, b.message);
   }
 };
 using Errors = std::vector<Error>;

@@ -318,6 +318,7 @@ const std::vector<std::string_view>& shells() {
       "orchestrator/report/console_log.cpp",
       "orchestrator/report/result.cpp",
       "orchestrator/report/terminal.cpp",
+      "orchestrator/scenario/expand.cpp",
       "orchestrator/scenario/files.cpp",
       "orchestrator/scenario/yaml_tree.cpp",
       "proxy/connections.",

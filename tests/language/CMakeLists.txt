@@ -14,3 +14,8 @@ foreach(test random_runs_test many_random_runs_test)
     SOURCES random_run.cpp random_runs_test.cpp)
   target_compile_definitions(${test} PRIVATE SQUALL_RANDOM_RUNS=${runs})
 endforeach()
+
+# The meaning of each word, and the lab's suites against the lab's numbers, simulated.
+squall_test(language_test LABEL quick LIBRARIES commands
+  SOURCES lab_test.cpp words_test.cpp workload_model_test.cpp)
+target_compile_definitions(language_test PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -68,6 +68,7 @@ TEST(DamagedFiles, give_a_scenario_or_errors_when_truncated_anywhere) {
   Counts counts;
   for (const auto& file : shipped_files()) {
     const std::string text = text_of(file);
+    if (text.find("\ninclude:") != text.npos) continue;  // it is not valid as a text alone
     for (std::size_t length = 0; length < text.size(); ++length) {
       expect_scenario_or_good_errors(text.substr(0, length), counts);
       if (HasFatalFailure()) FAIL() << file << " cut at " << length;
@@ -115,6 +116,7 @@ TEST(DamagedFiles, give_a_scenario_or_errors_after_random_changes) {
   Counts counts;
   for (const auto& file : shipped_files()) {
     const std::string text = text_of(file);
+    if (text.find("\ninclude:") != text.npos) continue;  // it is not valid as a text alone
     for (int i = 0; i < 300; ++i) {
       const std::string changed = damaged(text, random);
       expect_scenario_or_good_errors(changed, counts);

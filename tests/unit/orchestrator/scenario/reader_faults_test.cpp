@@ -142,7 +142,7 @@ TEST(ReaderFaults, rejects_invalid_faults) {
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
           "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, terminate, wipe, "
           "blackout, restart_all, rolling_restart, pause, slow, "
-          "clock, "
+          "clock, freeze_timers, "
           "found 'kil'; did you mean 'kill'?"));
   EXPECT_THAT(
       step_errors({"{fault: [kill]}"}),
@@ -150,7 +150,7 @@ TEST(ReaderFaults, rejects_invalid_faults) {
           "5:13: expected one of partition, swizzle, delay, loss, duplicate, reorder, corrupt, "
           "bandwidth, limit_data, clog, hold, unreliable, long_reordering, kill, terminate, wipe, "
           "blackout, restart_all, rolling_restart, pause, slow, "
-          "clock, "
+          "clock, freeze_timers, "
           "found a list"));
   EXPECT_THAT(step_errors({"{fault: drop, percent: 5}"}),
               ElementsAre(HasSubstr("did you mean 'loss'?")));

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // docs/scenarios.md lists exactly the keys that the reader accepts, with their values and defaults.
+#include "orchestrator/scenario/reference.h"
+
+#include <cstdlib>
+#include <fstream>
 #include <set>
 #include <sstream>
 
@@ -8,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/checks/check.h"
+#include "orchestrator/commands/explain.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/language.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
@@ -15,52 +20,62 @@
 namespace scenario {
 namespace {
 
-using testing::IsEmpty;
-
 std::string reference() {
   return text_of(SQUALL_SOURCE_DIR "/docs/scenarios.md");
 }
 
-// "cluster | `nodes` | a number from 1 to 101 | `3` |" for each row of the tables.
-std::multiset<std::string> rows_of_reference() {
-  std::multiset<std::string> rows;
-  std::string section;
-  std::istringstream lines(reference());
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("## ")) section.clear();
-    if (line.starts_with("### ")) section = line.substr(4);
-    if (section.empty() || !line.starts_with("| `")) continue;
-    std::size_t end = 0;
-    for (int bar = 0; bar < 3 && end != line.npos; ++bar) {
-      end = line.find(" |", end + 2);
-    }
-    if (end == line.npos) {
-      ADD_FAILURE() << line;
-      continue;
-    }
-    rows.insert(fmt::format("{} {} |", section, line.substr(0, end)));
-  }
-  return rows;
+void expect_up_to_date(const std::string& file, const std::string& generated) {
+  const std::string path = SQUALL_SOURCE_DIR "/" + file;
+  if (std::getenv("SQUALL_REWRITE") != nullptr) std::ofstream(path) << generated;
+  EXPECT_TRUE(text_of(path) == generated)
+      << file << " is stale: run this test with SQUALL_REWRITE=1, and read the diff";
 }
 
 TEST(Reference, lists_every_key_with_its_values_and_default) {
-  auto rows = rows_of_reference();
-  for (const Word& word : all_words()) {
-    const std::string fallback = word.fallback.empty()         ? "-"
-                                 : word.fallback == "required" ? word.fallback
-                                                               : fmt::format("`{}`", word.fallback);
-    const std::string row =
-        fmt::format("{} | `{}` | {} | {} |", word.map, word.key, word.expected, fallback);
-    const auto found = rows.find(row);
-    if (found == rows.end()) {
-      ADD_FAILURE() << "docs/scenarios.md lacks this row (section, key, value, default): " << row;
-    } else {
-      rows.erase(found);
-    }
+  expect_up_to_date("docs/scenarios.md", page_of(reference_of(reference())));
+}
+
+TEST(Reference, has_its_schema_shipped) {
+  expect_up_to_date("docs/scenario.schema.json", schema_of(reference_of(reference())));
+}
+
+TEST(Reference, takes_only_the_meanings_from_the_page) {
+  const std::string page =
+      page_of(reference_of("### finish\n| key | value | default | |\n| `timeout` | x | `1s` | kept "
+                           "|\n| `gone` | | | |\n"));
+  EXPECT_THAT(page,
+              testing::HasSubstr("| `converge` | true or false | `true` | |\n"
+                                 "| `timeout` | a duration from 1ms to 1h | `10s` | kept |\n"));
+  EXPECT_EQ(page.find("`gone`"), page.npos);
+}
+
+std::string explained(const std::string& word, int exit_code = 0) {
+  std::ostringstream out;
+  EXPECT_EQ(commands::explain({word}, out, out), exit_code) << word;
+  return out.str();
+}
+
+TEST(Explain, shows_an_example_of_every_step_fault_and_condition_within_80_columns) {
+  std::set<std::string> words;
+  for (const Word& word : all_words().words) {
+    if (word.map == "step actions" || word.map == "conditions") words.insert(word.key);
+    if (word.map.starts_with("fault: ")) words.insert(word.map.substr(7));
   }
-  for (const std::string& row : rows) {
-    ADD_FAILURE() << "docs/scenarios.md has a row that the reader does not know: " << row;
+  ASSERT_GT(words.size(), 80U);
+  const std::string list = explained("");
+  for (const std::string& word : words) {
+    EXPECT_THAT(list, testing::HasSubstr(word));
+    std::istringstream lines(explained(word));
+    EXPECT_THAT(lines.str(), testing::HasSubstr("\n    - ")) << word;
+    for (std::string line; std::getline(lines, line);)
+      EXPECT_LE(line.size(), 80U) << line;
   }
+}
+
+TEST(Explain, prints_defaults_and_suggests_words) {
+  EXPECT_THAT(explained("partition"),
+              testing::HasSubstr("direction: one of both, to, from; default both"));
+  EXPECT_THAT(explained("partiton", 4), testing::HasSubstr("did you mean 'partition'?"));
 }
 
 TEST(Reference, lists_every_check) {
@@ -80,7 +95,7 @@ std::string scenario_from(const std::string& example) {
   std::istringstream lines(example);
   for (std::string line; std::getline(lines, line);)
     steps += "  " + line + '\n';
-  return with_steps(steps);
+  return with_steps(steps) + "workload: {}\n";
 }
 
 TEST(Reference, has_valid_examples) {
@@ -90,7 +105,12 @@ TEST(Reference, has_valid_examples) {
   for (std::size_t at = text.find(opening); at != text.npos; at = text.find(opening, at + 1)) {
     const std::size_t start = at + opening.size();
     const std::string example = text.substr(start, text.find("```", start) - start);
-    EXPECT_THAT(errors_of(scenario_from(example)), IsEmpty()) << example;
+    // Examples may include the parts of the lab.
+    const ReadResult read =
+        read_scenario(scenario_from(example), SQUALL_SOURCE_DIR "/scenarios/lab/example.yaml");
+    if (const auto* errors = std::get_if<Errors>(&read)) {
+      ADD_FAILURE() << errors->front().message << " in\n" << example;
+    }
     ++examples;
   }
   EXPECT_GT(examples, 15);
@@ -101,7 +121,7 @@ TEST(Shipped, scenarios_start_with_a_comment) {
   ASSERT_GE(files.size(), 12U);
   for (const auto& file : files) {
     const std::string text = text_of(file);
-    EXPECT_THAT(errors_of(text), IsEmpty()) << file;
+    EXPECT_TRUE(std::holds_alternative<Scenario>(read_scenario(file))) << file;
     int comments = 0;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line) && line.starts_with("# ");) {

@@ -58,8 +58,10 @@ cluster:
   max_in_flight_bytes: 4194304
   max_uncommitted_bytes: 67108864
 workload:
+  type: mixed
   clients: 4
   rate: 100
+  private_keys: false
   keys: 8
   mix: {read: 1, put: 0, append: 0, cas: 0}
   reads_from: leader
@@ -96,6 +98,7 @@ steps:
 finish: {converge: true, timeout: 10s}
 checks: all
 time_limit: 120s
+time_scale: 1
 deliver_stale: false
 log_network: capped
 )");
@@ -113,14 +116,17 @@ TEST(Writer, random_scenarios_use_every_key) {
   for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
     all += write_scenario(random_scenario(seed));
   }
-  for (const Word& word : all_words()) {
+  for (const Word& word : all_words().words) {
+    // The reader turns these into other words.
+    const std::set<std::string> replaced = {"include", "with", "variables", "submit"};
+    if (replaced.contains(word.key)) continue;
     EXPECT_NE(all.find(word.key + ":"), all.npos) << word.map << ": " << word.key;
   }
 }
 
 TEST(Writer, shipped_scenarios_read_back_equal) {
   for (const auto& file : shipped_files()) {
-    expect_reads_back(good(text_of(file)));
+    expect_reads_back(std::get<Scenario>(read_scenario(file)));
     if (HasFatalFailure()) FAIL() << file;
   }
 }
@@ -144,7 +150,7 @@ TEST(Writer, extreme_numbers_read_back_equal) {
 
 TEST(Writer, keeps_lines_within_100_columns) {
   for (const auto& file : shipped_files()) {
-    std::istringstream lines(write_scenario(good(text_of(file))));
+    std::istringstream lines(write_scenario(std::get<Scenario>(read_scenario(file))));
     for (std::string line; std::getline(lines, line);) {
       const bool description = line.starts_with("description:");
       EXPECT_TRUE(description || line.size() <= 100) << line;

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/commands/explain.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "orchestrator/commands/exit_codes.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/reference.h"
+#include "orchestrator/scenario/suggest.h"
+
+namespace commands {
+namespace {
+
+using scenario::Section;
+
+// The sections whose keys are words of their own.
+bool lists_words(const Section& section) {
+  return section.title == "step actions" || section.title == "conditions";
+}
+
+// "fault: delay" and "elapsed, gap" are about `delay`, and about `elapsed` and `gap`.
+std::vector<std::string> subjects_of(const Section& section) {
+  std::string title = section.title.substr(section.title.starts_with("fault: ") ? 7 : 0);
+  if (!title.empty()) title[0] = static_cast<char>(std::tolower(title[0]));
+  std::vector<std::string> subjects;
+  std::istringstream parts(title);
+  for (std::string part; std::getline(parts >> std::ws, part, ',');)
+    subjects.push_back(part);
+  return subjects;
+}
+
+std::string anchor_of(std::string title) {
+  std::replace(title.begin(), title.end(), ' ', '-');
+  return fmt::format("(#{})", title);
+}
+
+std::string example_line(const std::string& line) {
+  if (line.size() + 4 <= report::kPageWidth) return fmt::format("    {}\n", line);
+  const std::size_t indent = line.find_first_not_of(' ');
+  return std::string(indent + 4, ' ') + report::hanging(line.substr(indent), indent + 8) + '\n';
+}
+
+// Markdown for a terminal: paragraphs are wrapped anew, and examples indented.
+std::string prose_of(const std::string& markdown) {
+  std::string text;
+  std::string paragraph;
+  bool in_example = false;
+  std::istringstream lines(markdown + '\n');
+  for (std::string line; std::getline(lines, line);) {
+    const bool is_fence = line.starts_with("```");
+    if (!paragraph.empty() && (line.empty() || is_fence || line[0] == '-' || line[0] == '|')) {
+      text += "  " + report::hanging(scenario::plain_text(paragraph), paragraph[0] == '-' ? 4 : 2) +
+              '\n';
+      paragraph.clear();
+    }
+    if (is_fence) {
+      in_example = !in_example;
+    } else if (line.empty()) {
+      if (!text.empty() && !text.ends_with("\n\n")) text += '\n';
+    } else if (in_example) {
+      text += example_line(line);
+    } else if (line.starts_with("| ")) {
+      paragraph = "- " + line.replace(line.find(" |"), 2, ":").substr(2);
+      paragraph.erase(paragraph.find_last_not_of(" |") + 1);
+    } else if (!line.starts_with("|-")) {
+      paragraph += (paragraph.empty() ? "" : " ") + line.erase(0, line.find_first_not_of(' '));
+    }
+  }
+  return text;
+}
+
+std::string key_text(const scenario::Key& key) {
+  const scenario::Word& word = key.word;
+  std::string head = fmt::format("{}: {}", word.key, word.expected);
+  if (!word.fallback.empty()) {
+    head += word.fallback == "required" ? "; required" : "; default " + word.fallback;
+  }
+  const std::string meaning = scenario::plain_text(key.meaning);
+  return fmt::format("  {}\n{}", report::hanging(head, 4),
+                     meaning.empty() ? "" : report::indented(meaning, 6));
+}
+
+std::string section_text(const Section& section) {
+  std::string text = section.title + "\n\n" + prose_of(section.before);
+  for (const scenario::Key& key : section.keys)
+    text += key_text(key);
+  text += (section.keys.empty() ? "" : "\n") + prose_of(section.after);
+  for (const std::string& more : section.shared)
+    text += fmt::format("  More keys: squall explain '{}'\n\n", more);
+  return text;
+}
+
+// The first steps of the page's examples that use the key.
+std::string examples_of(const std::string& key) {
+  std::string text;
+  int found = 0;
+  std::istringstream lines{std::string(scenario::built_in_page())};
+  for (std::string line; found < 3 && std::getline(lines, line);) {
+    const std::size_t at = line.find(key + ": ");
+    const bool is_step = line.starts_with("- ") && line.find('`') == line.npos;
+    if (!is_step || at == line.npos || (line[at - 1] != ' ' && line[at - 1] != '{')) continue;
+    text += example_line(line);
+    ++found;
+  }
+  return text.empty() ? text : text + '\n';
+}
+
+// The keys of this name, in the sections that list words or in the others.
+std::vector<scenario::Key> keys_named(const std::string& word, bool as_word,
+                                      const scenario::Reference& reference) {
+  std::vector<scenario::Key> keys;
+  for (const Section& section : reference) {
+    for (const scenario::Key& key : section.keys) {
+      if (key.word.key == word && lists_words(section) == as_word) keys.push_back(key);
+    }
+  }
+  return keys;
+}
+
+std::string explanation_of(const std::string& word, const scenario::Reference& reference) {
+  std::vector<scenario::Key> keys = keys_named(word, true, reference);
+  std::string sections;
+  for (const Section& section : reference) {
+    const std::vector<std::string> subjects = subjects_of(section);
+    const bool is_linked = std::any_of(keys.begin(), keys.end(), [&](const scenario::Key& key) {
+      return !lists_words(section) &&
+             key.meaning.find(anchor_of(section.title)) != std::string::npos;
+    });
+    if (is_linked || std::count(subjects.begin(), subjects.end(), word) > 0) {
+      sections += section_text(section);
+    }
+  }
+  if (keys.empty() && sections.empty()) keys = keys_named(word, false, reference);
+  std::string text;
+  for (const scenario::Key& key : keys)
+    text += fmt::format("in {}\n\n{}\n", key.word.map, key_text(key));
+  if (!keys.empty() && sections.find("\n    - ") == sections.npos) text += examples_of(word);
+  return text + sections;
+}
+
+std::string list_of_words(const scenario::Reference& reference) {
+  std::string text;
+  std::vector<std::string> faults;
+  for (const Section& section : reference) {
+    if (section.title.starts_with("fault: ")) faults.push_back(subjects_of(section).front());
+    if (!lists_words(section) && section.title != "the scenario" && section.title != "a step") {
+      continue;
+    }
+    std::vector<std::string> keys;
+    for (const scenario::Key& key : section.keys) {
+      if (std::count(keys.begin(), keys.end(), key.word.key) == 0) keys.push_back(key.word.key);
+    }
+    text += fmt::format("{}\n{}\n", section.title,
+                        report::indented(fmt::format("{}", fmt::join(keys, " ")), 2));
+  }
+  return fmt::format(
+      "{}faults\n{}\n'squall explain WORD' explains one of these, 'targets' or 'values'.\n", text,
+      report::indented(fmt::format("{}", fmt::join(faults, " ")), 2));
+}
+
+}  // namespace
+
+int explain(const ExplainOptions& options, std::ostream& out, std::ostream& errors) {
+  const scenario::Reference reference = scenario::reference_of(scenario::built_in_page());
+  std::string text = options.schema         ? scenario::schema_of(reference)
+                     : options.word.empty() ? list_of_words(reference)
+                                            : explanation_of(options.word, reference);
+  if (text.ends_with("\n\n")) text.pop_back();
+  out << text;
+  if (!text.empty()) return kPass;
+  std::vector<std::string> known;
+  for (const Section& section : reference) {
+    for (const std::string& subject : subjects_of(section))
+      known.push_back(subject);
+    for (const scenario::Key& key : section.keys)
+      known.push_back(key.word.key);
+  }
+  errors << fmt::format("scenarios have no word '{}'{}\n'squall explain' lists the words.\n",
+                        report::printable(options.word),
+                        scenario::did_you_mean(options.word, {known.begin(), known.end()}));
+  return kUsage;
+}
+
+}  // namespace commands

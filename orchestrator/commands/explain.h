@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// `squall explain [WORD]`: the reference of the scenario language, one word at a time.
+#pragma once
+
+#include <iostream>
+#include <string>
+
+namespace commands {
+
+struct ExplainOptions {
+  std::string word{};   // empty: list the words
+  bool schema = false;  // print the JSON Schema instead
+};
+
+// Returns 0, or 4 for an unknown word.
+int explain(const ExplainOptions& options, std::ostream& out = std::cout,
+            std::ostream& errors = std::cerr);
+
+}  // namespace commands

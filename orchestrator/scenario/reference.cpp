@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/reference.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/language.h"
+
+namespace scenario {
+namespace {
+
+constexpr std::string_view kTableHead = "| key | value | default | |";
+
+// The last cell of "| `key` | value | default | meaning |".
+std::string meaning_in(const std::string& row) {
+  const std::size_t from = row.find_first_not_of(' ', row.rfind('|', row.size() - 2) + 1);
+  const std::size_t to = row.find_last_not_of(" |") + 1;
+  return from < to ? row.substr(from, to - from) : "";
+}
+
+// The keys have only their names and meanings.
+Reference parse_page(std::string_view page) {
+  Reference sections(1);
+  bool in_table = false;
+  std::istringstream lines{std::string(page)};
+  for (std::string line; std::getline(lines, line);) {
+    in_table = line == kTableHead || (in_table && line.starts_with('|'));
+    Section& last = sections.back();
+    if (line.starts_with("##")) {
+      sections.push_back({line + '\n', line.substr(line.find(' ') + 1)});
+    } else if (!in_table) {
+      (last.keys.empty() ? last.before : last.after) += line + '\n';
+    } else if (line.starts_with("| `")) {
+      last.keys.push_back({{"", line.substr(3, line.find('`', 3) - 3), "", ""}, meaning_in(line)});
+    }
+  }
+  return sections;
+}
+
+Section& section_of(Reference& reference, const std::string& title) {
+  for (Section& section : reference) {
+    if (section.title == title) return section;
+  }
+  return reference.emplace_back(Section{fmt::format("\n### {}\n", title), title, "\n"});
+}
+
+}  // namespace
+
+Reference reference_of(std::string_view page) {
+  Reference written = parse_page(page);
+  Reference reference = written;
+  for (Section& section : reference)
+    section.keys.clear();
+  const Listing listing = all_words();
+  for (const Word& word : listing.words) {
+    // A key that a table has twice, such as `term`, gets its meanings in order.
+    std::vector<Key>& rows = section_of(written, word.map).keys;
+    const auto row = std::find_if(rows.begin(), rows.end(),
+                                  [&](const Key& key) { return key.word.key == word.key; });
+    section_of(reference, word.map).keys.push_back({word, row == rows.end() ? "" : row->meaning});
+    if (row != rows.end()) rows.erase(row);
+  }
+  for (Section& section : reference) {
+    for (const auto& [map, group] : listing.shared) {
+      if (map == section.title) section.shared.push_back(group);
+    }
+  }
+  return reference;
+}
+
+std::string page_of(const Reference& reference) {
+  std::string page;
+  for (const Section& section : reference) {
+    page += section.heading + section.before;
+    if (!section.keys.empty()) page += fmt::format("{}\n|---|---|---|---|\n", kTableHead);
+    for (const auto& [word, meaning] : section.keys) {
+      const std::string fallback = word.fallback.empty() ? "-"
+                                   : word.fallback == "required"
+                                       ? word.fallback
+                                       : fmt::format("`{}`", word.fallback);
+      page += fmt::format("| `{}` | {} | {} | {}{}|\n", word.key, word.expected, fallback, meaning,
+                          meaning.empty() ? "" : " ");
+    }
+    page += section.after;
+  }
+  return page;
+}
+
+std::string plain_text(std::string_view markdown) {
+  std::string text;
+  for (std::size_t i = 0; i < markdown.size(); ++i) {
+    if (markdown.substr(i).starts_with("](") && text.rfind('[') != text.npos) {
+      text.erase(text.rfind('['), 1);
+      i = std::min(markdown.find(')', i), markdown.size());
+    } else if (markdown.substr(i).starts_with("**")) {
+      ++i;
+    } else {
+      text += markdown[i] == '`' ? '\'' : markdown[i];
+    }
+  }
+  return text;
+}
+
+}  // namespace scenario
