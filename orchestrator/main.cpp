@@ -36,6 +36,7 @@
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/commands/test.h"
 #include "orchestrator/commands/validate.h"
+#include "orchestrator/help_formatter.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
@@ -53,31 +54,6 @@ constexpr const char* kExitCodes = R"(Exit codes:
   5  no match       no scenario matched
   130 and 143       interrupted by SIGINT or SIGTERM
   141               the reader of the output has gone)";
-
-// Help texts of 80 columns, with wrapped descriptions that end with the default.
-class HelpFormatter : public CLI::Formatter {
- public:
-  HelpFormatter() {
-    column_width(kDescriptionColumn);
-    label("Positionals", "Arguments");
-    label("SUBCOMMAND", "COMMAND");
-  }
-
-  std::string make_option(const CLI::Option* option, bool is_positional) const override {
-    std::string head = "  " + make_option_name(option, is_positional);
-    if (!is_positional && option->get_type_size() != 0) head += ' ' + option->get_type_name();
-    std::string text = option->get_description();
-    if (!option->get_default_str().empty()) {
-      text += " (default: " + option->get_default_str() + ")";
-    }
-    if (head.size() + 2 > kDescriptionColumn) head += '\n' + std::string(kDescriptionColumn, ' ');
-    head.resize(std::max(head.size(), kDescriptionColumn), ' ');
-    return head + report::hanging(text, kDescriptionColumn) + '\n';
-  }
-
- private:
-  static constexpr std::size_t kDescriptionColumn = 25;
-};
 
 // The command to run after parsing. Each subcommand's callback sets it.
 using Command = std::function<int()>;
@@ -564,7 +540,7 @@ int parse_and_run(int argc, char** argv) {
       "squall starts a Raft cluster, breaks it as a scenario says, and decides from the\n"
       "logs whether it stayed correct.\n",
       "squall");
-  app.formatter(std::make_shared<HelpFormatter>());
+  app.formatter(help_formatter());
   app.set_help_flag("-h,--help", "print this help");
   app.footer(kExitCodes);
   app.set_version_flag("--version",
