@@ -50,9 +50,10 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
     return add(event, Asks{event.node});
   } else if (const auto* granted = std::get_if<evidence::VoteGranted>(&event.detail)) {
     if (granted->candidate == event.node) return;
-    return add(event, Votes{event.node, granted->candidate, granted->pre_vote, {}});
+    return add(event, Votes{event.node, granted->candidate, granted->pre_vote, {}, event.term});
   } else if (const auto* denied = std::get_if<evidence::VoteDenied>(&event.detail)) {
-    return add(event, Votes{event.node, denied->candidate, denied->pre_vote, denied->reason});
+    return add(event,
+               Votes{event.node, denied->candidate, denied->pre_vote, denied->reason, event.term});
   } else if (!std::holds_alternative<evidence::ConfigChanged>(event.detail)) {
     return;
   }

@@ -43,6 +43,7 @@ struct Votes {
   raft::NodeId candidate;
   bool pre_vote = false;
   std::string denied;  // the reason; empty: granted
+  raft::Term term{};   // of the voter
 };
 
 struct Change {

@@ -15,7 +15,7 @@ void Surroundings::pass(raft::Time now) {
     raft::Time latest_reply = now;
     for (auto& [node, other] : servers_) {
       if (node == leader) continue;
-      if (network_.passes(leader, node)) {
+      if (network_.passes(leader, node) && other.voted_in <= server.term) {
         raft::Time& heard = other.heard[leader];
         heard = std::max(heard, network_.arrives_by(leader, node, now));
       }
@@ -43,6 +43,10 @@ void Surroundings::advance_to(raft::Time now) {
 // the leader has been cut since.
 void Surroundings::on(const Change& change, const evidence::FaultEvent* fault) {
   network_.on_fault(*fault);
+  if (const auto* started = std::get_if<evidence::NodeStarted>(&fault->detail)) {
+    // The term may not have been durable.
+    if (servers_.contains(started->node)) servers_[started->node].voted_in = {};
+  }
   if (!std::holds_alternative<evidence::FaultEnded>(fault->detail)) return;
   for (auto& [leader, server] : servers_) {
     if (server.leads) server.answered = std::max(server.answered, change.at);
@@ -84,6 +88,7 @@ void Surroundings::on(const Change& change, const Asks& now) {
 }
 
 void Surroundings::on(const Change& change, const Votes& now) {
+  servers_[now.voter].voted_in = now.term;
   if (now.denied.empty() && !now.pre_vote) reset_timer(servers_[now.voter], change);
 }
 

@@ -34,6 +34,7 @@ class Surroundings {
   struct Server {
     bool leads = false;
     raft::Term term;                // of its latest leadership
+    raft::Term voted_in;            // its process rejects the leaders of earlier terms
     raft::Time led_until{};         // kNever while it leads
     Uses uses;                      // no voters: unknown
     raft::Time campaigned_until{};  // kNever while it starts elections if it hears no leader

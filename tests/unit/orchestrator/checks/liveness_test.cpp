@@ -122,6 +122,13 @@ TEST_F(LivenessTest, fails_if_a_candidate_asks_only_once) {
   EXPECT_STUCK(c, "n3 could hear no leader for 1.0 s, but started no election in this time");
 }
 
+TEST_F(LivenessTest, fails_if_the_leader_of_an_old_term_keeps_a_follower_quiet) {
+  LiveCluster c("liveness", 3, figure2());
+  c.pass(200).ask(1).lead(1).cut("deaf", {{2, 1}, {3, 1}}).pass(300).ask(2).lead(2);
+  c.deny(3, 1, "old_term").kill(2).pass(1000).heal("deaf");
+  EXPECT_STUCK(c, "n3 could hear no leader for 1.0 s, but started no election in this time");
+}
+
 TEST_F(LivenessTest, fails_if_a_follower_never_notices_the_loss_of_its_leader) {
   LiveCluster c("liveness", 3);
   c.pass(200).ask(1).lead(1).kill(1);
