@@ -116,6 +116,9 @@ void restart_before_kills(Tree& list) {
 
 // Motifs overlap, so any step may find no leader or no quorum. That is no failure.
 void allow_to_miss(Tree& tree) {
+  // A start that saves who accepted may find nobody.
+  if (tree.key == "start" && !tree.find("as") && !tree.find("wait"))
+    put(tree, "as", scalar("sent"));
   if (tree.find("fault") && !tree.find("may_not_match")) put(tree, "may_not_match", scalar("true"));
   const bool waits = tree.key == "when" || tree.key == "wait_for" || tree.key == "transfer" ||
                      changes_members(tree.key);
@@ -197,7 +200,8 @@ class Generator {
     add(draw_steps(drawer_, grammar_.last));
     put(root, "steps", std::move(steps_));
     if (!root.find("time_limit")) {
-      const Duration limit = 10 * slept_ + std::chrono::seconds(120 + 20 * motifs_);
+      const Duration limit = std::chrono::ceil<std::chrono::minutes>(
+          10 * slept_ + std::chrono::seconds(60 + 20 * motifs_));
       put(root, "time_limit",
           scalar(scenario::duration_text(std::min<Duration>(limit, std::chrono::hours(24)))));
     }

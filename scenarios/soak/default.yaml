@@ -38,15 +38,10 @@ scenario:
     max_in_flight: {one_of: [~, ~, 1, 4]}
     max_uncommitted_bytes: {one_of: [~, ~, ~, 6000]}
   workload:
-    with: $payload
+    with: [$payload, $operations]
     # With many clients, some still read while the others wait for their writes.
     clients: {one_of: [2..5, 6..24]}
     keys: 1..4
-    mix:
-      one_of:
-        - {read: 40, put: 10, append: 40, cas: 10}
-        - {read: 85, put: 5, append: 10}
-        - {read: 10, put: 10, append: 70, cas: 10}
     reads_from: $readers
     request_timeout: {one_of: [0.5T, 1T, 3T]}
     give_up_after: {one_of: [3T, 10T]}
@@ -65,6 +60,12 @@ rules:
       - {n1: {election_timeout: {min: 0.3T, max: 0.7T}}}
       - {n2: {election_timeout: {min: 0.8T, max: 1.3T}}, n3: {max_append_entries: 1}}
       - {n1: {pre_vote: $coin}, n3: {snapshot_threshold: 7}}
+  operations:
+    one_of:
+      - mix: {read: 40, put: 10, append: 40, cas: 10}
+      - mix: {read: 85, put: 5, append: 10}
+      - mix: {read: 10, put: 10, append: 70, cas: 10}
+      - {type: {one_of: [register, cas, counter, unique_ids, list_append]}, value_size: 0}
   members:
     one_of:
       - {weight: 6, value: {nodes: 3}}
@@ -122,8 +123,9 @@ rules:
       - {weight: 3, value: {fault: kill, target: $who, restart_after: $downtime}}
       - {weight: 3, value: {fault: partition, isolate: $who, direction: $direction, duration: $a_while}}
       - {weight: 2, value: {fault: pause, target: $who, duration: $a_while}}
-      - {fault: slow, target: $who, per_event: 100us..3ms, duration: $a_while}
-      - {fault: clock, target: $who, rate: {one_of: [$slow_clock, $fast_clock]}, jump: {one_of: [~, -2s, 1h]}, duration: 2T..8T}
+      - {fault: terminate, target: $who, restart_after: $downtime}
+      - {fault: slow, target: $who, with: {one_of: [{per_event: 100us..3ms}, {cpu_percent: 10..60}]}, duration: $a_while}
+      - {fault: clock, target: $who, rate: {one_of: [$slow_clock, $fast_clock]}, with: {one_of: [~, {jump: -2s}, {jump: 1h}, {drift: 2T}]}, duration: 2T..8T}
   depose:
     one_of:
       - {fault: kill, target: leader, restart_after: $downtime}
@@ -241,6 +243,24 @@ motifs:
       - {with: [$lateness, $some_messages], duration: 5T..10T}
       - repeat: {times: 1..4, steps: [{sleep: 0.3T..2T}, $depose]}
 
+  # A follower acknowledges entries that a later leader overwrites. The acknowledgement arrives when
+  # the first leader leads again.
+  reply_to_an_earlier_leadership:
+    steps:
+      - $find_leader
+      - {fault: hold, src: old+1, dst: old, duration: 5T}
+      - {fault: partition, groups: [[old, old+1]], duration: 2T}
+      - start: {target: old, count: 5..40}
+      - sleep: 0.3T
+      - {fault: partition, isolate: old+1, direction: to, duration: 6T}
+      - {fault: freeze_timers, target: old+1, duration: 6T}
+      - sleep: 2.2T
+      - transfer: {to: old, timeout: 1T}
+      - {one_of: [~, {fault: loss, percent: 100, dst: old+2, entries: some, duration: 3T}]}
+      - start: {target: old, count: 40}
+      - sleep: 2.5T
+      - $depose
+
   # Slow votes make several candidates in one term. Voters crash between two requests.
   contested_election:
     weight: 3
@@ -265,12 +285,24 @@ motifs:
       - {one_of: [~, {fault: pause, target: old, duration: 1.5T..3T}]}
       - sleep: 3T
 
+  # The old leader hears nothing and goes on sending heartbeats. Then its successor fails.
+  deaf_old_leader:
+    steps:
+      - $find_leader
+      - {fault: partition, isolate: old, direction: to}
+      - {fault: partition, isolate: old, direction: from, duration: 1.5T}
+      - wait_for: $next_leader
+      - {fault: partition, isolate: new}
+      - sleep: 2T
+      - sleep: 600ms
+      - heal: all
+
   leader_keeps_one_follower:
     weight: 2
     steps:
       - $find_leader
       - one_of:
-          - {fault: partition, groups: [minority], duration: 3T..6T}
+          - {fault: partition, groups: [[old, old+1]], duration: 3T..6T}
           - {fault: partition, links: [[old, old+1], [old+1, old]], duration: 3T..6T}
       - start: {target: old, count: 1..5}
       - sleep: 1T..3T
@@ -332,12 +364,12 @@ motifs:
 
   rolling_restart:
     steps:
-      - $find_leader
-      - {fault: kill, target: old+1, restart_after: 0ms}
-      - $a_moment
-      - {fault: kill, target: old+2, restart_after: 0ms}
-      - $a_moment
-      - {fault: kill, target: old, restart_after: 0ms}
+      one_of:
+        - {fault: rolling_restart, restart_after: 0ms..0.5T}
+        - {for_each: all, as: each, steps: [{fault: kill, target: each, restart_after: 0ms}, $a_moment]}
 
   everybody_down_at_once:
-    steps: [{fault: kill, target: {one_of: [all, all, majority, followers]}, restart_after: $downtime}]
+    steps:
+      one_of:
+        - {fault: kill, target: {one_of: [all, majority, followers]}, restart_after: $downtime}
+        - {fault: {one_of: [blackout, blackout, restart_all]}, restart_after: $downtime}
