@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/shrink.h"
 
-#include <set>
+#include <algorithm>
 
 #include <fmt/format.h>
 
@@ -28,7 +28,6 @@ constexpr scenario::Duration kShrinkTime{90'000'000};
 constexpr unsigned kSimulatedSample = 20;
 constexpr unsigned kRealSample = 3;
 constexpr unsigned kFutures = 10;
-constexpr std::size_t kMostForks = 12;
 constexpr std::size_t kMostNamedMessages = 60;
 
 struct ShrinkTimeIsUp {};
@@ -42,26 +41,6 @@ std::string size_of_scenario(const search::Shrinker& shrinker) {
                      evidence::count(search::fault_steps(shrinker.tree()), "fault"),
                      evidence::count(best.cluster.nodes, "node"),
                      evidence::count(best.workload ? best.workload->clients : 0, "client"));
-}
-
-// The moments just before the last steps, the violation, and the middle of the longest gaps.
-std::vector<scenario::Duration> fork_times(const search::Story& story) {
-  std::set<scenario::Duration> moments = {{}, story.violation_time()};
-  for (const scenario::Duration at : story.step_times()) {
-    if (at > story.step_times().front() && at <= story.violation_time())
-      moments.insert(at - scenario::Duration(1));
-  }
-  while (moments.size() > kMostForks)
-    moments.erase(std::next(moments.begin()));
-  std::vector<scenario::Duration> times(moments.begin(), moments.end());
-  while (times.size() > 1 && times.size() < kMostForks * 2 / 3) {
-    auto widest = times.begin() + 1;
-    for (auto it = widest; it != times.end(); ++it) {
-      if (*it - it[-1] > *widest - widest[-1]) widest = it;
-    }
-    times.insert(widest, (*widest + widest[-1]) / 2);
-  }
-  return times;
 }
 
 class Investigation {
@@ -249,7 +228,7 @@ class Investigation {
     std::string table =
         fmt::format("\nOf {} futures that branch off the failing run, so many fail:\n", kFutures);
     std::string certain;
-    for (const scenario::Duration at : fork_times(story)) {
+    for (const scenario::Duration at : story.fork_times()) {
       const search::Rate rate =
           count_failures(scenario, kFutures, [at](std::uint64_t place, TrialRequest& request) {
             request.options.fork = run::Fork{at, raft::mix(request.scenario.seed + place)};
@@ -267,9 +246,8 @@ class Investigation {
                    report::kPageWidth) +
                '\n';
       if (certain.empty())
-        certain =
-            fmt::format("The moment of no return: every future fails from {:.3f} s on, after {}.",
-                        seconds, place);
+        certain = fmt::format("The moment of no return is at {:.3f} s, {} {}.", seconds,
+                              step == 0 ? "at" : "with", place);
       if (rate.failed < rate.runs) certain.clear();
       std::string json;
       proxy::JsonLine(json)
@@ -307,12 +285,26 @@ class Investigation {
     if (shrinker.best() != before) shrinker.remove_steps();
   }
 
-  void replay_on_processes(search::Shrinker& shrinker) {
-    within(options_.shrink_for.value_or(kShrinkTime) / 4, [&] { name_messages(shrinker); });
+  search::Rate count_on_processes(const scenario::Scenario& scenario) {
     options_.simulate = false;
     const search::Rate rate =
-        count_failures(shrinker.best(), options_.confirm, [](std::uint64_t, TrialRequest&) {});
+        count_failures(scenario, options_.confirm, [](std::uint64_t, TrialRequest&) {});
     options_.simulate = true;
+    return rate;
+  }
+
+  void replay_on_processes(search::Shrinker& unnamed) {
+    search::Shrinker shrinker = unnamed;
+    within(options_.shrink_for.value_or(kShrinkTime) / 4, [&] { name_messages(shrinker); });
+    deadline_ = raft::Time::max();
+    shrinker.add_time();
+    unnamed.add_time();
+    search::Rate rate = count_on_processes(shrinker.best());
+    // The names fit only if the same nodes win the elections.
+    if (rate.failed == 0 && shrinker.best() != unnamed.best()) {
+      const search::Rate other = count_on_processes(unnamed.best());
+      if (other.failed > rate.failed) std::tie(shrinker, rate) = std::pair(unnamed, other);
+    }
     const std::filesystem::path file = folder_ / "replay.yaml";
     save(file, shrinker, rate);
     console_.prose(fmt::format("\nThe replay {}.\nreplay: ./squall run {}\n",

@@ -148,6 +148,8 @@ std::string failure_text(const search::Trial& trial, const SearchOptions& option
   text += fmt::format("folder: {}\nits scenario: ./squall run {}{}\n", folder,
                       cluster_flags(options.simulate, options.encoded),
                       shell_quoted_path(evidence::RunFolder{trial.folder}.scenario().string()));
+  if (const std::string page = trial.folder + "/report.html"; std::filesystem::exists(page))
+    text += fmt::format("picture: {}\n", shell_quoted_path(page));
   if (!trial.where.empty())
     text += fmt::format("timeline: ./squall logs {} --around {}\n", folder, trial.where);
   return text;

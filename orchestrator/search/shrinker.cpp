@@ -10,9 +10,10 @@ namespace {
 // These say how the run is judged. A correct system could fail with other values.
 bool is_criterion(const Tree& tree) {
   static const std::set<std::string> kKeys = {
-      "version",       "name",       "seed",     "finish", "checks",          "thresholds",
-      "time_limit",    "time_scale", "timeout",  "kind",   "max_clock_drift", "may_fail",
-      "may_not_match", "expect",     "wait_for", "agree"};
+      "version",         "name",       "seed",          "finish",  "checks",
+      "thresholds",      "time_limit", "time_scale",    "timeout", "kind",
+      "max_clock_drift", "may_fail",   "may_not_match", "expect",  "wait_for",
+      "agree",           "put",        "get",           "append",  "cas"};
   return kKeys.contains(tree.key);
 }
 
@@ -38,13 +39,18 @@ std::uint64_t first_digit_only(std::uint64_t number) {
   return number < 10 ? number : 10 * first_digit_only(number / 10);
 }
 
-// Ascending.
-std::vector<std::string> smaller_values(const std::string& text) {
-  const auto number = number_from(text);
-  const std::uint64_t value =
-      number ? *number
-             : static_cast<std::uint64_t>(duration_from(text).value_or(Duration{}).count());
-  const std::uint64_t least = number ? 1 : 1000;
+// The simplest first.
+std::vector<std::string> simpler_values(const Tree& amount) {
+  // On processes a step takes a millisecond or more. A shorter latency leaves it no time to meet a
+  // message in flight.
+  constexpr std::uint64_t kLeastLatency = 10'000;
+  const auto number = number_from(amount.text);
+  const std::uint64_t value = number.value_or(
+      static_cast<std::uint64_t>(duration_from(amount.text).value_or(Duration{}).count()));
+  const std::uint64_t least = number ? 1 : amount.key == "latency" ? kLeastLatency : 1000;
+  if (amount.key == "percent")
+    return value < 100 ? std::vector<std::string>{"100"} : std::vector<std::string>{};
+  if (amount.key == "latency" && value < least) return {scenario::duration_text(Duration(least))};
   std::vector<std::string> texts;
   for (const std::uint64_t smaller : std::set{least, first_digit_only(value / 2),
                                               value < 10 ? value - 1 : first_digit_only(value)}) {
@@ -93,6 +99,16 @@ void Shrinker::remove_steps() {
   seeds_ = 1;
   while (everywhere(&Shrinker::remove_items)) {
   }
+}
+
+void Shrinker::add_time() {
+  Tree longer = tree_;
+  std::vector<Tree>& steps = entry(longer, "steps").children;
+  const auto last = duration_from(text_at(steps.back(), "sleep"));
+  if (!last) steps.push_back({.kind = Tree::Kind::map});
+  put(steps.back(), "sleep",
+      scalar(scenario::duration_text(last.value_or(Duration{}) + std::chrono::seconds(1))));
+  attempt(std::move(longer), 1);
 }
 
 bool Shrinker::attempt(Tree candidate, unsigned seeds) {
@@ -183,11 +199,7 @@ bool Shrinker::remove_keys(const Path& path) {
 
 bool Shrinker::lower_number(const Path& path) {
   if (!is_amount(at_path(tree_, path))) return false;
-  const bool is_percent = at_path(tree_, path).key == "percent";  // all is simpler than some
-  const std::string value = at_path(tree_, path).text;
-  if (is_percent && value == "100") return false;
-  for (const std::string& text :
-       is_percent ? std::vector<std::string>{"100"} : smaller_values(value)) {
+  for (const std::string& text : simpler_values(at_path(tree_, path))) {
     Tree candidate = tree_;
     at_path(candidate, path).text = text;
     if (!attempt(std::move(candidate), seeds_)) continue;

@@ -27,6 +27,8 @@ class Shrinker {
   void shrink();
   // The same, but it only removes steps.
   void remove_steps();
+  // Adds a second at the end. A shrunk scenario ends as early as it can, and processes are slower.
+  void add_time();
   // Takes the candidate if it is valid and fails with one of so many seeds.
   bool attempt(Tree candidate, unsigned seeds);
 

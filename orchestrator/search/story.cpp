@@ -123,6 +123,12 @@ void Story::on_fault(const evidence::FaultEvent& event) {
     const std::string nodes =
         fault->targets.empty() ? "the network" : evidence::names_of_nodes(fault->targets);
     note(event.at, fmt::format("The {} fault hits {}", fault->fault, nodes));
+    fault_names_[fault->id] = fault->fault;
+  } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
+    note(event.at, fmt::format("The {} fault ends", fault_names_[ended->id]));
+  } else if (const auto* outcome = std::get_if<evidence::Expectation>(&event.detail)) {
+    if (!outcome->observed.empty())
+      outcomes_.try_emplace(step_times_.size() - 1, outcome->observed);
   } else if (const auto* node = std::get_if<evidence::NodeReady>(&event.detail)) {
     if (node->incarnation > 1) note(event.at, evidence::name_of_node(node->node) + " is up again");
   }
@@ -143,6 +149,25 @@ void Story::on_network(const evidence::NetworkEvent& event) {
   if (!line->rule.empty()) message.fates[line->rule] = {line->fate, line->latency};
 }
 
+std::vector<Duration> Story::fork_times() const {
+  constexpr std::size_t kMostForks = 12;
+  std::set<Duration> moments = {{}, violation_time()};
+  for (const Duration at : step_times()) {
+    if (at > step_times().front() && at <= violation_time()) moments.insert(at - Duration(1));
+  }
+  while (moments.size() > kMostForks)
+    moments.erase(std::next(moments.begin()));
+  std::vector<Duration> times(moments.begin(), moments.end());
+  while (times.size() > 1 && times.size() < kMostForks * 2 / 3) {
+    auto widest = times.begin() + 1;
+    for (auto it = widest; it != times.end(); ++it) {
+      if (*it - it[-1] > *widest - widest[-1]) widest = it;
+    }
+    times.insert(widest, (*widest + widest[-1]) / 2);
+  }
+  return times;
+}
+
 std::string Story::comment_on(std::size_t step) const {
   if (step >= step_times_.size()) return "The failing run ends before this step.";
   const Duration from = step_times_[step];
@@ -155,6 +180,7 @@ std::string Story::comment_on(std::size_t step) const {
     if (std::find(sentences.begin(), sentences.end(), it->second) == sentences.end())
       sentences.push_back(it->second);
   }
+  if (sentences.empty() && outcomes_.contains(step)) sentences.push_back(outcomes_.at(step));
   if (sentences.size() > kSentencesPerStep) {
     sentences.erase(sentences.begin() + 2, sentences.end() - (kSentencesPerStep - 2));
     sentences.insert(sentences.begin() + 2, "..");

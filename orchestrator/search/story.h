@@ -32,6 +32,9 @@ class Story : public evidence::Observer {
   const std::vector<Duration>& step_times() const { return step_times_; }
   // The end of the run if no line shows the violation.
   Duration violation_time() const { return violation_time_.value_or(end_); }
+  // Good moments to fork the run: its start, just before each of the last steps, the violation, and
+  // the middle of the longest gaps. Ascending.
+  std::vector<Duration> fork_times() const;
   // The events from the start of this step to that of the next, as sentences.
   std::string comment_on(std::size_t step) const;
 
@@ -59,6 +62,8 @@ class Story : public evidence::Observer {
   Duration end_{};
   std::vector<Duration> step_times_;
   std::multimap<Duration, std::string> sentences_;
+  std::map<std::size_t, std::string> outcomes_;     // by step
+  std::map<std::string, std::string> fault_names_;  // by id
   std::map<std::size_t, std::string> fault_of_step_;
   std::map<std::string, Duration> rule_times_;
   std::map<Stream, std::map<MessageId, Message>> messages_;
