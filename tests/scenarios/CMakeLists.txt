@@ -32,3 +32,12 @@ foreach(grammar gentle default brutal)
     COMMAND soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seeds 21..50)
 endforeach()
 scenario_test(soak.processes suite PROCESSES COMMAND soak --seed 1 --seeds 3)
+add_test(NAME soak.campaigns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/campaigns.sh $<TARGET_FILE:squall>)
+set_tests_properties(soak.campaigns PROPERTIES LABELS suite TIMEOUT 300)
+if(NOT SQUALL_SANITIZE)
+  add_test(NAME soak.classics CONFIGURATIONS all COMMAND
+    ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
+  add_test(NAME soak.long CONFIGURATIONS all COMMAND squall soak --simulate --seeds 1001..2000
+    --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
+  set_tests_properties(soak.classics soak.long PROPERTIES LABELS all TIMEOUT 1800)
+endif()
