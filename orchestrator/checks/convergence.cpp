@@ -45,6 +45,12 @@ class Convergence final : public Check {
     }
   }
 
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
+    if (expectation && run().end().not_converged())
+      too_short_ = expectation->about == evidence::Expectation::About::scenario;
+  }
+
   void settle(const replay::Horizon& horizon) override {
     for (auto& [node, server] : servers_)
       server.digests.forget_before(std::min(horizon.index, server.applied()));
@@ -92,6 +98,7 @@ class Convergence final : public Check {
           "{} But they were still catching up: `finish: {{timeout: ...}}` gives them more time.",
           message));
     }
+    if (too_short_) return cannot_tell(message + " But the scenario gave them too little time.");
     const replay::ElectionSettings& settings = run().course().settings();
     if (leaderless.holds() && settings.spread() < settings.heartbeat_interval) {
       return cannot_tell(fmt::format(
@@ -181,6 +188,7 @@ class Convergence final : public Check {
   }
 
   replay::ByNode<Server> servers_;
+  bool too_short_ = false;  // the timeout of finish, for these settings
 };
 
 }  // namespace

@@ -25,6 +25,14 @@ std::uint64_t parts_of_snapshots(const proxy::Sums& sums) {
 
 }  // namespace
 
+void CatchingUp::look_at_leader(const RunContext& context) {
+  const std::optional<raft::NodeId> leader = context.view().leader();
+  if (context.now() < from_ || !leader) return;
+  const node::Status& status = *context.view().at(*leader).status;
+  if (!committed_) committed_ = status.commit_index;
+  has_backlog_ = *committed_ < status.commit_index && status.commit_index.next() < status.log_index;
+}
+
 void CatchingUp::look(RunContext& context) {
   if (context.now() < from_) return;
   if (const auto& totals = context.view().network_totals(); totals && next_question_ > from_) {

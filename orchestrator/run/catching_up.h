@@ -17,8 +17,11 @@ class CatchingUp {
 
   // Call it each time when the members have reported their status.
   void look(RunContext& context);
-  // Shortly before the deadline, the last member applied entries, or parts of a snapshot arrived.
-  bool seen() const { return first_ && last_ != *first_; }
+  // Call it at each event while the probe waits for its commit.
+  void look_at_leader(const RunContext& context);
+  // Shortly before the deadline, the last member applied entries, parts of a snapshot arrived, or
+  // the leader committed a part of the entries before the probe.
+  bool seen() const { return (first_ && last_ != *first_) || has_backlog_; }
 
  private:
   static constexpr raft::Duration kWindow{2'000'000};
@@ -34,6 +37,8 @@ class CatchingUp {
   raft::Time next_question_{};
   std::optional<State> first_;
   State last_{};
+  std::optional<raft::Index> committed_;  // at the first look in the window
+  bool has_backlog_ = false;
 };
 
 }  // namespace run

@@ -44,6 +44,11 @@ class RunningAgree final : public RunningStep {
                          last_failure_));
       }
     }
+    if (outcome && outcome->needs_quorum && context.view().connected().size() < step_.nodes) {
+      outcome->observed += fmt::format("; only {} connected",
+                                       evidence::count(context.view().connected().size(), "node"));
+      outcome->about = Expectation::About::scenario;
+    }
     if (!outcome)
       outcome =
           Outcome{true, expected(), fmt::format("the last command is at index {}", index_.value)};

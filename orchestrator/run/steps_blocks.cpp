@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/run/describe.h"
+#include "orchestrator/run/election_time.h"
 #include "orchestrator/run/running_step.h"
 
 namespace run {
@@ -64,6 +65,7 @@ class Turn final : public Chain {
   explicit Turn(const scenario::Step& step) : step_(step) {}
 
   bool advance(RunContext& context) override {
+    if (!began_) began_ = context.now();
     lacked_quorum_ = lacked_quorum_ || !context.view().has_quorum();
     return Chain::advance(context);
   }
@@ -105,6 +107,14 @@ class Turn final : public Chain {
     return runs;
   }
 
+  // The default timeouts of the steps do not suit election timeouts of many seconds. A timeout
+  // below a second is no default: its author demands this speed.
+  bool election_takes_longer(const RunContext& context) const {
+    const raft::Duration waited = context.now() - *began_;
+    return !context.view().leader() && waited >= std::chrono::seconds(1) &&
+           waited < time_to_elect(context.scenario().cluster);
+  }
+
   // Records a success. A failure becomes the outcome, because `attempts` may forgive it.
   bool conclude(Outcome result, RunContext& context) {
     if (result.step == nullptr) {
@@ -112,6 +122,9 @@ class Turn final : public Chain {
       const bool late = !result.met && result.about == Expectation::About::time;
       if (late && result.needs_quorum && lacked_quorum_) {
         result.observed += "; meanwhile, no quorum was connected";
+        result.about = Expectation::About::scenario;
+      } else if (late && result.needs_quorum && election_takes_longer(context)) {
+        result.observed += "; the step waited for less than two election timeouts";
         result.about = Expectation::About::scenario;
       }
     }
@@ -125,6 +138,7 @@ class Turn final : public Chain {
 
   const scenario::Step& step_;
   Stage stage_ = Stage::chance;
+  std::optional<raft::Time> began_;
   bool lacked_quorum_ = false;  // at some time during the step
 };
 

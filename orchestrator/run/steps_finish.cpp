@@ -8,6 +8,7 @@
 #include "orchestrator/run/catching_up.h"
 #include "orchestrator/run/conditions.h"
 #include "orchestrator/run/describe.h"
+#include "orchestrator/run/election_time.h"
 #include "orchestrator/run/running_step.h"
 
 namespace run {
@@ -140,6 +141,7 @@ class RunningFinish final : public RunningStep {
         catching_up_.emplace(deadline_);
         return;
       case Phase::probing:
+        catching_up_->look_at_leader(context);
         if (probe(context)) phase_ = Phase::reading;
         return;
       case Phase::reading:
@@ -233,6 +235,10 @@ class RunningFinish final : public RunningStep {
                       end.observed, result_.about};
     if (end.catching_up) {
       outcome->observed += "; they were still catching up";
+      outcome->about = Expectation::About::scenario;
+    } else if (outcome->about == Expectation::About::time &&
+               context.scenario().finish.timeout < time_to_elect(context.scenario().cluster)) {
+      outcome->observed += "; the timeout of finish is less than two election timeouts";
       outcome->about = Expectation::About::scenario;
     }
     context.record(std::move(end));

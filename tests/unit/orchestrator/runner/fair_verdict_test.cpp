@@ -119,5 +119,31 @@ finish: {timeout: 200ms}
   EXPECT_EQ(many.exit_code, kPass) << many.reason.line;
 }
 
+TEST_F(FairVerdict, nobody_is_to_blame_for_a_demand_that_the_scenario_makes_impossible) {
+  const std::string patient = "cluster: {nodes: 3, election_timeout: {min: 20s, max: 30s}}\n";
+  const std::string usual = "cluster: {nodes: 3}\n";
+  for (const std::string& text :
+       {patient + "steps: [{sleep: 1s}]", patient + "steps: [{wait_for: {leader: stable}}]",
+        usual + "steps: [{sleep: 1s}]\nfinish: {timeout: 1ms}",
+        usual + "steps: [{fault: kill, target: n1}, {agree: {nodes: 3}}]"}) {
+    const FinishedRun vain = run(text);
+    EXPECT_EQ(vain.exit_code, kUnknown) << text;
+    EXPECT_THAT(vain.reason.line, HasSubstr("The scenario could not go on")) << text;
+  }
+}
+
+TEST_F(FairVerdict, a_probe_may_wait_behind_a_backlog) {
+  const FinishedRun narrow = run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
+steps: [{wait_for: {leader: stable}}, {start: {target: leader, count: 3000}}]
+finish: {timeout: 700ms}
+)");
+  EXPECT_EQ(narrow.exit_code, kUnknown) << narrow.reason.line;
+}
+
+TEST_F(FairVerdict, one_node_or_one_voter_can_pass) {
+  EXPECT_EQ(run("cluster: {nodes: 1}\nworkload: {}\nsteps: [{sleep: 1s}]").exit_code, kPass);
+  EXPECT_EQ(run("cluster: {nodes: 3, voters: [n1]}\nsteps: [{sleep: 1s}]").exit_code, kPass);
+}
+
 }  // namespace
 }  // namespace commands
