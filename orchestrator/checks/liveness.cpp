@@ -214,6 +214,7 @@ class Liveness final : public Check {
     const Nodes quorum =
         obliged_quorum(*now_, settings_, at - patience_, waits_.behind(at - patience_, at));
     if (wait.leader == raft::NodeId{}) {
+      if (waits_.had_backlog(at - patience_, at)) return;
       // An earlier fault may have swallowed the request, and not every client sends it again.
       if (quorum.empty() || !all_connected(std::min(wait.from, at - patience_))) return;
       return found(

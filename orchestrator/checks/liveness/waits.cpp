@@ -46,8 +46,16 @@ void Waits::on_node(const evidence::NodeEvent& event) {
          !waiting.empty() && waiting.front().index <= advanced->commit_index; waiting.pop_front()) {
       const Appended& entry = waiting.front();
       if (event.at - entry.at < kShortest) continue;
-      over_.push_back({event.node, entry.index, {}, 0, entry.at, event.at, entry.where});
+      const raft::Time from = std::max(entry.at, server.committed);
+      if (event.at - from >= kShortest) {
+        over_.push_back({event.node, entry.index, {}, 0, from, event.at, entry.where});
+        continue;
+      }
+      if (server.backlog.empty() || server.backlog.back().to < entry.at)
+        server.backlog.push_back({entry.at, {}});
+      server.backlog.back().to = event.at;
     }
+    server.committed = event.at;
   } else if (const auto* progress = std::get_if<evidence::ProgressChanged>(&event.detail)) {
     if (progress->replication == "snapshot") {
       server.sending.try_emplace(progress->peer, event.at);
@@ -62,7 +70,8 @@ void Waits::on_node(const evidence::NodeEvent& event) {
 void Waits::leader_ends(Server& server, raft::NodeId node, raft::Time at) {
   for (const Appended& entry : server.appended) {
     if (at - entry.at < kShortest) break;
-    over_.push_back({node, entry.index, {}, 0, entry.at, at, entry.where});
+    over_.push_back(
+        {node, entry.index, {}, 0, std::max(entry.at, server.committed), at, entry.where});
   }
   server.appended.clear();
   for (const auto& [peer, since] : server.sending)
@@ -76,9 +85,18 @@ std::vector<Wait> Waits::until(raft::Time end) const {
     waits.push_back({{}, {}, client, asked.request, asked.at, end, asked.where});
   for (const auto& [node, server] : servers_) {
     for (const Appended& entry : server.appended)
-      waits.push_back({node, entry.index, {}, 0, entry.at, end, entry.where});
+      waits.push_back(
+          {node, entry.index, {}, 0, std::max(entry.at, server.committed), end, entry.where});
   }
   return waits;
+}
+
+bool Waits::had_backlog(raft::Time from, raft::Time to) const {
+  for (const auto& [node, server] : servers_) {
+    for (const Span& span : server.backlog)
+      if (span.to > from && span.from < to) return true;
+  }
+  return false;
 }
 
 std::vector<raft::NodeId> Waits::behind(raft::Time from, raft::Time to) const {

@@ -35,6 +35,8 @@ class Waits {
   std::vector<Wait> until(raft::Time end) const;
   // The nodes that copied old entries, or a snapshot, at some time in between.
   std::vector<raft::NodeId> behind(raft::Time from, raft::Time to) const;
+  // Whether a leader kept committing in this time, but entries waited long for their turn.
+  bool had_backlog(raft::Time from, raft::Time to) const;
 
  private:
   struct Asked {
@@ -52,6 +54,8 @@ class Waits {
     raft::Time to{};
   };
   struct Server {
+    raft::Time committed{};  // for the last time; an entry waits from then on
+    std::vector<Span> backlog;
     std::deque<Appended> appended;  // while it leads; not committed
     std::vector<Span> copied;       // it was behind its leader
     std::map<raft::NodeId, raft::Time>

@@ -145,5 +145,17 @@ TEST_F(FairVerdict, one_node_or_one_voter_can_pass) {
   EXPECT_EQ(run("cluster: {nodes: 3, voters: [n1]}\nsteps: [{sleep: 1s}]").exit_code, kPass);
 }
 
+// One entry per round trip of 10 ms: the last command waits for five seconds.
+TEST_F(FairVerdict, a_leader_that_works_off_a_backlog_is_alive) {
+  const FinishedRun narrow = run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
+steps:
+  - wait_for: {leader: stable}
+  - {fault: delay, latency: 5ms}
+  - start: {target: leader, count: 500}
+  - sleep: 6s
+)");
+  EXPECT_EQ(narrow.exit_code, kPass) << narrow.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
