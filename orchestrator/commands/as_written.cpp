@@ -57,13 +57,29 @@ std::string contradiction_in_settings(const scenario::Scenario& scenario,
 }
 
 bool must_have_outcome(const scenario::Step& step) {
+  if (const auto* fault = std::get_if<scenario::FaultStep>(&step.action))
+    return !fault->may_not_match;
   if (const auto* wait = std::get_if<scenario::WaitForStep>(&step.action)) return !wait->may_fail;
+  if (const auto* change = std::get_if<scenario::MembersStep>(&step.action))
+    return change->wait && !change->may_fail;
+  if (const auto* transfer = std::get_if<scenario::TransferStep>(&step.action))
+    return !transfer->may_fail;
   return std::holds_alternative<scenario::ExpectStep>(step.action) ||
          std::holds_alternative<scenario::AgreeStep>(step.action);
 }
 
+bool has_effect_of(const scenario::FaultStep& step, const evidence::FaultStarted& started) {
+  if (const auto* link = std::get_if<scenario::LinkFault>(&step.fault)) {
+    const auto as_fault = [](const auto& effect) -> proxy::Fault { return effect; };
+    return started.rule && started.rule->fault == std::visit(as_fault, link->effect) &&
+           started.may_not_match == step.may_not_match;
+  }
+  const auto* machine = std::get_if<scenario::MachineFault>(&step.fault);
+  return !machine || started.machine == machine->effect;
+}
+
 // Each logged step is one of the scenario. If the run reached its finish, it took each outermost
-// step once, and each expectation among them has its outcome.
+// step once, and each expectation among them has its outcome, and each fault its start.
 std::string contradiction_in_steps(const scenario::Scenario& scenario,
                                    evidence::EventReader<evidence::FaultEvent>& faults) {
   const std::vector<const scenario::Step*> steps = scenario::all_steps(scenario.steps);
@@ -73,6 +89,7 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
   };
   std::map<const scenario::Step*, std::uint64_t> taken;
   std::set<const scenario::Step*> judged;
+  std::multimap<std::string, const scenario::Step*> begun;  // faults, by id
   const evidence::FaultEvent* event = faults.next();
   for (; event && !std::holds_alternative<evidence::Finishing>(event->detail);
        event = faults.next()) {
@@ -82,7 +99,13 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
         return fmt::format("faults.jsonl:{}: this is not step {} of scenario.yaml",
                            event->where.line, fired->number);
       }
-      ++taken[step];
+      const auto* fault = std::get_if<scenario::FaultStep>(&step->action);
+      if (++taken[step] == 1 && fault) begun.emplace(fault->id, step);
+    } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event->detail)) {
+      for (auto [one, end] = begun.equal_range(started->id); one != end; ++one) {
+        if (has_effect_of(std::get<scenario::FaultStep>(one->second->action), *started))
+          judged.insert(one->second);
+      }
     } else if (const auto* expectation = std::get_if<evidence::Expectation>(&event->detail)) {
       judged.insert(step_of(expectation->number));
     }
@@ -94,7 +117,7 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
       return fmt::format("scenario.yaml:{}: the run took this step {} times", step.line,
                          taken[&step]);
     if (must_have_outcome(step) && !judged.contains(&step)) {
-      return fmt::format("scenario.yaml:{}: faults.jsonl has no outcome of this step", step.line);
+      return fmt::format("scenario.yaml:{}: faults.jsonl lacks the effect of this step", step.line);
     }
   }
   const bool converge = std::get<evidence::Finishing>(event->detail).converge;

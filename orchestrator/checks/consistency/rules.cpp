@@ -50,6 +50,7 @@ class RuleComparison final : public Comparison {
   };
   struct Fault {  // all faults with one id
     bool open = false;
+    evidence::Where healable;   // the last start that needs an end; a kill has none
     std::vector<Line> started;  // those of the network
     raft::Time ended{};
     std::set<Ends> cut;
@@ -63,6 +64,7 @@ class RuleComparison final : public Comparison {
   void on_start(const evidence::FaultEvent& event, const evidence::FaultStarted& started) {
     Fault& fault = faults_[started.id];
     fault.open = true;
+    if (started.rule || started.machine) fault.healable = event.where;
     if (!started.rule) return;
     fault.started.push_back({event.at, event.where});
     for (const proxy::Link& link : started.cut())
@@ -87,10 +89,9 @@ class RuleComparison final : public Comparison {
   }
 
   void compare_effect(const std::string& id, const Fault& fault) {
-    if (fault.started.empty()) return;
+    if (fault.healable.line == 0) return;
     if (fault.open && converged_) {
-      contradiction(fault.started.back().where,
-                    fmt::format("all faults were healed, but '{}' has no end", id));
+      contradiction(fault.healable, fmt::format("all faults were healed, but '{}' has no end", id));
     }
     if (!fault.open && fault.last_drop.at > fault.ended) {
       contradiction(fault.last_drop.where, fmt::format("'{}' drops a message after its end", id));
