@@ -157,5 +157,12 @@ steps:
   EXPECT_EQ(narrow.exit_code, kPass) << narrow.reason.line;
 }
 
+TEST_F(FairVerdict, nobody_owes_an_answer_to_a_clerk_that_asks_only_a_follower) {
+  const FinishedRun stubborn = run(R"(cluster: {nodes: 3}
+steps: [{wait_for: {leader: stable}}, {put: {key: x, at: follower, may_fail: true}}]
+)");
+  EXPECT_EQ(stubborn.exit_code, kPass) << stubborn.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
