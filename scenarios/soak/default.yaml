@@ -275,6 +275,34 @@ motifs:
                 - [{when: {event: {type: vote_granted, by: $voter}, timeout: 2T}, sleep: 2ms}, {fault: kill, target: $voter, restart_after: 0ms}, {sleep: 1T}]
     let: {voter: $node}
 
+  # Two timers fire at once. The requests of the second candidate arrive when the voters have voted,
+  # have heard the winner, and perhaps have restarted.
+  rival_candidates:
+    weight: 2
+    let: {voters: {of: all, except: [old+1, old+2]}}
+    steps:
+      - $find_leader
+      - {fault: loss, percent: 100, entries: some, duration: 1.6T}
+      - {fault: partition, links: [[old+1, old+2]], duration: 3T}
+      - {fault: delay, src: old+2, messages: [request_vote], latency: 0.2T..0.4T, duration: 2T}
+      - {fault: freeze_timers, target: [old+1, old+2], duration: 1.1T}
+      - {fault: freeze_timers, target: $voters, duration: 3T}
+      - {fault: kill, target: old, restart_after: 0ms}
+      - wait_for: $next_leader
+      - {one_of: [~, {fault: kill, target: $voters, restart_after: 0ms}]}
+      - sleep: 2T
+
+  # The followers must have an acknowledged entry on their disks, because the leader stays away.
+  blackout_at_a_commit:
+    steps:
+      - repeat:
+          times: 2..4
+          steps:
+            - $find_leader
+            - sleep: 0.5T
+            - {when: {event: {type: commit_advanced, by: old}, timeout: 1T}, fault: kill, target: all, restart_after: 0ms}
+            - {fault: partition, isolate: old, duration: 1.2T}
+
   # The leader wakes up and answers its waiting clients before it hears of its successor.
   pause_then_heal:
     weight: 2
