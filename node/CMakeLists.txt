@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # One library per folder. Each may use the ones before it: encoding; protocol and storage; server;
-# the event loop of squall-node.
+# the hosts of other kinds; the event loop of squall-node.
 function(node_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
   file(GLOB sources CONFIGURE_DEPENDS ${name}/*.cpp)
@@ -13,9 +13,13 @@ target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
 node_part(protocol PUBLIC node_encoding PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
+node_part(kind PUBLIC node_server PRIVATE nlohmann_json::nlohmann_json)
+target_sources(node_kind PRIVATE kinds/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
-  PUBLIC node_server proxy_edge PRIVATE Threads::Threads)
+  PUBLIC node_kind proxy_edge PRIVATE Threads::Threads)
 
 add_executable(squall-node main.cpp)
 target_link_libraries(squall-node PRIVATE node_loop spdlog::spdlog)
+
+add_subdirectory(kinds)

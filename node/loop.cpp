@@ -53,7 +53,7 @@ class Loop {
   RemoteClients remote_clients_;
   PosixDirectory folder_;
   Recovered recovered_;
-  Server server_;
+  std::unique_ptr<Node> server_;
   DiskThread disk_;
   zmq::context_t context_;
   zmq::socket_t network_;
@@ -72,8 +72,8 @@ Loop::Loop(const LoopSettings& settings)
       remote_clients_(settings.server.raft.self, settings.server.incarnation),
       folder_(settings.state_folder),
       recovered_(recover(folder_, owner_of(settings.server))),
-      server_(settings.server, std::move(recovered_.restored),
-              {recovered_.wal_bytes, recovered_.torn_bytes}),
+      server_(launch(settings.kind, settings.server, std::move(recovered_.restored),
+                     {recovered_.wal_bytes, recovered_.torn_bytes})),
       disk_(folder_, recovered_),
       network_(proxy::connect_dealer(context_, connection_id(settings.server),
                                      settings.network_endpoint, kNetworkQueue,
@@ -88,7 +88,7 @@ Instant Loop::now() const {
 
 void Loop::run() {
   await_network();
-  perform(server_.start(now()));
+  perform(server_->start(now()));
   while (!stopped_)
     run_once();
   disk_.finish();
@@ -118,12 +118,14 @@ void Loop::run_once() {
                                      {nullptr, disk_.event_fd(), ZMQ_POLLIN, 0},
                                      {nullptr, timer_.get(), ZMQ_POLLIN, 0},
                                      {nullptr, settings_.stop_fd, ZMQ_POLLIN, 0}};
+  if (server_->descriptor() >= 0) items.push_back({nullptr, server_->descriptor(), ZMQ_POLLIN, 0});
   proxy::poll(items, /*wait=*/inbox_.empty());
   if (items[4].revents != 0) return step(Control{Stop{}});
   if (items[2].revents != 0) on_disk_event();
   if (items[0].revents != 0) on_network_messages();
   if (items[1].revents != 0 || !inbox_.empty()) on_control_messages();
-  if (items[3].revents != 0 && !stopped_) step(Wake{});
+  const bool kind_is_readable = items.size() > 5 && items[5].revents != 0;
+  if ((items[3].revents != 0 || kind_is_readable) && !stopped_) step(Wake{});
 }
 
 void Loop::on_disk_event() {
@@ -143,6 +145,10 @@ void Loop::on_network_messages() {
     const auto& [envelope, payload] = std::get<proxy::Frame>(decoded);
     if (envelope.type == proxy::MessageType::client) {
       on_client_frame(payload, requests);
+      continue;
+    }
+    if (settings_.kind.speaks != "squall") {
+      step(PeerBytes{envelope, std::string(payload)});
       continue;
     }
     auto message = decode_message(payload);
@@ -208,6 +214,8 @@ void Loop::perform(Output& output) {
   for (const Send& send : output.sends) {
     proxy::send(network_, proxy::encode(send.envelope, encode_message(send.message)));
   }
+  for (const PeerBytes& frame : output.frames)
+    proxy::send(network_, proxy::encode(frame.envelope, frame.payload));
   for (const FromNode& message : output.replies) {
     if (const auto envelope = remote_clients_.envelope_of(message)) {
       proxy::send(network_, proxy::encode(*envelope, encode(message)));
@@ -223,7 +231,7 @@ void Loop::perform(Output& output) {
 
 void Loop::step(Input input) {
   if (machine_.per_event() > raft::Duration::zero()) wait_as_slow_machine();
-  perform(server_.step(now(), std::move(input)));
+  perform(server_->step(now(), std::move(input)));
 }
 
 // Ends early if the machine becomes faster, or if the node is to stop.

@@ -7,12 +7,13 @@
 #include <functional>
 #include <string>
 
-#include "node/server/server.h"
+#include "node/kind/launch.h"
 
 namespace node {
 
 struct LoopSettings {
   ServerSettings server;
+  Launch kind;
   std::string network_endpoint;  // the proxy's ZeroMQ endpoint
   std::string control_endpoint;  // the orchestrator's ZeroMQ endpoint
   std::string state_folder;      // for the persistent state; created if missing

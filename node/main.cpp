@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // squall-node: one server of the cluster.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
@@ -43,8 +44,14 @@ int main(int argc, char** argv) {
       {"--cluster", "number of the cluster; the node refuses a state of another cluster",
        proxy::store_number(server.cluster)},
       {"--settings", "server settings as a JSON object; must list the first voters",
-       proxy::store_text(settings_json)}};
-  const std::vector<std::string> arguments(argv + 1, argv + argc);
+       proxy::store_text(settings_json)},
+      {"--speaks", "host a log, server or maelstrom kind; its library or command follows '--'",
+       proxy::store_text(settings.kind.speaks), proxy::Option::Kind::optional},
+      {"--nodes", "with --speaks: the size of the cluster",
+       proxy::store_number(settings.kind.nodes), proxy::Option::Kind::optional}};
+  char** const dashes = std::find(argv + 1, argv + argc, std::string_view("--"));
+  if (dashes != argv + argc) settings.kind.words.assign(dashes + 1, argv + argc);
+  const std::vector<std::string> arguments(argv + 1, dashes);
   if (arguments == std::vector<std::string>{"--help"}) {
     const std::string text = proxy::usage(
         "squall-node", "Runs one node of a Raft cluster that serves a replicated key-value store.",
@@ -62,6 +69,7 @@ int main(int argc, char** argv) {
     return node::kBadArguments;
   }
   server = *std::move(read);
+  settings.kind.folder = settings.state_folder + "/work";
   server.pid = ::getpid();
 
   const proxy::Descriptor termination = proxy::termination_signals();

@@ -20,12 +20,19 @@ squall_part(linearizability PUBLIC proxy_wire PRIVATE printable)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp)
 squall_part(evidence PUBLIC node_protocol json proxy 
   PRIVATE node_server zstd Threads::Threads)
-squall_part(cluster PUBLIC scenario evidence node_server proxy
+squall_part(cluster PUBLIC scenario evidence node_kind proxy
   PRIVATE Threads::Threads)
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
 squall_part(report PUBLIC checks run linearizability printable scenario PRIVATE json ZLIB::ZLIB)
+
+# The default kind needs no file at run time.
+set(kind_file ${CMAKE_SOURCE_DIR}/node/kinds/squall-node.yaml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${kind_file})
+file(READ ${kind_file} kind_text)
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/scenario/default_kind.h
+  CONTENT "constexpr const char* kDefaultKindFile = R\"yaml(${kind_text})yaml\";\n")
 
 # The assembler embeds the page, unseen by the compiler and by ccache. A copy that is named after
 # its content makes both notice a change.

@@ -24,6 +24,7 @@
 #include "orchestrator/commands/check_history.h"
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/explain.h"
+#include "orchestrator/commands/kinds.h"
 #include "orchestrator/commands/logs.h"
 #include "orchestrator/commands/ls.h"
 #include "orchestrator/commands/manual.h"
@@ -280,7 +281,29 @@ void add_check(CLI::App& app, Command& chosen) {
                   "also compare the files on the nodes' disks with their logs");
   add_no_color(*check, options->no_color);
   check->add_flag("--json", options->json, "print the result as a line of JSON");
-  check->callback([options, &chosen] { chosen = [options] { return commands::check(*options); }; });
+  auto mapping = std::make_shared<std::string>();
+  check
+      ->add_option("--as", *mapping,
+                   "RUN is another tool's trace: of etcd, or as a YAML file maps it")
+      ->type_name("KIND");
+  check->callback([=, &chosen] {
+    chosen = [=] {
+      return mapping->empty() ? commands::check(*options)
+                              : commands::check_trace(*mapping, *options);
+    };
+  });
+}
+
+void add_kinds(CLI::App& app, Command& chosen) {
+  auto sources = std::make_shared<std::vector<std::string>>();
+  CLI::App* kinds = add_command(app, "kinds", "list the implementations that squall can test");
+  kinds->add_option("KIND", *sources, "names or YAML files of kinds")
+      ->default_str("all shipped ones");
+  CLI::Option* verify =
+      kinds->add_flag("--verify")
+          ->description("simulate each kind twice with one seed, and compare the runs");
+  kinds->callback(
+      [=, &chosen] { chosen = [=] { return commands::kinds(*sources, verify->count() > 0); }; });
 }
 
 void add_report(CLI::App& app, Command& chosen) {
@@ -561,6 +584,7 @@ int parse_and_run(int argc, char** argv) {
   add_serve(app, chosen);
   add_play(app, chosen);
   add_ls(app, chosen);
+  add_kinds(app, chosen);
   add_test(app, chosen);
   // Set after the commands were added: they inherit the footer above.
   app.footer(std::string("'squall COMMAND --help' lists the options of a command.\n\n") +

@@ -7,7 +7,8 @@
 namespace node {
 
 inline constexpr int kStopped = 0;
-inline constexpr int kCannotRun = 3;  // the environment failed: disk, socket address or folder
+inline constexpr int kKindCrashed = 1;  // the library or program of another kind did
+inline constexpr int kCannotRun = 3;    // the environment failed: disk, socket address or folder
 inline constexpr int kBadArguments = 4;
 inline constexpr int kDamagedState = 5;  // the files on disk are corrupt, beyond a torn last write
 

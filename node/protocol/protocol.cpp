@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::array kOpKinds{"get", "put", "append", "cas"};
 constexpr std::array kClientErrors{"not_leader", "transferring", "overloaded", "unconfirmed",
-                                   "stale",      "expired",      "malformed",  "truncated"};
+                                   "stale",      "expired",      "malformed",  "mismatch",
+                                   "indefinite", "truncated"};
 
 // The inverse of name_of(), for an enum whose last enumerator is `last`.
 template <class Enum>
@@ -409,7 +410,7 @@ squall::Result<FromNode> decode_from_node(std::string_view json) {
 }
 
 bool is_certain(ClientError error) {
-  return error != ClientError::truncated;
+  return error != ClientError::truncated && error != ClientError::indefinite;
 }
 
 const char* name_of(OpKind kind) {

@@ -97,8 +97,10 @@ enum class ClientError : std::uint8_t {
   expired,       // the session may have expired; an earlier attempt of this request may have had an
                  // effect. Retry with `since` set to this reply's log index.
   malformed,     // the node does not understand the request, or it exceeds a limit
+  mismatch,      // a compare-and-set found another value, and the node does not say which
   // This attempt may still take effect.
-  truncated,  // this node removed the entry from its log; another node may still commit its copy
+  indefinite,  // a node of another kind does not know the outcome
+  truncated,   // this node removed the entry from its log; another node may still commit its copy
 };
 
 // Whether an attempt that ended with this error certainly has no effect, now or later.

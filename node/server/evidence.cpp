@@ -98,9 +98,8 @@ void add(JsonLine& line, const MessageCause& cause) {
   line.field("kind", "message")
       .field("msg_id",
              std::string_view(msg_id.begin(), static_cast<std::size_t>(end - msg_id.begin())))
-      .field("src", src)
-      .field("type", raft::name_of(*cause.message));
-  std::visit([&](const auto& m) { add_message(line, m, cause.entries); }, *cause.message);
+      .field("src", src);
+  add_message_fields(line, *cause.message, cause.entries);
 }
 void add(JsonLine& line, const TimerCause&) {
   line.field("kind", "timer");
@@ -157,6 +156,11 @@ JsonLine Evidence::line(std::string_view event, std::string_view message, raft::
   if (now_.error != raft::Duration::zero()) line.field("clock_us", now_.mono.count());
   line.field("event", event).field("term", term.value).field("role", raft::name_of(role));
   return line;
+}
+
+void add_message_fields(JsonLine& line, const raft::Message& message, std::size_t entries) {
+  line.field("type", raft::name_of(message));
+  std::visit([&](const auto& m) { add_message(line, m, entries); }, message);
 }
 
 void add_node(JsonLine& line, std::string_view name, NodeId node) {

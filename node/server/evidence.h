@@ -87,6 +87,8 @@ class Evidence {
 
 void add_cause(proxy::JsonLine& line, const Cause& cause);
 void add_cause(proxy::JsonLine& line, const Cause& cause, const raft::HardState& before);
+// `type` and the fields of a message, as a cause has them.
+void add_message_fields(proxy::JsonLine& line, const raft::Message& message, std::size_t entries);
 void add_node(proxy::JsonLine& line, std::string_view name, raft::NodeId node);
 
 // write_line() writes the event of one transition. The events of entries and snapshots also need

@@ -9,6 +9,7 @@ namespace node {
 
 std::optional<int> exit_code_after(const std::exception& error) {
   if (dynamic_cast<const CorruptLog*>(&error) != nullptr) return kDamagedState;
+  if (dynamic_cast<const KindCrashed*>(&error) != nullptr) return kKindCrashed;
   // The disk, the operating system and sockets report their failures as runtime errors.
   if (dynamic_cast<const std::runtime_error*>(&error) != nullptr) return kCannotRun;
   return std::nullopt;

@@ -4,10 +4,17 @@
 
 #include <exception>
 #include <optional>
+#include <stdexcept>
 
 #include "node/protocol/exit_codes.h"
 
 namespace node {
+
+// The library or the program of a foreign kind ended by a fault of its own.
+class KindCrashed : public std::logic_error {
+ public:
+  using std::logic_error::logic_error;
+};
 
 // Nothing if the exception is a bug in the program, for example a failed assertion. Such a node
 // ends with SIGABRT.

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/message_codec.h"
 #include "node/server/settings_text.h"
 #include "raft/assert.h"
 #include "raft/random.h"
@@ -86,10 +87,19 @@ std::string connection_id(const ServerSettings& settings) {
                      raft::mix(settings.seed));
 }
 
+proxy::MessageType envelope_type(const raft::Message& message) {
+  return std::visit(TypeOf{}, message);
+}
+
+std::uint32_t envelope_entries(const raft::Message& message) {
+  return entries_in(message);
+}
+
 void Output::clear() {
   evidence.clear();
   writes.clear();
   sends.clear();
+  frames.clear();
   replies.clear();
   wake_at.reset();
   stop = false;
@@ -144,6 +154,11 @@ Output& Server::step(Instant now, Input&& input) {
   log_late_wake_up();
   if (auto* message = std::get_if<PeerMessage>(&input)) {
     on_peer_message(*message);
+  } else if (const auto* bytes = std::get_if<PeerBytes>(&input)) {
+    if (auto decoded = decode_message(bytes->payload)) {
+      PeerMessage from_another_kind{bytes->envelope, *std::move(decoded)};
+      on_peer_message(from_another_kind);
+    }
   } else if (const auto* damaged = std::get_if<DamagedFrame>(&input)) {
     on_damaged_frame(*damaged);
   } else if (auto* requests = std::get_if<Requests>(&input)) {

@@ -55,6 +55,10 @@ struct PeerMessage {
   proxy::Envelope envelope;
   raft::Message message;
 };
+struct PeerBytes {  // a message that only the node's kind can decode
+  proxy::Envelope envelope;
+  std::string payload;
+};
 struct DamagedFrame {  // bytes from the network that are no message
   proxy::DecodeError error = proxy::DecodeError::bad_checksum;
   std::uint64_t bytes = 0;
@@ -69,11 +73,17 @@ struct Written {
   raft::WriteId up_to;  // this write and all before it are durable
 };
 struct Wake {};
-using Input = std::variant<PeerMessage, DamagedFrame, Requests, Control, Written, Wake>;
+using Input = std::variant<PeerMessage, DamagedFrame, Requests, Control, Written, Wake, PeerBytes>;
 
 // Converts a message from the control socket. Throws std::logic_error for a fault of the machine,
 // which Machine::try_apply() handles.
 Input input_of(ToNode message);
+
+// The members that a change asks for.
+raft::ChangeMembers members_after(const ChangeMembers& change, const raft::Configuration& now);
+// The fields of an envelope that follow from its message.
+proxy::MessageType envelope_type(const raft::Message& message);
+std::uint32_t envelope_entries(const raft::Message& message);
 
 struct Send {
   proxy::Envelope envelope;
@@ -86,6 +96,7 @@ struct Output {
   std::string evidence;             // whole lines
   std::vector<raft::Write> writes;  // to the disk, in this order
   std::vector<Send> sends;
+  std::vector<PeerBytes> frames;  // the sends of another kind
   std::vector<FromNode> replies;
   std::optional<raft::Time> wake_at;  // when to pass Wake if no other input arrives earlier
   bool stop = false;                  // the node exits after this step
@@ -94,16 +105,27 @@ struct Output {
   void clear();
 };
 
-class Server {
+// A node of any kind: Server, or the host of a foreign kind (node/kind/).
+class Node {
+ public:
+  virtual ~Node() = default;
+
+  // Must be the first call. Logs the start. This step or a later one replies Ready.
+  virtual Output& start(Instant now) = 0;
+  // `now` must not decrease between calls. The output is valid until the next call; the caller may
+  // move its parts away.
+  virtual Output& step(Instant now, Input&& input) = 0;
+  // The caller passes Wake whenever this file descriptor is readable. -1: there is none.
+  virtual int descriptor() const { return -1; }
+};
+
+class Server final : public Node {
  public:
   // Throws CorruptLog if the snapshot does not hold a valid state.
   Server(const ServerSettings& settings, raft::Restored restored, RecoveryNotes notes);
 
-  // Must be the first call. Logs the start and replies Ready.
-  Output& start(Instant now);
-  // `now` must not decrease between calls. The output is valid until the next call; the caller may
-  // move its parts away.
-  Output& step(Instant now, Input&& input);
+  Output& start(Instant now) override;
+  Output& step(Instant now, Input&& input) override;
 
   const raft::Raft& raft() const { return raft_; }
   const Store& store() const { return store_; }

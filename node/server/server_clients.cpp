@@ -59,6 +59,11 @@ struct InputOf {
 
 }  // namespace
 
+raft::ChangeMembers members_after(const ChangeMembers& change, const raft::Configuration& now) {
+  return {changed(now.voters, change.voters, change.learners, change.remove),
+          changed(now.learners, change.learners, change.voters, change.remove)};
+}
+
 Input input_of(ToNode message) {
   return std::visit(InputOf{}, message);
 }
@@ -151,11 +156,7 @@ void Server::serve_reads(const Cause& cause) {
 }
 
 void Server::change_members(const ChangeMembers& change) {
-  const raft::Configuration& now = raft_.configuration();
-  run_and_answer(
-      change.id,
-      raft::ChangeMembers{changed(now.voters, change.voters, change.learners, change.remove),
-                          changed(now.learners, change.learners, change.voters, change.remove)});
+  run_and_answer(change.id, members_after(change, raft_.configuration()));
 }
 
 void Server::transfer_leadership(const TransferLeadership& transfer) {

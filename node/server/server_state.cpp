@@ -10,7 +10,6 @@
 #include "raft/assert.h"
 
 namespace node {
-namespace {
 
 using raft::Index;
 
@@ -27,8 +26,6 @@ const char* name_of(Effect effect) {
   }
   return "";
 }
-
-}  // namespace
 
 // "apply log[lastApplied] to state machine" (Figure 2).
 void Server::apply(raft::IndexRange range) {

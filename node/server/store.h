@@ -33,6 +33,7 @@ enum class Effect : std::uint8_t {
   stale,      // no: the session has executed a later request, and the result is gone
   expired,    // no: the client's session may have expired
 };
+const char* name_of(Effect effect);
 
 struct Applied {
   OpResult result;  // empty for a stale or expired command

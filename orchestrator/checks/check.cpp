@@ -7,15 +7,18 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
+#include "orchestrator/checks/clients/from_clients.h"
 
 namespace checks {
 namespace {
 
-enum class Evidence : std::uint8_t { traces, history, faults };
+namespace offer = evidence::offer;
+constexpr unsigned kAnyKind = 0;
+
 struct Maker {
   const char* name;
   std::unique_ptr<Check> (*make)();
-  Evidence needs;
+  unsigned needs;
   bool rests_on_absence = false;
 };
 
@@ -23,33 +26,39 @@ class DoesNotApply final : public Check {
   Conclusion conclude(const Ending&) override { return {{}, {}, false}; }
 };
 
+// Of the rows with one name, the first one whose evidence is offered judges.
 constexpr Maker kChecks[] = {
-    {"election_safety", election_safety, Evidence::traces},
-    {"log_matching", log_matching, Evidence::traces},
-    {"leader_completeness", leader_completeness, Evidence::traces},
-    {"state_machine_safety", state_machine_safety, Evidence::traces},
-    {"digests_recomputed", digests_recomputed, Evidence::traces},
-    {"commit_safety", commit_safety, Evidence::traces},
-    {"configuration_changes", configuration_changes, Evidence::traces},
-    {"no_impossible_message", no_impossible_message, Evidence::traces},
-    {"messages_as_sent", messages_as_sent, Evidence::traces},
-    {"conformance", conformance, Evidence::traces},
-    {"acknowledged_when_durable", acknowledged_when_durable, Evidence::traces},
-    {"acknowledged_writes_survive", acknowledged_writes_survive, Evidence::traces},
-    {"exactly_once", exactly_once, Evidence::traces},
-    {"no_stale_read", no_stale_read, Evidence::history},
-    {"monotonic_sessions", monotonic_sessions, Evidence::history},
-    {"linearizable", linearizable, Evidence::history},
-    {"liveness", liveness, Evidence::traces, true},
-    {"convergence", convergence, Evidence::traces, true},
-    {"no_crash", no_crash, Evidence::faults},
-    {"within_limits", within_limits, Evidence::traces, true},
+    {"election_safety", election_safety, offer::kRoles},
+    {"log_matching", log_matching, offer::kCommits},
+    {"leader_completeness", leader_completeness, offer::kCommits},
+    {"state_machine_safety", state_machine_safety, offer::kApplied},
+    {"digests_recomputed", digests_recomputed, offer::kStore},
+    {"commit_safety", commit_safety, offer::kCommits},
+    {"configuration_changes", configuration_changes, offer::kCauses},
+    {"no_impossible_message", no_impossible_message, offer::kCauses},
+    {"messages_as_sent", messages_as_sent, offer::kCauses},
+    {"conformance", conformance, offer::kCauses},
+    {"acknowledged_when_durable", acknowledged_when_durable, offer::kCommits},
+    {"acknowledged_writes_survive", acknowledged_writes_survive, offer::kStore},
+    {"exactly_once", exactly_once, offer::kStore},
+    {"no_stale_read", no_stale_read, offer::kStore},
+    {"monotonic_sessions", monotonic_sessions, offer::kApplied},
+    {"linearizable", linearizable, kAnyKind},
+    {"liveness", liveness, offer::kCauses, true},
+    {"convergence", convergence, offer::kStore, true},
+    {"no_crash", no_crash, kAnyKind},
+    {"within_limits", within_limits, offer::kCauses, true},
+    {"acknowledged_writes_survive", from_clients::acknowledged_writes_survive, kAnyKind},
+    {"exactly_once", from_clients::exactly_once, offer::kSessions},
+    {"no_stale_read", from_clients::no_stale_read, kAnyKind},
+    {"liveness", from_clients::liveness, kAnyKind, true},
+    {"convergence", from_clients::convergence, kAnyKind, true},
 };
 
 constexpr Maker kMandatory[] = {
-    {"expectations", expectations, Evidence::faults, true},
-    {"faults_took_effect", faults_took_effect, Evidence::faults},
-    {"conservation", conservation, Evidence::faults},
+    {"expectations", expectations, kAnyKind, true},
+    {"faults_took_effect", faults_took_effect, kAnyKind},
+    {"conservation", conservation, kAnyKind},
 };
 
 }  // namespace
@@ -88,16 +97,18 @@ void Check::violated(std::string message, std::vector<evidence::Where> lines,
 }
 
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,
-                                                    const replay::Replay& run, bool traces) {
+                                                    const replay::Replay& run) {
   std::vector<NamedCheck> checks;
   for (const std::string& name : names) {
     const auto* maker = std::find_if(std::begin(kChecks), std::end(kChecks),
                                      [&](const Maker& m) { return m.name == name; });
     if (maker == std::end(kChecks))
       return squall::Error{fmt::format("there is no check '{}'", name)};
-    const bool applies = traces || maker->needs != Evidence::traces;
+    maker = std::find_if(maker, std::end(kChecks),
+                         [&](const Maker& m) { return m.name == name && run.offers(m.needs); });
+    const bool applies = maker != std::end(kChecks);
     checks.push_back({name, applies ? maker->make() : std::make_unique<DoesNotApply>(),
-                      maker->rests_on_absence});
+                      applies && maker->rests_on_absence});
     checks.back().check->attach(run);
   }
   return checks;

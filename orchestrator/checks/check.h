@@ -80,10 +80,10 @@ struct NamedCheck {
   // was committed. If evidence is missing, such a check can't fail.
   bool rests_on_absence = false;
 };
-// Fails if a name is not in scenario::check_names(). If the nodes write no traces (`traces` is
-// false), the checks that need traces are not applicable.
+// Fails if a name is not in scenario::check_names(). A check is not applicable unless `run` offers
+// the evidence that it needs.
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,
-                                                    const replay::Replay& run, bool traces = true);
+                                                    const replay::Replay& run);
 // The checks that judge every run, whatever checks its scenario names.
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run);
 

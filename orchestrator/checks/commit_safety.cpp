@@ -32,7 +32,7 @@ class CommitSafety final : public Check {
       by_leader(event, *advanced, run().node(event.node).configuration.in_log().latest());
     } else {
       ++by_followers_;
-      by_follower(event, *advanced);
+      if (run().offers(evidence::offer::kCauses)) by_follower(event, *advanced);
     }
   }
 

@@ -128,6 +128,9 @@ class ElectionSafety final : public Check {
   void elected(const evidence::NodeEvent& event, const evidence::RoleChanged& changed) {
     const auto [place, first] = leaders_.try_emplace(
         event.term, Leader{event.node, event.incarnation, event.at, event.where});
+    // A foreign kind need not name its voters, and its only voter may keep its term for ever.
+    const bool unexplained = changed.votes.empty() && !run().offers(evidence::offer::kCauses);
+    if (unexplained && place->second.node == event.node) return;
     if (!first) {
       const Leader& other = place->second;
       violated(fmt::format("{} In term {} both {} (incarnation {}) and {} (incarnation {}) became "

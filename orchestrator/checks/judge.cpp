@@ -39,10 +39,10 @@ class Judge::Impl final : public evidence::Observer {
 
   void on_fault(const evidence::FaultEvent& event) override {
     facts_.on_fault(event);
-    if (checks_.empty()) choose_checks();
     note_wipe(event);
     if (event.where.line == 1) choose_comparisons();
     replay_.on_fault(event);
+    if (checks_.empty()) choose_checks();
     notify_checks(&evidence::Observer::on_fault, event);
   }
   void on_operation(const evidence::Operation& event) override {
@@ -103,12 +103,14 @@ class Judge::Impl final : public evidence::Observer {
  private:
   void choose_checks() {
     const auto& started = facts_.started();
-    const bool traces = !started || started->offers_traces();
+    if (!replay_.offers(evidence::offer::kStore)) {  // the files have a format of their own
+      std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "files"; });
+    }
     auto checks = make_checks(
-        started && started->checks ? *started->checks : scenario::check_names(), replay_, traces);
+        started && started->checks ? *started->checks : scenario::check_names(), replay_);
     if (!checks) {
       unknown_check_ = checks.error();
-      checks = make_checks(scenario::check_names(), replay_, traces);
+      checks = make_checks(scenario::check_names(), replay_);
     }
     checks_ = *std::move(checks);
   }

@@ -70,6 +70,7 @@ class Linearizable final : public Check {
   }
 
   void settle(const replay::Horizon& horizon) override {
+    if (!run().offers(evidence::offer::kStore)) return;
     const std::size_t before = history_.operations.size();
     linearizability::settle(history_, horizon.index.value);
     settled_ += before - history_.operations.size();
@@ -82,7 +83,8 @@ class Linearizable final : public Check {
     if (history_.operations.empty()) return {{}, {}, false};
     linearizability::CheckOptions options;
     options.configurations = kConfigurations;
-    options.log_is_complete = ending.whole && run().committed().last_index() > raft::Index{};
+    options.log_is_complete = ending.whole && run().offers(evidence::offer::kStore) &&
+                              run().committed().last_index() > raft::Index{};
     const HistoryResult result = linearizability::check(history_, options);
 
     Conclusion conclusion =
@@ -149,7 +151,8 @@ class Linearizable final : public Check {
         event.op == node::OpKind::cas && !event.swapped ? Outcome::cas_failed : Outcome::ok;
     const bool sees = operation.kind == Kind::read || operation.outcome == Outcome::cas_failed;
     if (sees) operation.output = history_.values.intern(event.value);
-    if (place.effective == raft::Index{}) {
+    // Only the history judges a kind with its own store, whatever indexes it claims.
+    if (place.effective == raft::Index{} && run().offers(evidence::offer::kStore)) {
       operation.log_index = event.log_index.value_or(raft::Index{}).value;
     }
     operation.answer_line = event.where.line;

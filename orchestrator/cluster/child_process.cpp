@@ -135,7 +135,10 @@ ChildProcess::~ChildProcess() {
 }
 
 void ChildProcess::signal(int number) {
-  if (!exit_) ::kill(pid_, number);
+  if (exit_) return;
+  ::kill(pid_, number);
+  // The group has the program of a foreign kind. Its host passes other signals on.
+  if (number == SIGKILL || number == SIGSTOP || number == SIGCONT) ::kill(-pid_, number);
 }
 
 bool ChildProcess::is_paused() const {

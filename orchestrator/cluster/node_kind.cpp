@@ -3,6 +3,7 @@
 
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
+#include "orchestrator/scenario/kinds.h"
 #include "raft/random.h"
 
 namespace cluster {
@@ -34,29 +35,50 @@ node::ServerSettings server_settings(const scenario::Scenario& scenario, NodeId 
   return server;
 }
 
+node::Launch launch_of(const scenario::ClusterSpec& cluster, NodeId node) {
+  const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, node));
+  return {kind.speaks, kind.library.empty() ? kind.command : std::vector{kind.library},
+          cluster.nodes};
+}
+
 std::vector<std::string> node_command(const std::filesystem::path& binaries,
+                                      const scenario::ClusterSpec& cluster,
                                       const node::ServerSettings& settings,
                                       const Endpoints& endpoints,
                                       const evidence::RunFolder& folder) {
-  return {binaries / "squall-node",
-          "--node",
-          node::node_name(settings.raft.self),
-          "--incarnation",
-          std::to_string(settings.incarnation),
-          "--network",
-          endpoints.network,
-          "--control",
-          endpoints.control,
-          "--state",
-          folder.node_state(settings.raft.self),
-          "--log",
-          folder.node_log(settings.raft.self),
-          "--seed",
-          std::to_string(settings.seed),
-          "--cluster",
-          std::to_string(settings.cluster),
-          "--settings",
-          node::settings_text(settings)};
+  const NodeId self = settings.raft.self;
+  const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
+  std::vector<std::string> argv = kind.command;
+  if (kind.speaks != "squall") {
+    const node::Launch how = launch_of(cluster, self);
+    argv = scenario::default_kind().command;
+    argv.insert(argv.end(), {"--speaks", how.speaks, "--nodes", std::to_string(how.nodes), "--"});
+    argv.insert(argv.end(), how.words.begin(), how.words.end());
+  }
+  std::string peers;
+  for (NodeId peer{1}; peer.value <= cluster.nodes; ++peer) {
+    if (peer != self) peers += (peers.empty() ? "" : ",") + node::node_name(peer);
+  }
+  const std::pair<std::string_view, std::string> placeholders[] = {
+      {"{bin}", binaries},
+      {"{here}", kind.folder},
+      {"{name}", node::node_name(self)},
+      {"{peers}", peers},
+      {"{incarnation}", std::to_string(settings.incarnation)},
+      {"{network}", endpoints.network},
+      {"{control}", endpoints.control},
+      {"{state}", folder.node_state(self)},
+      {"{log}", folder.node_log(self)},
+      {"{seed}", std::to_string(settings.seed)},
+      {"{cluster}", std::to_string(settings.cluster)},
+      {"{settings}", node::settings_text(settings)}};
+  for (std::string& word : argv) {
+    for (const auto& [name, value] : placeholders) {
+      for (auto at = word.find(name); at != word.npos; at = word.find(name, at + value.size()))
+        word.replace(at, name.size(), value);
+    }
+  }
+  return argv;
 }
 
 std::vector<std::string> proxy_command(const std::filesystem::path& binaries,

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The node kind `squall-node`: how to start its processes, and the meaning of their exit codes.
+// How the nodes of a scenario are started, whatever their kind.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "node/server/server.h"
+#include "node/kind/launch.h"
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/scenario/scenario.h"
 
@@ -20,8 +20,12 @@ struct Endpoints {
   std::string control;  // of the orchestrator
 };
 
-// The command line of a squall-node. `binaries` is the folder that holds the program.
+// For the simulator.
+node::Launch launch_of(const scenario::ClusterSpec& cluster, NodeId node);
+// The command line of a node. squall-node, in the folder `binaries`, hosts libraries and Maelstrom
+// programs.
 std::vector<std::string> node_command(const std::filesystem::path& binaries,
+                                      const scenario::ClusterSpec& cluster,
                                       const node::ServerSettings& settings,
                                       const Endpoints& endpoints,
                                       const evidence::RunFolder& folder);

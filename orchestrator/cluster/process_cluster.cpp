@@ -69,7 +69,7 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
       proxy::NodeUp{static_cast<proxy::Address>(id.value),
                     static_cast<proxy::Incarnation>(incarnation), node::connection_id(settings)}});
   await("squall-proxy did not confirm a node", [&] { return confirmed_ >= up; });
-  node.process.emplace(node_command(binaries_, settings, endpoints_, folder_),
+  node.process.emplace(node_command(binaries_, scenario_.cluster, settings, endpoints_, folder_),
                        folder_.node_output(id));
 }
 

@@ -243,9 +243,10 @@ void SimulatedCluster::on_boot(const Boot& boot) {
   node::Output* output = nullptr;
   const bool booted = run_in_process(node, [&] {
     node::Recovered recovered = node.disk.open();
-    node.server.emplace(server_settings(scenario_, node.id, node.incarnation),
-                        std::move(recovered.restored),
-                        node::RecoveryNotes{recovered.wal_bytes, recovered.torn_bytes});
+    node.server = node::launch(launch_of(scenario_.cluster, node.id),
+                               server_settings(scenario_, node.id, node.incarnation),
+                               std::move(recovered.restored),
+                               node::RecoveryNotes{recovered.wal_bytes, recovered.torn_bytes});
     output = &node.server->start(node.clock(now_));
   });
   if (booted) perform(node, *output);
@@ -434,6 +435,12 @@ void SimulatedCluster::perform(Node& node, node::Output& output) {
     if (!encoded) return;
     send_to_peer(send, bytes);
   }
+  for (node::PeerBytes& frame : output.frames) {
+    const auto flight =
+        network_.enter(frame.envelope, proxy::kEnvelopeSize + frame.payload.size(), frame, now_);
+    schedule_network();
+    if (flight) hand_over(*flight, std::move(frame));
+  }
   for (node::FromNode& reply : output.replies) {
     if (messages_ == Messages::encoded) reply = serialize_round_trip(reply);
     send_reply(node, std::move(reply));
@@ -463,15 +470,21 @@ void SimulatedCluster::send_to_peer(node::Send& send, std::uint64_t bytes) {
 }
 
 void SimulatedCluster::hand_over(const proxy::Flight& flight, raft::Message&& message) {
+  hand_to_peer(flight, node::PeerMessage{flight.envelope, std::move(message)});
+}
+
+void SimulatedCluster::hand_over(const proxy::Flight& flight, node::PeerBytes&& message) {
+  hand_to_peer(flight, std::move(message));
+}
+
+void SimulatedCluster::hand_to_peer(const proxy::Flight& flight, node::Input&& message) {
   const proxy::Envelope& envelope = flight.envelope;
   const Node& receiver = node_at(node_of(envelope.dst));
   if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, now_);
   network_.delivered(flight);
   const Time arrival = network_.arrival(envelope, now_ + draw(kLinkLatency));
-  node::Input input = flight.damage == 0
-                          ? node::Input(node::PeerMessage{envelope, std::move(message)})
-                          : damaged(flight);
-  schedule(arrival, Arrival{receiver.id, receiver.incarnation, std::move(input)});
+  if (flight.damage != 0) message = damaged(flight);
+  schedule(arrival, Arrival{receiver.id, receiver.incarnation, std::move(message)});
 }
 
 void SimulatedCluster::hand_over(const proxy::Flight& flight, node::ToNode&& request) {

@@ -123,6 +123,8 @@ class SimulatedCluster : public Cluster {
 
   void send_to_peer(node::Send& send, std::uint64_t bytes);
   void hand_over(const proxy::Flight& flight, raft::Message&& message);
+  void hand_over(const proxy::Flight& flight, node::PeerBytes&& message);
+  void hand_to_peer(const proxy::Flight& flight, node::Input&& message);
   // A client's request reaches a node, or its answer the client.
   void hand_over(const proxy::Flight& flight, node::ToNode&& request);
   void hand_over(const proxy::Flight& flight, node::FromNode&& answer);

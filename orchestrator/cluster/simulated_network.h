@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/protocol/protocol.h"
+#include "node/server/server.h"
 #include "orchestrator/cluster/buffered_log.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/traffic.h"
@@ -18,7 +18,7 @@
 namespace cluster {
 
 // The contents of a message in the network: between nodes, from a client, or to one.
-using Carried = std::variant<raft::Message, node::ToNode, node::FromNode>;
+using Carried = std::variant<raft::Message, node::ToNode, node::FromNode, node::PeerBytes>;
 
 class SimulatedNetwork {
  public:

@@ -46,7 +46,7 @@ struct SimulatedNode {
   SimulatedDisk disk;
   std::uint32_t incarnation = 0;
   bool up = false;                     // from SimulatedCluster::start() until the process ends
-  std::optional<node::Server> server;  // from the end of the boot
+  std::unique_ptr<node::Node> server;  // from the end of the boot
   bool stop_asked = false;
   node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
   bool paused = false;

@@ -20,6 +20,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_size.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/wire/json.h"
 
@@ -224,11 +225,18 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   FinishedRun run;
   cluster::Interrupts interrupts;
   try {
+    for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+      const std::string why = scenario::why_unavailable(*kind, options.simulate);
+      if (!why.empty()) throw evidence::HarnessError(why);
+    }
     const std::string size = check_room(scenario, options.out);
     run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
     console.begin(scenario::in_real_time(scenario),
                   options.simulate ? "simulated" : "on processes");
     if (!size.empty()) console.prose(size);
+    if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
+      console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
+    }
     run_and_judge(scenario, options, console, run);
   } catch (const std::exception& error) {
     run.exit_code = kHarnessError;

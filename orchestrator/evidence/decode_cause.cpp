@@ -140,6 +140,7 @@ Cause read_cause(Fields& f) {
   if (kind == "timer") return TimerCause{};
   if (kind == "request") return RequestCause{};
   if (kind == "write") return WriteCause{f.number("write")};
+  if (kind == "opaque") return UnknownCause{};
   if (kind == "begin") return BeginCause{};
   f.fail(fmt::format("kind '{}' is not a cause", kind));
   return UnknownCause{};
@@ -150,6 +151,7 @@ Cause read_cause(PlainFields& f) {
   const std::string_view kind = f.view("kind");
   if (kind == "request") return RequestCause{};
   if (kind == "write") return WriteCause{f.number("write")};
+  if (kind == "opaque") return UnknownCause{};
   if (kind != "message") f.decline();
   MessageCause cause = read_message_id(f);
   const std::string_view type = f.view("type");

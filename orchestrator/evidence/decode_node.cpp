@@ -274,7 +274,8 @@ template <class Fields>
 void read_step(Fields& f, NodeEvent& event) {
   event.cause = UnknownCause{};
   event.before.reset();
-  if (f.has("cause")) {
+  const bool has_cause = f.has("cause");
+  if (has_cause) {
     f.object("cause", [&](Fields& cause) { event.cause = read_cause(cause); });
   }
   if (f.has("before")) {
@@ -285,7 +286,7 @@ void read_step(Fields& f, NodeEvent& event) {
   }
   auto* advanced = std::get_if<CommitAdvanced>(&event.detail);
   const bool caused = advanced || std::holds_alternative<ReadServed>(event.detail);
-  if (caused && is<UnknownCause>(event.cause)) f.fail("cause is missing");
+  if (caused && !has_cause) f.fail("cause is missing");
   if (advanced) advanced->leader_limit = commit_limit(event.cause);
 }
 

@@ -101,6 +101,9 @@ void write(JsonLine& line, const RunStarted& e) {
       .field("kind", e.kind)
       .field("run_again", e.run_again)
       .field("commit", e.commit);
+  if (e.offered) {
+    write_array(line, "offers", *e.offered, [](const std::string& name) { return name; });
+  }
   if (e.checks) {
     write_array(line, "checks", *e.checks, [](const std::string& name) { return name; });
   }
@@ -113,6 +116,7 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("kind")) e.kind = f.text("kind");
   if (f.has("run_again")) e.run_again = f.text("run_again");
   if (f.has("commit")) e.commit = f.text("commit");
+  if (f.has("offers")) e.offered = f.texts("offers");
   if (f.has("checks")) e.checks = f.texts("checks");
 }
 
@@ -377,6 +381,17 @@ std::vector<std::string_view> names_of_fault_events() {
   for (const auto& [name, reader] : readers())
     names.push_back(name);
   return names;
+}
+
+unsigned RunStarted::offers() const {
+  if (!offered) return kind.empty() || is_squall_node() ? offer::kAll : 0;
+  unsigned bits = 0;
+  unsigned bit = 1;
+  for (const char* word : {"roles", "applied", "commits", "causes", "store", "sessions"}) {
+    if (std::find(offered->begin(), offered->end(), word) != offered->end()) bits |= bit;
+    bit *= 2;
+  }
+  return bits;
 }
 
 }  // namespace evidence

@@ -30,20 +30,28 @@ struct Stalled {
 // ---- faults.jsonl ----
 // kName is the line's `event`.
 
+// The evidence that the nodes' kinds offer, as bits. docs/bring-your-own-raft.md explains them.
+namespace offer {
+inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, kStore = 16,
+                          kSessions = 32, kAll = 63;
+}
+
 struct RunStarted {
   static constexpr std::string_view kName = "run_started";
   std::string scenario;
   std::uint64_t seed = 0;
   std::string cluster;  // "processes" or "simulated"
   unsigned nodes = 0;
-  std::string run_again;                           // the command that repeats the run
-  std::string commit;                              // of the source that squall was built from
-  std::optional<std::vector<std::string>> checks;  // that judge the run; nullopt: all
-  std::string kind{};                              // of the nodes: "squall-node"; empty: unknown
+  std::string run_again;                              // the command that repeats the run
+  std::string commit;                                 // of the source that squall was built from
+  std::optional<std::vector<std::string>> checks;     // that judge the run; nullopt: all
+  std::string kind{};                                 // of the nodes: "squall-node"; empty: unknown
+  std::optional<std::vector<std::string>> offered{};  // nullopt: all for squall-node, else none
 
   bool is_squall_node() const { return kind == "squall-node"; }
-  // Whether the nodes log their transitions. Other kinds are judged by their clients' history.
-  bool offers_traces() const { return kind.empty() || is_squall_node(); }
+  unsigned offers() const;
+  // Whether the nodes log all their transitions, with their causes.
+  bool offers_traces() const { return (offers() & offer::kCauses) != 0; }
 };
 struct NodeStarted {
   static constexpr std::string_view kName = "node_started";

@@ -29,6 +29,9 @@ void Replay::on_operation(const evidence::Operation& operation) {
 }
 
 void Replay::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail)) {
+    offers_ = started->offers();
+  }
   course_.on_fault(event);
   lateness_.on_fault(event);
   end_.on_fault(event);

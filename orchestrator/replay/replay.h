@@ -59,6 +59,8 @@ class Replay final : public evidence::Observer {
   const Requests& requests() const { return requests_; }
   // The members of the latest configuration that any node knows to be committed.
   std::vector<raft::NodeId> members() const { return configuration_.members(); }
+  // Whether the nodes' kinds offer all of this evidence (evidence::offer).
+  bool offers(unsigned bits) const { return (offers_ & bits) == bits; }
   const Course& course() const { return course_; }
   const Lateness& lateness() const { return lateness_; }
   const RunEnd& end() const { return end_; }
@@ -76,6 +78,7 @@ class Replay final : public evidence::Observer {
   };
   std::uint64_t size_of_run() const { return committed_.last_index().value + requests_.ended(); }
 
+  unsigned offers_ = evidence::offer::kAll;
   LogTree tree_;
   ByNode<Node> nodes_;
   Node unknown_{tree_};  // a node without lines

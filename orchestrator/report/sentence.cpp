@@ -56,6 +56,10 @@ struct NodeSentence {
     return fmt::format("moves from term {} to term {}", e.from_term.value, event.term.value);
   }
   std::string operator()(const evidence::RoleChanged& e) const {
+    if (e.reason == "unreported") {  // by a node of another kind
+      return fmt::format("is {} in term {}", evidence::words(raft::name_of(event.role)),
+                         event.term.value);
+    }
     switch (event.role) {
       case raft::Role::leader:
         return fmt::format("becomes leader of term {} (votes {}), log up to {}", event.term.value,

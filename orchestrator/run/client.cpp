@@ -59,6 +59,9 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
     rest.give_up_after = give_up_at_ - now;
     return invoke(operation_, now, out, std::move(rest));
   }
+  if (!settings_.sessions && pending_attempts_ > 0 && operation_.kind != node::OpKind::get) {
+    return give_up(now, out);
+  }
   state_ = State::waiting;
   deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
   ++attempts_;
@@ -87,7 +90,9 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
   evidence::Operation end = event(Phase::ok, now);
   end.value = result->value;
   end.swapped = result->swapped;
-  end.log_index = reply.log_index;
+  // Kinds that report no entries have no index, and lin-kv's cas_ok has no value.
+  if (reply.log_index != raft::Index{}) end.log_index = reply.log_index;
+  if (end.swapped && end.value.empty()) end.value = operation_.expected;
   end.term = reply.term;
   end.node = from;
   out.history.push_back(std::move(end));
@@ -106,6 +111,7 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
   if (node::is_certain(error) && has_no_copy && pending_attempts_ > 0) --pending_attempts_;
   switch (error) {
     case Error::malformed:
+    case Error::mismatch:
     case Error::stale:
       give_up(now, out);  // every node would answer the same
       return;

@@ -21,6 +21,8 @@ struct ClientSettings {
   // The network may repeat requests and replies.
   bool through_proxy = false;
   std::uint64_t seed = 0;
+  // False: the nodes would execute a retry again, so a write that may have arrived is not repeated.
+  bool sessions = true;
 };
 
 // How a client treats one operation, if not as usual.
@@ -46,6 +48,8 @@ class Client {
   // When to call on_wake() if no reply arrives first. Nullopt while idle.
   std::optional<raft::Time> wake_at() const;
 
+  // The next operation goes to this node first.
+  void prefer(raft::NodeId node) { leader_ = node; }
   // Precondition: idle().
   void invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct = {});
   // Repeats the open request now, and asks only these nodes from now on. Precondition: !idle().

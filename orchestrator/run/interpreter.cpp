@@ -8,6 +8,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/describe.h"
+#include "orchestrator/scenario/kinds.h"
 
 namespace run {
 namespace {
@@ -34,7 +35,11 @@ void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
 Output Interpreter::start(raft::Time now) {
   context_.set_now(now);
   RunStarted started{scenario_.name,    scenario_.seed, origin_.cluster, scenario_.cluster.nodes,
-                     origin_.run_again, origin_.commit, std::nullopt,    "squall-node"};
+                     origin_.run_again, origin_.commit, std::nullopt,    {}};
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario_)) {
+    started.kind += (started.kind.empty() ? "" : ", ") + kind->name;
+    if (kind != &scenario::default_kind()) started.offered = scenario::offered_by(scenario_);
+  }
   if (!scenario_.checks.empty()) started.checks = scenario_.checks;
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {

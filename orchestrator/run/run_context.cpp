@@ -6,6 +6,7 @@
 
 #include "orchestrator/run/describe.h"
 #include "orchestrator/run/watched.h"
+#include "orchestrator/scenario/kinds.h"
 
 namespace run {
 namespace {
@@ -27,7 +28,8 @@ RunContext::RunContext(const scenario::Scenario& scenario)
       random_(seed_of(Stream::targets, scenario.seed)) {
   if (scenario.workload) {
     workload_.emplace(*scenario.workload, scenario.cluster.nodes,
-                      seed_of(Stream::clients, scenario.seed));
+                      seed_of(Stream::clients, scenario.seed),
+                      scenario::offers(scenario, "sessions"));
   }
 }
 

@@ -10,6 +10,7 @@
 #include "orchestrator/run/describe.h"
 #include "orchestrator/run/election_time.h"
 #include "orchestrator/run/running_step.h"
+#include "orchestrator/scenario/kinds.h"
 
 namespace run {
 namespace {
@@ -27,7 +28,8 @@ class Caller {
                  .request_timeout =
                      context.scenario().workload.value_or(scenario::WorkloadSpec{}).request_timeout,
                  .give_up_after = context.scenario().finish.timeout,
-                 .seed = context.scenario().seed}) {}
+                 .seed = context.scenario().seed,
+                 .sessions = scenario::offers(context.scenario(), "sessions")}) {}
 
   bool idle() const { return client_.idle(); }
   raft::Time wake_at() const { return client_.wake_at().value_or(raft::Time::max()); }
@@ -37,6 +39,7 @@ class Caller {
   void invoke(const node::Operation& operation, RunContext& context) {
     act(context, [&](ClientOutput& out) { client_.invoke(operation, context.now(), out); });
   }
+  void prefer(raft::NodeId node) { client_.prefer(node); }
   void wake(RunContext& context) {
     if (context.now() < wake_at()) return;
     act(context, [&](ClientOutput& out) { client_.on_wake(context.now(), out); });
@@ -67,7 +70,10 @@ class Caller {
 class RunningFinish final : public RunningStep {
  public:
   explicit RunningFinish(RunContext& context)
-      : probe_("probe", context), reader_("final", context) {
+      : probe_("probe", context),
+        reader_("final", context),
+        sees_entries_(scenario::offers(context.scenario(), "applied")),
+        sees_store_(scenario::offers(context.scenario(), "store")) {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
@@ -148,6 +154,11 @@ class RunningFinish final : public RunningStep {
         read_next_key(context);
         return;
       case Phase::converging:
+        if (!sees_entries_) {  // the check compares the answers to the reads
+          context.record(Converged{});
+          phase_ = Phase::over;
+          return;
+        }
         if (probe(context)) check_convergence(context);
         return;
       case Phase::over:
@@ -161,9 +172,10 @@ class RunningFinish final : public RunningStep {
   // never agree.
   bool probe(RunContext& context) {
     probe_.wake(context);
+    if (!sees_entries_ && probe_.ok()) return true;
     if (probe_.ok() && probe_.ok()->term > probed_) {
       probed_ = probe_.ok()->term;
-      probe_index_ = *probe_.ok()->log_index;
+      probe_index_ = probe_.ok()->log_index.value_or(raft::Index{});
       context.record(ProbeCommitted{probe_index_});
     }
     const auto& leaders = context.view().leaders();
@@ -181,24 +193,28 @@ class RunningFinish final : public RunningStep {
 
   // Reads the keys, so that the history shows whether each acknowledged write survived. A read
   // that was not answered is repeated. The time of an answered one does not count: the number of
-  // keys is the scenario's choice.
+  // keys is the scenario's choice. If squall cannot see the nodes' stores, it asks each node for
+  // each key, that of the probe too.
   void read_next_key(RunContext& context) {
     reader_.wake(context);
     if (!reader_.idle()) return;
     if (reader_.ok()) {
-      ++next_key_;
+      ++reads_;
       deadline_ += context.now() - read_at_;
       catching_up_.emplace(deadline_);
     }
     read_at_ = context.now();
-    const bool read_all = !context.workload() ||
-                          next_key_ == std::min(context.workload()->keys().size(), kMostFinalReads);
-    if (read_all) {
+    const std::size_t keys =
+        context.workload() ? std::min(context.workload()->keys().size(), kMostFinalReads) : 0;
+    const std::size_t nodes = sees_store_ ? 1 : context.view().size();
+    const std::size_t key = reads_ / nodes;
+    if (!sees_store_) reader_.prefer({reads_ % nodes + 1});
+    if (key == keys + (sees_store_ ? 0 : 1)) {
       phase_ = Phase::converging;
       return;
     }
     reader_.invoke({.kind = node::OpKind::get,
-                    .key = context.workload()->keys()[next_key_],
+                    .key = key < keys ? context.workload()->keys()[key] : "probe",
                     .value = {},
                     .expected = {}},
                    context);
@@ -254,11 +270,13 @@ class RunningFinish final : public RunningStep {
   raft::Time deadline_{};  // covers the probe and convergence
   Caller probe_;
   Caller reader_;
+  bool sees_entries_;
+  bool sees_store_;
   unsigned probes_ = 0;
   raft::Term probed_;  // the term of the last committed probe
   raft::Index probe_index_;
-  std::size_t next_key_ = 0;
-  raft::Time read_at_{};  // when the latest read began
+  std::size_t reads_ = 0;  // that were answered
+  raft::Time read_at_{};   // when the latest read began
   scenario::Condition converged_ = scenario::ConvergedCondition{};
   BoundCondition bound_;
   ConditionResult result_;

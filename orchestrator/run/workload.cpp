@@ -20,7 +20,8 @@ std::string padded(std::string id, std::size_t size) {
 
 }  // namespace
 
-Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed)
+Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
+                   bool sessions)
     : spec_(spec), random_(seed), appended_(spec.keys) {
   for (std::size_t i = 0; i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
@@ -33,7 +34,8 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                        .request_timeout = spec.request_timeout,
                        .give_up_after = spec.give_up_after,
                        .through_proxy = spec.through_proxy,
-                       .seed = random_.next()});
+                       .seed = random_.next(),
+                       .sessions = sessions});
   }
 }
 

@@ -29,7 +29,8 @@ struct Counts {
 
 class Workload {
  public:
-  Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed);
+  Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
+           bool sessions = true);
 
   // Clients start new operations from now on, until pause().
   void run(raft::Time now);

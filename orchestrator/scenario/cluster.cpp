@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -95,6 +96,7 @@ void limit_fields(Form& f, NodeSettings& s) {
 }
 
 void settings_fields(Form& f, NodeSettings& s) {
+  f.optional("kind", kind_value(s.kind));
   timer_fields(f, s.raft);
   extension_fields(f, s.raft);
   limit_fields(f, s);

@@ -13,8 +13,6 @@
 namespace scenario {
 namespace {
 
-using NodeKind = YamlNode::Kind;
-
 // Files that include each other many times must not fill the memory.
 constexpr std::size_t kMostAddedBytes = 64 << 20;
 
@@ -38,7 +36,7 @@ void replace_value(YamlNode& node, YamlNode value) {
 
 // Adds the keys that `map` lacks, down to `levels` of maps inside it.
 void add_defaults(YamlNode& map, const YamlNode& defaults, int levels) {
-  if (map.kind != NodeKind::map || defaults.kind != NodeKind::map) return;
+  if (map.kind != YamlNode::Kind::map || defaults.kind != YamlNode::Kind::map) return;
   for (const YamlNode& entry : defaults.children) {
     YamlNode* own = child_of(map, entry.key);
     if (own == nullptr) {
@@ -68,7 +66,7 @@ class Expander {
   explicit Expander(const std::string& file) : result_{.sources = {file}} {}
 
   Expansion run(YamlNode root, const Overrides& overrides) {
-    if (root.kind == NodeKind::map) {
+    if (root.kind == YamlNode::Kind::map) {
       include_defaults(root);
       YamlNode variables = variables_in(root, "variables");
       for (const std::string& text : overrides)
@@ -118,7 +116,7 @@ class Expander {
     }
   }
 
-  std::optional<YamlNode> load(const YamlNode& path, NodeKind kind) {
+  std::optional<YamlNode> load(const YamlNode& path, YamlNode::Kind kind) {
     if (added_bytes_ > kMostAddedBytes) return std::nullopt;
     const auto folder = std::filesystem::path(name_of_source(path.at.source)).parent_path();
     const std::string file = (folder / path.text).string();
@@ -126,7 +124,7 @@ class Expander {
     if (why.empty()) {
       std::optional<YamlNode> root = adopt(parse_yaml_file(file), file, path.at);
       if (!root || root->kind == kind) return root;
-      why = kind == NodeKind::map ? "it is not a map" : "it is not a list of steps";
+      why = kind == YamlNode::Kind::map ? "it is not a map" : "it is not a list of steps";
     }
     fail(path.at, fmt::format("cannot include '{}': {}", shown(path.text), why));
     return std::nullopt;
@@ -134,7 +132,7 @@ class Expander {
 
   void include_defaults(YamlNode& root) {
     const std::optional<YamlNode> path = take_child(root, "include");
-    std::optional<YamlNode> defaults = path ? load(*path, NodeKind::map) : std::nullopt;
+    std::optional<YamlNode> defaults = path ? load(*path, YamlNode::Kind::map) : std::nullopt;
     if (!defaults) return;
     include_defaults(*defaults);
     add_defaults(root, *defaults, 1);
@@ -142,9 +140,9 @@ class Expander {
 
   YamlNode variables_in(YamlNode& map, std::string_view key) {
     const std::optional<YamlNode> given = take_child(map, key);
-    if (given && given->kind == NodeKind::map) return *given;
+    if (given && given->kind == YamlNode::Kind::map) return *given;
     if (given) fail(given->at, "expected a map from names to values");
-    return {.kind = NodeKind::map};
+    return {.kind = YamlNode::Kind::map};
   }
 
   void override_with(const std::string& text, YamlNode& root, YamlNode& variables) {
@@ -158,12 +156,12 @@ class Expander {
     YamlNode* place = variables.find(text.substr(0, sign)) != nullptr ? &variables : &root;
     for (std::size_t from = 0; from <= sign;) {
       const std::string key = text.substr(from, std::min(text.find('.', from), sign) - from);
-      if (place->kind != NodeKind::map) {
+      if (place->kind != YamlNode::Kind::map) {
         return fail(value->at, fmt::format("'{}' is not a map", shown(place->key)));
       }
       if (place->find(key) == nullptr) {
         place->children.push_back(
-            {.kind = NodeKind::map, .at = value->at, .key = key, .key_at = value->at});
+            {.kind = YamlNode::Kind::map, .at = value->at, .key = key, .key_at = value->at});
       }
       place = child_of(*place, key);
       from += key.size() + 1;
@@ -173,7 +171,7 @@ class Expander {
 
   void substitute(YamlNode& node, const YamlNode& variables, std::size_t depth) {
     if (depth > kMaxDepth) return fail(node.at, "includes and variables are nested too deeply");
-    if (node.kind == NodeKind::scalar && !node.quoted && node.text.starts_with('$')) {
+    if (node.kind == YamlNode::Kind::scalar && !node.quoted && node.text.starts_with('$')) {
       const YamlNode* value = variables.find(node.text.substr(1));
       if (value == nullptr) return fail_unknown(node, variables);
       if (!has_room_for(*value, node.at)) return;
@@ -199,7 +197,7 @@ class Expander {
     YamlNode variables = variables_in(step, "with");
     add_defaults(variables, outer, 0);
     YamlNode& path = *child_of(step, "include");
-    std::optional<YamlNode> steps = load(path, NodeKind::sequence);
+    std::optional<YamlNode> steps = load(path, YamlNode::Kind::sequence);
     if (!steps) return;
     substitute(*steps, variables, depth + 1);
     replace_value(path, *std::move(steps));

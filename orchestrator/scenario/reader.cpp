@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
 
 namespace scenario {
@@ -37,6 +38,7 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   // After a syntax error the rest of the file is unknown, and keys would wrongly be reported as
   // missing.
   if (document.complete) scenario_value(scenario).read(document.root, reading);
+  if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
   if (reading.errors.empty()) return scenario;
   for (Error& error : reading.errors) {
     if (error.at.source != 0) error.file = whole.sources[static_cast<std::size_t>(error.at.source)];

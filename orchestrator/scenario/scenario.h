@@ -15,6 +15,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
+#include "orchestrator/scenario/kind.h"
 #include "orchestrator/scenario/target.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"
@@ -28,6 +29,7 @@ struct NodeSettings {
   raft::Settings raft = raft::default_profile({});
   // A node takes a snapshot after this many applied entries; 0: never.
   std::uint64_t snapshot_threshold = 10'000;
+  std::optional<NodeKind> kind{};  // without one: squall-node
   friend bool operator==(const NodeSettings&, const NodeSettings&) = default;
 };
 

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
 
 namespace scenario {
@@ -113,7 +114,9 @@ class Printer {
 
 YamlNode tree_of(const Scenario& scenario) {
   Scenario copy = scenario;  // Values bind to mutable fields
-  return *scenario_value(copy).write();
+  YamlNode file = *scenario_value(copy).write();
+  drop_unknown_settings(file, scenario);
+  return file;
 }
 
 }  // namespace

@@ -293,6 +293,8 @@ const std::vector<Allowance>& allowances() {
 const std::vector<std::string_view>& shells() {
   static const std::vector<std::string_view> all = {
       "node/disk_thread.",
+      "node/kind/library.cpp",
+      "node/kind/program.",
       "node/loop.",
       "node/main.cpp",
       "node/storage/posix_file.",
@@ -320,6 +322,7 @@ const std::vector<std::string_view>& shells() {
       "orchestrator/report/terminal.cpp",
       "orchestrator/scenario/expand.cpp",
       "orchestrator/scenario/files.cpp",
+      "orchestrator/scenario/kind_files.cpp",
       "orchestrator/scenario/yaml_tree.cpp",
       "proxy/connections.",
       "proxy/edge/",

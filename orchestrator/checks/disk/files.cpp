@@ -35,6 +35,8 @@ class Files final : public Check {
         rules_(*make_checks({"election_safety", "log_matching", "state_machine_safety"}, replay_)) {
   }
 
+  void on_fault(const evidence::FaultEvent& event) override { replay_.on_fault(event); }
+
   void on_node(const evidence::NodeEvent& event) override {
     feed_rules(event);
     Server& server = servers_[event.node];

@@ -45,8 +45,9 @@ TEST(NodeKind, nodes_have_their_own_settings_and_a_common_configuration) {
 TEST(NodeKind, the_command_line_carries_all_settings) {
   const Scenario scenario = random_scenario(3);
   const node::ServerSettings settings = cluster::server_settings(scenario, raft::NodeId{1}, 2);
-  const std::vector<std::string> argv = cluster::node_command(
-      "/bin", settings, {"ipc://network", "ipc://control"}, evidence::RunFolder{"/run"});
+  const std::vector<std::string> argv =
+      cluster::node_command("/bin", scenario.cluster, settings, {"ipc://network", "ipc://control"},
+                            evidence::RunFolder{"/run"});
   const auto option = std::find(argv.begin(), argv.end(), "--settings");
   ASSERT_LT(option + 1, argv.end());
   auto read = node::read_settings(*(option + 1), {});

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a node that squall adds to every foreign kind: it talks to the orchestrator, puts the
+// kind's messages into envelopes, and writes the kind's reports as evidence.
+#pragma once
+
+#include <span>
+
+#include "node/kind/squall_kind.h"
+#include "node/server/server.h"
+
+namespace node {
+
+class Host : public Node {
+ public:
+  Output& start(Instant now) final;
+  Output& step(Instant now, Input&& input) final;
+
+ protected:
+  Host(const ServerSettings& settings, std::uint64_t nodes);
+
+  // An entry of the log, with the chained digest up to it.
+  struct Position {
+    raft::Index index{};
+    raft::Term term{};
+    std::uint64_t digest = 0;
+  };
+  struct AppliedEntry {
+    Position position;
+    std::string name;           // of the client, or the type of the entry
+    std::uint64_t request = 0;  // 0: no client's command
+    Effect effect = Effect::effective;
+  };
+
+  virtual void on_start() = 0;  // calls log_recovered() and, now or later, report_ready()
+  virtual void on_go() = 0;
+  virtual void on_wake() = 0;
+  virtual void on_message(const squall_message& message) = 0;
+  virtual void on_requests(std::vector<ClientRequest>& requests) = 0;
+  virtual void on_written(raft::WriteId /*up_to*/) {}
+  virtual void on_change(const ChangeMembers& change);
+  virtual void on_transfer(const TransferLeadership& transfer);
+  virtual void on_step_end() {}
+  virtual const Store* store() const { return nullptr; }  // null if the kind has its own
+
+  // Throws the error that ends the run with exit code 3.
+  [[noreturn]] static void broke_contract(const std::string& how);
+  raft::NodeId checked_node(std::uint64_t number, std::string_view use) const;
+  PeerBytes addressed(const squall_message& message);
+  ClientReply error_reply(std::string client, std::uint64_t request, ClientError error) const;
+  void report_ready();
+  // Without a store, the applied entries stand for the state.
+  std::uint64_t state_digest() const { return store() ? store()->state_digest() : ~status_.digest; }
+
+  // host_evidence.cpp
+  template <class... Parts>
+  proxy::JsonLine line(std::string_view event, const Parts&... sentence) {
+    log_applied();
+    return evidence_.line(event, evidence_.sentence(sentence...), status_.term, status_.role);
+  }
+  void end_with_cause(proxy::JsonLine& text);
+  static void add_position(proxy::JsonLine& text, const Position& position);
+  static void add_fields(proxy::JsonLine& text, std::string_view object);
+  void log_recovered(const Position& last, const Position& snapshot, RecoveryNotes notes);
+  void log_role(raft::Role role, raft::Term term, const Position& last, const char* details);
+  void log_commit(const Position& position, std::span<const squall_match> match);
+  void log_stall(raft::Duration late);
+  // Entries that are applied in a row share one line, which log_applied() writes.
+  AppliedEntry& note_applied(raft::Index index, const raft::Entry& entry);
+  void log_applied();
+
+  const ServerSettings settings_;
+  const std::uint64_t nodes_;
+  Evidence evidence_;
+  Status status_;
+  raft::NodeId voted_for_;
+  Cause cause_;                 // of the current step
+  raft::HardState before_;      // the current step
+  std::string message_fields_;  // of the received message, if the kind has reported them
+  std::optional<std::uint64_t> checkpoint_;  // the state digest for the next `applied` line
+  std::optional<raft::Time> kind_wake_at_;
+  Instant now_{};
+  Output out_;
+
+ private:
+  void handle(PeerBytes& input);
+  void handle(PeerMessage& input);
+  void handle(DamagedFrame& input);
+  void handle(Requests& input);
+  void handle(Control& input);
+  void handle(Written& input);
+  void handle(Wake& input);
+  void stop();
+  void begin_step(Instant now);
+  Output& finish_step();
+  void report_status();
+
+  bool going_ = false;  // Go has arrived
+  std::vector<AppliedEntry> applied_;
+  proxy::MessageId last_message_id_ = 0;
+  std::uint64_t damaged_frames_ = 0;
+  Status reported_;
+  bool reports_at_once_ = false;
+  raft::Time status_due_{};
+};
+
+}  // namespace node

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// A foreign program with pipes to its stdin and stdout. Neither the program nor a process that it
+// starts outlives this one: a keeper process stands between them, adopts the program's orphans, and
+// kills them all when the program or this process ends.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <sys/types.h>
+
+#include "proxy/edge/descriptor.h"
+
+namespace node {
+
+class Program {
+ public:
+  // Runs `command` in `folder`, once the previous program there has ended. The program joins the
+  // process group of the caller and shares its stderr. Call it before the process starts threads.
+  Program(const std::vector<std::string>& command, const std::string& folder);
+  // Sends SIGTERM, and SIGKILL a second later.
+  ~Program();
+
+  // Readable when exchange() has something to do.
+  int descriptor() const { return events_.get(); }
+  // Never blocks. Drops the line if 64 MiB wait that the program has not read.
+  void send(std::string_view line);
+  // Writes waiting input, and appends a part of the program's output to `output`.
+  void exchange(std::string& output);
+
+  struct End {
+    int exit_code = -1;  // -1: by a signal
+    int signal = 0;
+    std::string last_line{};  // of its stderr
+  };
+  // Set once exchange() has read all output of a program that has ended.
+  const std::optional<End>& end() const { return end_; }
+
+ private:
+  void flush();
+
+  pid_t keeper_ = 0;
+  proxy::Descriptor input_;
+  proxy::Descriptor output_;
+  proxy::Descriptor events_;
+  off_t errors_from_ = 0;  // the size of stderr at the start
+  std::string unsent_;
+  std::optional<End> end_;
+};
+
+}  // namespace node

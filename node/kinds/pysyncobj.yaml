@@ -1,0 +1,7 @@
+name: pysyncobj
+description: PySyncObj, a Raft library in Python, with its journal on disk
+speaks: maelstrom
+command: [/usr/bin/python3, "{here}/pysyncobj_node.py"]
+package: python3-pysyncobj
+settings: [election_timeout, heartbeat_interval]
+evidence: [roles]

@@ -1,0 +1,8 @@
+name: squall-raft
+description: squall's own Raft behind the C interface
+speaks: log
+library: builtin
+messages: squall
+settings: [all]
+serves: [members, transfer, message_types, log_indexes, terms]
+evidence: [roles, applied, commits, causes]

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+// A value that a client reads names the writes that made it, since written values are unique:
+// "c1.4c2.7 " is the put c1.4 and the append c2.7. A value that several operations wrote, or none,
+// is left to the check `linearizable`.
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/clients/from_clients.h"
+#include "orchestrator/evidence/describe.h"
+
+namespace checks::from_clients {
+namespace {
+
+// The client that reads every key after the last step.
+constexpr std::string_view kFinalReader = "final";
+
+class ByValues : public Check {
+ public:
+  void on_operation(const evidence::Operation& event) final {
+    using Phase = evidence::Operation::Phase;
+    Key& key = keys_[event.key];
+    ++now_;
+    if (event.op == node::OpKind::get) {
+      if (event.phase == Phase::invoke) open_[event.client] = key.newest;
+      if (event.phase == Phase::ok)
+        on_read(event, writes_in(key, event.value), open_[event.client]);
+    } else if (event.phase == Phase::invoke) {
+      invoked(key, event);
+    } else if (Write* write = open_[event.client]; write != nullptr && event.phase != Phase::info) {
+      write->where = event.where;
+      write->failed =
+          event.phase == Phase::fail || (event.op == node::OpKind::cas && !event.swapped);
+      if (write->failed) return;
+      write->acknowledged = now_;
+      write->node = event.node;
+      if (key.newest == nullptr || key.newest->invoked < write->invoked) key.newest = write;
+    }
+  }
+
+ protected:
+  static constexpr std::uint64_t kNever = UINT64_MAX;
+  // Times count the lines of the history.
+  struct Write {
+    std::string name;
+    std::uint64_t invoked = 0;
+    std::uint64_t acknowledged = kNever;
+    bool appends = false;
+    bool failed = false;
+    raft::NodeId node{};
+    evidence::Where where{};
+  };
+  using Writes = std::vector<const Write*>;
+
+  // `writes` made the value, the last one first. Of the writes that were acknowledged before the
+  // read began, `newest` began last.
+  virtual void on_read(const evidence::Operation& read, const Writes& writes,
+                       const Write* newest) = 0;
+
+  Conclusion judged_reads() const {
+    if (reads_ == 0) return {{}, {}, false};
+    return having_seen(fmt::format("{} judged by value", evidence::count(reads_, "read")));
+  }
+  std::uint64_t reads_ = 0;
+
+ private:
+  struct Key {
+    std::map<std::string, Write, std::less<>> by_value{{"", Write{"no write", 0, 0}}};
+    std::set<std::size_t> appended_sizes;
+    Write* newest = nullptr;
+    bool ambiguous = false;
+  };
+
+  void invoked(Key& key, const evidence::Operation& event) {
+    const bool appends = event.op == node::OpKind::append;
+    const auto [place, is_new] = key.by_value.try_emplace(
+        event.value,
+        Write{evidence::request_name(event.client, event.request), now_, kNever, appends});
+    key.ambiguous = key.ambiguous || !is_new;
+    if (appends) key.appended_sizes.insert(event.value.size());
+    place->second.where = event.where;
+    open_[event.client] = &place->second;
+  }
+
+  // Stops where not exactly one write fits.
+  static Writes writes_in(const Key& key, std::string_view value) {
+    Writes writes;
+    while (!key.ambiguous && (writes.empty() || writes.back()->appends)) {
+      std::vector<std::pair<const Write*, std::size_t>> fitting;
+      const auto look = [&](std::size_t size, bool appends) {
+        const auto found = key.by_value.find(value.substr(value.size() - size));
+        if (found != key.by_value.end() && found->second.appends == appends)
+          fitting.emplace_back(&found->second, size);
+      };
+      look(value.size(), false);
+      for (const std::size_t size : key.appended_sizes)
+        if (size <= value.size()) look(size, true);
+      if (fitting.size() != 1) break;
+      writes.push_back(fitting[0].first);
+      value.remove_suffix(fitting[0].second);
+    }
+    return writes;
+  }
+
+  std::uint64_t now_ = 0;
+  std::map<std::string, Key> keys_;
+  std::map<std::string, Write*> open_;  // by client: its write, or `newest` for its read
+};
+
+// A read misses a write. During the run the read is stale; at its end the write is lost.
+class NothingMissed final : public ByValues {
+ public:
+  NothingMissed(const char* rule, bool at_the_end) : rule_(rule), at_the_end_(at_the_end) {}
+
+ private:
+  void on_read(const evidence::Operation& read, const Writes& writes,
+               const Write* newest) override {
+    if ((read.client == kFinalReader) != at_the_end_ || writes.empty()) return;
+    ++reads_;
+    const Write& seen = *writes.front();
+    if (newest == nullptr || seen.acknowledged > newest->invoked) return;
+    violated(
+        fmt::format("{} {} acknowledged the write {} to {}. Later {} answered the read {} with {}.",
+                    rule_, node::node_name(newest->node), newest->name, read.key,
+                    node::node_name(read.node), evidence::request_name(read.client, read.request),
+                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name),
+        {read.where, newest->where, seen.where});
+  }
+  Conclusion conclude(const Ending&) override { return judged_reads(); }
+
+  const char* rule_;
+  bool at_the_end_;
+};
+
+class OnceInValues final : public ByValues {
+  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
+    if (!writes.empty()) ++reads_;
+    std::set<const Write*> seen;
+    for (const Write* write : writes) {
+      if (seen.insert(write).second && !write->failed) continue;
+      violated(
+          fmt::format(
+              "Exactly once (section 8): a command takes effect at most once, and a "
+              "failed one never. {} answered a read of {} with a value that has the write {}{}.",
+              node::node_name(read.node), read.key, write->name,
+              write->failed ? ", which had failed" : " twice"),
+          {read.where, write->where});
+    }
+  }
+  Conclusion conclude(const Ending&) override { return judged_reads(); }
+};
+
+class SameEverywhere final : public ByValues {
+  static constexpr const char* kRule =
+      "Convergence: after the faults, the cluster takes writes and all nodes give the same "
+      "answers.";
+
+  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
+    if (read.client != kFinalReader) return;
+    ++reads_;
+    answering_.insert(read.node);
+    const evidence::Operation before = std::exchange(last_, read);
+    // A write without an answer may take effect between two reads.
+    if (before.key != read.key || before.value == read.value || writes.empty() ||
+        writes[0]->acknowledged == kNever)
+      return;
+    violated(fmt::format("{} For {}, {} answered '{}' and {} answered '{}'.", kRule, read.key,
+                         node::node_name(before.node), before.value.substr(0, 40),
+                         node::node_name(read.node), read.value.substr(0, 40)),
+             {read.where, before.where});
+  }
+
+  Conclusion conclude(const Ending&) override {
+    const replay::RunEnd& end = run().end();
+    if (end.convergence_not_wanted()) return {{}, {}, false};
+    if (end.converged()) {
+      return having_seen(fmt::format("{}, answered by {}", evidence::count(reads_, "final read"),
+                                     evidence::count(answering_.size(), "node")));
+    }
+    if (!end.not_converged()) return cannot_tell("the run ended before the nodes converged");
+    const std::string message = fmt::format("{} But {}.", kRule, end.not_converged()->observed);
+    const std::string late = run().lateness().worst_stall_at(end.at());
+    if (!late.empty())
+      return cannot_tell(fmt::format("{} The reason may be that {}.", message, late));
+    violated(message, {end.where()});
+    return {};
+  }
+
+  evidence::Operation last_;
+  std::set<raft::NodeId> answering_;
+};
+
+}  // namespace
+
+std::unique_ptr<Check> acknowledged_writes_survive() {
+  return std::make_unique<NothingMissed>(
+      "Durability (section 5.3): an acknowledged write is never lost.", true);
+}
+
+std::unique_ptr<Check> no_stale_read() {
+  return std::make_unique<NothingMissed>(
+      "Read-only operations (section 8): reads must not return stale data.", false);
+}
+
+std::unique_ptr<Check> exactly_once() {
+  return std::make_unique<OnceInValues>();
+}
+
+std::unique_ptr<Check> convergence() {
+  return std::make_unique<SameEverywhere>();
+}
+
+}  // namespace checks::from_clients

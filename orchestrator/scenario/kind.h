@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// A node kind is the implementation under test, as its YAML file describes it.
+// docs/bring-your-own-raft.md explains the keys.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace scenario {
+
+struct NodeKind {
+  using Words = std::vector<std::string>;
+
+  std::string source{};  // as a scenario names it: a shipped kind's name, or an absolute path
+  std::string folder{};  // of its file
+  std::string name{};
+  std::string description{};
+  std::string speaks{};
+  std::string library{};  // an absolute path, or "builtin"
+  Words command{};        // with placeholders
+  std::string package{};
+  std::string messages{};
+  Words settings{};
+  Words ignores{};
+  Words operations{};
+  Words serves{};
+  Words evidence{};
+  bool sessions = false;
+
+  // Whether squall's own key-value store runs on top of the kind's log.
+  bool has_store() const { return speaks == "squall" || speaks == "log"; }
+  friend bool operator==(const NodeKind&, const NodeKind&) = default;
+};
+
+}  // namespace scenario

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "default_kind.h"
+#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+constexpr std::size_t kLongestKindText = 4096;
+
+bool is_present(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(path, ignored);
+}
+
+Value some_of(NodeKind::Words& field, const std::vector<std::string_view>& words) {
+  return list<std::string>(field, "words", [words](std::string& one) { return word(one, words); });
+}
+
+void start_fields(Form& f, NodeKind& k) {
+  f.required("speaks", word(k.speaks, {"log", "server", "maelstrom", "squall"}));
+  f.optional("library", text(k.library, kLongestKindText));
+  f.optional("command", list<std::string>(k.command, "texts", [](std::string& one) {
+               return text(one, kLongestKindText);
+             }));
+  const bool is_library = k.speaks == "log" || k.speaks == "server";
+  f.check(k.speaks.empty() || (f.has("library") == is_library && f.has("command") != is_library),
+          {"speaks", "library", "command"},
+          fmt::format("speaks: {} needs {}", k.speaks,
+                      is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
+  f.optional("package", text(k.package, kLongestKindText));
+}
+
+void evidence_fields(Form& f, NodeKind& k) {
+  if (k.has_store()) k.evidence = {"applied"};
+  f.optional("evidence", some_of(k.evidence, {"roles", "applied", "commits", "causes"}));
+  const auto has = [&](const char* one) {
+    return std::count(k.evidence.begin(), k.evidence.end(), one) > 0;
+  };
+  f.check(!k.has_store() || has("applied"), {"evidence"}, "a log kind always offers 'applied'");
+  f.check(k.has_store() || !has("commits"), {"evidence"}, "only a log kind can offer 'commits'");
+  f.check(has("roles") || !has("commits"), {"evidence"}, "'commits' needs 'roles'");
+  f.check(has("roles") || !has("applied") || k.has_store(), {"evidence"},
+          "'applied' needs 'roles'");
+  f.check(has("commits") || !has("causes"), {"evidence"}, "'causes' needs 'commits'");
+}
+
+void kind_fields(Form& f, NodeKind& k) {
+  f.required("name", text(k.name, 100));
+  f.optional("description", text(k.description, kLongestKindText));
+  start_fields(f, k);
+  k.messages = k.name;
+  f.optional("messages", text(k.messages, 100));
+  const std::vector<std::string> keys = kind_settings();
+  std::vector<std::string_view> settings(keys.begin(), keys.end());
+  settings.emplace_back("all");
+  f.optional("settings", some_of(k.settings, settings));
+  f.optional("ignores", some_of(k.ignores, settings));
+  k.operations = {"read", "put", "cas"};
+  if (k.speaks != "maelstrom") k.operations.emplace_back("append");
+  const NodeKind::Words possible = k.operations;
+  f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
+  for (const char* needed : {"read", "put"}) {
+    f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
+            fmt::format("every kind needs '{}': a run ends with it", needed));
+  }
+  k.sessions = k.has_store();
+  f.optional("sessions", flag(k.sessions));
+  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms"};
+  if (k.speaks != "maelstrom") servable.insert(servable.end(), {"members", "transfer"});
+  f.optional("serves", some_of(k.serves, servable));
+  evidence_fields(f, k);
+}
+
+std::variant<NodeKind, Errors> read_kind(Document document, const std::string& source,
+                                         const std::filesystem::path& path) {
+  Reading reading{.file = path.string(), .errors = std::move(document.errors)};
+  NodeKind kind{.source = source, .folder = path.parent_path().string()};
+  if (document.complete) {
+    map("the kind", [&](Form& f) { kind_fields(f, kind); }).read(document.root, reading);
+  }
+  if (!reading.errors.empty()) return std::move(reading.errors);
+  if (!kind.library.empty() && kind.library != "builtin")
+    kind.library = path.parent_path() / kind.library;
+  return kind;
+}
+
+}  // namespace
+
+std::vector<std::string> kind_settings() {
+  ClusterSpec any;
+  Listing listing;
+  cluster_value(any).list(listing);
+  const std::set<std::string_view> of_every_kind{"nodes", "profile", "kind", "node_settings"};
+  std::vector<std::string> keys;
+  for (const Word& one : listing.words) {
+    if (one.map == "cluster" && !of_every_kind.contains(one.key)) keys.push_back(one.key);
+  }
+  return keys;
+}
+
+const NodeKind& default_kind() {
+  static const NodeKind kind =
+      std::get<NodeKind>(read_kind(parse_yaml(kDefaultKindFile, ""), "squall-node", {}));
+  return kind;
+}
+
+std::filesystem::path shipped_folder() {
+  return std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
+         "lib/squall/kinds";
+}
+
+std::vector<std::string> shipped_kinds() {
+  std::set<std::string> names{default_kind().name};
+  std::error_code ignored;
+  for (const auto& file : std::filesystem::directory_iterator(shipped_folder(), ignored)) {
+    if (file.path().extension() == ".yaml") names.insert(file.path().stem());
+  }
+  return {names.begin(), names.end()};
+}
+
+std::variant<NodeKind, Errors> find_kind(const std::string& source,
+                                         const std::filesystem::path& beside) {
+  if (source == default_kind().name) return default_kind();
+  const bool is_name = source.find_first_of("/.") == source.npos;
+  std::filesystem::path path = is_name ? shipped_folder() / (source + ".yaml") : beside / source;
+  if (!is_name && !is_present(path)) path = source;
+  if (is_present(path)) {
+    path = std::filesystem::absolute(path).lexically_normal();
+    return read_kind(parse_yaml_file(path.string()), is_name ? source : path.string(), path);
+  }
+  const std::vector<std::string> names = shipped_kinds();
+  std::string hint = did_you_mean(source, {names.begin(), names.end()});
+  if (hint.empty()) hint = fmt::format("; use a YAML file or one of {}", fmt::join(names, ", "));
+  return Errors{{{}, {}, fmt::format("there is no kind '{}'{}", source, hint)}};
+}
+
+std::string why_unavailable(const NodeKind& kind, bool simulated) {
+  if (simulated && kind.library.empty() && kind != default_kind()) {
+    return fmt::format("the kind {} is a program, and only libraries run in the simulator",
+                       kind.name);
+  }
+  if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
+  return fmt::format("the kind {} needs {}{}", kind.name, kind.library,
+                     kind.package.empty() ? ", which does not exist"
+                                          : ": install " + kind.package + " and build again");
+}
+
+Value kind_value(std::optional<NodeKind>& field) {
+  Value value{.expected = "the name or the file of a kind"};
+  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::scalar) return reading.refuse(node, expected);
+    auto found = find_kind(node.text, std::filesystem::path(reading.file).parent_path());
+    if (const NodeKind* kind = std::get_if<NodeKind>(&found)) {
+      field = *kind == default_kind() ? std::nullopt : std::optional(*kind);
+      return;
+    }
+    for (const Error& error : std::get<Errors>(found))
+      reading.errors.push_back(error.file.empty() ? Error{reading.file, node.at, error.message}
+                                                  : error);
+  };
+  value.write = [&field] {
+    return YamlNode{.kind = YamlNode::Kind::scalar,
+                    .text = field ? field->source : "squall-node",
+                    .quoted = true};
+  };
+  value.sample = [](Sampler& sampler) { return sampler.word({"squall-node"}); };
+  return value;
+}
+
+}  // namespace scenario

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/writer.h"
+
+namespace scenario {
+namespace {
+
+bool lists(const NodeKind::Words& words, std::string_view one) {
+  return std::any_of(words.begin(), words.end(),
+                     [&](const std::string& w) { return w == one || w == "all"; });
+}
+
+// Something that some kinds lack, and the words of steps and workloads that need it. A word is a
+// key, "key.key" for a key inside another, "key=value", or "=value" under any key.
+struct KindNeed {
+  bool (*met)(const NodeKind&);
+  std::string_view lack;  // completes "the kind libraft ..."
+  std::vector<std::string_view> words;
+};
+
+const std::vector<KindNeed>& kind_needs() {
+  static const std::vector<KindNeed> all = {
+      {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "roles"); },
+       "reports no roles",
+       {"=leader", "=follower", "=followers", "=old_leader", "shape=primaries", "leader", "terms",
+        "role", "term_changed", "term_unchanged", "election_duration", "transfer"}},
+      {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
+       "reports no applied entries",
+       {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
+        "is=accepted"}},
+      {[](const NodeKind& k) { return k.has_store(); },
+       "keeps its log and its store to itself",
+       {"entry", "snapshot", "vote", "last_index", "last_term", "log_entries", "log_bytes",
+        "state_bytes", "snapshot_bytes", "value.key", "errors"}},
+      {[](const NodeKind& k) { return lists(k.evidence, "causes"); },
+       "does not report every event",
+       {"event"}},
+      {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
+       "is a program with its own clock",
+       {"fault=clock", "fault=freeze_timers", "elect"}},
+      {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
+       "speaks lin-kv, where a failed cas returns no value",
+       {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
+      {[](const NodeKind& k) { return lists(k.serves, "members"); },
+       "does not change its members",
+       {"add", "add_learner", "promote", "demote", "remove"}},
+      {[](const NodeKind& k) { return lists(k.serves, "transfer"); },
+       "does not transfer leadership",
+       {"transfer"}},
+      {[](const NodeKind& k) { return lists(k.serves, "message_types"); },
+       "does not label its messages",
+       {"messages", "bytes.type", "entries"}},
+      {[](const NodeKind& k) { return lists(k.serves, "log_indexes"); },
+       "numbers its entries in its own way",
+       {"log_index", "applied_index", "commit_index", "last_index"}},
+      {[](const NodeKind& k) { return lists(k.serves, "terms"); },
+       "numbers its terms in its own way",
+       {"term", "term_at_most", "current_term", "last_term"}},
+      {[](const NodeKind& k) { return lists(k.settings, "pre_vote"); },
+       "has no PreVote",
+       {"=pre_vote"}},
+      {[](const NodeKind& k) { return lists(k.settings, "reads") || !k.has_store(); },
+       "reads through the log",
+       {"reads_from=any", "=read_index", "=unconfirmed"}},
+      {[](const NodeKind& k) { return k.sessions; },
+       "has no sessions, so it would execute a repeated request twice",
+       {"through_proxy=true", "resend"}},
+      {[](const NodeKind& k) { return lists(k.operations, "append"); },
+       "has no append",
+       {"append", "type=append", "type=list_append"}},
+      {[](const NodeKind& k) { return lists(k.operations, "cas"); },
+       "has no cas",
+       {"cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
+  };
+  return all;
+}
+
+// `above` is the key of the nearest map around the node.
+bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
+  if (above == "mix" && node.text == "0") return false;
+  if (word == node.key || word == above + '.' + node.key) return true;
+  if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
+  if (node.key == "name" || node.key == "key" || node.key == "value") return false;  // free text
+  const std::string value = '=' + node.text.substr(0, node.text.find('+'));
+  return word == value || word == node.key + value;
+}
+
+void refuse_needs(const YamlNode& node, const std::string& above, const NodeKind& kind,
+                  Reading& reading) {
+  for (const KindNeed& need : kind_needs()) {
+    if (need.met(kind)) continue;
+    for (const std::string_view word : need.words) {
+      if (!is_word_at(word, node, above)) continue;
+      const std::string shown = word.find('=') == word.npos ? node.key
+                                : node.key.empty()          ? node.text
+                                                            : node.key + ": " + node.text;
+      return reading.fail(
+          node.key.empty() ? node.at : node.key_at,
+          fmt::format("'{}' does not apply: the kind {} {}", shown, kind.name, need.lack));
+    }
+  }
+  for (const YamlNode& child : node.children)
+    refuse_needs(child, node.key.empty() ? above : node.key, kind, reading);
+}
+
+bool is_refused_setting(const NodeKind& kind, const std::string& key) {
+  static const std::vector<std::string> settings = kind_settings();
+  // Without its first members, the cluster would be another one.
+  const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
+  return lists(settings, key) && !lists(kind.settings, key) && !ignored;
+}
+
+// Calls visit(map, kind) for each map of settings below `node`, with the kind that it concerns.
+template <class Node, class Visit>
+void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
+  for (Node& child : node.children) {
+    if (child.key == "cluster" || child.key == "set" || node.key == "node_settings") {
+      const NodeKind* kind = &kind_of(scenario.cluster.settings);
+      const YamlNode* named = child.find("kind");
+      for (const NodeKind* other : kinds_of(scenario)) {
+        if (named != nullptr && other->source.ends_with(named->text)) kind = other;
+      }
+      visit(child, *kind);
+    }
+    for_settings(child, scenario, visit);
+  }
+}
+
+}  // namespace
+
+const NodeKind& kind_of(const NodeSettings& settings) {
+  return settings.kind ? *settings.kind : default_kind();
+}
+
+std::vector<const NodeKind*> kinds_of(const Scenario& scenario) {
+  std::vector<const NodeKind*> kinds;
+  const auto add = [&](const NodeSettings& settings) {
+    const auto is_it = [&](const NodeKind* known) {
+      return known->source == kind_of(settings).source;
+    };
+    if (std::none_of(kinds.begin(), kinds.end(), is_it)) kinds.push_back(&kind_of(settings));
+  };
+  add(scenario.cluster.settings);
+  for (const auto& [node, settings] : scenario.cluster.node_settings)
+    add(settings);
+  return kinds;
+}
+
+bool offers(const Scenario& scenario, std::string_view word) {
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
+    return word == "store"      ? k->has_store()
+           : word == "sessions" ? k->sessions
+                                : lists(k->evidence, word);
+  });
+}
+
+std::vector<std::string> offered_by(const Scenario& scenario) {
+  std::vector<std::string> words{"roles", "applied", "commits", "causes", "store", "sessions"};
+  std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
+  return words;
+}
+
+std::vector<std::string> ignored_settings(const Scenario& scenario) {
+  ClusterSpec given = scenario.cluster;
+  ClusterSpec plain{.max_sessions = given.profile == Profile::figure2 ? 0 : kMaxSessions,
+                    .settings = settings_of(given.profile)};
+  const YamlNode defaults = *cluster_value(plain).write();
+  YamlNode file{.children = {*cluster_value(given).write()}};
+  file.children[0].key = "cluster";
+  std::vector<std::string> ignored;
+  for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
+    if (lists(kind.settings, "all")) return;
+    for (const std::string& key : kind_settings()) {
+      const YamlNode* value = settings.find(key);
+      const YamlNode* usual = defaults.find(key);
+      if (value == nullptr || lists(kind.settings, key) || lists(ignored, key)) continue;
+      if (usual == nullptr || write_inline(*usual) != write_inline(*value)) ignored.push_back(key);
+    }
+  });
+  return ignored;
+}
+
+void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  if (kinds == std::vector{&default_kind()}) return;
+  for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
+    for (const YamlNode& entry : settings.children) {
+      if (!is_refused_setting(kind, entry.key)) continue;
+      reading.fail(entry.key_at, fmt::format("'{}' does not apply: the kind {} has no such setting",
+                                             entry.key, kind.name));
+    }
+  });
+  for (const NodeKind* kind : kinds) {
+    if (kind->messages != kinds[0]->messages) {
+      const YamlNode* cluster = file.find("cluster");
+      reading.fail(cluster ? cluster->key_at : file.at,
+                   fmt::format("the kinds {} and {} cannot talk to each other: their files name "
+                               "different 'messages'",
+                               kinds[0]->name, kind->name));
+    }
+    for (const char* key : {"workload", "steps", "thresholds"}) {
+      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", *kind, reading);
+    }
+    if (!scenario.workload) continue;
+    Mix& mix = scenario.workload->mix;
+    if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
+    if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);
+  }
+}
+
+void drop_unknown_settings(YamlNode& file, const Scenario& scenario) {
+  const bool only_default = kinds_of(scenario) == std::vector{&default_kind()};
+  for_settings(file, scenario, [&](YamlNode& settings, const NodeKind& kind) {
+    std::erase_if(settings.children, [&](const YamlNode& entry) {
+      return only_default ? entry.key == "kind" : is_refused_setting(kind, entry.key);
+    });
+  });
+}
+
+}  // namespace scenario

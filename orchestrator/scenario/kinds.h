@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds and reads node kinds (kind_files.cpp), and holds a scenario against the kinds of its nodes
+// (kind_needs.cpp).
+#pragma once
+
+#include <filesystem>
+
+#include "orchestrator/scenario/form.h"
+
+namespace scenario {
+
+// squall-node. Its file is compiled in.
+const NodeKind& default_kind();
+const NodeKind& kind_of(const NodeSettings& settings);
+// The kinds that run in the scenario, each once.
+std::vector<const NodeKind*> kinds_of(const Scenario& scenario);
+std::filesystem::path shipped_folder();
+std::vector<std::string> shipped_kinds();
+
+// `source` is the name of a shipped kind, or the path of a file: seen from `beside`, or else from
+// the working directory. An error without a file says that there is no such kind.
+std::variant<NodeKind, Errors> find_kind(const std::string& source,
+                                         const std::filesystem::path& beside = {});
+// Why the kind cannot run on this machine, or in the simulator; empty if nothing says so.
+std::string why_unavailable(const NodeKind& kind, bool simulated);
+Value kind_value(std::optional<NodeKind>& field);
+// The keys of `cluster` that a kind may understand or ignore.
+std::vector<std::string> kind_settings();
+
+// The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
+std::vector<std::string> offered_by(const Scenario& scenario);
+bool offers(const Scenario& scenario, std::string_view word);
+// The settings that the scenario's kinds ignore and that differ from the profile's.
+std::vector<std::string> ignored_settings(const Scenario& scenario);
+
+// Reports each setting, operation and step of `file` that a kind lacks. In a workload without a
+// `mix`, puts replace the writes that a kind lacks.
+void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading);
+// Removes the defaults that fit_to_kinds() would refuse from a written scenario.
+void drop_unknown_settings(YamlNode& file, const Scenario& scenario);
+
+}  // namespace scenario

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs squall as its user does. SQUALL names the program, CXX the compiler."""
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
+PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE = range(5)
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def write(self, name, text):
+        (self.folder / name).write_text(text)
+        return name
+
+    def kind(self, **keys):
+        return self.write("kind.yaml", json.dumps({"name": "mine", **keys}))
+
+    def scenario(self, kind, steps="sleep: 300ms", rest="workload: {}", cluster="nodes: 3"):
+        return self.write("s.yaml", f"version: 1\nname: s\ncluster: {{kind: {kind}, {cluster}}}\n"
+                                    f"steps: [{steps}]\n{rest}\n")
+
+    def squall(self, exit_code, *arguments, says=""):
+        """Returns the output on one line. A busy machine may cause `unknown`, so that is retried."""
+        for _ in range(3):
+            done = subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, text=True,
+                                  env={**os.environ, "TMPDIR": str(self.folder)},
+                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            if done.returncode != UNKNOWN or exit_code == UNKNOWN:
+                break
+        self.assertEqual(done.returncode, exit_code, done.stdout)
+        output = " ".join(done.stdout.split())
+        if says:
+            self.assertRegex(output, says)
+        return output
+
+    def checks(self, verdict):
+        """The checks of the latest run with this verdict, and their messages."""
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        return {c["name"]: c.get("message") for c in result["checks"] if c["verdict"] == verdict}
