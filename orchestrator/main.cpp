@@ -41,6 +41,7 @@
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/values.h"
 
@@ -145,6 +146,18 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
                   "set a variable of the scenario, or a key such as cluster.nodes")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
+  const auto set_kind = [&overrides](const std::string& kind) {
+    const auto found = scenario::find_kind(kind);
+    if (const auto* errors = std::get_if<scenario::Errors>(&found)) {
+      const scenario::Error& first = errors->front();
+      throw CLI::ValidationError("--kind", first.file.empty() ? first.message : first.text());
+    }
+    overrides.push_back("cluster.kind=" + std::get<scenario::NodeKind>(found).source);
+  };
+  command
+      .add_option_function<std::string>(
+          "--kind", set_kind, "the implementation to test: one of 'squall kinds', or its YAML file")
+      ->type_name("KIND");
 }
 
 void add_run(CLI::App& app, Command& chosen) {

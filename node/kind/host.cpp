@@ -91,6 +91,7 @@ void Host::handle(Control& input) {
     Status answer = status_;
     answer.id = request->id;
     answer.state_digest = state_digest();
+    add_contents(answer, request->key);
     out_.replies.push_back(std::move(answer));
   } else if (const auto* change = std::get_if<ChangeMembers>(&input.message)) {
     going_ ? on_change(*change) : Host::on_change(*change);
@@ -178,6 +179,7 @@ void Host::begin_step(Instant now) {
 
 Output& Host::finish_step() {
   log_applied();
+  if (store() != nullptr) status_.voted_for = voted_for_;
   out_.wake_at = kind_wake_at_;
   if (going_) report_status();
   for (std::string& event : evidence_.watched())
@@ -191,7 +193,7 @@ void Host::report_status() {
   const auto differs = [this](auto... member) {
     return ((status_.*member != reported_.*member) || ...);
   };
-  if (!differs(&Status::role, &Status::term, &Status::leader)) {
+  if (!differs(&Status::role, &Status::term, &Status::leader, &Status::voted_for)) {
     const bool progressed =
         differs(&Status::applied_index, &Status::configuration_index) ||
         (reports_at_once_ && differs(&Status::log_index, &Status::commit_index));

@@ -31,7 +31,7 @@ class Host : public Node {
     Effect effect = Effect::effective;
   };
 
-  virtual void on_start() = 0;  // calls log_recovered() and, now or later, report_ready()
+  virtual void on_start() = 0;  // calls report_ready(), now or later
   virtual void on_go() = 0;
   virtual void on_wake() = 0;
   virtual void on_message(const squall_message& message) = 0;
@@ -39,6 +39,7 @@ class Host : public Node {
   virtual void on_written(raft::WriteId /*up_to*/) {}
   virtual void on_change(const ChangeMembers& change);
   virtual void on_transfer(const TransferLeadership& transfer);
+  virtual void add_contents(Status& /*answer*/, const std::string& /*key*/) const {}
   virtual void on_step_end() {}
   virtual const Store* store() const { return nullptr; }  // null if the kind has its own
 

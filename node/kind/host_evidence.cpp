@@ -44,8 +44,7 @@ void Host::add_fields(proxy::JsonLine& text, std::string_view object) {
 }
 
 void Host::log_recovered(const Position& last, const Position& snapshot, RecoveryNotes notes) {
-  auto text = store() ? line("recovered", "recovers its log up to index ", last.index.value)
-                      : line("recovered", "recovers by itself");
+  auto text = line("recovered", "recovers its log up to index ", last.index.value);
   add_node(text, "voted_for", voted_for_);
   add_position(text, last);
   text.field("snapshot_index", snapshot.index.value)

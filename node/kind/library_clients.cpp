@@ -155,6 +155,13 @@ void LibraryHost::allow_read(std::uint64_t id, int allowed, std::uint64_t index)
   reads_.erase(found);
 }
 
+void LibraryHost::add_contents(Status& answer, const std::string& key) const {
+  if (!store_) return;
+  answer.sizes = sizes_of(log_, snapshot_, *store_);
+  answer.key = key;
+  answer.value = store_->get(key).value;
+}
+
 void LibraryHost::on_step_end() {
   const raft::Index applied = status_.applied_index;
   std::erase_if(reads_, [&](const auto& open) {

@@ -22,6 +22,7 @@ void LibraryHost::recover_state() {
   for (raft::Index i = chain_.last_index().next(); i <= log_.last_index(); ++i)
     chain_.append(log_.at(i));
   status_.log_index = log_.last_index();
+  status_.log_term = log_.last_term();
   status_.term = hard_state_.current_term;
   voted_for_ = hard_state_.voted_for;
 }
@@ -54,6 +55,7 @@ std::uint64_t LibraryHost::note_write() {
   write.last = position(log_.last_index());
   write.snapshot_index = status_.snapshot_index;
   if (store_) status_.log_index = log_.last_index();
+  if (store_) status_.log_term = log_.last_term();
   return write.id.value;
 }
 

@@ -89,7 +89,7 @@ void LibraryHost::enter(const char* name, const std::function<void()>& function)
 }
 
 void LibraryHost::on_start() {
-  log_recovered(position(log_.last_index()), position(status_.snapshot_index), notes_);
+  if (store_) log_recovered(position(log_.last_index()), position(status_.snapshot_index), notes_);
   create();
   report_ready();
 }
@@ -135,6 +135,10 @@ void LibraryHost::on_go() {
 
 void LibraryHost::on_wake() {
   if (!kind_wake_at_ || now_.mono < *kind_wake_at_) return;
+  if (now_.timers_frozen) {
+    kind_wake_at_ = now_.mono + kThawInterval;
+    return;
+  }
   kind_wake_at_.reset();
   call("tick", kind_.tick);
 }

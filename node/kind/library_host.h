@@ -92,6 +92,7 @@ class LibraryHost final : public Host {
 
   // library_clients.cpp
   void on_requests(std::vector<ClientRequest>& requests) override;
+  void add_contents(Status& answer, const std::string& key) const override;
   void on_step_end() override;
   void propose();
   void require_answer() const;

@@ -80,7 +80,6 @@ class ProgramHost final : public Host {
 
  private:
   void on_start() override {
-    log_recovered({}, {}, {});
     Json body{{"type", "init"}, {"msg_id", 1}, {"node_id", node_name(status_.node)}};
     for (raft::NodeId node{1}; node.value <= nodes_; ++node)
       body["node_ids"].push_back(node_name(node));

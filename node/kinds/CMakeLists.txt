@@ -7,6 +7,7 @@ foreach(file ${files})
 endforeach()
 
 # The adapter reads fields of `struct raft` that later versions of the library hide.
+file(GLOB installed CONFIGURE_DEPENDS /usr/include/raft.h)  # configures again once it is there
 find_path(LIBRAFT_INCLUDE_DIR raft.h)
 find_library(LIBRAFT_LIBRARY libraft.so.2)
 if(LIBRAFT_INCLUDE_DIR AND LIBRAFT_LIBRARY)

@@ -65,21 +65,6 @@ raft::Message fields_of(raft::Message& message, std::size_t& entries) {
   return fields;
 }
 
-Sizes sizes_of(const raft::Raft& raft, const Store& store) {
-  Sizes sizes{.state_bytes = store.save().size(),
-              .snapshot_bytes = raft.snapshot() ? raft.snapshot()->data->size() : 0};
-  for (Index i = raft.log().first_index(); i <= raft.log().last_index(); ++i) {
-    const raft::Entry& entry = raft.log().at(i);
-    ++sizes.log_entries;
-    sizes.log_bytes +=
-        sizeof entry.term + sizeof entry.kind + (entry.command ? entry.command->size() : 0);
-  }
-  return sizes;
-}
-
-// A timer that came due while it was frozen fires at most so long after the fault has ended.
-constexpr raft::Duration kThawInterval{20'000};
-
 }  // namespace
 
 std::string connection_id(const ServerSettings& settings) {
@@ -93,6 +78,19 @@ proxy::MessageType envelope_type(const raft::Message& message) {
 
 std::uint32_t envelope_entries(const raft::Message& message) {
   return entries_in(message);
+}
+
+Sizes sizes_of(const raft::Log& log, const std::optional<raft::Snapshot>& snapshot,
+               const Store& store) {
+  Sizes sizes{.state_bytes = store.save().size(),
+              .snapshot_bytes = snapshot ? snapshot->data->size() : 0};
+  for (Index i = log.first_index(); i <= log.last_index(); ++i) {
+    const raft::Entry& entry = log.at(i);
+    ++sizes.log_entries;
+    sizes.log_bytes +=
+        sizeof entry.term + sizeof entry.kind + (entry.command ? entry.command->size() : 0);
+  }
+  return sizes;
 }
 
 void Output::clear() {
@@ -201,7 +199,7 @@ void Server::on_control(const Control& input) {
   if (std::holds_alternative<Go>(input.message)) return run_raft(raft::Begin{}, BeginCause{});
   if (const auto* request = std::get_if<StatusRequest>(&input.message)) {
     Status answer = status(request->id);
-    answer.sizes = sizes_of(raft_, store_);
+    answer.sizes = sizes_of(raft_.log(), raft_.snapshot(), store_);
     answer.key = request->key;
     if (!answer.key.empty()) answer.value = store_.get(answer.key).value;
     out_.replies.push_back(std::move(answer));

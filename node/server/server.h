@@ -23,6 +23,9 @@ namespace node {
 // An event loop handles at most this many messages from one source before it turns to the next one.
 inline constexpr int kBurst = 1000;
 
+// A timer that came due while it was frozen fires at most so long after the fault has ended.
+inline constexpr raft::Duration kThawInterval{20'000};
+
 struct ServerSettings {
   raft::Settings raft;
   std::uint64_t snapshot_threshold = 0;  // take a snapshot after applying this many entries since
@@ -79,6 +82,8 @@ using Input = std::variant<PeerMessage, DamagedFrame, Requests, Control, Written
 // which Machine::try_apply() handles.
 Input input_of(ToNode message);
 
+Sizes sizes_of(const raft::Log& log, const std::optional<raft::Snapshot>& snapshot,
+               const Store& store);
 // The members that a change asks for.
 raft::ChangeMembers members_after(const ChangeMembers& change, const raft::Configuration& now);
 // The fields of an envelope that follow from its message.

@@ -12,7 +12,9 @@
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/wire/json.h"
@@ -58,9 +60,21 @@ bool is_wanted(const scenario::Scenario& scenario, const std::string& path,
 squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options) {
   std::vector<ScenarioFile> files;
   std::string errors;
-  for (const fs::path& path : scenario::scenario_files(options.paths)) {
+  const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
+  for (const fs::path& path : paths) {
     scenario::ReadResult read = scenario::read_scenario(path, options.overrides);
     if (const auto* found = std::get_if<scenario::Errors>(&read)) {
+      // --kind on many files runs those that apply.
+      if (paths.size() > 1 && scenario::is_about_kinds(*found)) {
+        const scenario::ReadResult plain = scenario::read_scenario(path);
+        if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
+          if (is_wanted(*valid, path.string(), options)) {
+            report::standard_error().print(report::printable("skipped " + path.string()) + '\n' +
+                                           report::indented(found->front().message, 2));
+          }
+          continue;
+        }
+      }
       for (const scenario::Error& error : *found)
         errors += report::printable(error.text()) + "\n";
       continue;

@@ -127,10 +127,13 @@ std::string row(Verdict verdict, const std::string& text, bool colour) {
 
 std::string numbers_text(const checks::Numbers& numbers) {
   return indented(
-      fmt::format("{:.1f} s, {} and {} between {}, {} committed", numbers.seconds,
-                  evidence::count(numbers.messages, "message"),
-                  evidence::count(numbers.bytes, "byte"), evidence::count(numbers.peers, "node"),
-                  evidence::count(numbers.committed, "entry", "entries")),
+      fmt::format(
+          "{:.1f} s, {} and {} between {}{}", numbers.seconds,
+          evidence::count(numbers.messages, "message"), evidence::count(numbers.bytes, "byte"),
+          evidence::count(numbers.peers, "node"),
+          numbers.committed == 0
+              ? ""
+              : ", " + evidence::count(numbers.committed, "entry", "entries") + " committed"),
       2);
 }
 

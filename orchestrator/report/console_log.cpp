@@ -338,6 +338,8 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Finishing&) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::Converged& converged) {
+  if (converged.log_index == raft::Index{})
+    return {"the cluster has answered the final reads", Colour::good};
   return {fmt::format("all nodes have applied {} entries, digest {:016x}",
                       converged.log_index.value, converged.digest),
           Colour::good};

@@ -173,6 +173,7 @@ struct NodeSentence {
     return fmt::format("woke up {} ms late", e.late_us / 1000);
   }
   std::string operator()(const evidence::Stopped& e) const {
+    if (e.applied_index == raft::Index{}) return "stops";
     return fmt::format("stops, applied up to {}", e.applied_index.value);
   }
 
@@ -235,6 +236,7 @@ struct FaultSentence {
     return e.converge ? "end of the steps: heal, restart, converge" : "end of the steps";
   }
   std::string operator()(const evidence::Converged& e) const {
+    if (e.log_index == raft::Index{}) return "the cluster has answered the final reads";
     return fmt::format("all nodes have applied {} entries", e.log_index.value);
   }
   std::string operator()(const evidence::NotConverged& e) const {

@@ -170,7 +170,10 @@ Value kind_value(std::optional<NodeKind>& field) {
                     .text = field ? field->source : "squall-node",
                     .quoted = true};
   };
-  value.sample = [](Sampler& sampler) { return sampler.word({"squall-node"}); };
+  value.sample = [](Sampler& sampler) {
+    return sampler.edited(R"({"type": "string"})",
+                          [](Sampler& s) { return s.word({"squall-node"}); });
+  };
   return value;
 }
 

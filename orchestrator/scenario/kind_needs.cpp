@@ -10,6 +10,8 @@
 namespace scenario {
 namespace {
 
+constexpr std::string_view kNotForKind = "does not apply: the kind";
+
 bool lists(const NodeKind::Words& words, std::string_view one) {
   return std::any_of(words.begin(), words.end(),
                      [&](const std::string& w) { return w == one || w == "all"; });
@@ -69,20 +71,20 @@ const std::vector<KindNeed>& kind_needs() {
        {"reads_from=any", "=read_index", "=unconfirmed"}},
       {[](const NodeKind& k) { return k.sessions; },
        "has no sessions, so it would execute a repeated request twice",
-       {"through_proxy=true", "resend"}},
+       {"through_proxy=true", "resend", "put", "append", "cas"}},
       {[](const NodeKind& k) { return lists(k.operations, "append"); },
        "has no append",
-       {"append", "type=append", "type=list_append"}},
+       {"append", "mix.append", "type=append", "type=list_append"}},
       {[](const NodeKind& k) { return lists(k.operations, "cas"); },
        "has no cas",
-       {"cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
+       {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
   };
   return all;
 }
 
 // `above` is the key of the nearest map around the node.
 bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
-  if (above == "mix" && node.text == "0") return false;
+  if (above == "mix") return node.text != "0" && word == "mix." + node.key;
   if (word == node.key || word == above + '.' + node.key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
   if (node.key == "name" || node.key == "key" || node.key == "value") return false;  // free text
@@ -99,9 +101,8 @@ void refuse_needs(const YamlNode& node, const std::string& above, const NodeKind
       const std::string shown = word.find('=') == word.npos ? node.key
                                 : node.key.empty()          ? node.text
                                                             : node.key + ": " + node.text;
-      return reading.fail(
-          node.key.empty() ? node.at : node.key_at,
-          fmt::format("'{}' does not apply: the kind {} {}", shown, kind.name, need.lack));
+      return reading.fail(node.key.empty() ? node.at : node.key_at,
+                          fmt::format("'{}' {} {} {}", shown, kNotForKind, kind.name, need.lack));
     }
   }
   for (const YamlNode& child : node.children)
@@ -122,8 +123,11 @@ void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
     if (child.key == "cluster" || child.key == "set" || node.key == "node_settings") {
       const NodeKind* kind = &kind_of(scenario.cluster.settings);
       const YamlNode* named = child.find("kind");
+      std::string tail = std::filesystem::path(named ? named->text : "").lexically_normal();
+      while (tail.starts_with("../"))
+        tail.erase(0, 3);
       for (const NodeKind* other : kinds_of(scenario)) {
-        if (named != nullptr && other->source.ends_with(named->text)) kind = other;
+        if (other->source == tail || other->source.ends_with('/' + tail)) kind = other;
       }
       visit(child, *kind);
     }
@@ -148,6 +152,10 @@ std::vector<const NodeKind*> kinds_of(const Scenario& scenario) {
   add(scenario.cluster.settings);
   for (const auto& [node, settings] : scenario.cluster.node_settings)
     add(settings);
+  for (const Step* step : all_steps(scenario.steps)) {
+    const auto* set = std::get_if<SetStep>(&step->action);
+    if (set != nullptr && !set->rate) add(set->settings);
+  }
   return kinds;
 }
 
@@ -167,6 +175,7 @@ std::vector<std::string> offered_by(const Scenario& scenario) {
 }
 
 std::vector<std::string> ignored_settings(const Scenario& scenario) {
+  if (kinds_of(scenario) == std::vector{&default_kind()}) return {};
   ClusterSpec given = scenario.cluster;
   ClusterSpec plain{.max_sessions = given.profile == Profile::figure2 ? 0 : kMaxSessions,
                     .settings = settings_of(given.profile)};
@@ -192,8 +201,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {
       if (!is_refused_setting(kind, entry.key)) continue;
-      reading.fail(entry.key_at, fmt::format("'{}' does not apply: the kind {} has no such setting",
-                                             entry.key, kind.name));
+      reading.fail(entry.key_at, fmt::format("'{}' {} {} has no such setting", entry.key,
+                                             kNotForKind, kind.name));
     }
   });
   for (const NodeKind* kind : kinds) {
@@ -212,6 +221,12 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
     if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);
   }
+}
+
+bool is_about_kinds(const Errors& errors) {
+  return std::all_of(errors.begin(), errors.end(), [](const Error& error) {
+    return error.message.find(kNotForKind) != std::string::npos;
+  });
 }
 
 void drop_unknown_settings(YamlNode& file, const Scenario& scenario) {

@@ -36,6 +36,8 @@ std::vector<std::string> ignored_settings(const Scenario& scenario);
 // Reports each setting, operation and step of `file` that a kind lacks. In a workload without a
 // `mix`, puts replace the writes that a kind lacks.
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading);
+// Whether all errors name something that a kind lacks, so that the file is right for other kinds.
+bool is_about_kinds(const Errors& errors);
 // Removes the defaults that fit_to_kinds() would refuse from a written scenario.
 void drop_unknown_settings(YamlNode& file, const Scenario& scenario);
 

@@ -118,9 +118,10 @@ class Election {
   std::string summary() const {
     std::string text;
     if (winner_) {
-      text = fmt::format("{} won the election of term {} at {}, with the votes of {}.",
-                         node::node_name(*winner_), term_.value, clock_text(won_at_),
-                         evidence::names_of_nodes(quorum_));
+      text = fmt::format(
+          "{} won the election of term {} at {}, with the votes of {}.", node::node_name(*winner_),
+          term_.value, clock_text(won_at_),
+          quorum_.empty() ? "nodes that it does not name" : evidence::names_of_nodes(quorum_));
     } else {
       text = fmt::format("Nobody won term {}.", term_.value);
       for (const auto& [candidate, voters] : votes_) {
