@@ -69,7 +69,7 @@ set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
 add_custom_target(ask_for_the_commit BYPRODUCTS ${built_from} VERBATIM
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DOUT=${built_from}
     -P ${CMAKE_CURRENT_SOURCE_DIR}/built_from.cmake)
-add_executable(squall main.cpp help_formatter.cpp ${built_from})
+add_executable(squall main.cpp check_options.cpp help_formatter.cpp ${built_from})
 set_source_files_properties(${built_from} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(squall PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(squall PRIVATE commands CLI11::CLI11)

@@ -20,11 +20,8 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/built_from.h"
-#include "orchestrator/commands/check.h"
-#include "orchestrator/commands/check_history.h"
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/explain.h"
-#include "orchestrator/commands/kinds.h"
 #include "orchestrator/commands/logs.h"
 #include "orchestrator/commands/ls.h"
 #include "orchestrator/commands/manual.h"
@@ -38,6 +35,7 @@
 #include "orchestrator/commands/test.h"
 #include "orchestrator/commands/validate.h"
 #include "orchestrator/help_formatter.h"
+#include "orchestrator/options.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
@@ -45,7 +43,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/values.h"
 
-namespace {
+namespace command_line {
 
 constexpr const char* kExitCodes = R"(Exit codes:
   0  pass           the cluster behaved correctly
@@ -57,8 +55,6 @@ constexpr const char* kExitCodes = R"(Exit codes:
   130 and 143       interrupted by SIGINT or SIGTERM
   141               the reader of the output has gone)";
 
-// The command to run after parsing. Each subcommand's callback sets it.
-using Command = std::function<int()>;
 
 const std::map<std::string, commands::Keep> kKeep = {{"always", commands::Keep::always},
                                                      {"failed", commands::Keep::failed},
@@ -286,39 +282,6 @@ void add_explain(CLI::App& app, Command& chosen) {
       [options, &chosen] { chosen = [options] { return commands::explain(*options); }; });
 }
 
-void add_check(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::CheckOptions>();
-  CLI::App* check = add_command(app, "check", "check a finished run again, from its folder alone");
-  check->add_option("RUN", options->run, "the run's folder")->capture_default_str();
-  check->add_flag("--deep", options->deep,
-                  "also compare the files on the nodes' disks with their logs");
-  add_no_color(*check, options->no_color);
-  check->add_flag("--json", options->json, "print the result as a line of JSON");
-  auto mapping = std::make_shared<std::string>();
-  check
-      ->add_option("--as", *mapping,
-                   "RUN is another tool's trace: of etcd, or as a YAML file maps it")
-      ->type_name("KIND");
-  check->callback([=, &chosen] {
-    chosen = [=] {
-      return mapping->empty() ? commands::check(*options)
-                              : commands::check_trace(*mapping, *options);
-    };
-  });
-}
-
-void add_kinds(CLI::App& app, Command& chosen) {
-  auto sources = std::make_shared<std::vector<std::string>>();
-  CLI::App* kinds = add_command(app, "kinds", "list the implementations that squall can test");
-  kinds->add_option("KIND", *sources, "names or YAML files of kinds")
-      ->default_str("all shipped ones");
-  CLI::Option* verify =
-      kinds->add_flag("--verify")
-          ->description("simulate each kind twice with one seed, and compare the runs");
-  kinds->callback(
-      [=, &chosen] { chosen = [=] { return commands::kinds(*sources, verify->count() > 0); }; });
-}
-
 void add_report(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::ReportOptions>();
   CLI::App* report = add_command(app, "report", "write a page that shows what happened in a run");
@@ -363,85 +326,6 @@ void add_play(CLI::App& app, Command& chosen) {
   play->add_option("--out", options->out, "folder for the runs (default: runs)")->type_name("DIR");
   add_port(*play, options->port);
   play->callback([options, &chosen] { chosen = [options] { return commands::play(*options); }; });
-}
-
-void add_check_history(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::CheckHistoryOptions>();
-  CLI::App* check =
-      add_command(app, "check-history", "check any client history for linearizability");
-  check
-      ->add_option(
-          "FILE", options->files,
-          "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; several files make a "
-          "table")
-      ->required();
-  const auto set_model = [options](const std::string& text) {
-    options->read.model = linearizability::model_from(text);
-    if (!options->read.model) {
-      throw CLI::ValidationError("--model", text + " is not " + linearizability::model_names());
-    }
-  };
-  check
-      ->add_option_function<std::string>(
-          "--model", set_model,
-          "the object that the clients used: register, cas (a register with compare-and-set), kv "
-          "(texts under keys), counter, set, unique-ids or list-append (transactions)")
-      ->type_name("MODEL")
-      ->default_str("the simplest with all functions of the history");
-  check
-      ->add_option("--initial", options->read.initial,
-                   "the value of every key before its first write")
-      ->type_name("VALUE")
-      ->default_str("nil");
-  const auto set_failed_cas = [options](const std::string& text) {
-    if (text == "no-effect") {
-      options->read.failed_cas = linearizability::FailedCas::no_effect;
-    } else if (text == "found-another") {
-      options->read.failed_cas = linearizability::FailedCas::found_another;
-    } else {
-      throw CLI::ValidationError("--failed-cas", text + " is not no-effect or found-another");
-    }
-  };
-  check
-      ->add_option_function<std::string>(
-          "--failed-cas", set_failed_cas,
-          "a failed compare-and-set had no effect, for whatever reason (no-effect), or it found "
-          "another value than expected (found-another)")
-      ->type_name("MEANING")
-      ->default_str("no-effect, except in Jepsen's logs before 2015");
-  const auto set_consistency = [options](const std::string& text) {
-    if (text != "serializable" && text != "strict-serializable") {
-      throw CLI::ValidationError("--consistency", text +
-                                                      " is not serializable or "
-                                                      "strict-serializable");
-    }
-    options->read.consistency = text == "serializable"
-                                    ? linearizability::Consistency::serializable
-                                    : linearizability::Consistency::strict_serializable;
-  };
-  check
-      ->add_option_function<std::string>(
-          "--consistency", set_consistency,
-          "for list-append: serializable, or strict-serializable, which also respects real time")
-      ->type_name("LEVEL")
-      ->default_str("strict-serializable");
-  check
-      ->add_option("--budget", options->check.configurations,
-                   "give up after the search has visited N configurations")
-      ->check(whole_number(1, std::numeric_limits<std::uint64_t>::max()))
-      ->type_name("N")
-      ->capture_default_str();
-  check->add_option("--memory", options->check.bytes, "memory for the search, such as 512MB")
-      ->transform(CLI::AsSizeValue(false).description(""))
-      ->type_name("SIZE")
-      ->default_str(fmt::format("{}MB", options->check.bytes >> 20));
-  check->add_flag("--every-key", options->check.every_key,
-                  "check all keys, even if one is not linearizable");
-  add_no_color(*check, options->no_color);
-  check->add_flag("--json", options->json, "print the result as a line of JSON");
-  check->footer("Exit codes: 0 linearizable, 1 not linearizable, 2 unknown, 4 no history.");
-  check->callback(
-      [options, &chosen] { chosen = [options] { return commands::check_history(*options); }; });
 }
 
 void add_logs(CLI::App& app, Command& chosen) {
@@ -622,12 +506,12 @@ int parse_and_run(int argc, char** argv) {
   return chosen();
 }
 
-}  // namespace
+}  // namespace command_line
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
   try {
-    return commands::with_output_written(parse_and_run(argc, argv));
+    return commands::with_output_written(command_line::parse_and_run(argc, argv));
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall: {}\n", report::printable(error.what()));
     return commands::kHarnessError;
