@@ -31,7 +31,7 @@ class Case(unittest.TestCase):
                                     f"steps: [{steps}]\n{rest}\n")
 
     def squall(self, exit_code, *arguments, says=""):
-        """Returns the output on one line. A busy machine may cause `unknown`, so that is retried."""
+        """Returns the output on one line. Retries `unknown`, which a busy machine may cause."""
         for _ in range(3):
             done = subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, text=True,
                                   env={**os.environ, "TMPDIR": str(self.folder)},
