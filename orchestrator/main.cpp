@@ -55,7 +55,6 @@ constexpr const char* kExitCodes = R"(Exit codes:
   130 and 143       interrupted by SIGINT or SIGTERM
   141               the reader of the output has gone)";
 
-
 const std::map<std::string, commands::Keep> kKeep = {{"always", commands::Keep::always},
                                                      {"failed", commands::Keep::failed},
                                                      {"never", commands::Keep::never}};

@@ -42,7 +42,7 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return lists(k.evidence, "causes"); },
        "does not report every event",
        {"type=timed_out", "type=vote_denied", "type=append_rejected", "type=progress_changed",
-        "type=transfer", "type=refused"}},
+        "type=transfer", "type=refused", "entries"}},
       {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
        "is a program with its own clock",
        {"fault=clock", "fault=freeze_timers", "elect"}},
@@ -57,7 +57,7 @@ const std::vector<KindNeed>& kind_needs() {
        {"transfer"}},
       {[](const NodeKind& k) { return lists(k.serves, "message_types"); },
        "does not label its messages",
-       {"messages", "bytes.type", "entries"}},
+       {"messages", "bytes.type"}},
       {[](const NodeKind& k) { return lists(k.serves, "log_indexes"); },
        "numbers its entries in its own way",
        {"log_index", "applied_index", "commit_index", "last_index"}},
@@ -110,7 +110,15 @@ void refuse_needs(const YamlNode& node, const std::string& above, const NodeKind
     refuse_needs(child, node.key.empty() ? above : node.key, kind, reading);
 }
 
-bool is_refused_setting(const NodeKind& kind, const std::string& key) {
+// A kind without a feature behaves as if it were off.
+bool turns_feature_off(const YamlNode& setting) {
+  return lists({"reads=log", "snapshot_threshold=0", "trailing_entries=0"},
+               setting.key + '=' + setting.text);
+}
+
+bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
+  if (turns_feature_off(setting)) return false;
+  const std::string& key = setting.key;
   static const std::vector<std::string> settings = kind_settings();
   // Without its first members, the cluster would be another one.
   const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
@@ -190,6 +198,7 @@ std::vector<std::string> ignored_settings(const Scenario& scenario) {
       const YamlNode* value = settings.find(key);
       const YamlNode* usual = defaults.find(key);
       if (value == nullptr || lists(kind.settings, key) || lists(ignored, key)) continue;
+      if (turns_feature_off(*value)) continue;
       if (usual == nullptr || write_inline(*usual) != write_inline(*value)) ignored.push_back(key);
     }
   });
@@ -201,7 +210,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   if (kinds == std::vector{&default_kind()}) return;
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {
-      if (!is_refused_setting(kind, entry.key)) continue;
+      if (!is_refused_setting(kind, entry)) continue;
       reading.fail(entry.key_at, fmt::format("'{}' {} {} has no such setting", entry.key,
                                              kNotForKind, kind.name));
     }
@@ -234,7 +243,7 @@ void drop_unknown_settings(YamlNode& file, const Scenario& scenario) {
   const bool only_default = kinds_of(scenario) == std::vector{&default_kind()};
   for_settings(file, scenario, [&](YamlNode& settings, const NodeKind& kind) {
     std::erase_if(settings.children, [&](const YamlNode& entry) {
-      return only_default ? entry.key == "kind" : is_refused_setting(kind, entry.key);
+      return only_default ? entry.key == "kind" : is_refused_setting(kind, entry);
     });
   });
 }

@@ -12,6 +12,7 @@
 #include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"
 
@@ -171,6 +172,14 @@ void measure_simulations(const SimulationOptions& options, Table& table) {
   row("  encoded", measure({idle}, Messages::encoded), times_real);
   row("1000 op/s, times real", measure({loaded}), times_real);
   row("  encoded", measure({loaded}, Messages::encoded), times_real);
+  const auto kind_row = [&](const char* detail, scenario::Scenario scenario, const char* name) {
+    const auto& kind = scenario.cluster.settings.kind =
+        std::get<scenario::NodeKind>(scenario::find_kind(name));
+    if (scenario::why_unavailable(*kind, true).empty())
+      row(detail, measure({scenario}), times_real);
+  };
+  kind_row("  behind the C interface", loaded, "squall-raft");
+  kind_row("libraft idle, times real", idle, "libraft");
   row("101 nodes, ms", measure({read(kLarge)}), in_milliseconds);
 
   std::vector<scenario::Scenario> labs;

@@ -47,7 +47,7 @@ class AnswersCome final : public Check {
   };
 
   void note(const evidence::FaultStarted& e) {
-    if (e.rule || e.machine) disturbances_.insert("fault " + e.id);
+    if (e.rule || e.machine || e.fault == "slow") disturbances_.insert("fault " + e.id);
   }
   void note(const evidence::FaultEnded& e) { disturbances_.erase("fault " + e.id); }
   void note(const evidence::NodeExited& e) { disturbances_.insert(node::node_name(e.node)); }
