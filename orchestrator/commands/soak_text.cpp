@@ -15,6 +15,8 @@
 namespace commands {
 namespace {
 
+using Colour = report::ConsoleLog::Colour;
+
 constexpr raft::Duration kRedrawStatus{200'000};
 constexpr raft::Duration kPrintStatus{10'000'000};
 
@@ -73,7 +75,6 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
   for (const search::Group& group : groups) {
     const std::string seeds = fmt::format("{}{}", fmt::join(group.seeds, " "),
                                           group.count > group.seeds.size() ? " ..." : "");
-    using Colour = report::ConsoleLog::Colour;
     text += console.coloured(group.verdict == "fail" ? Colour::bad : Colour::plain,
                              report::printable(fmt::format("{:<9}{:<29}{:>6}  ", group.verdict,
                                                            group.check, group.count)));
