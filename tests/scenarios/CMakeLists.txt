@@ -1,16 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every shipped scenario must pass: simulated, and on processes, one at a time. On processes an
 # unknown verdict, of a machine too busy to judge times on, is tried again; simulated it is a
-# failure.
+# failure. The long suites take minutes of real time, so only the tier `all` runs them on processes,
+# several scenarios at a time.
+set(long_suites guide lab production)
+
 function(scenario_test name label)
   cmake_parse_arguments(PARSE_ARGV 2 arg "PROCESSES" "" "COMMAND")
   set(decided)
   if(arg_PROCESSES)
     set(decided ${CMAKE_CURRENT_SOURCE_DIR}/decided.sh)
   endif()
-  add_test(NAME ${name} COMMAND ${decided} $<TARGET_FILE:squall> ${arg_COMMAND}
+  set(tier)
+  set(timeout 300)
+  if(label STREQUAL "all")
+    set(tier CONFIGURATIONS all)
+    set(timeout 1800)
+  endif()
+  add_test(NAME ${name} ${tier} COMMAND ${decided} $<TARGET_FILE:squall> ${arg_COMMAND}
     --keep failed --no-color --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
-  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout})
   if(arg_PROCESSES)
     set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
   endif()
@@ -22,8 +31,17 @@ list(FILTER files EXCLUDE REGEX "^soak/")  # grammars
 foreach(file ${files})
   string(REPLACE ".yaml" "" name ${file})
   set(path ${CMAKE_SOURCE_DIR}/scenarios/${file})
-  scenario_test(scenario.simulated.${name} quick COMMAND run --simulate ${path})
-  scenario_test(scenario.processes.${name} suite PROCESSES COMMAND run ${path})
+  string(REGEX REPLACE "/.*" "" suite ${file})
+  if(suite IN_LIST long_suites)
+    scenario_test(scenario.simulated.${name} suite COMMAND run --simulate ${path})
+  else()
+    scenario_test(scenario.simulated.${name} quick COMMAND run --simulate ${path})
+    scenario_test(scenario.processes.${name} suite PROCESSES COMMAND run ${path})
+  endif()
+endforeach()
+foreach(suite ${long_suites})
+  scenario_test(scenario.processes.${suite} all PROCESSES
+    COMMAND run ${CMAKE_SOURCE_DIR}/scenarios/${suite} --jobs 4)
 endforeach()
 
 scenario_test(soak.simulated quick COMMAND soak --simulate --seed 1 --seeds 20)
