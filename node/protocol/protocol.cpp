@@ -357,7 +357,9 @@ Status read_status(Reader& in) {
   if (in.has("old_voters")) status.configuration.old_voters = in.nodes("old_voters");
   status.configuration.learners = in.nodes("learners");
   if (in.has("voted_for")) {
-    status.voted_for = in.text("voted_for").empty() ? raft::NodeId{} : in.node("voted_for");
+    const std::string name = in.text("voted_for");  // a text can be read only once
+    status.voted_for = name.empty() ? raft::NodeId{} : node_from_name(name);
+    if (!status.voted_for) in.fail("voted_for is not a node");
   }
   if (in.has("log_term")) status.log_term = raft::Term{in.number("log_term")};
   if (in.has("log_bytes")) {
