@@ -118,7 +118,10 @@ void Connectivity::apply(const proxy::Rule& rule, int sign) {
 }
 
 void Connectivity::apply(const proxy::Fault& fault, Link& link, int sign) const {
-  link.settled = std::max(link.settled, now_ + link.delay);
+  // A hold that ends lets its messages go at once.
+  const bool releases = sign < 0 && std::holds_alternative<proxy::Hold>(fault);
+  const raft::Duration under_way = releases ? link.delay - kUnknownDelay : link.delay;
+  link.settled = std::max(link.settled, now_ + under_way);
   std::visit(
       [&](const auto& one) {
         using Fault = std::decay_t<decltype(one)>;

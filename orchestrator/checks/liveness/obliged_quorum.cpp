@@ -23,11 +23,22 @@ class Search {
     const auto* committed = now_.committed();
     if (committed == nullptr) return {};
     const evidence::Configuration& members = committed->configuration;
-    Nodes quorum;
-    for (const raft::NodeId node : members.members()) {
+    Nodes voters;
+    Nodes with_joining;
+    for (const raft::NodeId node : now_.network().nodes()) {
+      if (!is_steady(node) || has(excused, node)) continue;
       const bool votes = has(members.voters, node) || has(members.old_voters, node);
-      if (votes && is_steady(node) && !has(excused, node)) quorum.push_back(node);
+      if (votes) voters.push_back(node);
+      if (votes || is_joining(node)) with_joining.push_back(node);
     }
+    const Nodes quorum = among(voters, members);
+    return quorum.empty() && with_joining != voters ? among(with_joining, members) : quorum;
+  }
+
+ private:
+  using Configured = replay::Surroundings::Configured;
+
+  Nodes among(Nodes quorum, const evidence::Configuration& members) const {
     keep_connected(quorum);
     keep_electable(quorum);
     const bool enough = std::all_of(
@@ -41,8 +52,18 @@ class Search {
     return enough && !disturbed ? quorum : Nodes{};
   }
 
- private:
-  using Configured = replay::Surroundings::Configured;
+  // Whether the node's own log has made it a voter all this time, by a change that is not
+  // committed. A node that lacks the change may have the newest log and still start no election.
+  bool is_joining(raft::NodeId node) const {
+    bool known = false;
+    for (const Configured& used : now_.configurations()) {
+      if (used.by != node || used.until <= since_) continue;
+      if (used.index <= now_.committed()->index || !has(used.configuration.voters, node))
+        return false;
+      known = true;
+    }
+    return known;
+  }
 
   bool is_steady(raft::NodeId node) const { return now_.network().steady_since(node) <= since_; }
   bool are_connected(raft::NodeId a, raft::NodeId b) const {

@@ -47,6 +47,13 @@ class ConnectivityTest : public testing::Test {
   replay::Connectivity network_{10ms};
 };
 
+TEST_F(ConnectivityTest, a_link_is_steady_as_soon_as_its_hold_ends) {
+  at(2s, on_links("h", proxy::Hold{}, {}));
+  EXPECT_EQ(network_.steady_since(n1, n2), kNever);
+  at(3s, evidence::FaultEnded{"h"});
+  EXPECT_EQ(network_.steady_since(n1, n2), 3s);
+}
+
 TEST_F(ConnectivityTest, nodes_run_once_all_are_ready) {
   replay::Connectivity network;
   evidence::FaultEvent event;

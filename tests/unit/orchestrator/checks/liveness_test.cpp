@@ -235,6 +235,17 @@ TEST_F(LivenessTest, a_configuration_that_one_node_has_appended_excuses_only_thi
   }
 }
 
+TEST_F(LivenessTest, new_voters_count_once_they_have_appended_their_change) {
+  for (const unsigned have_appended : {3u, 5u}) {
+    LiveCluster c("liveness", 5, default_profile(), 3);
+    c.pass(200).ask(1).lead(1);
+    for (unsigned node = 1; node <= have_appended; ++node)
+      c.use(node, 2, voters({1, 2, 3, 4, 5}, {1, 2, 3}));
+    c.kill(1).elect_nobody({2, 3, 4, 5}, 4000);
+    expect_stuck_if(have_appended == 5, c, "although n2 n3 n4 n5 were connected and a quorum");
+  }
+}
+
 TEST_F(LivenessTest, an_old_configuration_on_one_node_excuses_nobody) {
   LiveCluster c("liveness", 5);
   c.pass(200).ask(1).lead(1);
