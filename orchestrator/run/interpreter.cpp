@@ -187,7 +187,10 @@ void Interpreter::check_invariants() {
     conclude({false, invariant, how, Expectation::About::safety, false, {}, context_.latest_step});
   };
   const Workload* workload = context_.workload();
-  if (const auto& two = context_.view().two_leaders()) {
+  // A scenario that leaves out election_safety wants to see the consequences of two leaders.
+  const std::vector<std::string>& checks = context_.scenario().checks;
+  const auto& two = context_.view().two_leaders();
+  if (two && (checks.empty() || std::count(checks.begin(), checks.end(), "election_safety") > 0)) {
     violated("no term has two leaders", *two);
   } else if (workload && workload->model().violation()) {
     violated(workload->model().invariant(), *workload->model().violation());
