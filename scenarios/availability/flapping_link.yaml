@@ -1,6 +1,7 @@
 # The link between the leader n1 and the follower n2 fails for 400 ms, longer than an election
 # timeout, works for 200 ms, and fails again, six times. n2 must not depose n1, neither while the
 # link is down nor when it returns: PreVote fails because n3 still follows n1.
+# Fails with: outsider_deposes_leader
 version: 1
 name: flapping link
 description: n1 leads the same term throughout, and clients are served all the time.

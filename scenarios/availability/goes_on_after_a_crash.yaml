@@ -1,6 +1,7 @@
 # The leader crashes, and the other two nodes get enough time for an election; then all three do.
 # With election timeouts of at most 300 ms, 3.5 s without faults are enough for the liveness check
 # to apply.
+# Fails with: slow_failover, loyal_to_a_dead_leader
 version: 1
 name: goes on after a crash
 description: After each fault a quorum elects a leader in time, commits and answers.
@@ -12,6 +13,7 @@ steps:
   - {fault: kill, id: crash, target: leader}
   - {name: two nodes without faults, sleep: 4s}
   - expect: {leader: one, is_not: crash}
+  - expect: {acknowledged: {by: all, since: crash, at_least: 50}}
   - restart: crash
   - {name: three nodes without faults, sleep: 4s}
   - expect: {leader: stable}

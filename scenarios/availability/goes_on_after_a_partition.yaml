@@ -1,5 +1,6 @@
 # The leader of five nodes is isolated. The four others get enough time for an election while it is
 # away, and all five do after it has returned.
+# Fails with: loyal_to_a_dead_leader
 version: 1
 name: goes on after a partition
 description: On its side of the partition, and after the partition, a quorum elects a leader in time, commits and answers.

@@ -1,6 +1,7 @@
 # Links that work in one direction only. First the leader receives nothing, but its heartbeats still
 # arrive, as in the Cloudflare outage of 2020-11-02. Then one follower receives nothing, then
 # another follower cannot send.
+# Fails with: deaf_leader_stays, outsider_deposes_leader
 version: 1
 name: one-way partition
 description: The deaf leader steps down, no follower disturbs its successor, and terms stay low.

@@ -1,6 +1,7 @@
 # The situation of the Cloudflare outage of 2020-11-02: the leader n1 and the follower n2 cannot
 # reach each other, but both reach n3. Without PreVote n2 starts one election after the other, in
 # ever higher terms. Without leader stickiness as well, n1 and n2 depose each other forever.
+# Fails with: outsider_deposes_leader
 version: 1
 name: partial partition of 2020-11-02
 description: n1 leads the same term throughout, and clients are served all the time.

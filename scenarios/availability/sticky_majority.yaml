@@ -1,5 +1,6 @@
 # n5 receives nothing, but all others hear it. It runs without PreVote, so it asks for votes in ever
 # higher terms. Only leader stickiness keeps n2 to n4 with their leader n1.
+# Fails with: outsider_deposes_leader
 version: 1
 name: sticky majority
 description: No node votes for n5, n1 leads on, and clients are served all the time.

@@ -1,6 +1,7 @@
 # Only the links within {n1,n2,n3}, {n2,n3,n5}, {n4,n5} and {n1,n4} work. The leader n4 reaches n1
 # and n5, which is just a majority; n2 and n3 do not hear it. Then n5 crashes, and n4 has no
 # majority left.
+# Fails with: outsider_deposes_leader, deaf_leader_stays
 version: 1
 name: the ring of 123, 235, 45 and 14
 description: n4 leads undisturbed while it has a majority. Without one, another node takes over.

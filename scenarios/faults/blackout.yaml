@@ -1,5 +1,6 @@
 # The power fails in the whole data centre while clients write. No node survives, so every
 # acknowledged write must come back from the disks.
+# Fails with: log_never_synced
 version: 1
 name: blackout
 description: All nodes crash at once, three times, and no acknowledged write is lost.

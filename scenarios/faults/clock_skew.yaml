@@ -1,6 +1,7 @@
 # The leader's clock is 10% slow and a follower's 10% fast, so one sends heartbeats late and the
 # other times out early. Safety does not depend on clocks, and lease reads stay correct because the
 # rates differ by less than max_clock_drift.
+# Fails with: lease_never_expires
 version: 1
 name: clock skew
 description: Wrong clock rates and clock jumps cause elections at most, never a wrong answer.
@@ -13,7 +14,9 @@ steps:
   - {name: a follower's clock is fast, fault: clock, id: early, target: first+1, rate: 1.1}
   - sleep: 1s
   - {name: the leader with the slow clock is isolated, fault: partition, id: cut, isolate: first, duration: 2s}
-  - wait_for: {leader: one, is_not: first}
+  - wait_for: {leader: one, is_not: first, as: second}
+  - put: {key: x, at: second}
+  - {name: its lease must be over by now, get: {key: x, at: first, retry: false, may_fail: true}}
   - sleep: 2s
   - heal: late
   - {name: wall clocks jump back, fault: clock, id: back, target: n1, jump: -1h}

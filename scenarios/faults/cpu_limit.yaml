@@ -1,5 +1,6 @@
 # The leader runs in a container with a tenth of a processor: it is stopped for 90 of every 100 ms.
 # Its heartbeats still come in time, so nobody replaces it, and all clients wait for it.
+# Fails with: late_leader_steps_down
 version: 1
 name: cpu limit
 description: A throttled leader stays in office and slows down the whole cluster.

@@ -1,5 +1,6 @@
 # The safe way to replace a disk: remove the node, erase it, and let it copy the state as a learner
 # before it votes again. Nobody counts on the votes and entries that it has forgotten.
+# Fails with: removed_member_remembered
 version: 1
 name: replace a disk
 description: A node that returns with an empty disk gets a snapshot and becomes a voter again.

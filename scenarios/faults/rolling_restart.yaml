@@ -1,5 +1,6 @@
 # An upgrade: each node gets SIGTERM, and the next one follows when it is ready again. Two of three
 # nodes run at any time. Then an impatient operator restarts all nodes at once.
+# Fails with: log_not_persisted
 version: 1
 name: rolling restart
 description: Clients are served during a rolling restart, and no restart loses a write.

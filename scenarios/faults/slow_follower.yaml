@@ -1,5 +1,6 @@
-# One follower needs 3 ms for each event, later every node needs 1 ms. Events that arrive faster
+# One follower needs 40 ms for each event, later every node needs 1 ms. Events that arrive faster
 # queue up. A slow node must not be taken for a dead one, and commits must survive.
+# Fails with: commit_waits_for_all
 version: 1
 name: slow follower
 description: A slow follower does not delay the others. A slow cluster is slow, but correct.
@@ -8,7 +9,7 @@ cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval:
 workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable, as: first}
-  - {name: a follower is slow, fault: slow, id: slow, target: first+1, per_event: 3ms}
+  - {name: a follower is slow, fault: slow, id: slow, target: first+1, per_event: 40ms}
   - sleep: 1s
   - expect: {leader: one, is: first}
   - expect: {acknowledged: {by: first, since: slow, at_least: 60}}

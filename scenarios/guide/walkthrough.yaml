@@ -1,6 +1,7 @@
 # The example of "Implementing Raft: leader election using an example": n1, n2 and n3 start with
 # election timeouts of 202, 293 and 282 ms and heartbeats every 50 ms. n1 times out first, starts
 # the election of term 1, gets both other votes and leads.
+# Fails with: heartbeat_does_not_reset_timer
 version: 1
 name: walkthrough
 tags: [guide, election]

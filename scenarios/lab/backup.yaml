@@ -1,5 +1,6 @@
 # 6.5840 TestBackup3B. Two leaders in a row leave 50 uncommitted entries on a minority. Each later
 # leader must find the end of the common log quickly enough to commit within ten seconds.
+# Fails with: conflicting_entry_kept
 version: 1
 name: backup
 tags: [lab, raft, replication, partition]

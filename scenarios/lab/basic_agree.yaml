@@ -1,5 +1,6 @@
 # 6.5840 TestBasicAgree3B. Three commands are committed at the indexes 1, 2 and 3. No node applies
 # an index before its command was submitted.
+# Fails with: entry_applied_twice
 version: 1
 name: basic agree
 tags: [lab, raft, replication]

@@ -1,6 +1,7 @@
 # 6.5840 TestCount3B. An election costs at most 30 RPCs, twelve commands at most 42, and an idle
 # second at most 60. An RPC is a request that was delivered. The lab waits for the first eleven
 # commands; this file waits for all.
+# Fails with: too_many_heartbeats
 version: 1
 name: count
 tags: [lab, raft, replication]

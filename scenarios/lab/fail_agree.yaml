@@ -1,5 +1,6 @@
 # 6.5840 TestFailAgree3B. Two nodes commit while a follower is isolated. The follower returns, in
 # the profile figure2 with a higher term, and catches up.
+# Fails with: commit_waits_for_all
 version: 1
 name: fail agree
 tags: [lab, raft, replication, partition]

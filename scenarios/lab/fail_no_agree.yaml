@@ -1,5 +1,6 @@
 # 6.5840 TestFailNoAgree3B. With three of five nodes isolated, the leader accepts a command and must
 # not commit it. After the three have returned the cluster agrees, with or without that command.
+# Fails with: quorum_of_half
 version: 1
 name: fail no agree
 tags: [lab, raft, replication, partition]

@@ -1,6 +1,7 @@
 # 6.5840 TestFigure83C. In each of 1,000 rounds every node is offered a command, and a leader that
 # accepts it crashes soon after. Later leaders inherit entries of many terms, as in Figure 8 of the
 # paper.
+# Fails with: old_term_committed_by_counting
 version: 1
 name: figure8
 tags: [lab, raft, persistence, kill]

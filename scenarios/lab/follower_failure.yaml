@@ -1,5 +1,6 @@
 # 6.5840 TestFollowerFailure3B. A leader commits with one of its two followers. Without both it
 # still accepts a command, and must not commit it.
+# Fails with: match_index_is_next_index
 version: 1
 name: follower failure
 tags: [lab, raft, replication, partition]

@@ -1,5 +1,6 @@
 # 6.5840 TestInitialElection3A. Three nodes elect a leader, agree on its term, and still have a
 # leader two seconds later. The lab only warns if the term changes meanwhile, so this is no failure.
+# Fails with: quorum_of_half
 version: 1
 name: initial election
 tags: [lab, raft, election]

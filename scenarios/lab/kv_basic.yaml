@@ -1,6 +1,7 @@
 # 6.5840 TestBasic4A. In three rounds, one client works. Every append must be there once, in order.
 # Unlike the lab's clients, these are limited to 60 operations per second, which keeps the evidence
 # small.
+# Fails with: entry_applied_twice
 version: 1
 name: kv basic
 tags: [lab, kv]

@@ -1,6 +1,7 @@
 # 6.5840 TestConcurrent4A. In three rounds, 5 clients work. Every append must be there once, in
 # order. Unlike the lab's clients, these are limited to 150 operations per second, which keeps the
 # evidence small.
+# Fails with: match_index_from_own_log
 version: 1
 name: kv concurrent
 tags: [lab, kv]

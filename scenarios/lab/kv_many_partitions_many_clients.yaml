@@ -1,6 +1,7 @@
 # 6.5840 TestManyPartitionsManyClients4A. In three rounds, 5 clients work while partitions change.
 # Every append must be there once, in order. Unlike the lab's clients, these are limited to 150
 # operations per second, which keeps the evidence small.
+# Fails with: quorum_of_half
 version: 1
 name: kv many partitions many clients
 tags: [lab, kv, partition]

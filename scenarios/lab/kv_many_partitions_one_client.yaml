@@ -1,6 +1,7 @@
 # 6.5840 TestManyPartitionsOneClient4A. In three rounds, one client works while partitions change.
 # Every append must be there once, in order. Unlike the lab's clients, these are limited to 60
 # operations per second, which keeps the evidence small.
+# Fails with: logs_not_compared
 version: 1
 name: kv many partitions one client
 tags: [lab, kv, partition]

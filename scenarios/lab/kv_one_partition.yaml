@@ -1,5 +1,6 @@
 # 6.5840 TestOnePartition4A. The majority serves its clerk. The minority, which has the old leader,
 # answers neither a put nor a get until the partition heals.
+# Fails with: quorum_of_half
 version: 1
 name: kv one partition
 tags: [lab, kv, partition]

@@ -1,6 +1,7 @@
 # 6.5840 TestPersistOneClient4A. In three rounds, one client works. All nodes crash after each
 # round. Every append must be there once, in order. Unlike the lab's clients, these are limited to
 # 60 operations per second, which keeps the evidence small.
+# Fails with: log_not_persisted
 version: 1
 name: kv persist one client
 tags: [lab, kv, kill]

@@ -2,6 +2,7 @@
 # network while partitions change. All nodes crash after each round. Every append must be there
 # once, in order. Unlike the lab's clients, these are limited to 150 operations per second, which
 # keeps the evidence small.
+# Fails with: log_not_persisted
 version: 1
 name: kv persist partition unreliable
 tags: [lab, kv, unreliable, kill, partition]

@@ -2,6 +2,7 @@
 # keys over the unreliable network while partitions change. All nodes crash after each round. The
 # history must be linearizable. Unlike the lab's clients, these are limited to 450 operations per
 # second, which keeps the evidence small.
+# Fails with: retry_executed_again
 version: 1
 name: kv persist partition unreliable linearizable
 tags: [lab, kv, unreliable, kill, partition]

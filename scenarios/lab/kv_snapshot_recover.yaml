@@ -1,6 +1,7 @@
 # 6.5840 TestSnapshotRecover4B. In three rounds, one client works. All nodes crash after each round.
 # Every append must be there once, in order. Snapshots keep the logs within 8,000 bytes. Unlike the
 # lab's clients, these are limited to 60 operations per second, which keeps the evidence small.
+# Fails with: sessions_not_restored
 version: 1
 name: kv snapshot recover
 tags: [lab, kv, kill, snapshots]

@@ -1,6 +1,7 @@
 # 6.5840 TestSnapshotRPC4B. n3 misses 51 puts that the others compact. It must install a snapshot to
 # form a majority with n1. The lab writes 50 keys and reads two of them; the 48 other puts share one
 # key here.
+# Fails with: installed_state_not_loaded
 version: 1
 name: kv snapshot rpc
 tags: [lab, kv, snapshots, partition]

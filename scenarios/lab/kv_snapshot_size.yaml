@@ -1,5 +1,6 @@
 # 6.5840 TestSnapshotSize4B. After 800 operations on one key, a log has at most 8,000 bytes and a
 # snapshot at most 500: the state does not grow with the number of requests.
+# Fails with: log_never_compacted
 version: 1
 name: kv snapshot size
 tags: [lab, kv, snapshots]

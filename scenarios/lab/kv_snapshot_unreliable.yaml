@@ -1,6 +1,7 @@
 # 6.5840 TestSnapshotUnreliable4B. In three rounds, 5 clients work over the unreliable network.
 # Every append must be there once, in order. Snapshots keep the logs within 8,000 bytes. Unlike the
 # lab's clients, these are limited to 150 operations per second, which keeps the evidence small.
+# Fails with: retry_executed_again
 version: 1
 name: kv snapshot unreliable
 tags: [lab, kv, unreliable, snapshots]

@@ -2,6 +2,7 @@
 # network. All nodes crash after each round. Every append must be there once, in order. Snapshots
 # keep the logs within 8,000 bytes. Unlike the lab's clients, these are limited to 150 operations
 # per second, which keeps the evidence small.
+# Fails with: sessions_not_restored
 version: 1
 name: kv snapshot unreliable recover
 tags: [lab, kv, unreliable, kill, snapshots]

@@ -2,6 +2,7 @@
 # the unreliable network while partitions change. All nodes crash after each round. Every append
 # must be there once, in order. Snapshots keep the logs within 8,000 bytes. Unlike the lab's
 # clients, these are limited to 150 operations per second, which keeps the evidence small.
+# Fails with: installed_state_not_loaded
 version: 1
 name: kv snapshot unreliable recover concurrent partition
 tags: [lab, kv, unreliable, kill, partition, snapshots]

@@ -2,6 +2,7 @@
 # work on shared keys over the unreliable network while partitions change. All nodes crash after
 # each round. The history must be linearizable. Snapshots keep the logs within 8,000 bytes. Unlike
 # the lab's clients, these are limited to 450 operations per second, which keeps the evidence small.
+# Fails with: installed_state_not_loaded
 version: 1
 name: kv snapshot unreliable recover concurrent partition linearizable
 tags: [lab, kv, unreliable, kill, partition, snapshots]

@@ -1,5 +1,6 @@
 # 6.5840 TestSpeed4A. One client appends 1,000 times, at least three times per heartbeat interval.
 # The check linearizable judges the final read.
+# Fails with: entries_wait_for_a_heartbeat
 version: 1
 name: kv speed
 tags: [lab, kv]

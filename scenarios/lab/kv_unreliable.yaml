@@ -1,6 +1,7 @@
 # 6.5840 TestUnreliable4A. In three rounds, 5 clients work over the unreliable network. Every append
 # must be there once, in order. Unlike the lab's clients, these are limited to 150 operations per
 # second, which keeps the evidence small.
+# Fails with: retry_executed_again
 version: 1
 name: kv unreliable
 tags: [lab, kv, unreliable]

@@ -1,5 +1,6 @@
 # 6.5840 TestUnreliableOneKey4A. Five clients append ten times each to one key over the unreliable
 # network. Every append must be there once, and in the order of its client.
+# Fails with: retry_executed_again
 version: 1
 name: kv unreliable one key
 tags: [lab, kv, unreliable]

@@ -1,5 +1,6 @@
 # 6.5840 TestLeaderFailure3B. Two nodes replace an isolated leader and commit. When the second
 # leader is isolated too, no node commits a command.
+# Fails with: follower_never_times_out
 version: 1
 name: leader failure
 tags: [lab, raft, replication, partition]

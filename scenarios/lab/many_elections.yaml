@@ -1,5 +1,6 @@
 # 6.5840 TestManyElections3A. Nine times, three of seven nodes are drawn and isolated. The others
 # keep their leader or elect one. As in the lab, a node may be drawn twice.
+# Fails with: follower_never_times_out
 version: 1
 name: many elections
 tags: [lab, raft, election, partition]

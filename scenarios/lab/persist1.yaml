@@ -1,5 +1,6 @@
 # 6.5840 TestPersist13C. All nodes restart, then the leader, then an isolated leader, then an
 # isolated follower. Each finds its log on its disk, and the cluster agrees after each restart.
+# Fails with: log_not_persisted
 version: 1
 name: persist1
 tags: [lab, raft, persistence, kill]

@@ -1,5 +1,6 @@
 # 6.5840 TestPersist23C. Five times, two nodes miss a command and restart. A third node restarts and
 # joins them: only its disk has that command, so only it can lead.
+# Fails with: log_not_persisted
 version: 1
 name: persist2
 tags: [lab, raft, persistence, kill]

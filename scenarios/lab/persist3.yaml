@@ -1,5 +1,6 @@
 # 6.5840 TestPersist33C. The leader and one follower commit a command and crash. The leader restarts
 # beside the node that missed the command, and must still have it.
+# Fails with: log_not_persisted
 version: 1
 name: persist3
 tags: [lab, raft, persistence, kill]

@@ -1,5 +1,6 @@
 # 6.5840 TestReElection3A. The cluster replaces an isolated leader. A node without a quorum does not
 # become leader, and the return of a quorum brings a leader again.
+# Fails with: follower_never_times_out
 version: 1
 name: re election
 tags: [lab, raft, election, partition]

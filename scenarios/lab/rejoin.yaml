@@ -1,5 +1,6 @@
 # 6.5840 TestRejoin3B. An isolated leader accepts commands that never reach a quorum. When it
 # returns, the entries that the others have committed replace them.
+# Fails with: conflicting_entry_kept
 version: 1
 name: rejoin
 tags: [lab, raft, replication, partition]

@@ -1,6 +1,7 @@
 # 6.5840 TestReliableChurn3C. Three clients submit commands on the reliable network while nodes are
 # isolated, killed and restarted. The check acknowledged_writes_survive asserts what the lab does:
 # every command that a client saw committed is in the final log.
+# Fails with: logs_not_compared
 version: 1
 name: reliable churn
 tags: [lab, raft, persistence, kill, partition]

@@ -1,5 +1,6 @@
 # 6.5840 TestRPCBytes3B. A leader sends each command to each follower once: ten commands of 5,000
 # bytes cost at most 200,000 bytes. The lower limit shows that the commands were counted.
+# Fails with: heartbeats_resend_the_log
 version: 1
 name: rpc bytes
 tags: [lab, raft, replication]

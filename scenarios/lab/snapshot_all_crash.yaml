@@ -1,6 +1,7 @@
 # 6.5840 TestSnapshotAllCrash3D. Five times, all nodes crash and restart from snapshot and log. The
 # lab asserts that the next command gets a higher index; here state_machine_safety does, because it
 # allows no second command at an index.
+# Fails with: snapshot_never_synced
 version: 1
 name: snapshot all crash
 tags: [lab, raft, snapshots, kill]

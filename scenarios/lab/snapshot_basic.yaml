@@ -1,5 +1,6 @@
 # 6.5840 TestSnapshotBasic3D. Nodes take a snapshot every ten entries, and their logs stay below
 # 2,000 bytes. No node falls behind.
+# Fails with: log_never_compacted
 version: 1
 name: snapshot basic
 tags: [lab, raft, snapshots]

@@ -1,5 +1,6 @@
 # 6.5840 TestSnapshotInit3D. Nodes restart from a snapshot, write to their disks, and restart again.
 # The write must not lose the snapshot.
+# Fails with: sessions_not_restored
 version: 1
 name: snapshot init
 tags: [lab, raft, snapshots, kill]

@@ -1,5 +1,6 @@
 # 6.5840 TestSnapshotInstallCrash3D. Nodes take a snapshot every ten entries, and their logs stay
 # below 2,000 bytes. In each of 30 rounds one node crashes, and must catch up.
+# Fails with: installed_state_not_loaded
 version: 1
 name: snapshot install crash
 tags: [lab, raft, snapshots, kill]

@@ -1,6 +1,7 @@
 # 6.5840 TestSnapshotInstallUnreliable3D. Nodes take a snapshot every ten entries, and their logs
 # stay below 2,000 bytes. In each of 30 rounds one node is isolated, and must catch up. The network
 # is unreliable.
+# Fails with: installed_state_not_loaded
 version: 1
 name: snapshot install unreliable
 tags: [lab, raft, snapshots, partition, unreliable]

@@ -1,5 +1,6 @@
 # No other node hears the leader when it accepts a membership change. It is deposed, and the change
 # disappears with its log entry. Then n1 and n2 are cut off, and the other three nodes remove n1.
+# Fails with: configuration_not_rolled_back
 version: 1
 name: change under partition
 description: The change of the deposed leader has no effect. The change of the majority is committed.

@@ -1,5 +1,6 @@
 # The voter n2 becomes a learner: it still applies the log but no longer counts towards a quorum.
 # After its promotion it counts again.
+# Fails with: learners_count_in_quorums
 version: 1
 name: demote and promote
 description: With n2 a learner, n1 has no quorum without n3. With n2 a voter, n1 and n2 are a quorum.

@@ -1,5 +1,6 @@
 # n4 and n5 join n1, n2 and n3 in a single change, through a joint configuration, while clients
 # work. Then n1 and n2 crash.
+# Fails with: commit_by_first_configuration
 version: 1
 name: grow three to five
 description: After the change n3, n4 and n5 are a quorum.

@@ -1,5 +1,6 @@
 # n4 joins long after the first log entries were compacted. As a learner it installs a snapshot,
 # chunk by chunk, and then the log. It counts towards quorums only after its promotion.
+# Fails with: installed_state_not_loaded
 version: 1
 name: learner catches up
 description: n4 installs the snapshot and is promoted, and its vote is needed after a crash.

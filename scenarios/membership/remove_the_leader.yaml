@@ -1,6 +1,7 @@
 # The leader n1 removes itself. It leads until the new configuration is committed without its own
 # vote, then steps down, and another node is elected. n1 has the new configuration in its log, so it
 # starts no more elections. None of the settings that protect a leader is needed for that.
+# Fails with: removed_leader_stays
 version: 1
 name: remove the leader
 description: Another node leads, the other three are the members, and clients are served.

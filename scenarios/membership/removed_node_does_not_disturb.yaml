@@ -1,6 +1,7 @@
 # n4 is removed while it is isolated, so it does not know. It runs without PreVote and asks for
 # votes in ever higher terms, also after the partition. The followers have heard from n1, and n1
 # from a quorum: they refuse, and ignore n4's term.
+# Fails with: outsider_deposes_leader
 version: 1
 name: removed node does not disturb
 description: n1, which removed n4, leads on, and clients are served all the time.

@@ -1,5 +1,6 @@
 # n3 is lost for good, and n4 takes its place: a single change adds n4 and removes n3, with the
 # votes of the remaining nodes.
+# Fails with: commit_by_first_configuration
 version: 1
 name: replace a node
 description: n4 is a voter in place of n3, and the cluster survives the next crash.

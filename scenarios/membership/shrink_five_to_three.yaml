@@ -1,5 +1,6 @@
 # n4 and n5 are removed in a single change, through a joint configuration, while clients work. Then
 # both of them and n3 crash.
+# Fails with: commit_by_first_configuration
 version: 1
 name: shrink five to three
 description: After the change n1 and n2 are a quorum. Before it they were not.

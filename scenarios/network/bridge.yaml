@@ -1,5 +1,6 @@
 # Two halves do not hear each other, but one node hears both: each half has a majority together with
 # it. When it crashes, no majority is left, although four of five nodes are up.
+# Fails with: quorum_of_half
 version: 1
 name: bridge
 description: The cluster goes on as long as the node in the middle is up, and stops without it.

@@ -1,5 +1,6 @@
 # The clients' requests and answers pass the same network as the messages between nodes. Some are
 # lost, some arrive twice, and for a second nothing passes between the clients and the leader.
+# Fails with: retry_executed_again, old_request_executed_again
 version: 1
 name: clients on a bad line
 description: Each operation takes effect at most once, whatever happens to its messages.

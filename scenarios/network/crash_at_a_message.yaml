@@ -1,5 +1,6 @@
 # The leader crashes in the moment in which it sends entries to a follower. The network keeps that
 # message, and delivers it after the crash, when another node leads a later term.
+# Fails with: old_term_not_rejected
 version: 1
 name: crash at a message
 description: A follower rejects the last words of a dead leader.

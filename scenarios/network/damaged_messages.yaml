@@ -1,5 +1,6 @@
 # A tenth of the messages arrives with wrong bits. Raft trusts its peers, so a node has to find the
 # damage by the checksum and to discard the message, as if it had been lost.
+# Fails with: damaged_message_is_fatal
 version: 1
 name: damaged messages
 description: No node acts on a damaged message.

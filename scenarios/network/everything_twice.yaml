@@ -1,5 +1,6 @@
 # Every third message arrives twice, and the copy 40 ms after the original. A vote must not count
 # twice, and an old AppendEntries must not remove entries that came after it.
+# Fails with: entries_appended_twice
 version: 1
 name: everything twice
 description: Copies of old messages change nothing.

@@ -1,6 +1,7 @@
 # The partition moves: once a second it isolates whoever leads then.
 # Requests that the old leader accepted last are lost or committed by its successor, and clients
 # repeat what got no answer.
+# Fails with: loyal_to_a_dead_leader
 version: 1
 name: follow the leader
 description: One leader after the other is deposed, and the others always elect a new one.

@@ -1,5 +1,6 @@
 # Four nodes are split into two halves. Neither has a majority, so the leader steps down, and no node
 # can take its place.
+# Fails with: quorum_of_half
 version: 1
 name: halves
 description: Nobody acknowledges anything while the cluster is split in two halves. Afterwards it goes on.

@@ -1,5 +1,6 @@
 # Most messages are late by a few milliseconds, a few by a hundred: a Pareto distribution. Followers
 # get entries and heartbeats long after newer ones, and the leader gets old acknowledgements.
+# Fails with: commit_index_assigned, truncation_without_conflict
 version: 1
 name: late stragglers
 description: A message that arrives very late changes nothing that a newer one has decided.

@@ -1,5 +1,6 @@
 # After 30 kB the link from the leader to one follower loses everything, without any notice. The
 # follower hears no leader, but PreVote keeps it from disturbing the other two.
+# Fails with: lost_entries_never_resent
 version: 1
 name: line goes dead
 description: Two nodes go on, and the third catches up when the line works again.

@@ -1,5 +1,6 @@
 # A fifth of all messages is lost, on average four in a row on a link. Independent losses rarely
 # take several heartbeats in a row; bursts do, so that elections begin while the leader still works.
+# Fails with: lost_entries_never_resent
 version: 1
 name: loss in bursts
 description: Clients are served in between, and the logs stay equal.

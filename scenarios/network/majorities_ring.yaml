@@ -1,5 +1,6 @@
 # Each node reaches its two neighbours in a ring, which is a majority, and no two nodes reach the same
 # one. The leader must be content with its own majority, and the two other nodes must not depose it.
+# Fails with: outsider_deposes_leader
 version: 1
 name: majorities ring
 description: Exactly the leader and its neighbours apply a new entry, and the leader stays.

@@ -1,5 +1,6 @@
 # The largest minority of the voters is cut off, whoever is in it, and then the smallest majority is:
 # both are the same partition with another name. Terms without no-ops keep the indexes predictable.
+# Fails with: commit_waits_for_all
 version: 1
 name: minority
 description: Exactly the three nodes of the majority apply a new entry. After the partition all five have it.

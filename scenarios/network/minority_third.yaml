@@ -1,5 +1,6 @@
 # The most nodes that are fewer than a third are cut off: two of seven.
 # Five voters are left, one more than a majority, so the cluster goes on at once.
+# Fails with: commit_waits_for_all
 version: 1
 name: minority third
 description: Exactly the five other nodes apply a new entry. After the partition all seven have it.

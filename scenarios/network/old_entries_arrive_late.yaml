@@ -1,5 +1,6 @@
 # The network keeps two AppendEntries of a leader. They arrive in reverse order, after another node
 # has led and committed entries. The follower must not go back to the log of the old leader.
+# Fails with: old_term_not_rejected
 version: 1
 name: old entries arrive late
 description: Entries of an old term, delivered late and in reverse, replace nothing.

@@ -1,5 +1,6 @@
 # Exactly one message is lost: the one by which the leader asks its successor to start an election.
 # The transfer then runs into its deadline, and the next attempt succeeds.
+# Fails with: transfer_never_aborted
 version: 1
 name: one lost message
 description: A lost TimeoutNow delays a transfer of leadership, and no more.

@@ -1,5 +1,6 @@
 # The leader n1 cannot send to n2 and n3, but hears them. They miss its heartbeats and ask for votes in
 # vain, because n4 and n5 follow n1. Then n4 is deaf to everyone, and n1 has no majority left.
+# Fails with: deaf_leader_stays
 version: 1
 name: one-way links
 description: n1 leads on with n4 and n5. Without n4 it steps down.

@@ -1,5 +1,6 @@
 # Every second message may pass at once while the others take 15 ms. So messages overtake each other
 # on the same link, as on a real network with several paths.
+# Fails with: truncation_without_conflict
 version: 1
 name: overtaking
 description: The order of arrival does not matter.

@@ -1,5 +1,6 @@
 # Each node that believes that it leads is alone. The first time this is the leader. The second time it
 # is the new leader and, because it heard nothing since, perhaps the old one.
+# Fails with: match_index_is_next_index
 version: 1
 name: primaries
 description: The old leaders acknowledge nothing, and the other nodes elect a new one.

@@ -1,5 +1,6 @@
 # Every 400 ms the nodes are divided in another way: halves, a bridge, a ring, the leaders alone, ...
 # The seed decides the divisions, so that the same seed repeats them in a simulated run.
+# Fails with: logs_not_compared
 version: 1
 name: random partitions
 description: Leaders change all the time, and no acknowledged write is lost.

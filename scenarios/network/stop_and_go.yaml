@@ -1,5 +1,6 @@
 # Each link blocks for 60 ms and then delivers everything at once, again and again. A node gets
 # nothing for a while, and then several heartbeats, entries and acknowledgements in one moment.
+# Fails with: match_index_from_own_log
 version: 1
 name: stop and go
 description: Bursts of old and new messages do no harm.

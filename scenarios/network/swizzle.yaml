@@ -1,5 +1,6 @@
 # All nodes are cut off one by one and return in another order, as in FoundationDB's tests. From the
 # third node on, no majority is left.
+# Fails with: match_index_is_next_index
 version: 1
 name: swizzle
 description: Nobody acknowledges anything while three nodes or more are cut off. Then the cluster goes on.

@@ -1,5 +1,6 @@
 # The leader's links carry 40 kB per second each, and clients write more than that. Messages wait in
 # the queues, and some are lost there; heartbeats wait behind entries.
+# Fails with: match_index_from_own_log
 version: 1
 name: thin line
 description: An overloaded network delays commits, but loses none.

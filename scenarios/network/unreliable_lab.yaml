@@ -1,5 +1,6 @@
 # The unreliable network of the 6.5840 labs, and their long reordering on top: a tenth of all
 # requests and of all replies is lost, and most replies are late by up to two seconds.
+# Fails with: match_index_from_own_log
 version: 1
 name: unreliable lab
 description: The cluster still commits, as in TestFigure8Unreliable3C.

@@ -1,5 +1,6 @@
 # The leader is cut off, and the network keeps all votes for its successor. Without them nobody can
 # lead. The votes that are released first belong to a term that may be over.
+# Fails with: pre_votes_counted_as_votes
 version: 1
 name: votes wait
 description: There is no leader without votes, and one as soon as votes arrive.

@@ -1,5 +1,6 @@
 # Every message takes 50 ms, so a read that a quorum must confirm takes 100 ms. A leader with a
 # valid lease answers at once. Then the leader is isolated, and its lease expires.
+# Fails with: lease_never_expires
 version: 1
 name: lease
 description: Clients get ten times as many reads as round trips would allow, and none after the lease expired.
@@ -13,6 +14,8 @@ steps:
   - sleep: 2s
   - {name: with round trips it would be 80 in 2 s, expect: {acknowledged: {by: first, since: far, at_least: 300}}}
   - {name: the leader is isolated, fault: partition, id: cut, isolate: first}
-  - sleep: 2s
+  - sleep: 650ms
+  - get: {client: reader, key: x, at: first, retry: false, may_fail: true}
+  - expect: {operation: {client: reader, is: failed}}
   - {name: the lease lasts less than 500 ms, expect: {acknowledged: {by: cut, since: cut, after: 600ms, at_most: 0}}}
   - wait_for: {leader: one, is_not: first}

@@ -1,15 +1,21 @@
 # The leader is isolated from the other nodes, but its clients still reach it and keep asking. No
 # quorum confirms that it still leads, so it must not answer: the others may have changed the value.
+# Fails with: read_not_confirmed
 version: 1
 name: partitioned leader serves no stale read
 description: The isolated leader acknowledges nothing, not even reads. The others continue to serve.
 tags: [reads, partition]
-cluster: {nodes: 5, reads: read_index}
+cluster: {nodes: 5, reads: read_index, check_quorum: false}
 workload: {clients: 8, rate: 200, keys: 3, mix: {read: 60, append: 30, cas: 10}}
 steps:
   - wait_for: {leader: stable}
   - {name: the leader is isolated, fault: partition, id: cut, isolate: leader}
-  - sleep: 3s
+  - wait_for: {leader: one, is_not: cut, as: second}
+  - put: {key: x, value: new, at: second}
+  - {name: without CheckQuorum it still believes that it leads, expect: {role: leader, of: cut}}
+  - name: a client that waits for no write reads from it
+    get: {client: reader, key: x, at: cut, retry: false, may_fail: true}
+  - sleep: 2s
   - expect: {acknowledged: {by: cut, since: cut, at_most: 0}}
   - expect: {acknowledged: {by: all, since: cut, at_least: 60}}
   - heal: cut

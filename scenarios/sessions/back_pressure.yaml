@@ -1,5 +1,6 @@
 # A leader that cannot commit accepts commands only up to max_uncommitted_bytes and refuses further
 # ones. CheckQuorum is off, so it leads on without a quorum.
+# Fails with: uncommitted_bytes_leak
 version: 1
 name: back pressure
 description: The leader refuses commands while it cannot commit, and accepts them again once it can.
@@ -15,5 +16,5 @@ steps:
   - {name: one follower returns, heal: cut}
   - {name: the accepted commands are committed, wait_for: {applied: {log_index: 10, at_least: 2}}}
   - wait_for: {leader: one, as: now}
-  - {name: the leader accepts commands again, start: {target: now, accepted: true}}
+  - {name: the leader accepts commands again, put: {key: x, times: 3, at: now, retry: false}}
   - agree: {nodes: 2, timeout: 3s}

@@ -1,6 +1,7 @@
 # Twelve clients use a store that keeps three sessions. Every replica expires the same session, the
 # one that was silent longest. A client whose session has expired gets an error and starts a new
 # one.
+# Fails with: expired_session_starts_anew
 version: 1
 name: session expiry
 description: Every client continues, no retry takes effect twice, and all replicas have the same state.

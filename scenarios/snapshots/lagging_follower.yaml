@@ -1,5 +1,6 @@
 # While a follower is down, the others compact the entries that it misses. After its restart it
 # receives a snapshot in many chunks, and then the rest of the log.
+# Fails with: installed_state_not_loaded, log_never_compacted
 version: 1
 name: lagging follower
 description: The follower installs the snapshot and agrees with the others.

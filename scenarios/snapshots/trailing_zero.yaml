@@ -1,5 +1,6 @@
 # A node takes a snapshot every five entries and keeps no entry before it, so a follower that misses
 # a few entries needs a snapshot. Nodes crash and are isolated meanwhile.
+# Fails with: installed_state_not_loaded
 version: 1
 name: trailing zero
 description: Nodes take, send, install and restart from snapshots all the time, and agree at the end.

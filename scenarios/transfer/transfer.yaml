@@ -1,5 +1,6 @@
 # Leadership moves from node to node under load. Election timeouts are at least two seconds, but the
 # target of a transfer starts its election at once.
+# Fails with: transfer_denied_by_stickiness
 version: 1
 name: transfer
 description: Each target leads within a second, long before an election timeout.

@@ -1,6 +1,7 @@
 # The target of a transfer, n3, is isolated. The leader n1 refuses commands during the transfer,
 # aborts it after an election timeout, and serves again. After the partition a second transfer
 # succeeds.
+# Fails with: transfer_never_aborted
 version: 1
 name: transfer to a partitioned target
 description: n1 leads on and accepts commands again. The second transfer succeeds.
@@ -13,7 +14,7 @@ steps:
   - {name: n3 is isolated, fault: partition, id: cut, isolate: n3}
   - transfer: {to: n3, timeout: 250ms, may_fail: true}
   - {name: n1 refused commands during the transfer, expect: {errors: {type: transferring, at_least: 1}}}
-  - {name: n1 accepts commands again, agree: {nodes: 2, timeout: 3s}}
+  - {name: n1 accepts commands again, put: {key: x, at: n1, timeout: 3s}}
   - expect: {leader: stable, is: n1}
   - heal: cut
   - transfer: n3

@@ -1,0 +1,14 @@
+# n5 hears nothing and asks for pre-votes ten times a second. Then the leader crashes. n2, n3 and n4
+# are a connected quorum, and the noise of n5 does not excuse them.
+# Fails with: any_request_renews_stickiness
+version: 1
+name: deaf node keeps asking
+description: n2, n3 and n4 elect a leader and serve clients.
+tags: [availability, partition, crash]
+cluster: {nodes: 5, node_settings: {n5: {election_timeout: {min: 60ms, max: 140ms}}}}
+steps:
+  - elect: n1
+  - agree: {nodes: 5}
+  - {fault: partition, isolate: n5, direction: to}
+  - {fault: kill, target: n1}
+  - put: {key: x, value: a, at: [n2, n3, n4]}

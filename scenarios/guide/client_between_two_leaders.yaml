@@ -1,0 +1,23 @@
+# After a partition n1 and n2 both believe that they lead, in different terms. Alice writes at n2,
+# and Bob at n1, which accepts his command at the same index. A test that takes the first leader
+# that it finds makes Bob's mistake.
+# Fails with: quorum_of_half, match_index_is_next_index, answered_by_index_alone
+version: 1
+name: client between two leaders
+description: Alice's write is committed. Bob's is never acknowledged, and disappears.
+tags: [guide, partition, sessions]
+cluster: {nodes: 3, profile: figure2}
+steps:
+  - elect: {node: n1, keep: true}
+  - agree: {nodes: 3}
+  - {fault: partition, isolate: n1}
+  - elect: {node: n2, keep: true}
+  - expect: {leader: two}
+  - put: {client: bob, key: y, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - put: {client: alice, key: x, value: a, at: n2}
+  - sleep: 100ms
+  - expect: {operation: {client: bob, is: open}}
+  - heal: all
+  - sleep: 300ms
+  - get: {key: y, value: ""}
+  - get: {key: x, value: a}

@@ -1,0 +1,21 @@
+# The minimum in step 5 of AppendEntries is necessary (Students' Guide, on RPC handlers). n1 has
+# Bob's entry at index 2, where the others have committed another. It gets a heartbeat with
+# prevLogIndex 1, which matches, and leaderCommit 2.
+# Fails with: commit_bounded_by_own_log
+version: 1
+name: commit up to the last new entry
+description: n1 commits index 2 only after it has replaced Bob's entry.
+tags: [guide, replication]
+cluster: {nodes: 3, profile: figure2}
+steps:
+  - elect: {node: n1, keep: true}
+  - agree: {nodes: 3}
+  - {fault: partition, id: cut, isolate: n1}
+  - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - elect: {node: n2, keep: true}
+  - agree: {nodes: 2, log_index: 2}
+  - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
+  - heal: cut
+  - sleep: 300ms
+  - expect: {commit_index: {of: n1, at_most: 1}}
+  - get: {key: x, value: "", at: n2}

@@ -1,0 +1,15 @@
+# MIT 6.824's advice on locking warns that much can happen between a request and its reply. Sixteen
+# clients keep many AppendEntries in flight, and messages overtake each other. A handler that
+# assigns a late value, and does not compare it first, moves an index back.
+# Fails with: commit_index_assigned
+version: 1
+name: concurrent requests
+description: matchIndex and commitIndex never decrease.
+tags: [guide, replication, reorder]
+cluster: {nodes: 5, profile: figure2, election_timeout: {min: 300ms, max: 600ms}}
+workload: {clients: 16, rate: 200}
+steps:
+  - wait_for: {leader: stable}
+  - {fault: delay, id: shuffled, latency: 15ms, jitter: 15ms}
+  - sleep: 1500ms
+  - expect: {acknowledged: {by: all, since: shuffled, at_least: 50}}

@@ -1,0 +1,22 @@
+# A heartbeat must pass the check of prevLogIndex and prevLogTerm (Students' Guide, on heartbeats).
+# n1 has Bob's entry at index 2, where the others have committed another. It returns and receives
+# nothing but heartbeats.
+# Fails with: heartbeat_skips_log_check
+version: 1
+name: heartbeats are not special
+description: n1 rejects the heartbeats and does not commit Bob's entry.
+tags: [guide, replication]
+cluster: {nodes: 3, profile: figure2}
+steps:
+  - elect: {node: n1, keep: true}
+  - agree: {nodes: 3}
+  - {fault: partition, id: cut, isolate: n1}
+  - put: {client: bob, key: x, value: b, at: n1, wait: false, retry: false, may_fail: true}
+  - elect: {node: n2, keep: true}
+  - agree: {nodes: 2, log_index: 2}
+  - {name: the heartbeats of n3 have prevLogIndex 2, elect: {node: n3, keep: true}}
+  - {fault: loss, percent: 100, dst: n1, messages: [append_entries], entries: some}
+  - heal: cut
+  - sleep: 300ms
+  - expect: {commit_index: {of: n1, at_most: 1}}
+  - get: {key: x, value: "", at: n3}

@@ -1,0 +1,15 @@
+# Only the current leader resets the election timer (Students' Guide, on livelocks). n1 hears
+# nothing and goes on sending the heartbeats of its old term. Then its successor crashes.
+# Fails with: old_leader_resets_timer
+version: 1
+name: livelock by a deposed leader
+description: n3, n4 and n5 ignore the old heartbeats and elect a leader.
+tags: [guide, election, partition]
+cluster: {nodes: 5, profile: figure2}
+steps:
+  - elect: n1
+  - {fault: partition, isolate: n1, direction: to}
+  - elect: n2
+  - agree: {nodes: 4}
+  - {fault: kill, target: n2}
+  - put: {key: x, value: a, at: [n3, n4, n5]}

@@ -1,0 +1,21 @@
+# If two logs end with the same term, the longer one is more up to date (section 5.4.1). n3 has
+# missed the last write of term 1, and asks n2 for its vote.
+# Fails with: up_to_date_by_term, logs_not_compared
+version: 1
+name: shorter log of the same term
+description: n2 denies n3 its vote, and the write survives.
+tags: [guide, election]
+cluster: {nodes: 3, profile: figure2}
+steps:
+  - elect: {node: n1, keep: true}
+  - agree: {nodes: 3}
+  - {fault: kill, target: n3}
+  - put: {key: x, value: a, at: n1}
+  - {fault: kill, target: n1}
+  - heal: all
+  - {name: only n3 asks for votes, fault: freeze_timers, id: waiting, target: n2}
+  - restart: n3
+  - sleep: 1s
+  - expect: {leader: none}
+  - heal: waiting
+  - get: {key: x, value: a}

@@ -1,0 +1,15 @@
+# All requests for votes are lost, until every node is a candidate. A candidate whose timer fires
+# must start another election; the Students' Guide lists waiting on among its livelocks.
+# Fails with: candidate_never_retries
+version: 1
+name: votes never come
+description: Terms rise while requests are lost, and a node wins once they arrive.
+tags: [guide, election]
+cluster: {nodes: 3, profile: figure2}
+steps:
+  - {fault: loss, percent: 100, id: lost, messages: [request_vote]}
+  - sleep: 1s
+  - expect: {role: candidate, of: all}
+  - heal: lost
+  - put: {key: x, value: a}
+  - expect: {current_term: {of: leader, at_least: 3}}

@@ -1,0 +1,14 @@
+# A leader can send but not receive, as in Howard and Abraham's "Raft does not guarantee liveness in
+# the face of network faults" (2020). CheckQuorum cures it: deaf_leader_figure2.yaml shows the
+# cluster without.
+# Fails with: deaf_leader_stays
+version: 1
+name: deaf leader
+description: n1 steps down, and the other four nodes serve clients.
+tags: [production, partition]
+cluster: {nodes: 5}
+steps:
+  - elect: n1
+  - {fault: partition, isolate: n1, direction: to}
+  - put: {key: x, value: a}
+  - expect: {leader: one, is_not: n1}

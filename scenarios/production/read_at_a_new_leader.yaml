@@ -1,0 +1,22 @@
+# etcd issue 7331. n1 acknowledges a write and crashes before its followers learn of the commit. n2
+# wins, and a quorum answers its heartbeats, but its no-op is lost. Its commit index is still before
+# the write.
+# Fails with: read_before_first_commit
+version: 1
+name: read at a new leader
+description: n2 serves no read until it has committed an entry of its term.
+tags: [production, reads]
+cluster: {nodes: 3}
+steps:
+  - elect: {node: n1, keep: true}
+  - agree: {nodes: 3}
+  - {name: no heartbeat will announce the commit, fault: freeze_timers, target: n1}
+  - put: {key: x, value: a, at: n1}
+  - wait_for: {entry: {log_index: 3, in: all}}
+  - {fault: kill, target: n1}
+  - {fault: loss, percent: 100, id: no_entries, messages: [append_entries], entries: some}
+  - elect: {node: n2, keep: true}
+  - get: {client: bob, key: x, at: n2, retry: false, may_fail: true}
+  - expect: {operation: {client: bob, is: failed}}
+  - heal: no_entries
+  - get: {key: x, value: a, at: n2}
