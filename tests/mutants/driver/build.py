@@ -59,7 +59,9 @@ class Build:
         (home / "bin").mkdir(exist_ok=True)
         for program in programs:
             self._link(program, list(objects.values()), home / "bin" / program)
-        # squall looks for the programs that it starts beside itself.
+        # squall looks for other programs beside itself, and for node kinds in ../lib.
+        if not (home / "lib").is_symlink():
+            (home / "lib").symlink_to("../../lib")
         for other in self.bin.iterdir():
             link = home / "bin" / other.name
             if not link.exists() and not link.is_symlink():

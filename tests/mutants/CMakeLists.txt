@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+# The gallery of wrong Rafts: see docs/gallery.md.
+set(gallery ${CMAKE_CURRENT_SOURCE_DIR}/gallery --build ${CMAKE_BINARY_DIR})
+
+add_test(NAME gallery.check COMMAND ${gallery} check)
+set_tests_properties(gallery.check PROPERTIES LABELS quick TIMEOUT 300)
+
+add_test(NAME gallery.figure_8 COMMAND ${gallery} table old_term_committed_by_counting)
+set_tests_properties(gallery.figure_8 PROPERTIES LABELS suite TIMEOUT 600 RUN_SERIAL ON)
+
+foreach(command table prove testbed)
+  add_test(NAME gallery.${command} CONFIGURATIONS all COMMAND ${gallery} ${command})
+  set_tests_properties(gallery.${command} PROPERTIES LABELS all TIMEOUT 1800 RUN_SERIAL ON)
+endforeach()
