@@ -157,8 +157,8 @@ std::string reason_of(const NodeEvent& event, const evidence::TimedOut& timed_ou
                                          milliseconds(timed_out.timeout));
   if (event.role != raft::Role::follower) return fmt::format("no quorum of votes {}", waited);
   if (timed_out.leader == raft::NodeId{}) return fmt::format("no leader heard {}", waited);
-  return fmt::format("nothing heard from {}, the leader, {}", node::node_name(timed_out.leader),
-                     waited);
+  return fmt::format("nothing heard from {} (leader, term {}) {}",
+                     node::node_name(timed_out.leader), event.term.value, waited);
 }
 
 std::string milliseconds(raft::Duration duration) {

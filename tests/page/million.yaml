@@ -8,8 +8,8 @@ steps:
   - repeat:
       times: 4
       steps:
-        - sleep: 6s
+        - sleep: 7s
         - {fault: partition, isolate: leader, duration: 2s}
-        - sleep: 6s
+        - sleep: 7s
         - {fault: kill, target: leader, restart_after: 1s}
         - sleep: 4s

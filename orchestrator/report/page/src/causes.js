@@ -121,7 +121,10 @@ export function causeOf(run, one) {
   const {table, row} = one;
   if (table === "events") return causeOfEvent(run, row);
   if (table === "operations") return answerOf(run, one);
-  if (table === "marks") return null;
+  if (table === "marks") {
+    const begins = ({event}, i) => i < row && ["step", "finishing"].includes(event);
+    return ["expectation", "not_converged"].includes(run.marks[row].event) ? item("marks", run.marks.findLastIndex(begins)) : null;
+  }
   const fault = run.isLost(row) && run.faults.find(({id, to}) => id === run.fateOf(row).rule && to >= run.messages.at[row]);
   return fault ? item("marks", fault.row) : senderOf(run, row);
 }

@@ -43,8 +43,9 @@ export function copyButton(text, textToCopy) {
 // A line of a list that selects the item.
 export function itemLine(run, one, select, current = false) {
   const text = element("span", element("b", run.subjectOf(one)), " ", run.textOf(one));
-  const lost = one.table === "messages" && run.isLost(one.row);
-  return element(`li.${one.table}${lost ? ".lost" : ""}`,
+  const harms = one.table === "messages" ? run.isLost(one.row)
+    : one.table === "marks" && ["fault_started", "node_killed"].includes(run.marks[one.row].event);
+  return element(`li.${one.table}${harms ? ".harm" : ""}`,
     button([text, element("time", clock(run.timeOf(one)))], () => select(one), {title: run.placeOf(one), "aria-current": current}));
 }
 

@@ -51,7 +51,7 @@ export function inspector(panel) {
     list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),
     effects.length > 0 && list("effects", "Its effects", effects),
     list("lines", `Log lines around ${run.placeOf(selected)}`, linesAround(run, selected)),
-    element("p", element("code", `squall logs --around ${place}`)),
+    element("p", element("code", `squall logs RUN --around ${place}`)),
     element("h3", "The last messages as a diagram"),
     element("p.tools", copyButton("Copy Mermaid", () => "```mermaid\n" + mermaid(run, steps) + "```\n"),
       element("a.button", {download: "messages.svg", href: `data:image/svg+xml,${encodeURIComponent(svg(run, steps))}`}, "Save SVG")),

@@ -50,7 +50,9 @@ export function faults(f) {
     if (fault.nodes.length < f.run.nodes.length) for (const node of fault.nodes) f.box("bad", x, f.y(node) - f.lane / 2, width, f.lane, 0.05);
     f.box("bad", x, y + 1, width, kBand - 2, 0.17);
     f.box("bad", f.x(fault.from), y + 1, 2, kBand - 2);
-    f.text("ink", fault.text.replace(/ 'fault-\d+':/, ""), x + 6, y + kBand / 2, (ends[f.bands[i]] ?? f.width) - x - 10);
+    // A part of a list of nodes would mislead.
+    const [text, room] = [fault.text.replace(/ 'fault-\d+'/, ""), (ends[f.bands[i]] ?? f.width) - x - 10];
+    f.text("ink", f.c.measureText(text).width <= room ? text : fault.fault, x + 6, y + kBand / 2, room);
     f.segments.push([x, y + kBand / 2, x + width, y + kBand / 2, item("marks", fault.row)]);
     ends[f.bands[i]] = x;
   }
@@ -207,7 +209,7 @@ function operationBar(f, row, colour, share, alpha) {
 export function operations(f, unsuccessful) {
   const {at, outcome} = f.run.operations;
   const sees = (row) => f.sees({from: at[row], to: f.run.endOf("operations", row)});
-  const gap = f.perPixel * Math.max(2, f.rowY.size / 6);
+  const gap = f.perPixel * Math.max(3, f.rowY.size / 3);
   for (const rows of f.run.byClient) {
     const open = (time) => search(rows.length, (i) => at[rows[i]], time) - 1;
     for (let i = Math.max(0, open(f.from)); at[rows[i]] <= f.to; i = Math.max(i + 1, open(at[rows[i]] + gap))) {

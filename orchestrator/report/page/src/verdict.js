@@ -27,7 +27,7 @@ function violationCard(panel) {
   }
   show(run.violations[0]);
   return element("div.card.violation",
-    element("p.tools", element("b", `First wrong step at ${clock(run.violations[0].at)} s`), tabs[0],
+    element("p.tools", element("b", run.violations[0].proof.length ? `First wrong step at ${clock(run.violations[0].at)} s` : "Failed"), tabs[0],
       tabs.length > 1 && element("span.soft", "also failed:"), tabs.slice(1)), body);
 }
 

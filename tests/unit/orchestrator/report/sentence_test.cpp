@@ -61,7 +61,7 @@ TEST(Sentence, says_how_long_a_leader_was_silent) {
         2, 0, evidence::TimedOut{leader, raft::Duration(210'400), raft::Duration(207'000)}, role));
   };
   EXPECT_EQ(text(raft::Role::follower, {1}),
-            "times out: nothing heard from n1, the leader, for 210 ms (timeout 207 ms)");
+            "times out: nothing heard from n1 (leader, term 3) for 210 ms (timeout 207 ms)");
   EXPECT_EQ(text(raft::Role::follower, {}),
             "times out: no leader heard for 210 ms (timeout 207 ms)");
   EXPECT_EQ(text(raft::Role::candidate, {}),

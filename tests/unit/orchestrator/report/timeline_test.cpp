@@ -131,9 +131,10 @@ TEST_F(TimelineTest, explains_a_timeout_by_the_messages_that_were_lost) {
   }
   const NodeEvent timeout = node_event(
       n2, 210'000, evidence::TimedOut{n1, raft::Duration(210'000), raft::Duration(207'000)});
-  EXPECT_EQ(narrator_.describe(&timeout).text,
-            "times out: nothing heard from n1, the leader, for 210 ms (timeout 207 ms); 4 messages "
-            "lost by partition 'cut'");
+  EXPECT_EQ(
+      narrator_.describe(&timeout).text,
+      "times out: nothing heard from n1 (leader, term 3) for 210 ms (timeout 207 ms); 4 messages "
+      "lost by partition 'cut'");
   const FaultEvent killed = fault_event(300'000, evidence::NodeKilled{n1, 1});
   shown(&killed);
   EXPECT_THAT(narrator_.describe(&timeout).text, testing::EndsWith("; n1 is down"));
