@@ -9,6 +9,19 @@
 #include "orchestrator/scenario/reader.h"
 
 namespace commands {
+namespace {
+
+bool measures_times(const scenario::Scenario& played) {
+  for (const scenario::Step* step : scenario::all_steps(played.steps)) {
+    for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
+      if (std::holds_alternative<scenario::LatencyCondition>(*condition)) return true;
+      if (std::holds_alternative<scenario::GapCondition>(*condition)) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
 
 PlayScript::PlayScript(const PlayOptions& options)
     : text_(fmt::format("version: 1\nname: play\nseed: {}\ncluster: {{nodes: {}}}\n", options.seed,
@@ -35,9 +48,9 @@ squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
   longer.text_ += "  - " + step + '\n';
   squall::Result<scenario::Scenario> whole = longer.read();
   if (!whole) return squall::Error{whole.error()};
-  // Nodes learn at their start which events they must report.
-  if (run::watched_by(*whole)) {
-    return squall::Error{"only a scenario file can wait for an event of a node"};
+  // A run decides at its start which events the nodes report, and whether it measures latencies.
+  if (run::watched_by(*whole) || measures_times(*whole)) {
+    return squall::Error{"only a scenario file can have conditions on events, latencies and gaps"};
   }
   *this = std::move(longer);
   return std::move(whole->steps.back());

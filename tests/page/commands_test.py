@@ -191,6 +191,7 @@ class Play(InFolder):
         self.assertIn("kill", self.act("do", "{fault: kil, target: n1}", 422))
         for step in "", "sleep: 1s\nseed: 2", "restart: n9", "wait_for: {event: {type: applied}}":
             self.act("do", step, 422)
+        self.assertIn("only a scenario file", self.act("do", "expect: {gap: {at_most: 1s}}", 422))
         self.act("speed", "nan", 422)
         times = set()
         for _ in range(5):

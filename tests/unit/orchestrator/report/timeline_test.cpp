@@ -147,6 +147,7 @@ TEST_F(TimelineTest, shows_how_late_a_delayed_message_arrives) {
   detail.latency = raft::Duration(80'000);
   EXPECT_THAT(shown(&message), HasSubstr("to n2: +80 ms, fault 'cut'\n"));
   detail.fate = MessageEvent::Fate::forwarded;
+  message.at += detail.latency;
   EXPECT_THAT(shown(&message),
               HasSubstr("n2     net    append_entries n1.1.93 arrives 80 ms late"));
 }
