@@ -68,8 +68,9 @@ class ConnectionMonitor {
   ConnectionMonitor(const ConnectionMonitor&) = delete;
   ConnectionMonitor& operator=(const ConnectionMonitor&) = delete;
 
-  // Readable when an event waits.
-  void* handle() { return events_.handle(); }
+  // Becomes readable at an event, once next() has returned nullopt. Polling the socket itself would
+  // cost four system calls in each turn of the relay.
+  int fd() const { return events_.get(zmq::sockopt::fd); }
   // Must be called whenever an event waits: libzmq stops when many of them do.
   std::optional<Event> next();
 

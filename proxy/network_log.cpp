@@ -1,10 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "proxy/network_log.h"
 
+#include <array>
+#include <charconv>
+#include <cstring>
+
 namespace proxy {
 namespace {
 
 constexpr std::uint64_t kMalformedCap = std::uint64_t{1} << 20;  // bytes
+constexpr std::string_view kLineEnd = "}\n";
+
+// Each message has a line, so its fields are written without the checks of JsonLine. They are
+// numbers and words of the program, 300 bytes at most.
+using MessageText = std::array<char, 384>;
+
+[[gnu::always_inline]] inline char* put_text(char* at, std::string_view text) {
+  std::memcpy(at, text.data(), text.size());
+  return at + text.size();
+}
+
+template <class Number>
+[[gnu::always_inline]] inline char* put_number(char* at, Number number) {
+  const auto value = static_cast<std::uint64_t>(number);
+  if (value >= 10) return std::to_chars(at, at + 20, value).ptr;
+  *at = static_cast<char>('0' + value);
+  return at + 1;
+}
+
+char* put_address(char* at, Address node) {
+  return node == kClients ? put_text(at, node_name(node)) : put_number(put_text(at, "n"), node);
+}
+
+// Returns the end of the text.
+char* put_message(MessageText& text, std::string_view time, std::string_view event,
+                  const Flight& flight) {
+  const Envelope& envelope = flight.envelope;
+  char* at = put_text(text.data(), time);
+  at = put_text(put_text(at, R"(,"event":")"), event);
+  at = put_address(put_text(at, R"(","src":")"), envelope.src);
+  at = put_number(put_text(at, R"(","src_inc":)"), envelope.src_incarnation);
+  at = put_number(put_text(at, R"(,"msg_id":)"), envelope.id);
+  if (flight.copy != 0) at = put_number(put_text(at, R"(,"copy":)"), flight.copy);
+  at = put_address(put_text(at, R"(,"dst":")"), envelope.dst);
+  at = put_text(put_text(at, R"(","type":")"), message_type_name(envelope.type));
+  at = put_text(put_text(at, R"(","kind":")"), message_kind_name(envelope.kind));
+  return put_number(put_text(at, R"(","bytes":)"), flight.bytes);
+}
 
 }  // namespace
 
@@ -47,7 +89,9 @@ void NetworkLog::affected(const Flight& flight, std::string_view rule, const Eff
 void NetworkLog::forwarded(const Flight& flight, Time now) {
   if (forwarded_.spent) return;
   const std::size_t start = lines_.size();
-  begin("forwarded", flight, now).end_line();
+  MessageText text;
+  const char* end = put_text(put_message(text, time_fields(now), "forwarded", flight), kLineEnd);
+  lines_.append(text.data(), static_cast<std::size_t>(end - text.data()));
   charge(forwarded_, start, "forwarded", now);
 }
 
@@ -128,37 +172,28 @@ void NetworkLog::charge(Budget& budget, std::size_t start, std::string_view kind
   begin("capped", now).field("lines", kind).field("cap_bytes", budget.cap).end_line();
 }
 
-JsonLine NetworkLog::begin(std::string_view event, Time now) {
+std::string_view NetworkLog::time_fields(Time now) {
   if (now != time_ || time_fields_.empty()) {
     time_ = now;
-    time_fields_ = JsonLine::fields_of([&](JsonLine& line) {
-      line.utc("time", now + settings_.wall_offset).field("mono_us", now.count());
-    });
+    time_fields_.clear();
+    JsonLine(time_fields_)
+        .utc("time", now + settings_.wall_offset)
+        .field("mono_us", now.count())
+        .end_line();
+    time_fields_.resize(time_fields_.size() - kLineEnd.size());
   }
-  JsonLine line(lines_, time_fields_);
+  return time_fields_;
+}
+
+JsonLine NetworkLog::begin(std::string_view event, Time now) {
+  JsonLine line(lines_, time_fields(now));
   line.word("event", event);
   return line;
 }
 
 JsonLine NetworkLog::begin(std::string_view event, const Flight& flight, Time now) {
-  const Envelope& envelope = flight.envelope;
-  JsonLine line = begin(event, now);
-  line.word("src", name_of(envelope.src))
-      .field("src_inc", static_cast<std::uint32_t>(envelope.src_incarnation))
-      .field("msg_id", envelope.id);
-  if (flight.copy != 0) line.field("copy", flight.copy);
-  line.word("dst", name_of(envelope.dst))
-      .word("type", message_type_name(envelope.type))
-      .word("kind", message_kind_name(envelope.kind))
-      .field("bytes", flight.bytes);
-  return line;
-}
-
-std::string_view NetworkLog::name_of(Address node) {
-  const auto index = static_cast<std::size_t>(node);
-  while (names_.size() <= index)
-    names_.push_back(node_name(Address{static_cast<std::uint32_t>(names_.size())}));
-  return names_[index];
+  MessageText text;
+  return {lines_, {text.data(), put_message(text, time_fields(now), event, flight)}};
 }
 
 }  // namespace proxy

@@ -39,7 +39,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "proxy/faults.h"
 #include "proxy/sums.h"
@@ -93,7 +92,7 @@ class NetworkLog {
  private:
   JsonLine begin(std::string_view event, Time now);
   JsonLine begin(std::string_view event, const Flight& flight, Time now);
-  std::string_view name_of(Address node);
+  std::string_view time_fields(Time now);
 
   struct Budget {
     std::uint64_t cap;  // bytes
@@ -106,9 +105,8 @@ class NetworkLog {
   Settings settings_;
   Budget forwarded_;
   Budget malformed_;
-  Time time_{};                     // of time_fields_
-  std::string time_fields_;         // with which all lines of one moment begin
-  std::vector<std::string> names_;  // by address, as far as they occurred
+  Time time_{};              // of time_fields_
+  std::string time_fields_;  // with which all lines of one moment begin
   std::string lines_;
 };
 

@@ -125,12 +125,13 @@ Relay::Relay(const RelaySettings& settings)
   items_ = {{nodes_.handle(), 0, ZMQ_POLLIN, 0},
             {control_.handle(), 0, ZMQ_POLLIN, 0},
             {nullptr, timer_.get(), ZMQ_POLLIN, 0},
-            {connections_.handle(), 0, ZMQ_POLLIN, 0}};
+            {nullptr, connections_.fd(), ZMQ_POLLIN, 0}};
   if (settings.stop_fd >= 0) items_.push_back({nullptr, settings.stop_fd, ZMQ_POLLIN, 0});
 }
 
 void Relay::run() {
   reports_.emplace_back(Ready{nodes_.get(zmq::sockopt::last_endpoint)});
+  read_connections(monotonic_now());
   while (!stopping_) {
     wait();
     const Time now = monotonic_now();

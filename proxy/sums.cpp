@@ -2,7 +2,6 @@
 #include "proxy/sums.h"
 
 #include <algorithm>
-#include <stdexcept>
 
 namespace proxy {
 namespace {
@@ -30,18 +29,6 @@ std::optional<DropReason> drop_reason_from(std::string_view name) {
     if (kReasonNames[i] == name) return static_cast<DropReason>(i);
   }
   return std::nullopt;
-}
-
-void Count::add(std::uint64_t size) {
-  ++messages;
-  bytes += size;
-}
-
-void Count::remove(std::uint64_t size) {
-  if (messages == 0 || bytes < size)
-    throw std::logic_error("the outcome of a message was counted twice");
-  --messages;
-  bytes -= size;
 }
 
 void Count::operator+=(const Count& other) {

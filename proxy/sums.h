@@ -8,6 +8,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,9 +39,17 @@ struct Count {
   std::uint64_t messages = 0;
   std::uint64_t bytes = 0;
 
-  void add(std::uint64_t size);
+  void add(std::uint64_t size) {
+    ++messages;
+    bytes += size;
+  }
   // Throws std::logic_error if more is removed than was added.
-  void remove(std::uint64_t size);
+  void remove(std::uint64_t size) {
+    if (messages == 0 || bytes < size)
+      throw std::logic_error("the outcome of a message was counted twice");
+    --messages;
+    bytes -= size;
+  }
   void operator+=(const Count& other);
   friend bool operator==(const Count&, const Count&) = default;
 };

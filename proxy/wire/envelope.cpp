@@ -2,7 +2,9 @@
 #include "proxy/wire/envelope.h"
 
 #include <array>
+#include <bit>
 #include <charconv>
+#include <cstring>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -32,6 +34,10 @@ void put(char* at, Integer value) {
 template <typename Integer>
 Integer get(std::string_view bytes, std::size_t offset) {
   std::uint64_t value = 0;
+  if constexpr (std::endian::native == std::endian::little) {
+    std::memcpy(&value, bytes.data() + offset, sizeof(Integer));
+    return static_cast<Integer>(value);
+  }
   for (std::size_t i = 0; i < sizeof(Integer); ++i) {
     value |= std::uint64_t{static_cast<unsigned char>(bytes[offset + i])} << (8 * i);
   }

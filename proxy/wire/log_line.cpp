@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "proxy/wire/log_line.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
@@ -37,16 +38,16 @@ std::optional<std::string_view> before_crc(std::string_view line) {
 }  // namespace
 
 void append_log_line(std::string& out, std::string_view line, std::uint64_t seq) {
-  const std::size_t start = out.size();
-  out += line.substr(0, line.size() - 1);  // without the closing bracket
-  out += kSeq;
-  std::array<char, kSeqDigits> digits;
-  out.append(digits.data(), std::to_chars(digits.begin(), digits.end(), seq).ptr);
-  const CrcText crc = text_of(crc32c(std::string_view(out).substr(start)));
-  out += kCrc;
-  out.append(crc.data(), crc.size());
-  out += kClose;
-  out += '\n';
+  line.remove_suffix(1);  // the closing bracket
+  std::array<char, kLongestLineEnd + 1> end;
+  char* at = std::copy(kSeq.begin(), kSeq.end(), end.data());
+  at = std::to_chars(at, at + kSeqDigits, seq).ptr;
+  const CrcText crc = text_of(crc32c({end.data(), at}, crc32c(line)));
+  at = std::copy(kCrc.begin(), kCrc.end(), at);
+  at = std::copy(crc.begin(), crc.end(), at);
+  at = std::copy(kClose.begin(), kClose.end(), at);
+  *at++ = '\n';
+  out.append(line).append(end.data(), static_cast<std::size_t>(at - end.data()));
 }
 
 std::optional<std::uint64_t> number_at_end(std::string_view line) {

@@ -22,10 +22,9 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr microseconds kLatency = seconds(1);
-constexpr microseconds kMeasured = seconds(2);  // after the first second, when messages leave, too
-constexpr int kEachTime = 50;                   // messages sent together,
-constexpr microseconds kPause = microseconds(500);  // this far apart
+constexpr std::size_t kInFlight = 100'000;
+constexpr microseconds kMeasured = seconds(2);      // from the moment at which messages leave
+constexpr microseconds kPause = microseconds(500);  // between two bursts of messages
 constexpr std::size_t kPayload = 64;
 constexpr int kConnectMs = 20;
 
@@ -47,10 +46,10 @@ std::string stamped() {
   return frame(kSender, kReceiver, payload);
 }
 
-void add_lateness(const zmq::message_t& message, std::vector<double>& late) {
+void add_lateness(const zmq::message_t& message, microseconds latency, std::vector<double>& late) {
   microseconds sent{};
   std::memcpy(&sent, message.data<char>() + proxy::kEnvelopeSize, sizeof sent);
-  late.push_back(static_cast<double>((proxy::monotonic_now() - sent - kLatency).count()));
+  late.push_back(static_cast<double>((proxy::monotonic_now() - sent - latency).count()));
 }
 
 // Waits until the proxy can send to both sockets.
@@ -65,35 +64,50 @@ void greet(zmq::socket_t& sender, zmq::socket_t& receiver) {
   }
 }
 
+// Fills the proxy with messages that are due after the measurement, each at another time.
+void park(Controller& controller, zmq::socket_t& sender, zmq::socket_t& receiver) {
+  controller.apply(proxy::AddRule{
+      {"parked", {.selection = {.next = kInFlight}}, proxy::Delay{seconds(600), seconds(300)}}});
+  const std::string message = stamped();
+  for (std::size_t i = 0; i <= kInFlight; ++i)
+    sender.send(zmq::buffer(message), zmq::send_flags::none);
+  receiver.set(zmq::sockopt::rcvtimeo, 60'000);
+  receive(receiver);  // the last one, which no rule delays
+}
+
 // One process is sender and receiver.
-Lateness measure(const Folder& folder) {
+Lateness measure(const Folder& folder, DelayLoad load) {
+  const microseconds latency = load == DelayLoad::flood ? seconds(1) : milliseconds(20);
+  const std::size_t burst = load == DelayLoad::flood ? 50 : 1;
   zmq::context_t context;
   Controller controller(context, folder);
   zmq::socket_t sender = connect(context, kSender, folder.endpoint("front"));
   zmq::socket_t receiver = connect(context, kReceiver, folder.endpoint("front"));
   greet(sender, receiver);
+  if (load == DelayLoad::parked) park(controller, sender, receiver);
   controller.apply(
-      proxy::AddRule{{"late", {}, proxy::Delay{kLatency, {}, proxy::Distribution::constant}}});
+      proxy::AddRule{{"late", {}, proxy::Delay{latency, {}, proxy::Distribution::constant}}});
 
   proxy::TimerDescriptor timer;
   std::vector<zmq::pollitem_t> items{{receiver.handle(), 0, ZMQ_POLLIN, 0},
                                      {nullptr, timer.get(), ZMQ_POLLIN, 0}};
   std::vector<double> late;
+  late.reserve(static_cast<std::size_t>(kMeasured / kPause) * burst);
   const microseconds begun = proxy::monotonic_now();
-  std::size_t in_flight = 0;
+  std::size_t in_flight = load == DelayLoad::parked ? kInFlight : 0;
   std::size_t most = 0;
-  for (microseconds next = begun; next < begun + kLatency + kMeasured;) {
+  for (microseconds next = begun; next < begun + latency + kMeasured;) {
     timer.arm(next);
     proxy::poll(items);
     zmq::message_t message;
     while (proxy::receive(receiver, message)) {
-      add_lateness(message, late);
+      add_lateness(message, latency, late);
       --in_flight;
     }
     if (proxy::monotonic_now() < next) continue;
-    for (int i = 0; i < kEachTime; ++i)
+    for (std::size_t i = 0; i < burst; ++i)
       sender.send(zmq::buffer(stamped()), zmq::send_flags::none);
-    in_flight += kEachTime;
+    in_flight += burst;
     most = std::max(most, in_flight);
     next += kPause;
   }
@@ -102,15 +116,15 @@ Lateness measure(const Folder& folder) {
 
 }  // namespace
 
-Lateness lateness() {
+Lateness lateness(DelayLoad load) {
   const Folder folder;
+  const Process between([&] { relay(folder, /*logs_each_message=*/false); });
   int ends[2];
   if (::pipe(ends) != 0) throw std::runtime_error("pipe failed");
   const proxy::Descriptor result(ends[0], "pipe");
   proxy::Descriptor writer(ends[1], "pipe");
-  const Process between([&] { relay(folder, /*logs_each_message=*/false); });
   const Process node([&] {
-    const Lateness found = measure(folder);
+    const Lateness found = measure(folder, load);
     if (::write(ends[1], &found, sizeof found) != sizeof found) std::_Exit(1);
   });
   writer = proxy::Descriptor();  // else read() would not see the end of a process that failed

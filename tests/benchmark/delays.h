@@ -12,7 +12,11 @@ struct Lateness {
   std::size_t in_flight = 0;  // messages that the proxy kept at the same time
 };
 
-// Delays 64-byte messages by one second and sends 100,000 per second.
-Lateness lateness();
+// Two ways to have 100,000 messages of 64 bytes in flight.
+enum class DelayLoad {
+  parked,  // they wait for minutes, and 2,000 others a second are delayed by 20 ms
+  flood,   // 100,000 a second, in bursts of 50, are delayed by one second
+};
+Lateness lateness(DelayLoad load);
 
 }  // namespace benchmark

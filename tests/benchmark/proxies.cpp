@@ -92,6 +92,20 @@ void compare_latency(const ProxyOptions& options, std::size_t payload, Table& ta
             fmt::format("zmq_proxy {}", added(Route::zmq_proxy)));
 }
 
+void measure_delays(const ProxyOptions& options, DelayLoad load, const char* name, Table& table) {
+  std::vector<double> p50;
+  std::vector<double> p99;
+  std::size_t in_flight = 0;
+  for (unsigned i = 0; i < options.pairs; ++i) {
+    const Lateness late = lateness(load);
+    p50.push_back(late.p50);
+    p99.push_back(late.p99);
+    in_flight = std::max(in_flight, late.in_flight);
+  }
+  table.row(name, fmt::format("{:.0f} / {:.0f}", median(p50), median(p99)),
+            fmt::format("{} in flight", in_flight));
+}
+
 }  // namespace
 
 void compare_proxies(const ProxyOptions& options, Table& table) {
@@ -102,17 +116,8 @@ void compare_proxies(const ProxyOptions& options, Table& table) {
     compare_latency(options, payload, table);
   }
   if (options.without_delays) return;
-  std::vector<double> p50;
-  std::vector<double> p99;
-  std::size_t in_flight = 0;
-  for (unsigned i = 0; i < options.pairs; ++i) {
-    const Lateness late = lateness();
-    p50.push_back(late.p50);
-    p99.push_back(late.p99);
-    in_flight = std::max(in_flight, late.in_flight);
-  }
-  table.row("late after a delay, us", fmt::format("{:.0f} / {:.0f}", median(p50), median(p99)),
-            fmt::format("{} in flight", in_flight));
+  measure_delays(options, DelayLoad::parked, "late at 2,000/s, us", table);
+  measure_delays(options, DelayLoad::flood, "late at 100,000/s, us", table);
 }
 
 }  // namespace benchmark

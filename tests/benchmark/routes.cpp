@@ -42,8 +42,11 @@ std::string receiver_end(const Folder& folder, Route route) {
 }
 
 std::string frame(Address src, Address dst, proxy::MessageType type, std::size_t payload) {
-  const proxy::Envelope envelope = {
-      .type = type, .src = src, .src_incarnation = proxy::Incarnation{1}, .dst = dst, .id = 1};
+  const proxy::Envelope envelope = {.type = type,
+                                    .src = src,
+                                    .src_incarnation = proxy::Incarnation{1},
+                                    .dst = dst,
+                                    .id = 100'000};
   return proxy::encode(envelope, std::string(payload, 'x'));
 }
 
@@ -167,14 +170,15 @@ Sent send_over(const Folder& folder, const Trip& trip, const Flow& flow) {
 
 Sent measure(const Trip& trip, const Flow& flow) {
   const Folder folder;
-  int ends[2];
-  if (::pipe(ends) != 0) throw std::runtime_error("pipe failed");
-  const proxy::Descriptor result(ends[0], "pipe");
-  proxy::Descriptor writer(ends[1], "pipe");
   const Process receiver([&] { receive_all(folder, trip.route, flow); });
   const Process between([&] {
     if (trip.route != Route::direct) pass_on(folder, trip.route);
   });
+  // Only the sender may inherit the pipe, so that its failure ends the read.
+  int ends[2];
+  if (::pipe(ends) != 0) throw std::runtime_error("pipe failed");
+  const proxy::Descriptor result(ends[0], "pipe");
+  proxy::Descriptor writer(ends[1], "pipe");
   const Process sender([&] {
     const Sent sent = send_over(folder, trip, flow);
     if (::write(ends[1], &sent, sizeof sent) != sizeof sent) std::_Exit(1);

@@ -24,8 +24,13 @@ constexpr std::uint32_t kProxyNodes = 5;
 
 void pin_to_one_processor() {
   cpu_set_t one;
+  std::size_t first = 0;  // a container may not have processor 0
+  if (::sched_getaffinity(0, sizeof one, &one) == 0) {
+    while (!CPU_ISSET(first, &one))
+      ++first;
+  }
   CPU_ZERO(&one);
-  CPU_SET(0, &one);
+  CPU_SET(first, &one);
   if (::sched_setaffinity(0, sizeof one, &one) != 0)
     throw std::runtime_error("cannot pin the process to one processor");
 }
@@ -65,7 +70,7 @@ void relay(const Folder& folder, bool logs_each_message) {
   settings.control_endpoint = folder.endpoint("control");
   settings.log_path = folder.log();
   settings.network = {.seed = 1, .nodes = kProxyNodes};
-  settings.log_cap_bytes = logs_each_message ? ~std::uint64_t{0} : 0;
+  settings.log_cap_bytes = logs_each_message ? proxy::kNoLogCap : 0;
   settings.warn = [](const std::string& text) { std::fprintf(stderr, "%s\n", text.c_str()); };
   proxy::run_relay(settings);
 }
