@@ -51,6 +51,11 @@ void Raft::on_change_members(const ChangeMembers& change) {
 }
 
 void Raft::append_configuration(const Configuration& configuration) {
+  // Suppose n3 is removed, gets a new disk and is added again before drop_removed() has run. Its
+  // old matchIndex would count entries that it has lost.
+  std::erase_if(leader().followers, [&](const Progress& old) {
+    return configuration.contains(old.peer()) && !this->configuration().contains(old.peer());
+  });
   append_to_log({{term(), EntryKind::configuration,
                   std::make_shared<const std::string>(encode(configuration))}});
   replicate_to_all();

@@ -12,7 +12,6 @@ steps:
   - expect: {messages: {type: install_snapshot, at_most: 0}}
   - remove: n3
   - {fault: wipe, target: n3}
-  - sleep: 200ms
   - restart: n3
   - add: {nodes: n3, as: learner}
   - agree: {nodes: 3}
