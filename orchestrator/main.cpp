@@ -5,6 +5,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <functional>
 #include <limits>
@@ -155,6 +156,25 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
       ->type_name("KIND");
 }
 
+void add_suite_options(CLI::App& run, commands::RunOptions& options) {
+  using Log = scenario::Scenario::LogNetwork;
+  run.add_option("--jobs", options.jobs, "perform N runs at the same time")
+      ->check(whole_number(1, 256))
+      ->type_name("N");
+  run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and the summary");
+  run.add_option("--junit", options.junit, "write a JUnit report to FILE")->type_name("FILE");
+  run.add_option_function<std::string>(
+         "--log-network",
+         [&options](const std::string& word) {
+           options.log_network = word == "all" ? Log::all : Log::capped;
+         },
+         "log every message (all), or omit deliveries after 16 MiB of lines (capped)")
+      ->check(CLI::IsMember({"all", "capped"}).description(""))
+      ->type_name("WHICH");
+  const char* github = std::getenv("GITHUB_ACTIONS");
+  options.annotate = github != nullptr && std::string_view(github) == "true";
+}
+
 void add_run(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::RunOptions>();
   CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
@@ -177,6 +197,7 @@ void add_run(CLI::App& app, Command& chosen) {
   add_duration(*run, "--time-limit", options->time_limit,
                "use this time limit instead of the scenario's");
   add_set(*run, options->overrides);
+  add_suite_options(*run, *options);
   add_simulate(*run, *options);
   add_output(*run, *options, "always");
   run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
@@ -387,8 +408,14 @@ void add_logs(CLI::App& app, Command& chosen) {
 
 void add_ls(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::LsOptions>();
-  CLI::App* ls = add_command(app, "ls", "list the runs, the newest first");
-  ls->add_option("DIR", options->runs, "the folder of the runs")->capture_default_str();
+  CLI::App* ls =
+      add_command(app, "ls", "list scenarios with their tags and expected time, or runs");
+  ls->add_option("DIR", options->folder, "a folder of scenarios, or of runs")
+      ->default_str("scenarios, else runs");
+  ls->add_option("--tag", options->tags, "only scenarios with one of these tags")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("TAGS");
   add_no_color(*ls, options->no_color);
   ls->footer("Exit codes: 0, or 4 if there is no such folder.");
   ls->callback([options, &chosen] { chosen = [options] { return commands::ls(*options); }; });

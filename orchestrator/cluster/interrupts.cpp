@@ -177,7 +177,7 @@ int Interrupts::fd() const {
 }
 
 std::optional<int> Interrupts::read() {
-  // Even without a signal: a forked worker shares the eventfd, and may have written to it.
+  // Even without a signal: the eventfd of a forked worker is readable at first.
   std::uint64_t count = 0;
   [[maybe_unused]] const ssize_t size = ::read(shared.event, &count, sizeof count);
   const int signal = shared.untaken.exchange(0);

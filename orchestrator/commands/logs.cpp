@@ -171,7 +171,7 @@ int logs(const LogsOptions& options) {
     return usage_error(
         fs::exists(folder, none)
             ? fmt::format("{} is not the folder of a run: it has no faults.jsonl", folder.string())
-            : fmt::format("no such run: {}; 'squall ls' lists the runs", folder.string()));
+            : fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
   }
   const std::vector<raft::NodeId> all = run.logged_nodes();
   squall::Result<report::LogRequest> request = report::read_request(options.words, all);

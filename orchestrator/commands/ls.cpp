@@ -10,9 +10,13 @@
 #include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
 #include "orchestrator/commands/run_folders.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/run/expected_time.h"
+#include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/reader.h"
 
 namespace commands {
 namespace {
@@ -90,17 +94,62 @@ std::string table(const std::vector<Row>& rows, bool colour) {
   return out;
 }
 
+// "4s", "12m"
+std::string rough_time(scenario::Duration time) {
+  const auto whole = std::chrono::ceil<std::chrono::seconds>(time).count();
+  return whole < 120 ? fmt::format("{}s", whole) : fmt::format("{}m", (whole + 30) / 60);
+}
+
+// The files under the names of their folders. A name is never cut, so that it can be copied.
+std::string scenario_table(const fs::path& folder, const std::vector<std::string>& tags) {
+  std::vector<fs::path> files = scenario::scenario_files({folder.string()});
+  std::ranges::stable_sort(files, {}, [](const fs::path& file) { return file.parent_path(); });
+  std::string text;
+  fs::path heading;
+  std::size_t listed = 0;
+  scenario::Duration total{};
+  for (const fs::path& file : files) {
+    const scenario::ReadResult read = scenario::read_scenario(file);
+    const auto* found = std::get_if<scenario::Scenario>(&read);
+    if (!tags.empty() && (!found || std::ranges::find_first_of(tags, found->tags) == tags.end()))
+      continue;
+    if (std::exchange(heading, file.parent_path()) != file.parent_path())
+      text += report::printable(heading.string()) + "/\n";
+    const scenario::Duration time = found ? run::expected_time(*found) : scenario::Duration{};
+    const std::string head =
+        fmt::format("{:>6}  {}  ", found ? rough_time(time) : "-",
+                    report::padded(report::printable(file.filename().string()), 38));
+    const std::string rest =
+        found ? fmt::format("{}", fmt::join(found->tags, " ")) : "invalid: see squall validate";
+    const std::size_t used = std::min(report::columns_of(head), report::kPageWidth - 4);
+    text += head + report::shortened(report::printable(rest), report::kPageWidth - used) + "\n";
+    total += time;
+    ++listed;
+  }
+  if (listed == 0) return {};
+  return fmt::format("{}\n{}, about {} on processes with one job\n", text,
+                     evidence::count(listed, "scenario"), rough_time(total));
+}
+
 }  // namespace
 
 int ls(const LsOptions& options) {
-  if (std::error_code none; !fs::is_directory(options.runs, none)) {
-    fmt::print(stderr, "squall ls: no such folder: {}\n", report::printable(options.runs.string()));
+  std::error_code none;
+  fs::path folder = options.folder;
+  if (folder.empty()) folder = fs::is_directory("scenarios", none) ? "scenarios" : "runs";
+  const std::string name = report::printable(folder.string());
+  if (!fs::is_directory(folder, none)) {
+    fmt::print(stderr, "squall ls: no such folder: {}\n", name);
     return kUsage;
   }
-  const std::vector<Row> rows = rows_in(options.runs);
-  if (rows.empty()) fmt::print(stderr, "no runs in {}\n", report::printable(options.runs.string()));
   Page page(options.no_color);
-  page.print(table(rows, page.colour()));
+  const std::vector<Row> runs = rows_in(folder);
+  const std::string text =
+      runs.empty() ? scenario_table(folder, options.tags) : table(runs, page.colour());
+  if (text.empty())
+    fmt::print(stderr, "no runs and no {}scenarios in {}\n", options.tags.empty() ? "" : "such ",
+               name);
+  page.print(text);
   return kPass;
 }
 

@@ -36,7 +36,7 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     const evidence::RunFolder run{folder};
     if (!fs::exists(run.faults_log())) {
       throw std::runtime_error(
-          fmt::format("no such run: {}; 'squall ls' lists the runs", folder.string()));
+          fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
     }
     report::PageData data(result_line_of(folder), options);
     report::Merge merge(folder, {.nodes = run.logged_nodes()});

@@ -3,20 +3,25 @@
 
 #include <algorithm>
 #include <cctype>
+#include <fstream>
+#include <functional>
 #include <limits>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "orchestrator/commands/run_again.h"
+#include "orchestrator/commands/suite.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
 
@@ -82,6 +87,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     auto& scenario = std::get<scenario::Scenario>(read);
     const std::string name = path.string();
     if (!is_wanted(scenario, name, options)) continue;
+    if (options.log_network) scenario.log_network = *options.log_network;
     if (options.time_limit) scenario.time_limit = *options.time_limit;
     if (const auto sleep = scenario::total_sleep(scenario.steps); sleep >= scenario.time_limit) {
       errors += report::printable(fmt::format(
@@ -105,21 +111,6 @@ std::string command_for(const RunOptions& options, const std::string& path, std:
   for (const std::string& assignment : options.overrides)
     command += " --set " + shell_quoted(assignment);
   return command;
-}
-
-const char* word_for(int exit_code) {
-  switch (exit_code) {
-    case kPass:
-      return "PASS";
-    case kFail:
-      return "FAIL";
-    case kUnknown:
-      return "UNKNOWN";
-    case kHarnessError:
-      return "HARNESS ERROR";
-    default:
-      return "INTERRUPTED";
-  }
 }
 
 Colour colour_for(int exit_code) {
@@ -172,92 +163,70 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
   console.json(line);
 }
 
-class Suite {
+// The files in rounds, each round with the next seed.
+class Rounds {
  public:
-  Suite(const RunOptions& options, report::ConsoleLog& console)
-      : options_(options), console_(console) {}
+  Rounds(std::vector<ScenarioFile> files, const RunOptions& options, report::ConsoleStyle style)
+      : files_(std::move(files)), options_(options), style_(style) {
+    if (options.jobs == 1) return;
+    // The longest first, so that no long run is left to work alone at the end.
+    std::ranges::stable_sort(files_, std::greater(), [](const ScenarioFile& file) {
+      return run::expected_time(file.scenario);
+    });
+  }
 
-  // Runs the files in rounds, each round with the next seed.
-  int run_all(const std::vector<ScenarioFile>& files) {
-    constexpr std::uint64_t kLastSeed = std::numeric_limits<std::uint64_t>::max();
-    for (std::uint64_t round = 0; options_.until_fail || round < options_.repeat; ++round) {
-      for (const ScenarioFile& file : files) {
-        const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
-        if (round > kLastSeed - first || !run_one(file, first + round)) return finish();
-      }
+  SuiteResult run_all() const {
+    if (plan(1) || options_.quiet) {
+      return run_suite(
+          {std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this)}, options_,
+          style_);
     }
-    return finish();
+    const RunRecord only = perform(0, nullptr);
+    return {{only}, only.figures.exit_code};
   }
 
  private:
-  // Returns false if this was the last run.
-  bool run_one(const ScenarioFile& file, std::uint64_t seed) {
-    scenario::Scenario scenario = file.scenario;
-    scenario.seed = seed;
-    const std::string run_again = command_for(options_, file.path, seed);
-    report::ConsoleLog console = console_;
-    if (runs_ > 0) console.prose("\n");
-    const FinishedRun run = run_scenario(scenario,
-                                         {options_.simulate, options_.encoded, options_.out,
-                                          options_.keep, run_again, options_.commit},
-                                         console);
-    print_end(run, scenario, run_again, options_, console);
-    if (run.exit_code != kPass) {
-      failures_.push_back({seed, scenario.name, word_for(run.exit_code), run.reason.check});
-    }
-    ++runs_;
-    passed_ += run.exit_code == kPass ? 1 : 0;
-    exit_code_ = worse(exit_code_, run.exit_code);
-    const bool interrupted = run.exit_code >= kSignalled;
-    return !interrupted && (run.exit_code == kPass || !options_.until_fail);
+  std::optional<RunRecord> plan(std::uint64_t task) const {
+    const ScenarioFile& file = files_[task % files_.size()];
+    const std::uint64_t round = task / files_.size();
+    const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
+    if (round > std::numeric_limits<std::uint64_t>::max() - first) return std::nullopt;
+    if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
+    return RunRecord{file.path, file.scenario.name, first + round,
+                     command_for(options_, file.path, first + round)};
   }
 
-  int finish() {
-    if (runs_ > 1) {
-      const std::string summary = fmt::format("{} of {} passed", passed_, runs_);
-      console_.prose(fmt::format("\n{}\n", console_.coloured(colour_for(exit_code_), summary)));
-      print_failures();
-    }
-    return exit_code_;
+  RunRecord perform(std::uint64_t task, RunProgress* progress) const {
+    RunRecord record = *plan(task);
+    scenario::Scenario scenario = files_[task % files_.size()].scenario;
+    scenario.seed = record.seed;
+    ScenarioRunOptions how{options_.simulate, options_.encoded, options_.out,
+                           options_.keep,     record.run_again, options_.commit};
+    how.progress = progress;
+    report::ConsoleLog console(style_);
+    const auto began = proxy::monotonic_now();
+    const FinishedRun run = run_scenario(scenario, how, console);
+    const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
+    print_end(run, scenario, record.run_again, options_, console);
+    record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
+    record.check = run.reason.check;
+    const auto check =
+        std::ranges::find(run.result.checks, record.check, &checks::CheckResult::name);
+    record.message = check == run.result.checks.end() ? run.error : check->message;
+    if (!run.folder.empty()) record.folder = folder_text(run.folder);
+    return record;
   }
 
-  // A row for each run that did not pass, with the check that decided it.
-  void print_failures() {
-    if (failures_.empty()) return;
-    std::size_t seed = 4;
-    std::size_t verdict = 7;
-    for (const Failure& failure : failures_) {
-      seed = std::max(seed, fmt::formatted_size("{}", failure.seed));
-      verdict = std::max(verdict, failure.verdict.size());
-    }
-    console_.prose(fmt::format("  {:>{}}  {:<{}}  {:<27}  scenario\n", "seed", seed, "verdict",
-                               verdict, "check"));
-    for (const Failure& failure : failures_) {
-      console_.prose(fmt::format("  {:>{}}  {:<{}}  {:<27}  {}\n", failure.seed, seed,
-                                 failure.verdict, verdict, failure.check,
-                                 report::printable(failure.scenario)));
-    }
-  }
-
-  struct Failure {
-    std::uint64_t seed = 0;
-    std::string scenario;
-    std::string verdict;
-    std::string check;
-  };
-
+  std::vector<ScenarioFile> files_;
   const RunOptions& options_;
-  report::ConsoleLog& console_;
-  std::vector<Failure> failures_;
-  unsigned runs_ = 0;
-  unsigned passed_ = 0;
-  int exit_code_ = kPass;
+  report::ConsoleStyle style_;
 };
 
 }  // namespace
 
 int run(const RunOptions& options) {
-  report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
+  report::ConsoleLog console(style);
   const squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options);
   if (!files) {
     report::standard_error().print(files.error());
@@ -267,7 +236,19 @@ int run(const RunOptions& options) {
     console.warn("no scenario matched");
     return kNothingMatched;
   }
-  return Suite(options, console).run_all(*files);
+  // The file is opened first: a wrong path must not cost the report of a long suite.
+  std::ofstream junit;
+  if (!options.junit.empty()) junit.open(options.junit);
+  SuiteResult result;
+  if (junit) result = Rounds(*files, options, style).run_all();
+  if (options.annotate) {
+    for (const RunRecord& record : result.runs)
+      console.prose(github_annotation(record));
+  }
+  if (options.junit.empty() || junit << junit_xml(result.runs) << std::flush)
+    return result.exit_code;
+  console.warn(fmt::format("--junit: cannot write {}", options.junit.string()));
+  return result.exit_code == kPass ? kHarnessError : result.exit_code;
 }
 
 }  // namespace commands

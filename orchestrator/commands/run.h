@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall run`: runs scenarios one after another.
+// `squall run`: reads scenarios and runs them. suite.h performs many runs.
 #pragma once
 
 #include <filesystem>
@@ -21,6 +21,11 @@ struct RunOptions {
   unsigned repeat = 1;                           // rounds; each uses the next seed
   bool until_fail = false;                       // repeat until a run does not pass
   std::optional<scenario::Duration> time_limit;  // replaces the scenarios' own
+  std::optional<scenario::Scenario::LogNetwork> log_network;  // replaces the scenarios' own
+  unsigned jobs = 1;                                          // runs at the same time
+  bool quiet = false;                                         // print nothing about runs that pass
+  std::filesystem::path junit;  // the file for a JUnit report; empty: none
+  bool annotate = false;        // print annotations for GitHub Actions
   std::filesystem::path out = "runs";
   Keep keep = Keep::always;
   std::string commit = "unknown";  // the commit that squall was built from

@@ -58,9 +58,17 @@ class Watcher final : public run::RunObserver {
   void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
                 raft::Time at) override {
     console_.event(event, since_start, wall_offset, at);
+    const auto* expectation = run::get_event<run::Expectation>(event);
+    if (expectation && !expectation->met) unmet_line_ = expectation->line;
+    if (progress_) show(event);
   }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
-    console_.clients(counts, since_start);
+    if (!progress_) return console_.clients(counts, since_start);
+    if (since_start < next_look_) return;
+    next_look_ = since_start + std::chrono::milliseconds(50);
+    progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
+    progress_->committed = view_->commit_index().value;
+    progress_->seconds = std::chrono::duration<double>(since_start).count();
   }
   void on_evidence_written(raft::Time before) override { judge().read_before(before); }
   bool violation_found() override { return !judge().wait().look().empty(); }
@@ -78,10 +86,29 @@ class Watcher final : public run::RunObserver {
     affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
   }
 
+  void report_to(RunProgress* progress, const run::ClusterView& view) {
+    progress_ = progress;
+    view_ = &view;
+  }
+  int unmet_line() const { return unmet_line_; }
+
   // Call it once, after the run.
   checks::Result result() { return judge().wait().finish(); }
 
  private:
+  void show(const run::RunEvent& event) {
+    using Phase = RunProgress::Phase;
+    if (const auto* step = run::get_event<run::StepFired>(event)) {
+      progress_->step = step->number;
+      progress_->phase = Phase::steps;
+    }
+    if (const auto* leader = run::get_event<run::LeaderSeen>(event))
+      progress_->term = leader->term.value;
+    if (run::get_event<run::FaultStarted>(event)) ++progress_->faults;
+    if (run::get_event<run::Finishing>(event)) progress_->phase = Phase::finishing;
+    if (run::get_event<run::RunEnded>(event)) progress_->phase = Phase::judging;
+  }
+
   // The judge needs the run's files, which do not exist yet when the Watcher is made.
   ReadAhead& judge() {
     if (judge_) return *judge_;
@@ -93,6 +120,10 @@ class Watcher final : public run::RunObserver {
   const fs::path& folder_;
   checks::Depth depth_;
   report::ConsoleLog& console_;
+  RunProgress* progress_ = nullptr;
+  const run::ClusterView* view_ = nullptr;
+  raft::Duration next_look_{};
+  int unmet_line_ = 0;
   evidence::Observer* guest_;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> affordable_until_;
@@ -139,8 +170,10 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
     options.player->begin(run.folder);
     runner.hand_over_to(*options.player);
   }
+  watcher.report_to(options.progress, runner.view());
   const int signal = runner.run(options.fork);
   run.tally = runner.tally();
+  run.unmet_line = watcher.unmet_line();
   run.result = watcher.result();
   return signal;
 }

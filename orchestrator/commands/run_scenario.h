@@ -3,6 +3,7 @@
 // while the run goes on, and writes the result.
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <string>
 
@@ -22,6 +23,18 @@ enum class Keep : std::uint8_t {
   never,
 };
 
+// The state of a run in progress. Another process may read it at any time.
+struct RunProgress {
+  enum class Phase : std::uint8_t { starting, steps, finishing, judging };
+  std::atomic<Phase> phase{};
+  std::atomic<int> step{};
+  std::atomic<std::uint64_t> leader{};  // 0: none
+  std::atomic<std::uint64_t> term{};    // the latest one with a leader
+  std::atomic<std::uint64_t> committed{};
+  std::atomic<std::uint64_t> faults{};  // begun so far
+  std::atomic<double> seconds{};        // by the run's clock
+};
+
 struct ScenarioRunOptions {
   bool simulate = false;
   bool encoded = false;  // simulated nodes serialize their messages
@@ -31,7 +44,8 @@ struct ScenarioRunOptions {
   std::string commit = "unknown";          // the commit that squall was built from
   evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
   std::optional<run::Fork> fork{};
-  run::Player* player = nullptr;  // adds steps while the run goes on
+  run::Player* player = nullptr;    // adds steps while the run goes on
+  RunProgress* progress = nullptr;  // receives the progress instead of the console
 };
 
 struct FinishedRun {
@@ -42,6 +56,7 @@ struct FinishedRun {
   run::Tally tally;
   std::filesystem::path page;  // report.html of a failed run that is kept; else empty
   std::string error;           // the harness error; empty if there was none
+  int unmet_line = 0;          // in the scenario file, of an expectation that was not met; 0: none
 };
 
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.

@@ -13,6 +13,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -65,6 +66,8 @@ void Workers::start(std::uint64_t task) {
     // The kernel kills the worker when its parent ends. The parent may have ended before prctl().
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(1);
+    // With the parent's descriptor, one worker could read the wake-up of another one's signal.
+    ::dup3(::eventfd(1, EFD_NONBLOCK | EFD_CLOEXEC), interrupts_.fd(), O_CLOEXEC);
     try {
       write_all(write_end.get(), work_(task));
     } catch (...) {  // the parent sees empty output, and runs the task itself
@@ -76,22 +79,26 @@ void Workers::start(std::uint64_t task) {
 
 Workers::Done Workers::wait() {
   while (true) {
-    std::vector<pollfd> fds{{interrupts_.fd(), POLLIN, 0}};
-    for (const Worker& worker : workers_)
-      fds.push_back({worker.pipe.get(), POLLIN, 0});
-    if (::poll(fds.data(), fds.size(), -1) < 0) {
-      if (errno == EINTR) continue;
-      fail("poll");
-    }
-    if (fds[0].revents != 0) pass_signal_on();
-    for (std::size_t i = 0; i < workers_.size(); ++i) {
-      Worker& worker = workers_[i];
-      if (fds[i + 1].revents == 0 || !read_output(worker)) continue;
-      Done done{worker.task, std::move(worker.output), reap(worker.pid)};
-      workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
-      return done;
-    }
+    if (auto done = wait_for(std::chrono::seconds(1))) return *std::move(done);
   }
+}
+
+std::optional<Workers::Done> Workers::wait_for(std::chrono::milliseconds patience) {
+  if (repeat_signal_at_) patience = std::chrono::milliseconds(10);
+  std::vector<pollfd> fds{{interrupts_.fd(), POLLIN, 0}};
+  for (const Worker& worker : workers_)
+    fds.push_back({worker.pipe.get(), POLLIN, 0});
+  if (::poll(fds.data(), fds.size(), static_cast<int>(patience.count())) < 0 && errno != EINTR)
+    fail("poll");
+  pass_signal_on();
+  for (std::size_t i = 0; i < workers_.size(); ++i) {
+    Worker& worker = workers_[i];
+    if (fds[i + 1].revents == 0 || !read_output(worker)) continue;
+    Done done{worker.task, std::move(worker.output), reap(worker.pid)};
+    workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
+    return done;
+  }
+  return std::nullopt;
 }
 
 bool Workers::read_output(Worker& worker) {
@@ -103,12 +110,18 @@ bool Workers::read_output(Worker& worker) {
   return false;
 }
 
+// The second signal ends slow workers at once, while this process still has time for its summary.
 void Workers::pass_signal_on() {
-  const auto signal = interrupts_.read();
-  if (!signal) return;
-  signal_ = *signal;
+  if (const auto signal = interrupts_.read()) {
+    signal_ = *signal;
+    repeat_signal_at_ = proxy::monotonic_now() + cluster::Interrupts::kPatience * 2 / 3;
+  } else if (repeat_signal_at_ && proxy::monotonic_now() >= *repeat_signal_at_) {
+    repeat_signal_at_.reset();
+  } else {
+    return;
+  }
   for (const Worker& worker : workers_)
-    ::kill(worker.pid, *signal);
+    ::kill(worker.pid, signal_);
 }
 
 }  // namespace commands

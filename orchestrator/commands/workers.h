@@ -3,8 +3,10 @@
 // outlives this process. Use it only from a process with one thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +36,8 @@ class Workers {
   };
   // Blocks until a worker has finished. Passes SIGINT and SIGTERM on to all workers.
   Done wait();
+  // The same, but waits at most this long, and may return nullopt earlier.
+  std::optional<Done> wait_for(std::chrono::milliseconds patience);
   // The last such signal, or 0.
   int signal() const { return signal_; }
 
@@ -52,6 +56,7 @@ class Workers {
   std::function<std::string(std::uint64_t)> work_;
   cluster::Interrupts interrupts_;
   int signal_ = 0;
+  std::optional<std::chrono::microseconds> repeat_signal_at_;
   std::vector<Worker> workers_;
 };
 

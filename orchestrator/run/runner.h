@@ -65,6 +65,7 @@ class Runner {
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
   // so far is in the files even then.
   int run(std::optional<Fork> fork = {});
+  const ClusterView& view() const { return interpreter_.view(); }
   const Tally& tally() const { return tally_; }
 
  private:
@@ -97,7 +98,7 @@ class Runner {
   raft::Time written_at_{};
   unsigned events_since_written_ = 0;
   std::optional<Fork> fork_;  // until it is reached
-  raft::Time last_turn_{};  // when the previous event was handled
+  raft::Time last_turn_{};    // when the previous event was handled
   int signal_ = 0;
   Tally tally_;
 };

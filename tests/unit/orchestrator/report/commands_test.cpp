@@ -220,13 +220,13 @@ TEST_F(CommandsTest, ls_lists_the_newest_run_first) {
   report::write_result(old_run, run_.judge());
   std::ofstream(new_run / "scenario.yaml") << "";
   fs::create_directory_symlink("other/20261122T000000Z-9", runs / "latest");
-  const Output output = run([&] { return commands::ls({.runs = runs, .no_color = true}); });
+  const Output output = run([&] { return commands::ls({.folder = runs, .no_color = true}); });
   EXPECT_EQ(output.exit_code, 0);
   EXPECT_EQ(output.out,
             "time              scenario  seed  seconds  verdict\n"
             "20261122T000000Z  other        9           unfinished\n"
             "20261121T000000Z  healthy      7      0.1  pass\n");
-  EXPECT_EQ(run([] { return commands::ls({.runs = "/nonexistent"}); }).exit_code, 4);
+  EXPECT_EQ(run([] { return commands::ls({.folder = "/nonexistent"}); }).exit_code, 4);
 }
 
 TEST_F(CommandsTest, ls_names_the_failed_check_on_eighty_columns) {
@@ -238,7 +238,7 @@ TEST_F(CommandsTest, ls_names_the_failed_check_on_eighty_columns) {
   checks::Result result = run_.judge();
   result.scenario = "a name\n" + std::string(90, 'x');
   report::write_result(folder, result);
-  const Output output = run([&] { return commands::ls({.runs = runs, .no_color = true}); });
+  const Output output = run([&] { return commands::ls({.folder = runs, .no_color = true}); });
   EXPECT_THAT(output.out, HasSubstr("a name\\nxxx"));
   EXPECT_THAT(output.out, HasSubstr("...     7      0.1  fail election_safety\n"));
   for (std::size_t at = 0; at < output.out.size(); at = output.out.find('\n', at) + 1)
