@@ -189,6 +189,7 @@ Request read_request(Fields& in) {
   }
   if (type == "node_down") return NodeDown{in.node("node")};
   if (type == "add_rule") return AddRule{in.object("rule", read_rule)};
+  if (type == "replace_rule") return AddRule{in.object("rule", read_rule), true};
   if (type == "remove_rule") return RemoveRule{in.text("rule")};
   if (type == "release") return Release{in.text("rule"), read_places(in)};
   if (type == "watch") return WatchLinks{in.number("watch"), read_match(in)};

@@ -19,7 +19,7 @@ struct CommandWriter {
     head("node_down").field("node", node_name(down.node));
   }
   void operator()(const AddRule& add) const {
-    head("add_rule").begin_object("rule").field("id", add.rule.id);
+    head(add.replaces ? "replace_rule" : "add_rule").begin_object("rule").field("id", add.rule.id);
     append_rule(line.field("fault", squall::name_of(add.rule.fault)), add.rule);
     line.end_object();
   }

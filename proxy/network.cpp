@@ -133,7 +133,7 @@ squall::Result<void> Network::apply_one(const NodeDown& down, Time now) {
 }
 
 squall::Result<void> Network::apply_one(const AddRule& add, Time now) {
-  auto result = rules_.add(add.rule);
+  auto result = rules_.add(add.rule, add.replaces);
   if (result) log_.rule_added(add.rule.id, now);
   return result;
 }

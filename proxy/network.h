@@ -52,6 +52,8 @@ struct NodeDown {
 };
 struct AddRule {
   Rule rule;
+  // Takes the place of the rule with its id. Held messages stay if it names their links.
+  bool replaces = false;
   friend bool operator==(const AddRule&, const AddRule&) = default;
 };
 struct RemoveRule {

@@ -56,7 +56,7 @@ void append_rule(JsonLine& line, const Rule& rule) {
 RuleSet::RuleSet(std::uint64_t seed, std::uint32_t nodes)
     : seed_(seed), nodes_(nodes), routes_((std::size_t{nodes} + 1) * (std::size_t{nodes} + 1)) {}
 
-squall::Result<void> RuleSet::add(const Rule& rule) {
+squall::Result<void> RuleSet::add(const Rule& rule, bool replaces) {
   if (auto valid = check(rule); !valid) return valid;
   const auto same_id = [&](const Record& record) { return record.id == rule.id; };
   auto record = std::find_if(records_.begin(), records_.end(), same_id);
@@ -64,6 +64,7 @@ squall::Result<void> RuleSet::add(const Rule& rule) {
     records_.push_back({.id = rule.id, .stream = stream_of(rule.id)});
     record = std::prev(records_.end());
   }
+  if (replaces) std::erase(in_force_, &*record);
   if (std::find(in_force_.begin(), in_force_.end(), &*record) != in_force_.end()) {
     return squall::Error{fmt::format("rule '{}' is in force already", rule.id)};
   }

@@ -59,10 +59,10 @@ class RuleSet {
   // Links lead between the clients and n1 to n<nodes>.
   RuleSet(std::uint64_t seed, std::uint32_t nodes);
 
-  // Fails, and changes nothing, if the rule is not valid or its id is in force. A rule that was
-  // removed and is added again continues its random decisions and its totals, but not what it
-  // remembers of a link: `next: 1` selects one more message.
-  squall::Result<void> add(const Rule& rule);
+  // Fails, and changes nothing, if the rule is not valid or, unless it `replaces`, its id is in
+  // force. A rule that was removed and is added again continues its random decisions and its
+  // totals, but not what it remembers of a link: `next: 1` selects one more message.
+  squall::Result<void> add(const Rule& rule, bool replaces = false);
   // Fails if no rule with this id is in force.
   squall::Result<void> remove(std::string_view id);
   void clear();

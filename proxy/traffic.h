@@ -57,6 +57,13 @@ class Traffic {
       let_go(waiting(release->rule), release->places, now);
     } else if (const auto* removed = std::get_if<RemoveRule>(&change)) {
       let_go(waiting(removed->id), {}, now);
+    } else if (const auto* added = std::get_if<AddRule>(&change)) {
+      std::vector<std::size_t> freed = waiting(added->rule.id);
+      std::erase_if(freed, [&](std::size_t index) {
+        const Envelope& envelope = held_[index].packet.flight.envelope;
+        return std::ranges::count(added->rule.match.links, Link{envelope.src, envelope.dst}) > 0;
+      });
+      let_go(freed, {}, now);
     } else if (std::holds_alternative<HealAll>(change)) {
       let_go(waiting({}), {}, now);
     }

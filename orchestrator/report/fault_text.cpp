@@ -65,10 +65,13 @@ std::string match_text(const proxy::Match& match) {
 }
 
 std::string rule_text(const proxy::Rule& rule) {
-  if (std::holds_alternative<proxy::Partition>(rule.fault)) return cut_text(rule.match.links);
+  if (!rule.match.links.empty()) return cut_text(rule.match.links);
   const auto* loss = std::get_if<proxy::Loss>(&rule.fault);
-  return (loss ? fmt::format("{}% lost", loss->percent) : run::describe(rule.fault)) +
-         match_text(rule.match);
+  const std::string text =
+      (loss ? fmt::format("{}% lost", loss->percent) : run::describe(rule.fault)) +
+      match_text(rule.match);
+  if (text.empty()) return "all messages";
+  return text.starts_with(", ") ? text.substr(2) : text;
 }
 
 }  // namespace

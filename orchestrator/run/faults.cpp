@@ -68,21 +68,23 @@ void Faults::throttle(const std::string& id, bool stopped, raft::Duration length
   });
 }
 
-void Faults::add_rule(FaultStarted fault, Nodes isolated) {
+void Faults::add_rule(FaultStarted fault, Nodes isolated, bool replaces) {
   if (const auto active = active_.find(fault.id); active != active_.end()) {
     active->second.fault = fault;
     active->second.isolated = isolated;
   }
   if (!isolated.empty()) run_.view().isolate(fault.id, std::move(isolated));
   if (!fault.cut().empty()) run_.view().cut(fault.id, fault.cut());
-  const std::uint64_t command = run_.command(proxy::Change{proxy::AddRule{*fault.rule}});
+  const std::uint64_t command = run_.command(proxy::Change{proxy::AddRule{*fault.rule, replaces}});
   std::string id = fault.id;
   add({std::move(id), std::move(fault), {{command, {}}}});
 }
 
 void Faults::go_on(FaultStarted fault, Nodes isolated) {
-  end(fault.id, run_.command(proxy::Change{proxy::RemoveRule{fault.id}}));
-  add_rule(std::move(fault), std::move(isolated));
+  // The removal of a hold rule would release the messages of all its links.
+  const bool holds = std::holds_alternative<proxy::Hold>(fault.rule->fault);
+  end(fault.id, holds ? 0 : run_.command(proxy::Change{proxy::RemoveRule{fault.id}}));
+  add_rule(std::move(fault), std::move(isolated), holds);
 }
 
 void Faults::call_at(raft::Time at, const std::string& id, std::function<void(RunContext&)> act) {

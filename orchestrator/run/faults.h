@@ -90,7 +90,7 @@ class Faults {
   // Begins one phase of the duty cycle of `cpu_percent`. The other phase follows after `length`.
   void throttle(const std::string& id, bool stopped, raft::Duration length);
   void reconnect(const Active& partition, const Nodes& nodes);
-  void add_rule(FaultStarted fault, Nodes isolated);
+  void add_rule(FaultStarted fault, Nodes isolated, bool replaces = false);
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);
   void update_machine(raft::NodeId node, std::vector<Confirmation>& awaited);

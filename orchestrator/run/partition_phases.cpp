@@ -9,9 +9,11 @@ namespace {
 
 FaultStarted started(const scenario::FaultStep& step, const Cut& cut) {
   const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);
-  const proxy::Partition effect = partition ? partition->effect : proxy::Partition{};
-  return {step.id, "partition", cut.nodes, proxy::Rule{step.id, {.links = cut.links}, effect},
-          step.may_not_match};
+  proxy::Fault effect = partition ? partition->effect : proxy::Partition{};
+  const auto* swizzling = std::get_if<scenario::SwizzleFault>(&step.fault);
+  if (swizzling && swizzling->clog) effect = proxy::Hold{};
+  return {step.id, std::string(squall::name_of(effect)), cut.nodes,
+          proxy::Rule{step.id, {.links = cut.links}, effect}, step.may_not_match};
 }
 
 Cut draw(const scenario::PartitionFault& fault, const std::vector<Nodes>& targets,

@@ -77,6 +77,7 @@ void partition_fields(Form& f, PartitionFault& p) {
 void swizzle_fields(Form& f, SwizzleFault& s) {
   f.optional("target", maybe<Target>(s.target, target));
   f.optional("interval", duration(s.interval, milliseconds(10), hours(1)));
+  f.optional("clog", flag(s.clog));
 }
 
 std::string_view name_of(Shape shape) {

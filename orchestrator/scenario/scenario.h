@@ -140,6 +140,7 @@ struct PartitionFault {
 struct SwizzleFault {
   std::optional<Target> target{};  // without it: some random members
   Duration interval{500'000};      // between two changes
+  bool clog = false;               // messages wait for their link instead of being lost
   friend bool operator==(const SwizzleFault&, const SwizzleFault&) = default;
 };
 

@@ -14,3 +14,7 @@ steps:
   - expect: {acknowledged: {by: all, since: cut, after: 1200ms, at_most: 0}}
   - sleep: 1600ms
   - agree: {nodes: 5}
+  - {name: the same with messages that wait, fault: swizzle, id: jam, target: all, interval: 200ms, clog: true}
+  - sleep: 1200ms
+  - expect: {acknowledged: {by: all, since: jam, after: 700ms, at_most: 0}}
+  - agree: {nodes: 5}

@@ -30,6 +30,19 @@ TEST_F(RelayTest, releases_held_messages_in_the_chosen_order) {
   EXPECT_EQ(stop().rules, (std::vector<RuleSum>{{"held", 3, 3, 0}}));
 }
 
+TEST_F(RelayTest, a_replaced_hold_releases_only_the_links_that_it_no_longer_names) {
+  start();
+  auto n1 = join(kN1);
+  auto n2 = join(kN2);
+  controller_->must(AddRule{{"jam", {.links = {{kN1, kN2}, {kN2, kN1}}}, Hold{}}});
+  n1->send(kN2, "there");
+  n2->send(kN1, "back");
+  controller_->await([](const Sums& sums) { return sums.rules.at(0).held == 2; });
+  controller_->must(AddRule{{"jam", {.links = {{kN1, kN2}}}, Hold{}}, /*replaces=*/true});
+  EXPECT_EQ(n1->receive(), "back");
+  EXPECT_EQ(link(stop(), kN1, kN2).delivered.messages, 0U);
+}
+
 TEST_F(RelayTest, delivers_copies) {
   start();
   auto n1 = join(kN1);
