@@ -15,6 +15,7 @@
 #include "orchestrator/run/runner.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/writer.h"
+#include "orchestrator/search/shrinker.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
@@ -82,7 +83,8 @@ std::string first_accusation(const checks::Result& result, const Scenario& scena
     if (check.verdict == checks::Verdict::fail && !may_fail(check.name, scenario)) {
       return fmt::format("check {}: {}", check.name, check.message);
     }
-    if (check.verdict == checks::Verdict::unknown && check.name == "evidence" && !was_cut_short) {
+    if (check.verdict == checks::Verdict::unknown &&
+        (check.name == "evidence" || check.name == "conservation") && !was_cut_short) {
       return fmt::format("the evidence is incomplete: {}", check.message);
     }
   }
@@ -96,11 +98,13 @@ Outcome simulate(const Scenario& scenario) {
     cluster::SimulatedCluster cluster(scenario, evidence::RunFolder{folder.path()});
     run::Runner(scenario, cluster, folder.path(), {"simulated", "", ""}, observer).run();
     const auto& failed = observer.failed;
-    if (failed && failed->about == run::Expectation::About::safety &&
-        !may_fail("linearizable", scenario)) {
+    const checks::Result result = checks::judge(folder.path());
+    // The verdict is unknown if a wiped member caused the violation.
+    if (result.verdict == checks::Verdict::fail && failed &&
+        failed->about == run::Expectation::About::safety && !may_fail("linearizable", scenario)) {
       return {fmt::format("expected: {}; observed: {}", failed->text, failed->observed), {}};
     }
-    return {first_accusation(checks::judge(folder.path()), scenario, observer.was_cut_short),
+    return {first_accusation(result, scenario, observer.was_cut_short),
             failed ? std::optional(failed->number) : std::nullopt};
   } catch (const std::exception& error) {
     return {fmt::format("exit code 3: {}", error.what()), {}};
@@ -145,55 +149,18 @@ std::size_t place_of(int number, const std::vector<Step>& steps) {
   return place;
 }
 
-// The scenario with one simplification each.
-std::vector<Scenario> simpler(const Scenario& scenario) {
-  std::vector<Scenario> all;
-  for (std::size_t i = scenario.steps.size(); i-- > 0;) {
-    if (!scenario.steps[i].name.empty()) {
-      Scenario unnamed = scenario;
-      unnamed.steps[i].name.clear();
-      all.push_back(std::move(unnamed));
-    }
-    if (auto shorter = without(scenario, i)) all.push_back(*std::move(shorter));
-    if (const auto* repeat = std::get_if<scenario::RepeatStep>(&scenario.steps[i].action)) {
-      Scenario once = scenario;
-      const std::vector<Step> inner = repeat->steps;
-      const auto at = once.steps.begin() + static_cast<std::ptrdiff_t>(i);
-      once.steps.insert(once.steps.erase(at), inner.begin(), inner.end());
-      all.push_back(std::move(once));
-    }
-  }
-  const auto add = [&](auto change) {
-    Scenario changed = scenario;
-    change(changed);
-    if (changed != scenario) all.push_back(std::move(changed));
-  };
-  add([](Scenario& s) { s.workload.reset(); });
-  add([](Scenario& s) { s.deliver_stale = false; });
-  add([](Scenario& s) { s.cluster.node_settings.clear(); });
-  add([](Scenario& s) { s.cluster = {.nodes = s.cluster.nodes}; });
-  add([](Scenario& s) { s.cluster.settings = scenario::settings_of(s.cluster.profile); });
-  return all;
-}
-
 // "check log_matching", so that two problems of one kind are the same.
 std::string kind_of(const std::string& problem) {
   return problem.substr(0, problem.find(':'));
 }
 
-Scenario shrunk(Scenario scenario, const std::string& problem) {
-  for (bool smaller = true; smaller;) {
-    smaller = false;
-    for (Scenario& candidate : simpler(scenario)) {
-      const auto valid = read_back(candidate);
-      if (!std::holds_alternative<Scenario>(valid)) continue;
-      if (kind_of(problem_with(candidate)) != kind_of(problem)) continue;
-      scenario = std::move(candidate);
-      smaller = true;
-      break;
-    }
-  }
-  return scenario;
+Scenario shrunk(const Scenario& scenario, const std::string& problem) {
+  search::Shrinker shrinker(scenario, [&problem](const Scenario& smaller, unsigned /*seeds*/) {
+    const bool recurs = kind_of(problem_with(smaller)) == kind_of(problem);
+    return recurs ? std::optional(smaller.seed) : std::nullopt;
+  });
+  shrinker.shrink();
+  return shrinker.best();
 }
 
 }  // namespace
