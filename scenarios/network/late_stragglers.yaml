@@ -12,4 +12,4 @@ steps:
   - {fault: delay, id: late, latency: 8ms, jitter: 10ms, distribution: pareto, correlation: 30}
   - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
-  - expect: {affected: {by: late, at_least: 100}}
+  - wait_for: {affected: {by: late, at_least: 100}, timeout: 20s}

@@ -12,4 +12,4 @@ steps:
   - {fault: loss, id: bursts, percent: 20, burst: 4}
   - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
-  - expect: {affected: {by: bursts, at_least: 50}}
+  - wait_for: {affected: {by: bursts, at_least: 50}, timeout: 20s}

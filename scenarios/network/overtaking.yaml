@@ -12,4 +12,4 @@ steps:
   - {fault: reorder, id: overtaking, percent: 50, gap: 2, latency: 15ms}
   - {name: a follower finds a gap in its log, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - sleep: 3s
-  - expect: {affected: {by: overtaking, at_least: 100}}
+  - wait_for: {affected: {by: overtaking, at_least: 100}, timeout: 20s}

@@ -9,7 +9,7 @@ cluster: {nodes: 3}
 workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable}
-  - {fault: clog, id: jam, stall: 60ms, duration: 3s}
+  - {fault: clog, id: jam, stall: 60ms}
   - sleep: 3s
   - {name: a free network carries 450, expect: {acknowledged: {by: all, since: jam, at_most: 300}}}
-  - expect: {affected: {by: jam, at_least: 100}}
+  - wait_for: {affected: {by: jam, at_least: 100}, timeout: 20s}

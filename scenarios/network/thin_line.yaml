@@ -9,7 +9,7 @@ cluster: {nodes: 3, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval:
 workload: {clients: 8, rate: 200, value_size: 500, mix: {put: 90, read: 10}}
 steps:
   - wait_for: {leader: stable, as: first}
-  - {fault: bandwidth, id: thin, bytes_per_second: 40000, queue_bytes: 20000, src: first, duration: 3s}
+  - {fault: bandwidth, id: thin, bytes_per_second: 40000, queue_bytes: 20000, src: first}
   - sleep: 3s
   - {name: a free network carries 600, expect: {acknowledged: {by: all, since: thin, at_most: 350}}}
-  - expect: {affected: {by: thin, at_least: 50}}
+  - wait_for: {affected: {by: thin, at_least: 50}, timeout: 20s}

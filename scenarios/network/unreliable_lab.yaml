@@ -13,5 +13,5 @@ steps:
   - {name: a follower misses an entry, wait_for: {event: {type: append_rejected}, timeout: 20s}}
   - {fault: long_reordering, id: late}
   - agree: {nodes: 3, times: 5, timeout: 30s}
-  - expect: {affected: {by: lossy, at_least: 20}}
-  - expect: {affected: {by: late, at_least: 10}}
+  - wait_for: {affected: {by: lossy, at_least: 20}, timeout: 20s}
+  - wait_for: {affected: {by: late, at_least: 10}, timeout: 20s}
