@@ -73,6 +73,14 @@ raft_snapshot* newest_snapshot(const Node& n) {
   return snapshot;
 }
 
+// Until the first snapshot, libraft also counts its entry 1.
+void set_threshold(Node& n) {
+  const uint64_t entries = n.host->setting(n.host, "snapshot_threshold");
+  const bool never = entries == 0 || entries >= UINT_MAX;
+  const unsigned first = n.snapshot_index == 0 ? 1 : 0;
+  raft_set_snapshot_threshold(&n.raft, never ? UINT_MAX : static_cast<unsigned>(entries) + first);
+}
+
 // libraft announces neither roles nor commits, and its fsm sees only commands. So the adapter reads
 // them from `struct raft`, before each write and after each call.
 void report(Node& n) {
@@ -184,6 +192,7 @@ int snapshot_put(raft_io* io, unsigned trailing, raft_io_snapshot_put* request,
     n.snapshot_index = s->index;
     n.snapshot_term = s->term;
     n.snapshot_state.assign(state.data, state.size);
+    set_threshold(n);
     done(request, status);
   });
   return 0;
@@ -287,8 +296,7 @@ void* create(squall_host* host, const squall_start* start) {
   raft_set_heartbeat_timeout(&n.raft, setting("heartbeat_interval_us") / 1000);
   raft_set_install_snapshot_timeout(&n.raft, 4 * n.raft.election_timeout);
   raft_set_pre_vote(&n.raft, setting("pre_vote") != 0);
-  const unsigned threshold = setting("snapshot_threshold");
-  raft_set_snapshot_threshold(&n.raft, threshold == 0 ? UINT_MAX : threshold);
+  set_threshold(n);
   // In raft_io, no trailing entries mean that the snapshot is a leader's.
   raft_set_snapshot_trailing(&n.raft, std::max(1U, setting("trailing_entries")));
   return &n;

@@ -25,4 +25,8 @@ if(NOT SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
   kinds_test(programs_test.Contract suite RUN_SERIAL ON)
   kinds_test(programs_test.WrongRafts suite RUN_SERIAL ON)
   kinds_test(programs_test.Silence all)
+  kinds_test(shipped_test.OwnRaft suite)
+  kinds_test(shipped_test.Libraft suite)
+  kinds_test(shipped_test.OnProcesses suite RUN_SERIAL ON)
+  kinds_test(shipped_test.InPython all RUN_SERIAL ON)
 endif()

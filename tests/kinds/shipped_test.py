@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The shipped kinds and the reference node, with the findings of docs/other-rafts.md."""
+import importlib.util
+import pathlib
+import unittest
+
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, Case
+
+SCENARIOS = ROOT / "scenarios"
+LAB = SCENARIOS / "lab"
+ADAPTER = pathlib.Path(SQUALL).parent.parent / "lib/squall/kinds/libraft_kind.so"
+SOAK = ["soak", "--simulate", "--jobs", 1, "--no-shrink", "--kind"]
+needs_libraft = unittest.skipUnless(ADAPTER.exists(), "libraft 0.15 is not installed")
+
+
+class OwnRaft(Case):
+    def test_scenarios_and_random_runs_pass_behind_the_c_interface(self):
+        suites = [SCENARIOS / name for name in ("membership", "reads", "snapshots", "transfer")]
+        self.squall(PASS, "run", "--simulate", "--kind", "squall-raft", *suites)
+        self.assertIn("conformance", self.checks("pass"))
+        self.squall(PASS, *SOAK, "squall-raft", "--seeds", 20)
+
+    def test_the_shipped_libraries_are_deterministic(self):
+        self.squall(PASS, "kinds", "--verify", says="squall-raft: two runs")
+
+
+@needs_libraft
+class Libraft(Case):
+    def applied_only(self):
+        text = ADAPTER.with_name("libraft.yaml").read_text().replace(ADAPTER.name, str(ADAPTER))
+        return self.write("kind.yaml", text.replace("[roles, applied, commits]", "[applied]"))
+
+    def test_a_suite_runs_the_scenarios_that_apply(self):
+        self.squall(PASS, "run", "--simulate", "--kind", self.applied_only(),
+                    SCENARIOS / "transfer", LAB / "snapshot_init.yaml",
+                    LAB / "snapshot_install.yaml", SCENARIOS / "membership/remove_the_leader.yaml",
+                    says="skipped .*remove_the_leader")
+
+    def test_soak_finds_figure_8(self):
+        self.squall(FAIL, *SOAK, "libraft", "--seeds", 50, "--checks", "commit_safety",
+                    says="by counting its replicas")
+
+    def test_soak_finds_acknowledgements_of_other_entries(self):
+        self.squall(FAIL, *SOAK, "libraft", "--seeds", 200, "--checks",
+                    "acknowledged_when_durable", says="had another entry")
+
+    def test_soak_finds_the_damage_without_reports(self):
+        self.squall(FAIL, *SOAK, self.applied_only(), "--seeds", 1000, "--checks",
+                    "state_machine_safety", says="first entry that differs")
+
+
+class OnProcesses(Case):
+    def test_a_rolling_upgrade_passes(self):
+        self.squall(PASS, "run", HERE / "rolling_upgrade.yaml")
+
+    @needs_libraft
+    def test_libraft_agrees(self):
+        self.squall(PASS, "run", "--kind", "libraft", LAB / "basic_agree.yaml")
+        self.assertIn("files", self.checks("pass"))
+
+    def test_the_reference_node_persists(self):
+        self.squall(PASS, "run", "--kind", HERE / "raft.yaml", LAB / "persist1.yaml")
+
+
+class InPython(Case):
+    def test_the_reference_node_passes_tests_of_the_lab(self):
+        for name in "re_election", "fail_no_agree", "rejoin", "backup", "persist3":
+            self.squall(PASS, "run", "--kind", HERE / "raft.yaml", LAB / f"{name}.yaml")
+
+    @unittest.skipUnless(importlib.util.find_spec("pysyncobj"), "PySyncObj is not installed")
+    def test_pysyncobj_forgets_its_term(self):
+        self.squall(PASS, "run", self.scenario("pysyncobj", "wait_for: {leader: stable}"))
+        again = "wait_for: {leader: one}, {fault: kill, target: all}, restart: all"
+        file = self.scenario("pysyncobj", f"repeat: {{times: 20, steps: [{again}]}}", "")
+        self.squall(FAIL, "run", file)
+        self.assertRegex(self.checks("fail")["election_safety"], "both .* became leader")
