@@ -90,9 +90,9 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
   evidence::Operation end = event(Phase::ok, now);
   end.value = result->value;
   end.swapped = result->swapped;
-  // Kinds that report no entries have no index, and lin-kv's cas_ok has no value.
-  if (reply.log_index != raft::Index{}) end.log_index = reply.log_index;
-  if (end.swapped && end.value.empty()) end.value = operation_.expected;
+  // A kind without sessions may have no index, and lin-kv's cas_ok has no value.
+  if (settings_.sessions || reply.log_index != raft::Index{}) end.log_index = reply.log_index;
+  if (!settings_.sessions && end.swapped && end.value.empty()) end.value = operation_.expected;
   end.term = reply.term;
   end.node = from;
   out.history.push_back(std::move(end));
