@@ -33,11 +33,12 @@ constexpr const char* kLogRule =
     "Log size (section 7): each server takes snapshots independently, when its log reaches a fixed "
     "size.";
 constexpr std::uint64_t kTimesOver = 4;
-constexpr std::uint64_t kAllowance = 100;      // messages, so that short runs stay below the limit
-constexpr std::uint64_t kMessageBytes = 256;   // of a message without entries and snapshot data
-constexpr std::uint64_t kMemberBytes = 32;     // for each node in a configuration
-constexpr std::uint64_t kFastestClock = 10;    // highest speed that a clock fault can set
-constexpr std::uint64_t kUnlimited = 1 << 30;  // bytes; no snapshot of a run is as large
+constexpr std::uint64_t kAllowance = 100;     // messages, so that short runs stay below the limit
+constexpr std::uint64_t kMessageBytes = 256;  // of a message without entries and snapshot data
+constexpr std::uint64_t kMemberBytes = 32;    // for each node in a configuration
+constexpr std::uint64_t kEntriesPerRetry = 256;  // a full message, by default
+constexpr std::uint64_t kFastestClock = 10;      // highest speed that a clock fault can set
+constexpr std::uint64_t kUnlimited = 1 << 30;    // bytes; no snapshot of a run is as large
 
 class WithinLimits final : public Check {
  public:
@@ -219,9 +220,11 @@ class WithinLimits final : public Check {
     return messages * (kMessageBytes + kMemberBytes * servers_.size());
   }
 
+  // After a rejection the leader sends the entries again that the follower lacks.
   void judge_appends() {
+    const std::uint64_t again = rejections_ * std::min(entries_, kEntriesPerRetry);
     judge("append_entries", others() * (heartbeats() + entries_ + rejections_ + reads()),
-          others() * entries_ * largest_command_);
+          (others() * entries_ + again) * largest_command_);
   }
   // Any request of a leader serves as a heartbeat.
   void judge_heartbeats() {

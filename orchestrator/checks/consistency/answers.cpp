@@ -18,6 +18,11 @@ class AnswerComparison final : public Comparison {
  public:
   explicit AnswerComparison(const replay::Replay& run) : run_(run) {}
 
+  // After the loss of a disk, two different entries may be committed at one index.
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    if (killed && killed->how == node::ProcessEnd::wiped) wiped_ = true;
+  }
   void on_operation(const evidence::Operation& ok) override {
     if (ok.phase != evidence::Operation::Phase::ok || !ok.log_index) return;
     answers_.ask(ok.where, ok.node, ok.at,
@@ -60,7 +65,7 @@ class AnswerComparison final : public Comparison {
     std::vector<Content>& served = served_[answer.node][answer.client];
     const bool logged = std::find(served.begin(), served.end(), got) != served.end();
     std::erase_if(served, [&](const Content& read) { return read.request <= got.request; });
-    if (logged || got.index < run_.committed().first_index()) return;
+    if (logged || wiped_ || got.index < run_.committed().first_index()) return;
     contradiction(answer.where, fmt::format("{} logged no answer to {} with index {} and term {}",
                                             evidence::name_of_node(answer.node),
                                             evidence::request_name(answer.client, got.request),
@@ -68,6 +73,7 @@ class AnswerComparison final : public Comparison {
   }
 
   const replay::Replay& run_;
+  bool wiped_ = false;
   replay::DeferredUntil<Answer> answers_;
   replay::ByNode<std::unordered_map<std::string, std::vector<Content>>> served_;  // by client
 };

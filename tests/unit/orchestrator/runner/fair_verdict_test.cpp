@@ -164,5 +164,17 @@ steps: [{wait_for: {leader: stable}}, {put: {key: x, at: follower, may_fail: tru
   EXPECT_EQ(stubborn.exit_code, kPass) << stubborn.reason.line;
 }
 
+// The follower gets only heartbeats. It rejects them while the leader believes that it has more.
+TEST_F(FairVerdict, rejections_explain_entries_that_are_sent_again) {
+  const FinishedRun lossy = run(R"(cluster: {nodes: 3}
+steps:
+  - wait_for: {leader: stable}
+  - {fault: loss, percent: 100, dst: follower, kind: request, entries: some}
+  - start: {target: leader, count: 100}
+  - sleep: 20s
+)");
+  EXPECT_EQ(lossy.exit_code, kPass) << lossy.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
