@@ -62,7 +62,8 @@ class Linearizable final : public Check {
     if (event.phase == evidence::Operation::Phase::ok) return answered(event, *operation, place);
     // A failed operation, and a read without an answer, restrict the order of the others in no way.
     const bool failed = event.phase == evidence::Operation::Phase::fail;
-    if (failed || !operation->mutates()) history_.operations.erase(operation);
+    if (failed || !operation->mutates()) void_calls_.push_back(operation->call);
+    if (2 * void_calls_.size() > history_.operations.size()) remove_void();
   }
 
   void on_node(const evidence::NodeEvent& event) override {
@@ -71,12 +72,14 @@ class Linearizable final : public Check {
 
   void settle(const replay::Horizon& horizon) override {
     if (!run().offers(evidence::offer::kStore)) return;
+    remove_void();
     const std::size_t before = history_.operations.size();
     linearizability::settle(history_, horizon.index.value);
     settled_ += before - history_.operations.size();
   }
 
   Conclusion conclude(const Ending& ending) override {
+    remove_void();
     std::erase_if(history_.operations, [](const linearizability::Operation& operation) {
       return !operation.completed() && !operation.mutates();
     });
@@ -128,6 +131,15 @@ class Linearizable final : public Check {
         std::lower_bound(all.begin(), all.end(), place.call,
                          [](const auto& operation, auto call) { return operation.call < call; });
     return found != all.end() && found->call == place.call ? found : all.end();
+  }
+
+  // Removes many operations at once: each removal moves all later ones.
+  void remove_void() {
+    std::sort(void_calls_.begin(), void_calls_.end());
+    std::erase_if(history_.operations, [this](const linearizability::Operation& operation) {
+      return std::binary_search(void_calls_.begin(), void_calls_.end(), operation.call);
+    });
+    void_calls_.clear();
   }
 
   void invoked(const evidence::Operation& event, Place& place) {
@@ -231,6 +243,7 @@ class Linearizable final : public Check {
   }
 
   linearizability::History history_;
+  std::vector<linearizability::Timestamp> void_calls_;  // of operations that restrict nothing
   std::uint64_t settled_ = 0;  // operations that are not in history_ any more
   linearizability::Timestamp now_ = 0;
   replay::PerRequest<Place> places_;

@@ -66,5 +66,14 @@ steps: [{sleep: 20s}]
   EXPECT_LT(ended.seconds, 120);
 }
 
+TEST(LongRun, of_a_million_commands_at_once_passes) {
+  const Ended ended = simulate(R"(time_limit: 10m
+cluster: {nodes: 3}
+steps: [{wait_for: {leader: stable}}, {start: {target: leader, count: 1000000}}, {sleep: 1s}]
+)");
+  EXPECT_EQ(ended.exit_code, 0);
+  EXPECT_LT(ended.seconds, 120);
+}
+
 }  // namespace
 }  // namespace commands
