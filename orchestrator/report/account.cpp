@@ -216,6 +216,10 @@ Reason reason_for(const checks::Result& result, const std::filesystem::path& fol
   if (result.verdict == Verdict::pass || found.empty()) return {};
   const CheckResult& first = *found.front().check;
   std::string line = first.message;
+  constexpr std::string_view kObserved = ". Observed";
+  if (line.starts_with("The scenario could not go on")) {  // one line has room only for the reason
+    line.replace(0, line.find(kObserved) + kObserved.size(), "impossible step");
+  }
   std::replace(line.begin(), line.end(), '\n', ' ');
   line = fmt::format("{}: {}", first.name, printable(line));
   const std::vector<std::string> lines = wrapped_lines(line, kPageWidth - 4);

@@ -131,6 +131,14 @@ void Faults::abandon() {
   changes_.clear();
 }
 
+bool Faults::loses_everything() const {
+  return std::any_of(active_.begin(), active_.end(), [](const auto& active) {
+    const std::optional<proxy::Rule>& rule = active.second.fault.rule;
+    const auto* loss = rule ? std::get_if<proxy::Loss>(&rule->fault) : nullptr;
+    return loss && loss->percent >= 100 && rule->match == proxy::Match{};
+  });
+}
+
 bool Faults::is_settled(const std::string& id) const {
   return std::none_of(changes_.begin(), changes_.end(),
                       [&](const Change& change) { return id.empty() || change.id == id; });

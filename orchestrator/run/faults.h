@@ -49,6 +49,8 @@ class Faults {
   // it is not interrupted. Returns false if it is not active.
   bool move_to(const std::string& id, Nodes nodes);
   bool is_active(const std::string& id) const { return active_.contains(id); }
+  // A fault drops every message on every link.
+  bool loses_everything() const;
   // Ends all faults of machines without recording it, so that the nodes can stop in order.
   void abandon();
 

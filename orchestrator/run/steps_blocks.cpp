@@ -66,7 +66,8 @@ class Turn final : public Chain {
 
   bool advance(RunContext& context) override {
     if (!began_) began_ = context.now();
-    lacked_quorum_ = lacked_quorum_ || !context.view().has_quorum();
+    lacked_quorum_ =
+        lacked_quorum_ || !context.view().has_quorum() || context.faults().loses_everything();
     return Chain::advance(context);
   }
 

@@ -33,6 +33,9 @@ class RunningOperation final : public RunningStep {
     if (invoked_ > 0 && (!is_as_expected() || invoked_ == step_.times)) {
       outcome = Outcome{is_as_expected(), describe(step_), clerk_.state(), Expectation::About::time,
                         !clerk_.succeeded()};
+      if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
+        outcome = impossible(describe(step_), "`at` names no connected leader; " + clerk_.state());
+      }
       return true;
     }
     invoke(context);
@@ -54,6 +57,13 @@ class RunningOperation final : public RunningStep {
     const Conduct conduct{at_, known_leader(context), step_.retry, step_.session, step_.timeout};
     context.with_clients(
         [&](ClientOutput& out) { clerk_.client.invoke(operation, context.now(), out, conduct); });
+  }
+
+  // A follower may serve a read, but no write.
+  bool asks_in_vain(const ClusterView& view) const {
+    if (at_.empty()) return false;
+    return view.connected(at_).empty() ||
+           (step_.kind != node::OpKind::get && view.leader() && !contains(at_, *view.leader()));
   }
 
   bool is_as_expected() const {

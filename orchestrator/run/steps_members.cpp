@@ -32,6 +32,10 @@ class LeaderRequest : public RunningStep {
       outcome = Outcome{true, expected(), observed(context.view()), Expectation::About::time};
       over_ = true;
     }
+    if (!over_ && late && !has_its_nodes(context.view())) {
+      end(impossible(expected(),
+                     "a node that the step needs is down or cut off; " + observed(context.view())));
+    }
     if (!over_ && late) fail(observed(context.view()));
     if (!over_ && resolved_ && context.now() >= next_ask_) ask(context);
     return over_;
@@ -52,7 +56,9 @@ class LeaderRequest : public RunningStep {
       return;
     }
     if (answer.refusal == Refusal::no_change) no_change_left_ = true;
-    if (answer.refusal == Refusal::invalid) fail("the change is impossible" + last_answer_);
+    if (answer.refusal == Refusal::invalid) {
+      end(impossible(expected(), "the change is impossible" + last_answer_));
+    }
     next_ask_ = context.now() + kAskPause;
   }
 
@@ -80,6 +86,7 @@ class LeaderRequest : public RunningStep {
   virtual void resolve(RunContext& context) = 0;
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
+  virtual bool has_its_nodes(const ClusterView& view) const = 0;
   virtual std::string expected() const = 0;
   virtual std::string state(const ClusterView& view) const = 0;
 
@@ -155,6 +162,16 @@ class RunningMembers final : public LeaderRequest {
     return node::ChangeMembers{id, voters_, learners_, removed_};
   }
 
+  // A majority of the new voters must store the change.
+  bool has_its_nodes(const ClusterView& view) const override {
+    Nodes voters = voters_;
+    for (const raft::NodeId node : view.configuration().voters) {
+      if (!contains(voters_, node) && !contains(learners_, node) && !contains(removed_, node))
+        voters.push_back(node);
+    }
+    return 2 * view.connected(voters).size() > voters.size();
+  }
+
   bool is_done(const ClusterView& view) const override {
     if (!accepted()) return false;
     if (!step_.wait) return true;
@@ -219,6 +236,8 @@ class RunningTransfer final : public LeaderRequest {
   node::ToNode request(std::uint64_t id) const override {
     return node::TransferLeadership{id, to_};
   }
+
+  bool has_its_nodes(const ClusterView& view) const override { return view.is_connected(to_); }
 
   bool is_done(const ClusterView& view) const override {
     const auto& leaders = view.leaders();

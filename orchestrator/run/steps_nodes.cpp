@@ -60,6 +60,9 @@ class RunningElect final : public RunningStep {
     if (!leads && !could_win(context.view())) {
       outcome->observed += "; it cannot win: it is cut off, no voter, or its log is behind";
       outcome->about = Expectation::About::scenario;
+    } else if (!leads && !context.faults().is_active(kElectFault)) {
+      outcome->observed += "; another step released the timers of its rivals";
+      outcome->about = Expectation::About::scenario;
     }
     if (context.workload()) context.workload()->release(context.now());
     if (!step_.keep) context.faults().heal(kElectFault);

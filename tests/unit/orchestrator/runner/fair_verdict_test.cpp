@@ -70,7 +70,8 @@ steps:
   - {fault: kill, target: leader}
 )");
   EXPECT_EQ(vain.exit_code, kUnknown) << vain.error;
-  EXPECT_THAT(vain.reason.line, HasSubstr("expectations: The scenario could not go on"));
+  EXPECT_THAT(vain.reason.line,
+              HasSubstr("expectations: impossible step: no connected node leads"));
   const FinishedRun in_vain_too = run(R"(cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
@@ -125,10 +126,16 @@ TEST_F(FairVerdict, nobody_is_to_blame_for_a_demand_that_the_scenario_makes_impo
   for (const std::string& text :
        {patient + "steps: [{sleep: 1s}]", patient + "steps: [{wait_for: {leader: stable}}]",
         usual + "steps: [{sleep: 1s}]\nfinish: {timeout: 1ms}",
-        usual + "steps: [{fault: kill, target: n1}, {agree: {nodes: 3}}]"}) {
+        usual + "steps: [{fault: kill, target: n1}, {agree: {nodes: 3}}]",
+        usual + "steps: [{fault: kill, target: n1}, {transfer: n1}]",
+        usual + "steps: [{fault: kill, target: n1}, {remove: n2}]",
+        usual + "steps: [{demote: n1}, {transfer: n1}]",
+        usual + "steps: [{fault: kill, target: n1}, {put: {key: x, at: n1}}]",
+        usual + "steps: [{fault: loss, percent: 100}, {agree: {nodes: 3}}]",
+        usual + "steps: [{parallel: [{elect: n1}, {elect: n3}]}]"}) {
     const FinishedRun vain = run(text);
     EXPECT_EQ(vain.exit_code, kUnknown) << text;
-    EXPECT_THAT(vain.reason.line, HasSubstr("The scenario could not go on")) << text;
+    EXPECT_THAT(vain.reason.line, HasSubstr("impossible step")) << text;
   }
 }
 
