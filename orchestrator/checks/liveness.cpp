@@ -24,6 +24,7 @@
 // frequent than timeouts. Then no leader is owed.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -63,6 +64,11 @@ class Liveness final : public Check {
   }
   void on_operation(const evidence::Operation& operation) override {
     waits_.on_operation(operation);
+  }
+  void on_network(const evidence::NetworkEvent& event) override {
+    const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
+    if (!message || message->type != proxy::MessageType::client || message->rule.empty()) return;
+    clients_disturbed_.insert(std::chrono::floor<std::chrono::seconds>(event.at));
   }
   void on_node(const evidence::NodeEvent& event) override {
     waits_.on_node(event);
@@ -214,6 +220,10 @@ class Liveness final : public Check {
     const Nodes quorum =
         obliged_quorum(*now_, settings_, at - patience_, waits_.behind(at - patience_, at));
     if (wait.leader == raft::NodeId{}) {
+      // One lost message costs a client its whole request_timeout, however rare losses are.
+      const auto hit =
+          clients_disturbed_.lower_bound(std::chrono::floor<std::chrono::seconds>(wait.from));
+      if (hit != clients_disturbed_.end() && *hit <= at) return;
       if (waits_.had_backlog(at - patience_, at)) return;
       // An earlier fault may have swallowed the request, and not every client sends it again.
       if (quorum.empty() || !all_connected(std::min(wait.from, at - patience_))) return;
@@ -270,6 +280,7 @@ class Liveness final : public Check {
   }
 
   Waits waits_;
+  std::set<std::chrono::seconds> clients_disturbed_;  // when a fault met a message of theirs
   replay::ByNode<std::vector<Life>> lives_;
   std::int64_t nodes_ = 0;  // of the run
   raft::Time end_{};

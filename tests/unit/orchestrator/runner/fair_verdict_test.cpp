@@ -183,5 +183,13 @@ steps:
   EXPECT_EQ(lossy.exit_code, kPass) << lossy.reason.line;
 }
 
+TEST_F(FairVerdict, a_patient_client_may_wait_for_a_lost_answer) {
+  const FinishedRun lost = run(R"(cluster: {nodes: 3}
+workload: {through_proxy: true, request_timeout: 4s}
+steps: [{fault: loss, percent: 5}, {sleep: 10s}]
+)");
+  EXPECT_EQ(lost.exit_code, kPass) << lost.reason.line;
+}
+
 }  // namespace
 }  // namespace commands
