@@ -24,6 +24,16 @@ constexpr const char* kMutations =
 
 class NoStaleRead final : public Check {
  public:
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (fault && fault->fault == "clock") clock_fault_ = fault->id;
+  }
+  void on_node(const evidence::NodeEvent& event) override {
+    const auto* started = std::get_if<evidence::Started>(&event.detail);
+    if (started && started->protocol)
+      leases_ = started->protocol->reads == evidence::Protocol::Reads::lease;
+  }
+
   void on_operation(const evidence::Operation& operation) override {
     if (operation.phase == evidence::Operation::Phase::invoke) {
       invoked_[operation.client] = log_.newest();
@@ -44,7 +54,8 @@ class NoStaleRead final : public Check {
                          read ? "from the state after index" : "as the entry at index",
                          operation.log_index->value,
                          evidence::request_name(before.client, before.request), before.index.value,
-                         name),
+                         name) +
+                 (read ? hint() : ""),
              {operation.where, before.where});
   }
 
@@ -56,6 +67,14 @@ class NoStaleRead final : public Check {
   }
 
  private:
+  std::string hint() const {
+    if (!leases_ || clock_fault_.empty()) return {};
+    return fmt::format(" Leases are safe only within max_clock_drift, and '{}' changed a clock.",
+                       clock_fault_);
+  }
+
+  bool leases_ = false;
+  std::string clock_fault_;  // the id of the latest one
   replay::LogInRealTime log_;
   // By client: the newest acknowledged operation when the client invoked its own.
   std::unordered_map<std::string, replay::LogInRealTime::Acknowledged> invoked_;

@@ -116,6 +116,7 @@ TEST_F(CommandsTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
     EXPECT_TRUE(line.size() <= 80 || has_path) << line;
   }
   EXPECT_LE(rows, 60u) << prose_;
+  EXPECT_THAT(prose_, HasSubstr("max_clock_drift,"));
   EXPECT_LT(prose_.find("\n  > "), prose_.find("Later, perhaps as a consequence")) << prose_;
 }
 
