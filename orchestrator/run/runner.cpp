@@ -101,7 +101,7 @@ void Runner::handle_next_event() {
   }
   if (!interpreter_.finished() && observer_.too_costly()) {
     record({Expectation{0, 0, "the simulation needs no more processor time than the time_limit",
-                        false, "it needs more; raise the limit, or use fewer nodes or requests",
+                        false, "too much to simulate; raise time_limit or lower the load",
                         Expectation::About::scenario}},
            now);
     perform(interpreter_.stop(RunEnded::Reason::expectation_failed, now), now);
