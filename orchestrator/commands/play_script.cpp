@@ -52,6 +52,12 @@ squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
   if (run::watched_by(*whole) || measures_times(*whole)) {
     return squall::Error{"only a scenario file can have conditions on events, latencies and gaps"};
   }
+  // A fault that meets nobody, such as a second kill of n1, must not end the run.
+  const auto* fault = std::get_if<scenario::FaultStep>(&whole->steps.back().action);
+  if (fault && step.ends_with('}') && step.find("may_not_match") == std::string::npos) {
+    auto lenient = add(step.substr(0, step.size() - 1) + ", may_not_match: true}");
+    if (lenient) return lenient;
+  }
   *this = std::move(longer);
   return std::move(whole->steps.back());
 }

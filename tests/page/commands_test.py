@@ -93,6 +93,13 @@ class Exports(InFolder):
         lines = self.squall("logs", "--columns", "--messages").splitlines()
         self.assertEqual(lines[0].split(), ["n1", "n2", "n3", "n4", "n5"])
         self.assertEqual([line for line in lines if len(line) > 80], [])
+        for sign in "X~H2!":
+            self.assertIn(" append " + sign, "".join(lines))
+
+    def test_why_warns_of_a_log_that_ends_early(self):
+        self.assertNotIn("incomplete", self.squall("logs", "--why", "term=2"))
+        os.truncate("runs/latest/nodes/n2.jsonl", 5000)
+        self.assertIn("n2.jsonl ends early", self.squall("logs", "--why", "term=2"))
 
 
 class Report(InFolder):
@@ -200,7 +207,7 @@ class Play(InFolder):
             times.add(state["data"]["duration"])
         self.assertEqual(len(times), 5)
         self.assertEqual(json.loads(self.ask("/play.json")[1]), state)
-        for step in "{fault: kill, target: n1}", "restart: n1":
+        for step in "{fault: kill, target: n1}", "{fault: kill, target: n1}", "restart: n1":
             self.act("do", step)
         self.assertIn("restart: n1", self.until(lambda state: not state["busy"])["scenario"])
         self.server.terminate()

@@ -22,6 +22,10 @@ std::string incarnation_name(raft::NodeId node, std::uint32_t incarnation) {
 }
 
 std::string name_of(const MessageEvent& message) {
+  if (message.type == proxy::MessageType::client) {  // no other log knows its id
+    return std::string(message.copy > 0 ? "copy of " : "") +
+           (message.reply ? "an answer" : "a request");
+  }
   return fmt::format("{}{}{} {}.{}.{}", message.copy > 0 ? "copy of " : "",
                      proxy::message_type_name(message.type), message.reply ? "_reply" : "",
                      end_name(message.src), message.incarnation, message.number);

@@ -129,14 +129,18 @@ std::string words_of(const evidence::Operation& event, raft::NodeId) {
   return fmt::format("{} {}", evidence::request_name(event.client, event.request),
                      name_of(event.phase));
 }
-// ">n2 append" is a request to n2, "=n2 append" a reply. "X" follows a lost one, "~" a delayed one.
+// ">n2 append" is a request to n2, "=n2 append" a reply. "X" follows a lost one, "~" a delayed one,
+// "H" a held one, "2" a copy, "!" a damaged one.
 std::string words_of(const evidence::NetworkEvent& event, raft::NodeId column) {
   const auto* message = std::get_if<MessageEvent>(&event.detail);
   if (!message) return {};
   if (column == message->dst) return fmt::format("late {}", short_name(message->type));
-  const char* fate = message->fate == MessageEvent::Fate::dropped   ? " X"
-                     : message->fate == MessageEvent::Fate::delayed ? " ~"
-                                                                    : "";
+  const char* fate = message->fate == MessageEvent::Fate::dropped      ? " X"
+                     : message->fate == MessageEvent::Fate::delayed    ? " ~"
+                     : message->fate == MessageEvent::Fate::held       ? " H"
+                     : message->fate == MessageEvent::Fate::duplicated ? " 2"
+                     : message->fate == MessageEvent::Fate::corrupted  ? " !"
+                                                                       : "";
   return fmt::format("{}{} {}{}", message->reply ? '=' : '>', node::node_name(message->dst),
                      short_name(message->type), fate);
 }

@@ -39,10 +39,13 @@ void Silence::on_message(const MessageEvent& message) {
   Counts& counts = links_[{message.src, message.dst}];
   switch (message.fate) {
     case MessageEvent::Fate::forwarded:
-      counts = {};
+      if (counts.damaged.erase(message.number) == 0) counts = {};
       break;
     case MessageEvent::Fate::duplicated:
+      break;
     case MessageEvent::Fate::corrupted:
+      counts.damaged.insert(message.number);
+      ++counts.lost[fault_name(message.rule)];
       break;
     case MessageEvent::Fate::delayed:
     case MessageEvent::Fate::held:

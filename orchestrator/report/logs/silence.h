@@ -33,6 +33,7 @@ class Silence {
     std::vector<raft::NodeId> targets;
   };
   struct Counts {
+    std::set<std::uint64_t> damaged;            // messages whose delivery ends no silence
     std::map<std::string, std::uint64_t> lost;  // by cause
     std::map<std::string, std::uint64_t> held;  // by rule
   };

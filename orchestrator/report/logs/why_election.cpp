@@ -10,6 +10,8 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
 #include "orchestrator/report/logs/why_parts.h"
+#include "orchestrator/report/printable.h"
+#include "orchestrator/report/wrap.h"
 
 namespace report {
 namespace {
@@ -33,9 +35,19 @@ class Election {
       const auto* message = std::get_if<evidence::MessageEvent>(&(*network)->detail);
       if (message && is_hindered_vote(*message)) story_.add(event, narrator_);
     }
+    read_[where_of(event).file] = where_of(event).line;
     narrator_.on_event(event);
   }
 
+  // The files that have fewer lines than the run has written.
+  std::vector<std::string> short_logs() {
+    std::vector<std::string> names;
+    for (const auto& [name, lines] : closed_.lines) {
+      const auto file = evidence::file_from(name);
+      if (file && *file != evidence::Where::kHistory && read_[*file] < lines) names.push_back(name);
+    }
+    return names;
+  }
   bool found() const { return !story_.empty(); }
   raft::Term last_term() const { return last_term_; }
   std::string text() {
@@ -53,6 +65,7 @@ class Election {
   };
 
   void visit(const LogEvent& event, const evidence::FaultEvent& fault) {
+    if (const auto* closed = std::get_if<evidence::LogsClosed>(&fault.detail)) closed_ = *closed;
     if (topic_of(fault) != Topic::fault) return;
     const auto* exited = std::get_if<evidence::NodeExited>(&fault.detail);
     const auto* killed = std::get_if<evidence::NodeKilled>(&fault.detail);
@@ -141,6 +154,8 @@ class Election {
   Story story_;
   Narrator narrator_;
   raft::Term last_term_;
+  evidence::LogsClosed closed_;
+  std::map<std::uint32_t, std::uint32_t> read_;  // the last line of each file
   std::map<raft::NodeId, bool> campaigns_;  // whether the node now asks for votes for this term
   std::optional<Leader> before_;
   std::optional<raft::NodeId> winner_;
@@ -161,7 +176,12 @@ squall::Result<std::string> election_of(const std::filesystem::path& run, const 
     return squall::Error{fmt::format("no node reached term {}: the last one is {}",
                                      question.term.value, election.last_term().value)};
   }
-  return election.text();
+  std::string warnings;
+  for (const std::string& damage : merge.damage())
+    warnings += hanging("This story may be incomplete: " + printable(damage), 0) + "\n\n";
+  for (const std::string& file : election.short_logs())
+    warnings += fmt::format("This story may be incomplete: {} ends early.\n\n", file);
+  return warnings + election.text();
 }
 
 }  // namespace report

@@ -159,6 +159,10 @@ class Life {
 
   void visit(const LogEvent& event, const evidence::NetworkEvent& network) {
     const auto* message = std::get_if<evidence::MessageEvent>(&network.detail);
+    if (message && message->type == proxy::MessageType::client && invoked_ && !ended_ &&
+        message->fate == evidence::MessageEvent::Fate::dropped) {
+      ++lost_of_clients_;
+    }
     const bool may_carry = subject_.entry && message && !message->reply &&
                            message->type == proxy::MessageType::append_entries;
     if (!may_carry) return;
@@ -174,6 +178,14 @@ class Life {
       return;
     }
     if (!subject_.entry) return;
+    if (const auto* applied = std::get_if<evidence::Applied>(&node_event.detail)) {
+      for (const evidence::AppliedEntry& one : applied->entries) {
+        const bool again = one.is_command() && one.client == subject_.client &&
+                           one.request == subject_.request &&
+                           one.entry.index != subject_.entry->index;
+        if (again) retries_.insert(one.entry.index.value);
+      }
+    }
     Node& node = nodes_[node_event.node];
     if (is_step(node_event, node)) story_.add(event, narrator_);
   }
@@ -247,7 +259,17 @@ class Life {
       text += fmt::format(" {} applied it.",
                           evidence::names_of_nodes({applied_.begin(), applied_.end()}));
     }
-    return text + outcome();
+    text += outcome();
+    if (!retries_.empty()) {
+      text += fmt::format(" The log has the request again at {}: it was repeated.",
+                          fmt::join(retries_, ", "));
+    }
+    // The proxy does not read which client a message belongs to.
+    if (lost_of_clients_ > 0) {
+      text += fmt::format(" Meanwhile the network lost {} from or to any client.",
+                          evidence::count(lost_of_clients_, "message"));
+    }
+    return text;
   }
 
   std::string about() const {
@@ -291,6 +313,8 @@ class Life {
   std::map<raft::NodeId, Node> nodes_;
   std::deque<Sent> sent_;
   std::string operation_;
+  std::set<std::uint64_t> retries_;  // other indexes with the same request
+  std::uint64_t lost_of_clients_ = 0;
   std::optional<raft::Duration> invoked_;
   std::optional<raft::Duration> ended_;
   evidence::Operation::Phase outcome_{};
