@@ -64,6 +64,12 @@ class Confirming {
   raft::Time deadline_;
 };
 
+// `wipe` erases the disks of nodes that are down, and `restart_all` starts them.
+bool reaches_dead_nodes(const node::ProcessFault& how) {
+  return how.end == node::ProcessEnd::wiped ||
+         (how.restarts && how.nodes == node::ProcessFault::Nodes::all);
+}
+
 // Ends the processes of a fault, together or one by one (node/protocol/process_faults.h).
 class EndingProcesses {
  public:
@@ -91,8 +97,13 @@ class EndingProcesses {
     const auto last = alone ? waiting_.begin() + 1 : waiting_.end();
     Nodes nodes(waiting_.begin(), last);
     waiting_.erase(waiting_.begin(), last);
-    if (how.end != node::ProcessEnd::wiped) {
-      std::erase_if(nodes, [&](raft::NodeId node) { return !context.view().is_running(node); });
+    const auto is_dead = [&](raft::NodeId node) { return !context.view().is_running(node); };
+    Nodes dead;
+    if (how.restarts && !alone) std::ranges::copy_if(nodes, std::back_inserter(dead), is_dead);
+    if (how.end != node::ProcessEnd::wiped) std::erase_if(nodes, is_dead);
+    for (const raft::NodeId node : dead) {
+      ended_[node] = context.view().at(node).incarnation;
+      context.start(node);
     }
     if (nodes.empty()) return;
     std::optional<raft::Duration> restart_after = fault_.restart_after;
@@ -213,7 +224,7 @@ class RunningFault final : public RunningStep {
   }
 
   void start(const scenario::KillFault& fault, const std::vector<Nodes>&, RunContext& context) {
-    if (fault.how.end != node::ProcessEnd::wiped && running_targets(context).empty()) return;
+    if (!reaches_dead_nodes(fault.how) && running_targets(context).empty()) return;
     ending_.emplace(step_.id, fault, targets_);
   }
 

@@ -65,12 +65,23 @@ TEST(ProcessFaults, restart_all_and_blackout_end_all_nodes_together) {
 }
 
 TEST(ProcessFaults, that_meet_no_process_give_unknown) {
-  for (const std::string fault :
-       {"terminate, target: n1", "blackout", "restart_all", "rolling_restart"}) {
+  for (const std::string fault : {"terminate, target: n1", "blackout", "rolling_restart"}) {
     const std::string steps = "  - fault: blackout\n  - {fault: " + fault;
     EXPECT_EQ(after_a_commit(steps + "}\n").result.verdict, checks::Verdict::unknown) << fault;
     EXPECT_EQ(after_a_commit(steps + ", may_not_match: true}\n").problems(), "") << fault;
   }
+}
+
+TEST(ProcessFaults, restart_all_starts_dead_nodes_too) {
+  EXPECT_THAT(lives(after_a_commit("  - fault: blackout\n  - fault: restart_all\n")),
+              testing::MatchesRegex("(n. killed, ){3}(n. ready, ){3}"));
+}
+
+TEST(LinkFaults, that_let_every_message_pass_give_unknown) {
+  const std::string limit = "  - {fault: limit_data, bytes: 1000000}\n  - sleep: 1s\n";
+  EXPECT_THAT(after_a_commit(limit).problems(), testing::HasSubstr("affected 0 of"));
+  const std::string cut = "  - {fault: partition, isolate: n3}\n";
+  EXPECT_EQ(after_a_commit(cut + cut + "  - sleep: 1s\n").problems(), "");
 }
 
 TEST(Wipe, empties_the_disk_once_also_of_a_node_that_is_down) {
