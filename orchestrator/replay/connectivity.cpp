@@ -27,10 +27,31 @@ raft::Duration longest(const proxy::Delay& delay) {
       return delay.latency + delay.jitter;
     case proxy::Distribution::normal:
       return delay.latency + 6 * delay.jitter;
-    case proxy::Distribution::pareto:
     case proxy::Distribution::exponential:
+      return 20 * delay.latency;  // two messages in a billion take longer
+    case proxy::Distribution::pareto:
       break;
   }
+  return kUnknownDelay;
+}
+
+raft::Duration longest(const proxy::Duplicate& fault) {
+  return fault.latency;
+}
+raft::Duration longest(const proxy::Reorder& fault) {
+  return fault.latency;
+}
+raft::Duration longest(const proxy::Clog& fault) {
+  return fault.stall;
+}
+raft::Duration longest(const proxy::Corrupt&) {
+  return {};
+}
+raft::Duration longest(const proxy::LimitData&) {
+  return {};
+}
+template <class Other>
+raft::Duration longest(const Other&) {
   return kUnknownDelay;
 }
 
@@ -134,7 +155,7 @@ void Connectivity::apply(const proxy::Fault& fault, Link& link, int sign) const 
           link.delay += sign * longest(one);
         } else {
           link.unknown += sign;
-          link.delay += sign * kUnknownDelay;
+          link.delay += sign * longest(one);
         }
       },
       fault);

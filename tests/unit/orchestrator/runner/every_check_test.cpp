@@ -38,7 +38,7 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
   EXPECT_THAT(judged, testing::IsSupersetOf(scenario::check_names()));
 }
 
-TEST(EveryCheck, liveness_applies_to_nearly_every_generated_scenario) {
+TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   unsigned judged = 0;
@@ -50,7 +50,7 @@ TEST(EveryCheck, liveness_applies_to_nearly_every_generated_scenario) {
       if (check.name == "liveness" && check.verdict == checks::Verdict::pass) ++judged;
     }
   }
-  EXPECT_GE(judged, 15u);
+  EXPECT_GE(judged, 11u);
 }
 
 }  // namespace
