@@ -51,19 +51,19 @@ int confirm(ConfirmOptions options) {
   StatusLines status(options.json);
   std::uint64_t passed = 0;
   int exit_code = kUnknown;
+  std::string last_kept;
   TrialSeries series{.jobs = jobs_for(options.jobs, options.simulate)};
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place > 2 * needed) return std::nullopt;  // unknown verdicts do not count
     TrialRequest request{*scenario,
                          run_options(options, run_command(options, options.file, seed_at(place)))};
     request.scenario.seed = seed_at(place);
-    request.progress = [](const search::Coverage&) {};
     return request;
   };
   series.report = [&](std::uint64_t place, const search::Trial& trial) {
+    if (!trial.folder.empty()) last_kept = trial.folder;
     console.json(soaked_json(seed_at(place), trial));
     if (trial.verdict == "pass" && ++passed > needed) exit_code = kPass;
-    if (status.is_due()) status.show({fmt::format("{} of {} passed", passed, needed + 1)});
     if (trial.verdict == "pass" || trial.verdict == "unknown") return exit_code != kPass;
     exit_code = trial.verdict == "fail" ? kFail : kHarnessError;
     status.erase();
@@ -73,7 +73,11 @@ int confirm(ConfirmOptions options) {
     if (exit_code == kHarnessError) console.warn(trial.reason);
     return false;
   };
+  series.progress = [&](const TrialProgress&) {
+    if (status.is_due()) status.show({fmt::format("{} of {} passed", passed, needed + 1)});
+  };
   if (const int signal = run_trials(series)) exit_code = kSignalled + signal;
+  if (!last_kept.empty()) update_latest(options.out, last_kept, console);
   status.erase();
   console.prose(fmt::format("{}: {} of {} runs passed.\n",
                             exit_code == kPass ? "Confirmed" : "Not confirmed", passed,

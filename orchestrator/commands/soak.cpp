@@ -67,6 +67,7 @@ class Soak {
     if (options_.guided) series.window = search::Campaign::kLag;
     series.request = [&](std::uint64_t place) { return request(first + place); };
     series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
+    series.progress = [&](const TrialProgress& running) { show_status(running); };
     if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
     status_.erase();
     campaign_.finished = used_up_ && lineages_.empty() && exit_code_ == kPass;
@@ -141,7 +142,7 @@ class Soak {
     return std::min(left.value_or(by_seeds), by_seeds);
   }
 
-  void show_status(const search::Coverage& running) {
+  void show_status(const TrialProgress& running) {
     if (status_.is_due())
       status_.show(soak_status(campaign_, running, elapsed(), seconds_left(), last_violation_));
   }
@@ -171,12 +172,7 @@ class Soak {
     lineage.push_back(seed);
     if (options_.guided) lineage = campaign_.guide(place, seed);
     lineages_[place] = lineage;
-    // The trial's process has a copy of this object. Of parallel trials, one shows the status.
-    const auto progress = [this, shows = place % jobs_ == 0,
-                           since = elapsed()](const search::Coverage& running) {
-      if (shows && (status_.redraws() || elapsed() > since + 5)) show_status(running);
-    };
-    return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage)), progress};
+    return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage))};
   }
 
   // Returns false if the soak ends with this run.
@@ -201,7 +197,6 @@ class Soak {
       last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
     console_.json(soaked_json(lineage.back(), trial));
     if (group || proxy::monotonic_now() >= saved_at_ + kSaveInterval) save();
-    show_status(search::Coverage());
     return trial.verdict != "fail" || options_.keep_going;
   }
 

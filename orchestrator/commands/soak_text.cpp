@@ -112,15 +112,14 @@ void StatusLines::erase() const {
   if (redraws_) report::standard_error().print("\r\x1b[J");
 }
 
-std::vector<std::string> soak_status(const search::Campaign& campaign,
-                                     const search::Coverage& running, double elapsed,
-                                     std::optional<double> left,
+std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+                                     double elapsed, std::optional<double> left,
                                      const std::string& last_violation) {
-  search::Activity activity = running.activity();
+  search::Activity activity = running.activity;
   for (const auto& [name, number] : campaign.activity)
     activity[name] += number;
   const std::array<std::string, 2> counts = activity_lines(activity);
-  const std::set<std::string> faults = running.faults_in_force();
+  const std::set<std::string>& faults = running.faults;
   return {fmt::format("{} elapsed{}, {} done ({} a minute)", stopwatch(elapsed),
                       left ? ", " + stopwatch(*left) + " left" : "",
                       evidence::count(campaign.seeds, "seed"), per_minute(campaign.seeds, elapsed)),

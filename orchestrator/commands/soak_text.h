@@ -3,12 +3,13 @@
 #pragma once
 
 #include "orchestrator/commands/shrink.h"
+#include "orchestrator/commands/trials.h"
 #include "orchestrator/search/campaign.h"
 
 namespace commands {
 
-// Progress on stderr. On a terminal each text replaces the last one, even if another process wrote
-// that. Elsewhere it is printed at growing intervals.
+// Progress on stderr. On a terminal each text replaces the last one.
+// Elsewhere it is printed at growing intervals.
 class StatusLines {
  public:
   // With `json`, other lines come too often to redraw between them.
@@ -24,10 +25,10 @@ class StatusLines {
   raft::Time next_;
 };
 
-// The campaign together with the seed that is running. Times are in seconds.
-std::vector<std::string> soak_status(const search::Campaign& campaign,
-                                     const search::Coverage& running, double elapsed,
-                                     std::optional<double> left, const std::string& last_violation);
+// The campaign together with the seeds that are running. Times are in seconds.
+std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+                                     double elapsed, std::optional<double> left,
+                                     const std::string& last_violation);
 
 std::string soaked_json(std::uint64_t seed, const search::Trial& trial);
 

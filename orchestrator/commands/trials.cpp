@@ -4,10 +4,13 @@
 #include <csignal>
 #include <fstream>
 #include <map>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "orchestrator/commands/workers.h"
 #include "orchestrator/report/wrap.h"
@@ -16,17 +19,76 @@
 namespace commands {
 namespace {
 
-class CoverageInProgress final : public search::Coverage {
+constexpr std::chrono::milliseconds kTrialProgressInterval{200};
+
+// Carries the progress of all trials to their parent. Nobody waits: a full pipe loses a message.
+class ProgressPipe {
  public:
-  explicit CoverageInProgress(const TrialRequest& request) : request_(request) {}
-  void on_caught_up() override {
-    Coverage::on_caught_up();
-    request_.progress(*this);
+  ProgressPipe() : ProgressPipe(open_pipe()) {}
+
+  // "7 2 kills 3 terms 1 delay pause": the place, so many counts, and the faults in force.
+  void send(std::uint64_t place, const search::Coverage& coverage) const {
+    const search::Activity activity = coverage.activity();
+    std::string text = fmt::format("{} {}", place, activity.size());
+    for (const auto& [name, number] : activity)
+      text += fmt::format(" {} {}", name, number);
+    for (const std::string& fault : coverage.faults_in_force())
+      text += ' ' + fault;
+    [[maybe_unused]] const ssize_t written = ::write(in_.get(), text.data(), text.size());
+  }
+
+  void receive(std::map<std::uint64_t, TrialProgress>& latest) const {
+    std::array<char, 4096> packet{};
+    for (ssize_t size = 0; (size = ::read(out_.get(), packet.data(), packet.size())) > 0;) {
+      std::istringstream words(std::string(packet.data(), static_cast<std::size_t>(size)));
+      std::uint64_t place = 0;
+      std::size_t counts = 0;
+      words >> place >> counts;
+      TrialProgress& progress = latest[place] = {};
+      for (std::string word; counts-- > 0 && words >> word;)
+        words >> progress.activity[word];
+      for (std::string word; words >> word;)
+        progress.faults.insert(word);
+    }
   }
 
  private:
-  const TrialRequest& request_;
+  explicit ProgressPipe(std::array<int, 2> ends) : out_(ends[0], "pipe"), in_(ends[1], "pipe") {}
+  static std::array<int, 2> open_pipe() {
+    std::array<int, 2> ends{-1, -1};
+    ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data());
+    return ends;
+  }
+
+  proxy::Descriptor out_;
+  proxy::Descriptor in_;
 };
+
+class CoverageInProgress final : public search::Coverage {
+ public:
+  CoverageInProgress(const ProgressPipe& pipe, std::uint64_t place) : pipe_(pipe), place_(place) {}
+  void on_caught_up() override {
+    Coverage::on_caught_up();
+    if (proxy::monotonic_now() < sent_ + kTrialProgressInterval) return;
+    sent_ = proxy::monotonic_now();
+    pipe_.send(place_, *this);
+  }
+
+ private:
+  const ProgressPipe& pipe_;
+  std::uint64_t place_;
+  raft::Time sent_ = proxy::monotonic_now();
+};
+
+TrialProgress sum_of(const std::map<std::uint64_t, TrialProgress>& trials) {
+  TrialProgress sum;
+  for (const auto& [place, trial] : trials) {
+    for (const auto& [name, number] : trial.activity)
+      sum.activity[name] += number;
+    sum.faults.insert(trial.faults.begin(), trial.faults.end());
+  }
+  return sum;
+}
 
 // A simulated node in an endless loop stops virtual time, so time_limit alone would never end it.
 void limit_processor_time(const scenario::Scenario& scenario) {
@@ -61,16 +123,16 @@ search::Trial trial_of(const FinishedRun& run) {
   return trial;
 }
 
-search::Trial run_trial(const TrialRequest& request) {
+search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage) {
   if (request.options.simulate) limit_processor_time(request.scenario);
-  CoverageInProgress coverage(request);
   ScenarioRunOptions options = request.options;
-  if (request.progress) options.observer = &coverage;
+  options.observer = coverage;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   search::Trial trial = trial_of(run_scenario(request.scenario, options, silent));
   trial.nodes = request.scenario.cluster.nodes;
-  trial.activity = coverage.activity();
-  trial.points.assign(coverage.points().begin(), coverage.points().end());
+  if (!coverage) return trial;
+  trial.activity = coverage->activity();
+  trial.points.assign(coverage->points().begin(), coverage->points().end());
   return trial;
 }
 
@@ -119,8 +181,12 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
 int run_trials(const TrialSeries& series) {
   std::map<std::uint64_t, TrialRequest> running;
   std::map<std::uint64_t, search::Trial> finished;
-  Workers workers(
-      [&](std::uint64_t place) { return search::to_json(run_trial(running.at(place))); });
+  std::map<std::uint64_t, TrialProgress> unreported;
+  const ProgressPipe pipe;
+  Workers workers([&](std::uint64_t place) {
+    CoverageInProgress coverage(pipe, place);
+    return search::to_json(run_trial(running.at(place), series.progress ? &coverage : nullptr));
+  });
   std::uint64_t started = 0;
   std::uint64_t reported = 0;
   bool has_more = true;
@@ -135,20 +201,27 @@ int run_trials(const TrialSeries& series) {
       workers.start(started++);
     }
     if (workers.busy() == 0) break;
-    const Workers::Done done = workers.wait();
-    const auto trial = search::trial_from(done.output);
-    finished[done.task] = trial ? *trial : trial_without_result(running.at(done.task), done.crash);
-    running.erase(done.task);
+    const std::optional<Workers::Done> done = workers.wait_for(kTrialProgressInterval);
+    pipe.receive(unreported);
+    if (done) {
+      const auto trial = search::trial_from(done->output);
+      finished[done->task] =
+          trial ? *trial : trial_without_result(running.at(done->task), done->crash);
+      unreported[done->task] = {finished[done->task].activity, {}};
+      running.erase(done->task);
+    }
     wanted = wanted && workers.signal() == 0;
     for (; wanted && finished.contains(reported); ++reported)
       wanted = series.report(reported, std::move(finished.extract(reported).mapped()));
+    unreported.erase(unreported.begin(), unreported.lower_bound(reported));
+    if (wanted && series.progress) series.progress(sum_of(unreported));
   }
+  if (workers.signal() != 0) return workers.signal();  // an unreported trial may have failed
   for (const auto& [place, trial] : finished) {
     std::error_code ignored;
-    const bool is_news = workers.signal() != 0 && trial.verdict == "fail";
-    if (!is_news) std::filesystem::remove_all(trial.folder, ignored);
+    std::filesystem::remove_all(trial.folder, ignored);
   }
-  return workers.signal();
+  return 0;
 }
 
 unsigned jobs_for(std::optional<unsigned> jobs, bool simulate) {

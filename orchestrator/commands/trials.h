@@ -14,8 +14,11 @@ namespace commands {
 struct TrialRequest {
   scenario::Scenario scenario;
   ScenarioRunOptions options;
-  // If set, the trial measures its coverage, and calls this in its own process as it goes on.
-  std::function<void(const search::Coverage&)> progress{};
+};
+
+struct TrialProgress {
+  search::Activity activity;
+  std::set<std::string> faults;  // in force
 };
 
 struct TrialSeries {
@@ -27,6 +30,9 @@ struct TrialSeries {
   // Gets the results in the order of their places. Returns false to end the series: later trials
   // then leave no folders, as if they had never run.
   std::function<bool(std::uint64_t place, search::Trial trial)> report{};
+  // If set, the trials measure their coverage and activity. It is called several times a second
+  // with the sum of those that are not reported yet.
+  std::function<void(const TrialProgress&)> progress{};
 };
 
 // Returns the signal that interrupted the series, or 0.
