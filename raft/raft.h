@@ -197,6 +197,8 @@ class Raft {
   // `settings` must be valid: see why_invalid(). `seed` determines the election timeouts; give each
   // server and each start a different one.
   Raft(const Settings& settings, Restored restored, std::uint64_t seed);
+  // Later election timeouts come from this seed.
+  void reseed(std::uint64_t seed) { random_ = Random(seed); }
 
   // Handles one input. `now` must not decrease between calls. Throws AssertionFailed (assert.h) if
   // Raft finds its own state inconsistent; stop the server then.

@@ -131,6 +131,8 @@ class Server final : public Node {
 
   Output& start(Instant now) override;
   Output& step(Instant now, Input&& input) override;
+  // Later election timeouts come from this seed.
+  void reseed(std::uint64_t seed) { raft_.reseed(seed); }
 
   const raft::Raft& raft() const { return raft_; }
   const Store& store() const { return store_; }

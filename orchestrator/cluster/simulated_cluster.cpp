@@ -225,6 +225,11 @@ void SimulatedCluster::shut_down() {
 void SimulatedCluster::reseed(std::uint64_t seed) {
   random_ = raft::Random(seed);
   network_.reseed(seed);
+  fork_seed_ = seed;
+  for (Node& node : nodes_) {
+    // Other kinds take a seed only when they start.
+    if (auto* own = dynamic_cast<node::Server*>(node.server.get())) own->reseed(random_.next());
+  }
 }
 
 void SimulatedCluster::flush() {
@@ -243,10 +248,11 @@ void SimulatedCluster::on_boot(const Boot& boot) {
   node::Output* output = nullptr;
   const bool booted = run_in_process(node, [&] {
     node::Recovered recovered = node.disk.open();
-    node.server = node::launch(launch_of(scenario_.cluster, node.id),
-                               server_settings(scenario_, node.id, node.incarnation),
-                               std::move(recovered.restored),
-                               node::RecoveryNotes{recovered.wal_bytes, recovered.torn_bytes});
+    node::ServerSettings settings = server_settings(scenario_, node.id, node.incarnation);
+    settings.seed ^= fork_seed_;
+    node.server =
+        node::launch(launch_of(scenario_.cluster, node.id), settings, std::move(recovered.restored),
+                     node::RecoveryNotes{recovered.wal_bytes, recovered.torn_bytes});
     output = &node.server->start(node.clock(now_));
   });
   if (booted) perform(node, *output);

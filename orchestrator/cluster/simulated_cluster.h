@@ -168,6 +168,7 @@ class SimulatedCluster : public Cluster {
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;
   raft::Random random_;
+  std::uint64_t fork_seed_ = 0;  // see reseed()
   Time now_{};
   proxy::DelayQueue<Scheduled> queue_;
   std::deque<Node> nodes_;

@@ -85,6 +85,21 @@ TEST(Fork, changes_the_future_and_not_the_past) {
   EXPECT_FALSE(plain.future == forked.future);
 }
 
+TEST(Fork, changes_who_wins_the_next_election) {
+  struct Winners : evidence::Observer {
+    void on_node(const evidence::NodeEvent& event) override {
+      if (event.role == raft::Role::leader && event.term.value > 1) nodes.insert(event.node);
+    }
+    std::set<raft::NodeId> nodes;
+  } winners;
+  scenario::Scenario idle =
+      after_an_election("{sleep: 1s}, {fault: kill, target: leader}, {sleep: 1s}");
+  idle.workload.reset();
+  for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    observe(idle, winners, run::Fork{Duration(500'000), seed});
+  EXPECT_EQ(winners.nodes.size(), 2U);
+}
+
 TEST(Generator, takes_down_a_majority_only_if_asked) {
   struct Down : evidence::Observer {
     void on_fault(const evidence::FaultEvent& event) override {
