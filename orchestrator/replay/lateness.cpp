@@ -56,7 +56,7 @@ void Lateness::on_network(const evidence::NetworkEvent& event) {
 }
 
 void Lateness::add(raft::Time at, const evidence::Stalled& stalled, std::string process) {
-  if (raft::Time{stalled.late_us} >= kLimit)
+  if (raft::Time{stalled.late_us} >= kLimit / 2)
     stalls_.push_back({at, raft::Time{stalled.late_us}, process});
 }
 
@@ -67,8 +67,21 @@ std::string Lateness::worst_stall_at(raft::Time time, raft::Duration span) const
     if (!matters || unexplained(stall) < kLimit) continue;
     if (!worst || unexplained(stall) > unexplained(*worst)) worst = &stall;
   }
-  if (!worst) return {};
+  if (!worst) return short_stalls(time - span, time);
   return fmt::format("{} ran {} ms too late", worst->process, unexplained(*worst).count() / 1000);
+}
+
+// A machine that is a little late again and again misses a limit on a thousand operations.
+std::string Lateness::short_stalls(raft::Time from, raft::Time to) const {
+  raft::Duration total{};
+  unsigned times = 0;
+  for (const Stall& stall : stalls_) {
+    if (stall.at <= from || stall.at > to || unexplained(stall) < kLimit / 2) continue;
+    total += unexplained(stall);
+    ++times;
+  }
+  if (total < kLimit) return {};
+  return fmt::format("processes ran late {} times, by {} ms in all", times, total.count() / 1000);
 }
 
 raft::Time Lateness::unexplained(const Stall& stall) const {

@@ -15,7 +15,7 @@ namespace replay {
 
 class Lateness {
  public:
-  // Shorter stalls excuse nothing.
+  // A single shorter stall excuses nothing.
   static constexpr raft::Time kLimit{100'000};
 
   void on_node(const evidence::NodeEvent& event);
@@ -27,7 +27,8 @@ class Lateness {
   static constexpr raft::Time kAftermath{5'000'000};
 
   // Describes the worst stall that may still affect the run at `time`, for example "n2 ran 300 ms
-  // too late". Empty if there is no stall that matters. `span` extends the time backwards.
+  // too late". Empty if there is no stall that matters. `span` extends the time backwards; within
+  // it, shorter stalls add up.
   std::string worst_stall_at(raft::Time time, raft::Duration span = {}) const;
 
  private:
@@ -44,10 +45,11 @@ class Lateness {
   void begin(const evidence::FaultStarted& fault, raft::Time at);
   void end(const std::string& fault, raft::Time at);
   void add(raft::Time at, const evidence::Stalled& stalled, std::string process);
+  std::string short_stalls(raft::Time from, raft::Time to) const;
   // The part of the stall that no injected fault explains.
   raft::Time unexplained(const Stall& stall) const;
 
-  std::vector<Stall> stalls_;                              // above the limit
+  std::vector<Stall> stalls_;                              // of half the limit or more
   std::map<std::string, std::vector<Injected>> injected_;  // by node
   std::map<std::string, std::vector<raft::NodeId>> open_;  // nodes of the faults in force, by id
 };

@@ -141,7 +141,8 @@ class RunningAgree final : public RunningStep {
   }
 
   std::string expected() const {
-    std::string text = fmt::format("{} nodes apply", step_.nodes);
+    std::string text =
+        step_.nodes == 1 ? "1 node applies" : fmt::format("{} nodes apply", step_.nodes);
     if (step_.times > 1) {
       text += fmt::format(" command {} of {}", std::min(done_ + 1, step_.times), step_.times);
     } else {
@@ -192,7 +193,10 @@ class RunningStart final : public RunningStep {
     if (!step_.wait && clients_.size() == commands()) return true;
     if (settled_ < commands() && context.now() < answers_due_) return false;
     evaluate(context);
-    if (!step_.as.empty()) save_accepted(context);
+    if (step_.as.empty()) return true;
+    save_accepted(context);
+    // Later steps judge the answers.
+    if (!step_.accepted && step_.log_index.empty()) outcome.reset();
     return true;
   }
 

@@ -121,6 +121,8 @@ class Turn final : public Chain {
     if (result.step == nullptr) {
       result.step = &step_;
       const bool late = !result.met && result.about == Expectation::About::time;
+      // A stall at any time of a long step may have cost it its time limit.
+      if (late) result.span = std::max(result.span, context.now() - *began_);
       if (late && result.needs_quorum && lacked_quorum_) {
         result.observed += "; meanwhile, no quorum was connected";
         result.about = Expectation::About::scenario;

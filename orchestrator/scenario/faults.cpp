@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of a fault step. The parameters of link and machine faults come from the lists beside
 // their structs, in proxy/faults.h and node/protocol/machine_faults.h.
+#include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -38,7 +39,13 @@ Value value_of(double& place, double /*least*/, double /*most*/) {
   return percent(place);
 }
 Value value_of(Duration& place, Duration least, Duration most) {
-  return duration(place, least, most);
+  Value value = duration(place, least, most);
+  // The proxy and the nodes refuse a value that time_scale has stretched beyond its limit.
+  value.read = [&place, least, most, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    if (reading.time_scale > 1) place = std::clamp(place, least, most);
+  };
+  return value;
 }
 Value value_of(squall::Rate& place, squall::Rate least, squall::Rate most) {
   return rate(place, least, most);

@@ -248,9 +248,9 @@ void State::on_reply(const evidence::NodeEvent& event) {
   if (!appended || !appended->success) return;
   peer.match = std::max(peer.match, appended->match_index);
   const auto& times = leading->appended;
-  const auto sent = std::find_if(times.begin(), times.end(), [&](const AppendedAt& entries) {
-    return entries.last >= appended->match_index;
-  });
+  const auto sent = std::partition_point(
+      times.begin(), times.end(),
+      [&](const AppendedAt& entries) { return entries.last < appended->match_index; });
   const bool in_time = sent != times.begin() && sent != times.end();
   if (in_time) peer.contact = std::max(peer.contact, sent->at);
 }

@@ -42,6 +42,14 @@ TEST_F(LatenessTest, a_pause_explains_its_length) {
   EXPECT_EQ(lateness_.worst_stall_at(13s), "");
 }
 
+TEST_F(LatenessTest, short_stalls_add_up_within_the_time_that_an_expectation_measures) {
+  lateness_.on_node(stall(1, 10s, 60ms));
+  lateness_.on_node(stall(2, 20s, 70ms));
+  EXPECT_EQ(lateness_.worst_stall_at(20s), "");
+  EXPECT_EQ(lateness_.worst_stall_at(40s, 25s), "");
+  EXPECT_EQ(lateness_.worst_stall_at(40s, 35s), "processes ran late 2 times, by 130 ms in all");
+}
+
 TEST_F(LatenessTest, a_stall_matters_from_its_beginning_until_5_s_after_its_end) {
   lateness_.on_node(stall(1, 12s, 1500ms));
   EXPECT_EQ(lateness_.worst_stall_at(10s), "");

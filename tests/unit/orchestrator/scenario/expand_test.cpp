@@ -88,6 +88,11 @@ TEST_F(Expand, validate_prints_all_errors_as_json) {
                                    file));
 }
 
+TEST(TimeScale, stretches_a_fault_only_up_to_its_limit) {
+  const Scenario s = good(with_steps("  - {fault: delay, latency: 30m}\ntime_scale: 4"));
+  EXPECT_EQ(in_real_time(s).steps[0], good_step("{fault: delay, latency: 1h}"));
+}
+
 TEST(TimeScale, stretches_given_and_default_durations_and_lowers_rates) {
   const Scenario s =
       in_real_time(good(with_steps("  - sleep: 1s\ntime_scale: 4\nworkload: {}\n"
