@@ -15,7 +15,21 @@ foreach(test random_runs_test many_random_runs_test)
   target_compile_definitions(${test} PRIVATE SQUALL_RANDOM_RUNS=${runs})
 endforeach()
 
-# The meaning of each word, and the lab's suites against the lab's numbers, simulated.
+# The meaning of each word, simulated.
 squall_test(language_test LABEL quick LIBRARIES commands
-  SOURCES lab_test.cpp words_test.cpp workload_model_test.cpp)
-target_compile_definitions(language_test PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  SOURCES words_test.cpp workload_model_test.cpp)
+
+add_test(NAME language.on_processes COMMAND ${PROJECT_SOURCE_DIR}/tests/scenarios/decided.sh
+  $<TARGET_FILE:squall> run ${CMAKE_CURRENT_SOURCE_DIR}/on_processes.yaml
+  --keep failed --no-color --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
+set_tests_properties(language.on_processes PROPERTIES LABELS suite RUN_SERIAL ON)
+
+add_test(NAME language.schema COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/schema_test.py)
+set_tests_properties(language.schema PROPERTIES LABELS suite)
+
+# The scenarios of the lab against the lab's numbers, and in the profile that they do not name.
+add_test(NAME lab.default_profile COMMAND squall run --simulate ${PROJECT_SOURCE_DIR}/scenarios/lab
+  --set profile=default --keep failed --no-color --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
+set_tests_properties(lab.default_profile PROPERTIES LABELS suite)
+squall_test(lab_test LABEL suite LIBRARIES commands SOURCES lab_test.cpp)
+target_compile_definitions(lab_test PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -199,7 +199,7 @@ TEST(Clerks, a_retry_takes_effect_twice_only_without_a_session) {
 TEST(Clerks, ask_only_the_nodes_that_the_step_names) {
   expect_pass(play(R"(
 - elect: n1
-- put: {key: x, at: followers, timeout: 1s, may_fail: true}
+- put: {key: x, at: followers, timeout: 10s, may_fail: true}
 - expect: {operation: {is: failed}}
 - cas: {key: x, from: "", to: a, swapped: true}
 - cas: {key: x, from: "", to: b, swapped: false}

@@ -1,0 +1,41 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""An independent validator accepts the shipped scenarios by the schema, and rejects mistakes."""
+import json
+import pathlib
+import unittest
+
+import jsonschema
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+SCHEMA = json.loads((ROOT / "docs/scenario.schema.json").read_text())
+VALIDATOR = jsonschema.Draft7Validator(SCHEMA)
+
+
+def is_valid(step):
+    return VALIDATOR.is_valid({"version": 1, "name": "x", "steps": [yaml.safe_load(step)]})
+
+
+class Schema(unittest.TestCase):
+    def test_is_a_schema(self):
+        jsonschema.Draft7Validator.check_schema(SCHEMA)
+
+    def test_accepts_the_shipped_scenarios(self):
+        files = {path: yaml.safe_load(path.read_text())
+                 for path in ROOT.glob("scenarios/**/*.yaml")}
+        self.assertGreater(len(files), 100)
+        refused = [path.name for path, content in files.items()
+                   if "grammar" not in content and not VALIDATOR.is_valid(content)]
+        self.assertEqual(refused, [])
+
+    def test_rejects_mistakes(self):
+        self.assertTrue(is_valid("sleep: 1s"))
+        for step in ["slep: 1s", "sleep: 1", "{sleep: 1s, heal: all}", "fault: loss",
+                     "{fault: loss, percent: 101}", "expect: {leader: three}",
+                     "serial: [{fault: kill, target: n1, percent: 5}]"]:
+            self.assertFalse(is_valid(step), step)
+
+
+if __name__ == "__main__":
+    unittest.main()
