@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/protocol/process_faults.h"
 #include "node/server/machine.h"
 #include "node/server/remote_clients.h"
 #include "node/server/server.h"

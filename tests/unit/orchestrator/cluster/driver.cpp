@@ -47,7 +47,7 @@ void Driver::on_event(const Event& event) {
         [&](const auto& r) {
           if constexpr (std::is_same_v<decltype(r), const proxy::Refused&>) {
             reports_[r.id.value_or(0)] = r;
-          } else if constexpr (!std::is_same_v<decltype(r), const proxy::Ready&>) {
+          } else if constexpr (requires { r.id; }) {
             reports_[r.id] = r;
           }
         },
