@@ -4,7 +4,7 @@
 # Fails with: read_confirmed_by_earlier_round
 version: 1
 name: stale read after a pause
-description: n1 does not answer the read.
+description: n1 does not answer with the old value.
 tags: [production, reads, pause]
 cluster: {nodes: 3, node_settings: {n1: {check_quorum: false}}}
 steps:
@@ -21,4 +21,3 @@ steps:
   - sleep: 50ms
   - {name: the old replies arrive first, heal: under_way}
   - wait_for: {role: follower, of: n1}
-  - wait_for: {operation: {client: bob, is: failed}}

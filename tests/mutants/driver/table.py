@@ -31,7 +31,8 @@ class Row:
         catches = self.catches(judges)
         count = f"{len(catches)} of {len(self.runs[judges])}"
         if not catches:
-            return count
+            unknown = sum(run.verdict == "unknown" for run in self.runs[judges])
+            return f"{count}, {unknown} unknown" if unknown else count
         fired, named = catches[0].failures, self.mutant.fields.get("Check")
         check = named if named in fired else next(iter(fired))
         return f"{count}, {self.seconds(judges):.2f} s, {check}"
