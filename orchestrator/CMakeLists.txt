@@ -17,7 +17,7 @@ squall_library(printable SOURCES report/printable.cpp PUBLIC proxy_wire)
 
 squall_part(json PRIVATE simdjson::simdjson)
 squall_part(linearizability PUBLIC proxy_wire PRIVATE printable)
-squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp)
+squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_protocol json proxy 
   PRIVATE node_server zstd Threads::Threads)
 squall_part(cluster PUBLIC scenario evidence node_kind proxy
