@@ -281,9 +281,11 @@ void read(Fields& f, NotConverged& e) {
 
 void write(JsonLine& line, const Stalled& e) {
   line.field("late_us", e.late_us);
+  if (e.span_us != 0) line.field("span_us", e.span_us);
 }
 void read(Fields& f, Stalled& e) {
   e.late_us = f.integer("late_us");
+  if (f.has("span_us")) e.span_us = f.integer("span_us");
 }
 
 void write(JsonLine& line, const RunEnded& e) {

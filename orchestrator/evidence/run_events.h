@@ -25,6 +25,7 @@ namespace evidence {
 struct Stalled {
   static constexpr std::string_view kName = "stalled";
   std::int64_t late_us = 0;
+  std::int64_t span_us = 0;  // unless 0, `late_us` is the sum of short delays within this time
 };
 
 // ---- faults.jsonl ----

@@ -243,7 +243,8 @@ struct FaultSentence {
     return fmt::format("NOT converged: {}", e.observed);
   }
   std::string operator()(const evidence::Stalled& e) const {
-    return fmt::format("the orchestrator ran {} ms late", e.late_us / 1000);
+    return fmt::format("the orchestrator ran {} ms late{}", e.late_us / 1000,
+                       e.span_us != 0 ? ", in many short delays" : "");
   }
   std::string operator()(const evidence::RunEnded& e) const {
     return fmt::format("end of the run: {}", evidence::words(name_of(e.reason)));

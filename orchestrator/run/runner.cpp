@@ -11,7 +11,6 @@
 namespace run {
 namespace {
 
-constexpr raft::Duration kStallLimit{50'000};
 constexpr raft::Duration kCheckInterval{1'000'000};
 // A run hands its evidence to the observer early if it has this many events, but not more often.
 constexpr unsigned kBusyEvents = 100;
@@ -85,7 +84,7 @@ void Runner::handle_next_event() {
   const cluster::Event event = cluster_.next(deadline);
   const raft::Time now = cluster_.now();
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
-  if (late > kStallLimit) record({Stalled{late.count()}}, now);
+  if (const auto stall = stalls_.on_wake(now, late)) record({*stall}, now);
   note_signal(event);
   if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
     perform(interpreter_.on_event(event, now), now);

@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/journal.h"
 #include "orchestrator/run/interpreter.h"
 #include "orchestrator/run/player.h"
+#include "orchestrator/run/stall_meter.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace run {
@@ -99,6 +100,7 @@ class Runner {
   unsigned events_since_written_ = 0;
   std::optional<Fork> fork_;  // until it is reached
   raft::Time last_turn_{};    // when the previous event was handled
+  StallMeter stalls_;
   int signal_ = 0;
   Tally tally_;
 };

@@ -160,12 +160,11 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
 }
 
 void Workload::on_operation_end(ClientState& state, const evidence::Operation& end) {
-  using Phase = evidence::Operation::Phase;
   switch (end.phase) {
-    case Phase::ok:
+    case evidence::Operation::Phase::ok:
       ++counts_.ok;
       break;
-    case Phase::fail:
+    case evidence::Operation::Phase::fail:
       ++counts_.fail;
       return;
     default:

@@ -21,7 +21,8 @@ class StallComparison final : public Comparison {
       if (fault->machine) disturbed_.insert(fault->targets.begin(), fault->targets.end());
     } else if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
       if (simulated_) contradiction(event.where, kVirtual);
-      if (raft::Duration(stalled->late_us) > event.at - last_fault_)
+      if (stalled->late_us >
+          (stalled->span_us != 0 ? stalled->span_us : (event.at - last_fault_).count()))
         contradiction(event.where, kActive);
     }
     last_fault_ = event.at;
