@@ -14,7 +14,7 @@
 #include "orchestrator/linearizability/history_builder.h"
 #include "orchestrator/linearizability/history_files.h"
 #include "orchestrator/linearizability/model.h"
-#include "orchestrator/linearizability/models/judgement.h"
+#include "orchestrator/linearizability/models/model_result.h"
 #include "orchestrator/linearizability/models/transactions.h"
 #include "proxy/wire/result.h"
 
@@ -32,7 +32,7 @@ struct ReadHistory {
   Model model{};
   History history;
   // The result for the other models. They need no search, so the history is judged at once.
-  std::optional<Judgement> judgement{};
+  std::optional<ModelResult> judgement{};
   // Operations that are not in the history because they say nothing: those that certainly had no
   // effect, and reads without a result.
   std::uint64_t left_out = 0;

@@ -83,7 +83,7 @@ std::string key_name(const HistoryResult& result, const KeyResult& key) {
 }
 
 // The size of a history of any model.
-linearizability::Judgement size_of(const HistoryResult& result) {
+linearizability::ModelResult size_of(const HistoryResult& result) {
   if (result.read.judgement) return *result.read.judgement;
   const linearizability::History& history = result.read.history;
   return {.operations = history.operations.size(),
@@ -94,7 +94,7 @@ linearizability::Judgement size_of(const HistoryResult& result) {
 }
 
 std::string head(const HistoryResult& result) {
-  const linearizability::Judgement size = size_of(result);
+  const linearizability::ModelResult size = size_of(result);
   std::string text = fmt::format(
       "{}, {} by {} on {}, {} of unknown outcome", linearizability::name_of(result.read.model),
       evidence::count(size.operations, "operation"), evidence::count(size.clients, "client"),
@@ -114,11 +114,11 @@ std::string head(const HistoryResult& result) {
 }
 
 bool no_known_outcome(const HistoryResult& result) {
-  const linearizability::Judgement size = size_of(result);
+  const linearizability::ModelResult size = size_of(result);
   return size.unknown_outcomes == size.operations;
 }
 
-std::string anomalies_text(const linearizability::Judgement& judgement) {
+std::string anomalies_text(const linearizability::ModelResult& judgement) {
   std::string text;
   for (const linearizability::Anomaly& anomaly : judgement.anomalies)
     text += '\n' + indented(anomaly.name, 0) + indented(anomaly.account, 2);
@@ -231,7 +231,7 @@ std::string history_text(const HistoryResult& result, bool colour) {
 }
 
 std::string history_json(const HistoryResult& result) {
-  const linearizability::Judgement size = size_of(result);
+  const linearizability::ModelResult size = size_of(result);
   std::string out;
   proxy::JsonLine line(out);
   line.field("verdict", checks::name_of(verdict_of(result)))
@@ -274,7 +274,7 @@ std::string history_json(const HistoryResult& result) {
 }
 
 HistoryRow history_row(const HistoryResult& result) {
-  const linearizability::Judgement size = size_of(result);
+  const linearizability::ModelResult size = size_of(result);
   return {.file = result.file,
           .error = {},
           .verdict = verdict_of(result),

@@ -7,8 +7,8 @@ namespace {
 
 // `judge_one` takes a node's status, and says what it observed in words that follow the node's
 // name. Without a target, all nodes that can answer are judged.
-template <class Judge>
-ConditionResult judge_each(const scenario::Target* target, const Facts& facts, Judge&& judge_one) {
+template <class Test>
+ConditionResult judge_each(const scenario::Target* target, const Facts& facts, Test&& judge_one) {
   Nodes nodes = target ? facts.nodes_of(*target) : facts.view.all();
   std::erase_if(nodes, [&](raft::NodeId node) {
     return !target && (!facts.view.at(node).ready || facts.bound.run->faults().is_paused(node));

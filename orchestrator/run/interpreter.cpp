@@ -68,7 +68,7 @@ Output Interpreter::stop(RunEnded::Reason reason, raft::Time now) {
   context_.set_now(now);
   if (reason == RunEnded::Reason::time_limit) {
     const scenario::Step* step = context_.latest_step;
-    Outcome late = impossible(
+    StepResult late = impossible(
         fmt::format("the scenario ends within its time_limit, {}",
                     scenario::duration_text(scenario_.time_limit)),
         step ? fmt::format("the current step was: {}", describe(*step)) : "no step was running");
@@ -220,7 +220,7 @@ bool Interpreter::advance_step() {
     phase_ = Phase::finishing;
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
-    for (const Outcome& threshold : judge_thresholds(context_))
+    for (const StepResult& threshold : judge_thresholds(context_))
       record_outcome(threshold, context_);
     running_ = begin_finish(context_);
   } else if (phase_ == Phase::finishing) {
@@ -244,7 +244,7 @@ void Interpreter::check_readiness() const {
   }
 }
 
-void Interpreter::conclude(const Outcome& outcome) {
+void Interpreter::conclude(const StepResult& outcome) {
   record_outcome(outcome, context_);
   if (!outcome.met) end(RunEnded::Reason::expectation_failed);
 }

@@ -64,7 +64,7 @@ class Interpreter {
   void check_invariants();
   void check_readiness() const;
   // Records it, and ends the run if it is not met.
-  void conclude(const Outcome& outcome);
+  void conclude(const StepResult& outcome);
   void end(RunEnded::Reason reason);
 
   const scenario::Scenario& scenario_;

@@ -48,13 +48,13 @@ class Confirming {
       : id_(std::move(id)), deadline_(context.now() + kConfirmPatience) {}
 
   // Returns true when the wait is over; `outcome` is set if it was in vain.
-  bool is_over(const RunContext& context, std::optional<Outcome>& outcome) const {
+  bool is_over(const RunContext& context, std::optional<StepResult>& outcome) const {
     if (context.faults().is_settled(id_)) return true;
     if (context.now() < deadline_) return false;
-    outcome = Outcome{false,
-                      fmt::format("the fault{} changes within {}", id_.empty() ? "" : " " + id_,
-                                  scenario::duration_text(kConfirmPatience)),
-                      "not every node has confirmed it", Expectation::About::time};
+    outcome = StepResult{false,
+                         fmt::format("the fault{} changes within {}", id_.empty() ? "" : " " + id_,
+                                     scenario::duration_text(kConfirmPatience)),
+                         "not every node has confirmed it", Expectation::About::time};
     return true;
   }
   raft::Time deadline() const { return deadline_; }
@@ -77,7 +77,7 @@ class EndingProcesses {
       : id_(std::move(id)), fault_(fault), waiting_(std::move(nodes)) {}
 
   // Returns true when the fault is over; `outcome` is set if a process did not exit.
-  bool advance(RunContext& context, std::optional<Outcome>& outcome) {
+  bool advance(RunContext& context, std::optional<StepResult>& outcome) {
     for (;; end_next(context)) {
       if (exits_ && !exits_->is_over(context, outcome)) return false;
       exits_.reset();

@@ -14,7 +14,7 @@
 namespace run {
 
 // The result of a step that can fail. Steps that cannot fail have none.
-struct Outcome {
+struct StepResult {
   bool met = true;
   std::string text;  // the expectation
   std::string observed;
@@ -26,11 +26,11 @@ struct Outcome {
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.
-inline Outcome impossible(std::string text, std::string observed) {
+inline StepResult impossible(std::string text, std::string observed) {
   return {false, std::move(text), std::move(observed), Expectation::About::scenario};
 }
 
-void record_outcome(const Outcome& outcome, RunContext& context);
+void record_outcome(const StepResult& outcome, RunContext& context);
 
 class RunningStep {
  public:
@@ -51,7 +51,7 @@ class RunningStep {
   // clients end as `info`.
   virtual void give_up(RunContext&) {}
 
-  std::optional<Outcome> outcome;
+  std::optional<StepResult> outcome;
 };
 
 using Running = std::unique_ptr<RunningStep>;
@@ -96,7 +96,7 @@ Running begin_steps(const std::vector<scenario::Step>& steps);
 // Ends when all have ended, or when one has failed.
 Running begin_together(std::vector<Running> steps);
 // A step that is over already.
-Running ended_with(std::optional<Outcome> outcome = {});
+Running ended_with(std::optional<StepResult> outcome = {});
 // Waits for a leader if the target needs one, resolves it, and runs the step that `then` returns.
 Running begin_with_nodes(
     const scenario::Target& target, int number,
@@ -106,7 +106,7 @@ Running begin_look(const scenario::Condition& condition, int number, RunContext&
 // Waits until every beginning and end of a fault is confirmed.
 Running begin_settling(RunContext& context);
 // The outcomes of the scenario's thresholds, for the time from the first step until now.
-std::vector<Outcome> judge_thresholds(const RunContext& context);
+std::vector<StepResult> judge_thresholds(const RunContext& context);
 
 // Waits until the step with this `when` may begin.
 std::unique_ptr<RunningStep> begin_when(const scenario::WaitForStep& when, int number,

@@ -50,8 +50,8 @@ class RunningAgree final : public RunningStep {
       outcome->about = Expectation::About::scenario;
     }
     if (!outcome)
-      outcome =
-          Outcome{true, expected(), fmt::format("the last command is at index {}", index_.value)};
+      outcome = StepResult{true, expected(),
+                           fmt::format("the last command is at index {}", index_.value)};
     return true;
   }
 
@@ -156,7 +156,7 @@ class RunningAgree final : public RunningStep {
 
   void fail(std::string observed, bool needs_quorum = true) {
     outcome =
-        Outcome{false, expected(), std::move(observed), Expectation::About::time, needs_quorum};
+        StepResult{false, expected(), std::move(observed), Expectation::About::time, needs_quorum};
   }
 
   const scenario::AgreeStep& step_;
@@ -239,7 +239,7 @@ class RunningStart final : public RunningStep {
   }
 
   void evaluate(RunContext& context) {
-    outcome = Outcome{true, expected(), {}, Expectation::About::time};
+    outcome = StepResult{true, expected(), {}, Expectation::About::time};
     for (std::size_t i = 0; i < clients_.size(); ++i) {
       const Submission& submission = context.submissions().at(clients_[i]);
       const auto index = index_of(submission);

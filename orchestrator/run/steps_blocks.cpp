@@ -11,7 +11,7 @@
 namespace run {
 namespace {
 
-using Ended = std::optional<Outcome>;
+using Ended = std::optional<StepResult>;
 
 bool has_failed(const Ended& outcome) {
   return outcome && !outcome->met;
@@ -117,7 +117,7 @@ class Turn final : public Chain {
   }
 
   // Records a success. A failure becomes the outcome, because `attempts` may forgive it.
-  bool conclude(Outcome result, RunContext& context) {
+  bool conclude(StepResult result, RunContext& context) {
     if (result.step == nullptr) {
       result.step = &step_;
       const bool late = !result.met && result.about == Expectation::About::time;
@@ -206,7 +206,7 @@ class Attempts final : public Chain {
     if (!has_failed(last) || last->about == Expectation::About::safety) return end(last);
     const std::string attempt = fmt::format("attempt {} of {}", ++failed_, step_.attempts);
     if (failed_ == step_.attempts) {
-      Outcome failure = *last;
+      StepResult failure = *last;
       failure.observed += fmt::format(" ({})", attempt);
       return end(failure);
     }
@@ -334,7 +334,7 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
 
 }  // namespace
 
-void record_outcome(const Outcome& outcome, RunContext& context) {
+void record_outcome(const StepResult& outcome, RunContext& context) {
   context.record(Expectation{context.number_of(outcome.step), outcome.step ? outcome.step->line : 0,
                              outcome.text, outcome.met, outcome.observed, outcome.about,
                              outcome.span.count()});
@@ -348,7 +348,7 @@ Running begin_together(std::vector<Running> steps) {
   return std::make_unique<Together>(std::move(steps));
 }
 
-Running ended_with(std::optional<Outcome> outcome) {
+Running ended_with(std::optional<StepResult> outcome) {
   Running nothing = begin_together({});
   nothing->outcome = std::move(outcome);
   return nothing;

@@ -31,8 +31,8 @@ class RunningOperation final : public RunningStep {
       return true;
     }
     if (invoked_ > 0 && (!is_as_expected() || invoked_ == step_.times)) {
-      outcome = Outcome{is_as_expected(), describe(step_), clerk_.state(), Expectation::About::time,
-                        !clerk_.succeeded()};
+      outcome = StepResult{is_as_expected(), describe(step_), clerk_.state(),
+                           Expectation::About::time, !clerk_.succeeded()};
       if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
         outcome = impossible(describe(step_), "`at` names no connected leader; " + clerk_.state());
       }
@@ -86,12 +86,12 @@ class RunningDrain final : public RunningStep {
   bool advance(RunContext& context) override {
     const Workload& workload = *context.workload();
     if (!workload.is_finished() && context.now() < deadline_) return false;
-    outcome = Outcome{workload.is_finished(),
-                      "the clients finish within " + scenario::duration_text(timeout_),
-                      evidence::count(workload.counts().ok, "operation") + " succeeded",
-                      Expectation::About::time,
-                      true,
-                      timeout_};
+    outcome = StepResult{workload.is_finished(),
+                         "the clients finish within " + scenario::duration_text(timeout_),
+                         evidence::count(workload.counts().ok, "operation") + " succeeded",
+                         Expectation::About::time,
+                         true,
+                         timeout_};
     return true;
   }
   std::optional<raft::Time> wake_at() const override { return deadline_; }
@@ -113,9 +113,9 @@ class RunningReadAll final : public RunningStep {
     const std::vector<std::string>& keys = context.workload()->keys();
     if (!context.workload()->idle() || !reader_.client.idle()) return false;
     if (asked_ > 0 && (!reader_.succeeded() || asked_ == keys.size())) {
-      outcome = Outcome{reader_.succeeded(), "every key can be read",
-                        fmt::format("{}: {}", keys[asked_ - 1], reader_.state()),
-                        Expectation::About::time, true};
+      outcome = StepResult{reader_.succeeded(), "every key can be read",
+                           fmt::format("{}: {}", keys[asked_ - 1], reader_.state()),
+                           Expectation::About::time, true};
       give_up(context);
       return true;
     }
@@ -133,8 +133,8 @@ class RunningReadAll final : public RunningStep {
   std::size_t asked_ = 0;
 };
 
-Outcome judge_threshold(std::string_view name, const scenario::Threshold& threshold,
-                        const Durations& times, raft::Duration span) {
+StepResult judge_threshold(std::string_view name, const scenario::Threshold& threshold,
+                           const Durations& times, raft::Duration span) {
   const std::string text = fmt::format("{}: {}", name, scenario::threshold_text(threshold));
   const std::optional<double> value = statistic_of(threshold, times, span);
   if (!value) return impossible(text, "the run has nothing to measure");
@@ -190,11 +190,11 @@ Running begin(const scenario::ClientsStep& step, int number, RunContext& context
   return ended_with();
 }
 
-std::vector<Outcome> judge_thresholds(const RunContext& context) {
+std::vector<StepResult> judge_thresholds(const RunContext& context) {
   const scenario::Thresholds& all = context.scenario().thresholds;
   const Measurements& measured = context.measurements();
   const raft::Time began = context.moment("")->at;
-  std::vector<Outcome> outcomes;
+  std::vector<StepResult> outcomes;
   const auto add = [&](std::string_view name, const auto& thresholds, const Durations& times) {
     for (const scenario::Threshold& threshold : thresholds)
       outcomes.push_back(judge_threshold(name, threshold, times, context.now() - began));

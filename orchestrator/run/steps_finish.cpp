@@ -245,10 +245,10 @@ class RunningFinish final : public RunningStep {
                      : phase_ == Phase::reading ? "not every key could be read"
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
-    outcome = Outcome{false,
-                      fmt::format("all members have the same state within {}",
-                                  scenario::duration_text(context.scenario().finish.timeout)),
-                      end.observed, result_.about};
+    outcome = StepResult{false,
+                         fmt::format("all members have the same state within {}",
+                                     scenario::duration_text(context.scenario().finish.timeout)),
+                         end.observed, result_.about};
     if (end.catching_up) {
       outcome->observed += "; they were still catching up";
       outcome->about = Expectation::About::scenario;

@@ -29,7 +29,7 @@ class LeaderRequest : public RunningStep {
       resolve(context);
     }
     if (!over_ && resolved_ && (no_change_left_ || is_done(context.view()))) {
-      outcome = Outcome{true, expected(), observed(context.view()), Expectation::About::time};
+      outcome = StepResult{true, expected(), observed(context.view()), Expectation::About::time};
       over_ = true;
     }
     if (!over_ && late && !has_its_nodes(context.view())) {
@@ -73,8 +73,8 @@ class LeaderRequest : public RunningStep {
 
   void require_leader() { needs_leader_ = true; }
   void fail(std::string detail) {
-    end(Outcome{false, expected(), std::move(detail), Expectation::About::time,
-                /*needs_quorum=*/true});
+    end(StepResult{false, expected(), std::move(detail), Expectation::About::time,
+                   /*needs_quorum=*/true});
   }
   void fail_without_target() { end(impossible(expected(), "the target matches no node")); }
   // A leader has accepted the request.
@@ -92,7 +92,7 @@ class LeaderRequest : public RunningStep {
 
   std::string observed(const ClusterView& view) const { return state(view) + last_answer_; }
 
-  void end(Outcome failure) {
+  void end(StepResult failure) {
     over_ = true;
     if (!may_fail_) outcome = std::move(failure);
   }

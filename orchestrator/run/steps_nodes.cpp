@@ -52,7 +52,7 @@ class RunningElect final : public RunningStep {
                        status->term == context.view().leaders().rbegin()->first;
     if (!leads && context.now() < deadline_) return false;
     const std::string name = node::node_name(node_);
-    outcome = Outcome{
+    outcome = StepResult{
         leads, fmt::format("{} is elected within {}", name, scenario::duration_text(step_.timeout)),
         status ? fmt::format("it is {} in term {}", raft::name_of(status->role), status->term.value)
                : "it has started no election",

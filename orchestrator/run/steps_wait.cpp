@@ -109,7 +109,7 @@ class RunningWait final : public RunningStep {
     std::string text = describe(bound_);
     if (patience_.count() > 0)
       text += fmt::format(" within {}", scenario::duration_text(patience_));
-    outcome = Outcome{
+    outcome = StepResult{
         result.met, std::move(text), result.observed, result.about, needs_quorum(*bound_.condition),
         result.span};
     if (converging_ && !result.met && converging_->seen()) {

@@ -71,90 +71,90 @@ raft::Index on_quorum(const evidence::Configuration& members,
 
 // Guards the matchIndex that a leader has counted for a follower. `acknowledges` is set if the
 // follower's acknowledgement caused this step.
-void guard_match(Judge& judge, const State& s, const evidence::CommitAdvanced::Match& match,
+void guard_match(Rules& rules, const State& s, const evidence::CommitAdvanced::Match& match,
                  std::optional<raft::Index> acknowledges) {
   if (acknowledges) {
-    judge.require(match.index >= *acknowledges, kMatch,
+    rules.require(match.index >= *acknowledges, kMatch,
                   "a matchIndex is below the acknowledged index");
-    judge.require(match.index == *acknowledges || s.leading->reconfigured, kMatch,
+    rules.require(match.index == *acknowledges || s.leading->reconfigured, kMatch,
                   "the acknowledged index is below the matchIndex and can't cause a commit");
   }
   const Peer* peer = s.peer(match.node);
   if (peer == nullptr) return;
-  judge.require(match.index >= peer->match, kMatch, "a matchIndex decreased");
+  rules.require(match.index >= peer->match, kMatch, "a matchIndex decreased");
   // The first acknowledgement ends probing, so matchIndex is exact until then.
   const bool exact = !acknowledges && peer->replication == "probe" && !peer->readded;
-  judge.require(!exact || match.index == peer->match, kMatch,
+  rules.require(!exact || match.index == peer->match, kMatch,
                 "a matchIndex advanced without an acknowledgement");
 }
 
-void guard_leaders_commit(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_leaders_commit(Rules& rules, const State& s, const evidence::NodeEvent& event,
                           const evidence::CommitAdvanced& e) {
-  judge.require(e.log_term == s.term, kOwnTerm, "the entry has an earlier term");
+  rules.require(e.log_term == s.term, kOwnTerm, "the entry has an earlier term");
   const std::optional<raft::Index> acknowledges = acknowledged(event.cause);
-  judge.require(is<evidence::WriteCause>(event.cause) || acknowledges, kQuorum,
+  rules.require(is<evidence::WriteCause>(event.cause) || acknowledges, kQuorum,
                 "neither a write nor an acknowledgement caused the commit");
   const raft::NodeId counted =
       acknowledges ? std::get<evidence::MessageCause>(event.cause).src : s.self;
   std::vector<raft::NodeId> named;
   for (const evidence::CommitAdvanced::Match& match : e.match) {
     named.push_back(match.node);
-    judge.require(match.index <= s.log.last_index(), kMatch, "a matchIndex is beyond its log");
+    rules.require(match.index <= s.log.last_index(), kMatch, "a matchIndex is beyond its log");
     if (match.node == s.self) {
-      judge.require(match.index <= s.durable_up_to, kMatch, "its own matchIndex is not durable");
+      rules.require(match.index <= s.durable_up_to, kMatch, "its own matchIndex is not durable");
     } else {
-      guard_match(judge, s, match, match.node == counted ? acknowledges : std::nullopt);
+      guard_match(rules, s, match, match.node == counted ? acknowledges : std::nullopt);
     }
   }
   const evidence::Configuration* members = s.members();
   if (members == nullptr) return;
   std::sort(named.begin(), named.end());
-  judge.require(named == members->members(), kMatch,
+  rules.require(named == members->members(), kMatch,
                 "it does not count exactly the members of its configuration");
   const raft::Index agreed = on_quorum(*members, e.match, raft::NodeId{});
-  judge.require(agreed >= e.commit_index, kQuorum,
+  rules.require(agreed >= e.commit_index, kQuorum,
                 "the entry is not on a quorum of its configuration");
-  judge.require(agreed == e.commit_index, kQuorum,
+  rules.require(agreed == e.commit_index, kQuorum,
                 "a quorum has a later entry, which it could commit");
   // Each step raises the matchIndex of one member only. If the other members were a quorum already,
   // the leader should have committed the entry in an earlier step.
   const raft::Index before = on_quorum(*members, e.match, counted);
   const bool late =
       before > s.commit && before <= s.log.last_index() && s.log.term_at(before) == s.term;
-  judge.require(!late || s.leading->reconfigured, kQuorum,
+  rules.require(!late || s.leading->reconfigured, kQuorum,
                 "a quorum had an entry of this term before this step, but it was not committed");
 }
 
-void guard_followers_commit(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_followers_commit(Rules& rules, const State& s, const evidence::NodeEvent& event,
                             const evidence::CommitAdvanced& e) {
-  judge.require(e.match.empty(), kLeaderCommit, "only a leader commits by counting");
+  rules.require(e.match.empty(), kLeaderCommit, "only a leader commits by counting");
   const auto* append = message_of<evidence::AppendEntries>(event.cause);
   const auto* chunk = message_of<evidence::InstallSnapshot>(event.cause);
   if (append && append->term == s.term) {
-    judge.require(has_entry(s, append->prev_log_index, append->prev_log_term) &&
+    rules.require(has_entry(s, append->prev_log_index, append->prev_log_term) &&
                       append->last_new() <= s.log.last_index(),
                   kLeaderCommit, "its log does not have the entries that were sent");
-    judge.require(e.commit_index == std::min(append->leader_commit, append->last_new()),
+    rules.require(e.commit_index == std::min(append->leader_commit, append->last_new()),
                   kLeaderCommit, "the commit index does not follow from the leader's message");
   } else if (chunk && chunk->term == s.term) {
-    judge.require(e.commit_index == chunk->last_included_index &&
+    rules.require(e.commit_index == chunk->last_included_index &&
                       has_entry(s, chunk->last_included_index, chunk->last_included_term),
                   kLeaderCommit, "the commit index is not the snapshot's last index");
   } else {
-    judge.require(false, kLeaderCommit, "it received no commit index from the leader of its term");
+    rules.require(false, kLeaderCommit, "it received no commit index from the leader of its term");
   }
 }
 
-void guard_entry(Judge& judge, const State& s, const evidence::AppliedEntry& applied) {
+void guard_entry(Rules& rules, const State& s, const evidence::AppliedEntry& applied) {
   const raft::Index index = applied.entry.index;
-  judge.require(index > s.log.base_index() && index <= s.log.last_index() &&
+  rules.require(index > s.log.base_index() && index <= s.log.last_index() &&
                     s.log.term_at(index) == applied.entry.term &&
                     s.log.digest_at(index) == applied.entry.digest,
                 kApply, "the applied entry differs from the one in its log");
   const auto* placed = s.configuration.in_force_at(index);
   if (placed == nullptr || placed->by_snapshot) return;
   const bool used = placed->index == index;
-  judge.require(used == (applied.kind == "configuration"), kLatest,
+  rules.require(used == (applied.kind == "configuration"), kLatest,
                 "the applied entry and the log disagree on whether this is a configuration");
 }
 
@@ -174,79 +174,79 @@ bool uses_lease(const State& s, const evidence::Cause& cause) {
   return now && s.protocol->reads == evidence::Protocol::Reads::lease;
 }
 
-void guard_own_grant(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_own_grant(Rules& rules, const State& s, const evidence::NodeEvent& event,
                      const evidence::ReadServed& e) {
   if (!is_confirmed(s, event.cause)) {
     const bool lease = uses_lease(s, event.cause);
-    judge.require(lease, kRead, "no member confirmed that it still leads");
-    judge.require(!lease || !s.leading->handed_over, kLease,
+    rules.require(lease, kRead, "no member confirmed that it still leads");
+    rules.require(!lease || !s.leading->handed_over, kLease,
                   "it serves a read by its lease after it has sent TimeoutNow");
-    if (lease && !hears_a_leader(s, event, {})) judge.rely_on(Reliance::lease);
+    if (lease && !hears_a_leader(s, event, {})) rules.rely_on(Reliance::lease);
   }
   const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
-  judge.require(!received || !s.leading->knows_peers || s.peer(received->src), kRead,
+  rules.require(!received || !s.leading->knows_peers || s.peer(received->src), kRead,
                 "the confirmation comes from a node that is not a member");
   const auto in_own_term = [&](raft::Index index) {
     return index >= s.log.base_index() && index <= s.log.last_index() &&
            s.log.term_at(index) == s.term;
   };
-  judge.require(in_own_term(s.commit), kReadOwnTerm, "no entry of its own term is committed");
-  judge.require(e.read_index <= s.commit && in_own_term(e.read_index), kRead,
+  rules.require(in_own_term(s.commit), kReadOwnTerm, "no entry of its own term is committed");
+  rules.require(e.read_index <= s.commit && in_own_term(e.read_index), kRead,
                 "the read index was never its commit index in this term");
-  judge.require(!is<evidence::RequestCause>(event.cause) || e.read_index == s.commit, kRead,
+  rules.require(!is<evidence::RequestCause>(event.cause) || e.read_index == s.commit, kRead,
                 "the read index is not its commit index");
 }
 
 }  // namespace
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::CommitAdvanced& e) {
-  judge.require(e.from_commit_index == s.commit && e.commit_index > s.commit, kMonotonic,
+  rules.require(e.from_commit_index == s.commit && e.commit_index > s.commit, kMonotonic,
                 "it does not move from its current commit index to a higher one");
   const bool there = e.commit_index <= s.log.last_index();
-  judge.require(there, kMonotonic, "its log ends before the new commit index");
+  rules.require(there, kMonotonic, "its log ends before the new commit index");
   if (there && e.commit_index >= s.log.base_index()) {
-    judge.require(
+    rules.require(
         e.log_term == s.log.term_at(e.commit_index) && e.digest == s.log.digest_at(e.commit_index),
         kMonotonic, "its log has another entry at this index");
   }
-  if (s.role == raft::Role::leader) return guard_leaders_commit(judge, s, event, e);
-  guard_followers_commit(judge, s, event, e);
+  if (s.role == raft::Role::leader) return guard_leaders_commit(rules, s, event, e);
+  guard_followers_commit(rules, s, event, e);
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent&, const evidence::Applied& e) {
-  judge.require(!s.restoring, kApply, "the installed snapshot is not loaded yet");
-  judge.require(e.entries.front().entry.index == s.applied.next(), kApply,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent&, const evidence::Applied& e) {
+  rules.require(!s.restoring, kApply, "the installed snapshot is not loaded yet");
+  rules.require(e.entries.front().entry.index == s.applied.next(), kApply,
                 "the first entry does not follow the last applied one");
   raft::Index before = e.entries.front().entry.index.previous();
   for (const evidence::AppliedEntry& applied : e.entries) {
-    judge.require(applied.entry.index == before.next(), kApply, "it skips entries");
+    rules.require(applied.entry.index == before.next(), kApply, "it skips entries");
     before = applied.entry.index;
-    guard_entry(judge, s, applied);
+    guard_entry(rules, s, applied);
   }
-  judge.require(before <= s.commit && e.commit_index == s.commit, kApply,
+  rules.require(before <= s.commit && e.commit_index == s.commit, kApply,
                 "the entry is not committed");
-  judge.require(before <= s.durable_up_to, kApply,
+  rules.require(before <= s.durable_up_to, kApply,
                 "the entry is not durable on this node, which could lose it in a crash");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ReadServed& e) {
-  judge.require(s.protocol->reads != evidence::Protocol::Reads::log, kRead,
+  rules.require(s.protocol->reads != evidence::Protocol::Reads::log, kRead,
                 "its reads go through the log");
-  judge.require(
+  rules.require(
       e.read_index <= e.log_index && e.log_index == s.applied, kRead,
       "its state machine is not at the reported index, or has not reached the read index");
   // The leader may have granted the read earlier; it then waited for the state machine.
   const bool waited = s.apply_burst && s.apply_burst->at == event.at;
   if (waited && e.read_index > s.apply_burst->from) return;
   if (const auto* reply = message_of<evidence::ReadIndexReply>(event.cause)) {
-    judge.require(reply->granted && reply->log_index == e.read_index && reply->asked_in <= s.term,
+    rules.require(reply->granted && reply->log_index == e.read_index && reply->asked_in <= s.term,
                   kRead, "the leader did not grant this index");
     return;
   }
-  judge.require(s.role == raft::Role::leader, kRead, "no leader granted the read index");
-  if (s.leading) guard_own_grant(judge, s, event, e);
+  rules.require(s.role == raft::Role::leader, kRead, "no leader granted the read index");
+  if (s.leading) guard_own_grant(rules, s, event, e);
 }
 
 }  // namespace checks::spec

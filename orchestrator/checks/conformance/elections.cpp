@@ -59,148 +59,148 @@ raft::NodeId sender(const evidence::NodeEvent& event) {
 
 // Guards a term that the node starts itself: after an election timeout, a quorum of pre-votes, or
 // TimeoutNow from its leader.
-void guard_own_term(Judge& judge, const State& s, const evidence::NodeEvent& event) {
-  judge.require(event.term == s.term.next(), kTermOfElection, "the new term is not the next one");
-  judge.require(s.role != raft::Role::leader, kTermOfElection, "a leader can't start an election");
+void guard_own_term(Rules& rules, const State& s, const evidence::NodeEvent& event) {
+  rules.require(event.term == s.term.next(), kTermOfElection, "the new term is not the next one");
+  rules.require(s.role != raft::Role::leader, kTermOfElection, "a leader can't start an election");
   if (const auto* timeout_now = message_of<evidence::TimeoutNow>(event.cause)) {
-    judge.require(timeout_now->term == s.term && s.may_campaign(), kTransferElection,
+    rules.require(timeout_now->term == s.term && s.may_campaign(), kTransferElection,
                   "its leader did not send TimeoutNow in this term, or it is not a voter");
     return;
   }
   if (!s.protocol->pre_vote) {
-    judge.require(follows<evidence::TimedOut>(s, event), kTermOfElection,
+    rules.require(follows<evidence::TimedOut>(s, event), kTermOfElection,
                   "its election timer has not run out");
     return;
   }
   const auto* vote = message_of<evidence::RequestVoteReply>(event.cause);
   const bool alone = is<evidence::TimerCause>(event.cause) && s.is_quorum_alone();
-  judge.require(s.role == raft::Role::pre_candidate && (alone || (vote && vote->pre_vote)),
+  rules.require(s.role == raft::Role::pre_candidate && (alone || (vote && vote->pre_vote)),
                 kPreVote, "no quorum granted its pre-vote");
 }
 
-void guard_candidate(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_candidate(Rules& rules, const State& s, const evidence::NodeEvent& event,
                      const evidence::RoleChanged& e) {
-  judge.require(follows<evidence::TermAdvanced>(s, event) && term_of(event.cause) != s.term,
+  rules.require(follows<evidence::TermAdvanced>(s, event) && term_of(event.cause) != s.term,
                 kTermOfElection, "it did not start a new term");
   if (e.reason == "transfer") {
-    judge.require(message_of<evidence::TimeoutNow>(event.cause) != nullptr, kTransferElection,
+    rules.require(message_of<evidence::TimeoutNow>(event.cause) != nullptr, kTransferElection,
                   "its leader did not send TimeoutNow");
   } else if (s.protocol->pre_vote) {
-    judge.require(e.reason == "votes" && s.role == raft::Role::pre_candidate, kPreVote,
+    rules.require(e.reason == "votes" && s.role == raft::Role::pre_candidate, kPreVote,
                   "it did not run a pre-vote");
   } else {
-    judge.require(e.reason == "election_timeout" && is<evidence::TimerCause>(event.cause), kTimeout,
+    rules.require(e.reason == "election_timeout" && is<evidence::TimerCause>(event.cause), kTimeout,
                   "its election timer has not run out");
   }
 }
 
 // Guards the set of nodes whose votes were counted: all are voters, together they are a quorum, and
 // the set contains the sender of the vote that completed it.
-void guard_votes(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_votes(Rules& rules, const State& s, const evidence::NodeEvent& event,
                  const evidence::RoleChanged& e) {
   if (const evidence::Configuration* members = s.members()) {
-    judge.require(evidence::is_quorum(*members, e.votes), kVotes,
+    rules.require(evidence::is_quorum(*members, e.votes), kVotes,
                   "its votes are not a quorum of its configuration");
     const bool voters_all = std::all_of(e.votes.begin(), e.votes.end(), [&](raft::NodeId node) {
       return has(members->voters, node) || has(members->old_voters, node);
     });
-    judge.require(voters_all, kVotes, "it counts the vote of a node that is not a voter");
+    rules.require(voters_all, kVotes, "it counts the vote of a node that is not a voter");
   }
   if (const raft::NodeId voter = sender(event); voter != raft::NodeId{}) {
-    judge.require(has(e.votes, voter), kVotes,
+    rules.require(has(e.votes, voter), kVotes,
                   "it does not count the vote that it received in this step");
   } else {
-    judge.require(has(e.votes, s.self), kVotes,
+    rules.require(has(e.votes, s.self), kVotes,
                   "it received no vote in this step and does not count its own");
   }
 }
 
-void guard_leader(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_leader(Rules& rules, const State& s, const evidence::NodeEvent& event,
                   const evidence::RoleChanged& e) {
-  judge.require(s.role == raft::Role::candidate && e.reason == "votes", kVotes,
+  rules.require(s.role == raft::Role::candidate && e.reason == "votes", kVotes,
                 "it was not a candidate");
   const auto* vote = message_of<evidence::RequestVoteReply>(event.cause);
-  judge.require(is<evidence::WriteCause>(event.cause) || (vote && !vote->pre_vote), kVotes,
+  rules.require(is<evidence::WriteCause>(event.cause) || (vote && !vote->pre_vote), kVotes,
                 "it received no vote in this step");
-  guard_votes(judge, s, event, e);
+  guard_votes(rules, s, event, e);
   if (has(e.votes, s.self)) {
-    judge.require(s.durable_hard_state == s.hard(), kDurable,
+    rules.require(s.durable_hard_state == s.hard(), kDurable,
                   "it counts its own vote before the vote is durable");
   }
 }
 
-void guard_follower(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_follower(Rules& rules, const State& s, const evidence::NodeEvent& event,
                     const evidence::RoleChanged& e) {
   const bool campaigns = s.role == raft::Role::candidate || s.role == raft::Role::pre_candidate;
   if (e.reason == "newer_term") {
-    judge.require(follows<evidence::TermAdvanced>(s, event) && term_of(event.cause) == s.term,
+    rules.require(follows<evidence::TermAdvanced>(s, event) && term_of(event.cause) == s.term,
                   kStepDown, "it received no newer term");
   } else if (e.reason == "current_leader") {
     const auto* append = message_of<evidence::AppendEntries>(event.cause);
     const auto* chunk = message_of<evidence::InstallSnapshot>(event.cause);
     const bool leads = (append && append->term == s.term) || (chunk && chunk->term == s.term);
-    judge.require(campaigns && leads, kStepDown,
+    rules.require(campaigns && leads, kStepDown,
                   "it is not a candidate that received a message from the leader of its term");
   } else if (e.reason == "quorum_silent") {
-    judge.require(s.role == raft::Role::leader && s.protocol->check_quorum &&
+    rules.require(s.role == raft::Role::leader && s.protocol->check_quorum &&
                       is<evidence::TimerCause>(event.cause),
                   kCheckQuorum, "it is not a leader with CheckQuorum whose timer ran out");
   } else if (e.reason == "removed") {
     const auto* latest = s.configuration.latest();
     const bool removed = latest == nullptr || (latest->index <= s.commit && !s.may_campaign());
-    judge.require(s.role == raft::Role::leader && removed, kRemoved,
+    rules.require(s.role == raft::Role::leader && removed, kRemoved,
                   "no committed configuration removes it");
   } else {
-    judge.require(false, kStepDown, "the reason is unknown");
+    rules.require(false, kStepDown, "the reason is unknown");
   }
 }
 
 }  // namespace
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::TimedOut&) {
-  judge.require(s.role != raft::Role::leader, kTimeout, "a leader has no election timer");
-  judge.require(is<evidence::TimerCause>(event.cause), kTimeout,
+  rules.require(s.role != raft::Role::leader, kTimeout, "a leader has no election timer");
+  rules.require(is<evidence::TimerCause>(event.cause), kTimeout,
                 "the step was not caused by a timer");
-  judge.require(s.may_campaign(), kTimeout, "it is not a voter");
-  judge.require(event.clock >= s.timer_since + s.protocol->election_timeout_min, kTimeout,
+  rules.require(s.may_campaign(), kTimeout, "it is not a voter");
+  rules.require(event.clock >= s.timer_since + s.protocol->election_timeout_min, kTimeout,
                 "no election timeout has elapsed since its timer was set");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::TermAdvanced& e) {
-  judge.require(e.from_term == s.term && event.term > s.term, kTermsAscend,
+  rules.require(e.from_term == s.term && event.term > s.term, kTermsAscend,
                 "it does not move from its current term to a later one");
-  if (term_of(event.cause) != event.term) return guard_own_term(judge, s, event);
+  if (term_of(event.cause) != event.term) return guard_own_term(rules, s, event);
   const auto* vote = message_of<evidence::RequestVote>(event.cause);
   if (vote == nullptr) return;
-  judge.require(!vote->pre_vote, kNewerTerm,
+  rules.require(!vote->pre_vote, kNewerTerm,
                 "a pre-vote names a term that has not begun (dissertation, 9.6)");
   const bool hears_leader =
       s.protocol->leader_stickiness && !vote->transfer && hears_a_leader(s, event, sender(event));
-  judge.require(!hears_leader, kStickyElection,
+  rules.require(!hears_leader, kStickyElection,
                 "it heard from a leader recently but adopts a candidate's term");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::RoleChanged& e) {
-  judge.require(e.from_role == s.role, kElectionState, "the old role is not the node's role");
+  rules.require(e.from_role == s.role, kElectionState, "the old role is not the node's role");
   const raft::Index last = s.log.last_index();
-  judge.require(
+  rules.require(
       e.log_index == last && e.log_term == s.log.term_at(last) && e.digest == s.log.digest_at(last),
       kElectionState, "the last log entry is not the one in the node's log");
   switch (event.role) {
     case raft::Role::follower:
-      return guard_follower(judge, s, event, e);
+      return guard_follower(rules, s, event, e);
     case raft::Role::pre_candidate:
-      return judge.require(follows<evidence::TimedOut>(s, event) && s.protocol->pre_vote, kTimeout,
+      return rules.require(follows<evidence::TimedOut>(s, event) && s.protocol->pre_vote, kTimeout,
                            "its election timer has not run out");
     case raft::Role::candidate:
-      guard_candidate(judge, s, event, e);
-      if (e.reason == "votes") guard_votes(judge, s, event, e);
+      guard_candidate(rules, s, event, e);
+      if (e.reason == "votes") guard_votes(rules, s, event, e);
       return;
     case raft::Role::leader:
-      return guard_leader(judge, s, event, e);
+      return guard_leader(rules, s, event, e);
   }
 }
 

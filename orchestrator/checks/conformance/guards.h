@@ -31,8 +31,8 @@ enum class Reliance : std::uint8_t {
   lease,   // it served a read because a quorum had answered it
 };
 
-// Keeps the first breach.
-class Judge {
+// The rules that one step must obey. Keeps the first breach.
+class Rules {
  public:
   void require(bool holds, const char* rule, const char* detail) {
     if (!holds && !breach_) breach_ = Breach{rule, detail};
@@ -48,33 +48,33 @@ class Judge {
 };
 
 // steps.cpp: rules for every event, checked before and after the event changes the state.
-void guard_step(Judge& judge, const State& before, const evidence::NodeEvent& event);
-void guard_outcome(Judge& judge, const State& after, const evidence::NodeEvent& event);
+void guard_step(Rules& rules, const State& before, const evidence::NodeEvent& event);
+void guard_outcome(Rules& rules, const State& after, const evidence::NodeEvent& event);
 
 // elections.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::TimedOut& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::TermAdvanced& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::RoleChanged& e);
 // votes.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::VoteGranted& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::VoteDenied& e);
 // True if the node has certainly heard from a leader other than `candidate` within the minimum
 // election timeout, or leads itself and has heard from a quorum. Then it must not vote for
 // `candidate`, and its lease is valid.
 bool hears_a_leader(const State& s, const evidence::NodeEvent& event, raft::NodeId candidate);
 // replication.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::EntriesAppended& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::LogTruncated& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::AppendRejected& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ProgressChanged& e);
 // The highest index that a positive reply acknowledges; nullopt if the cause is no positive reply.
 std::optional<raft::Index> acknowledged(const evidence::Cause& cause);
@@ -82,36 +82,36 @@ std::optional<raft::Index> acknowledged(const evidence::Cause& cause);
 // present: their terms are unknown.
 bool has_entry(const State& s, raft::Index index, raft::Term term);
 // commit.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::CommitAdvanced& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Applied& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ReadServed& e);
 // snapshots.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::SnapshotTaken& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::SnapshotInstalled& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Restored& e);
 // membership.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ConfigChanged& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Transfer& e);
 // These events need no guard. The replay compares `recovered` and `persisted` with the lines before
 // them (NodeLog, NodeHardState); `started`, `discarded` and `stalled` describe the process and its
 // network, not the algorithm.
-inline void guard(Judge&, const State&, const evidence::NodeEvent&, const evidence::Started&) {}
-inline void guard(Judge&, const State&, const evidence::NodeEvent&, const evidence::Recovered&) {}
-inline void guard(Judge&, const State&, const evidence::NodeEvent&, const evidence::Persisted&) {}
-inline void guard(Judge&, const State&, const evidence::NodeEvent&, const evidence::Discarded&) {}
-inline void guard(Judge&, const State&, const evidence::NodeEvent&, const evidence::Stalled&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Started&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Recovered&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Persisted&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Discarded&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Stalled&) {}
 // steps.cpp
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Refused& e);
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Stopped& e);
 
 }  // namespace checks::spec

@@ -45,53 +45,53 @@ const evidence::AppendEntries* of_this_term(const State& s, const evidence::Node
   return request && request->term == s.term ? request : nullptr;
 }
 
-void guard_own_entries(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_own_entries(Rules& rules, const State& s, const evidence::NodeEvent& event,
                        const evidence::EntriesAppended& e) {
   for (const evidence::LogEntry& entry : e.entries)
-    judge.require(entry.term == s.term, kAppendOnly, "it appends an entry of another term");
+    rules.require(entry.term == s.term, kAppendOnly, "it appends an entry of another term");
   if (is<evidence::RequestCause>(event.cause)) {
-    judge.require(!s.leading || !s.leading->transfer, kTransferring,
+    rules.require(!s.leading || !s.leading->transfer, kTransferring,
                   "it accepts a client's request during a leadership transfer");
     return;
   }
   const bool own =
       follows<evidence::RoleChanged>(s, event) || follows<evidence::CommitAdvanced>(s, event);
-  judge.require(own && e.entries.size() == 1, kAppendOnly,
+  rules.require(own && e.entries.size() == 1, kAppendOnly,
                 "no client requested the entry, and it is neither a new leader's no-op nor C_new");
-  judge.require(
+  rules.require(
       s.due != Due::nothing || s.members() == nullptr || !follows<evidence::RoleChanged>(s, event),
       kAppendOnly, "it appends a no-op although noop_on_election is false");
 }
 
-void guard_leaders_entries(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_leaders_entries(Rules& rules, const State& s, const evidence::NodeEvent& event,
                            const evidence::EntriesAppended& e) {
   const evidence::AppendEntries* request = of_this_term(s, event);
-  judge.require(s.role == raft::Role::follower && request != nullptr, kAppend,
+  rules.require(s.role == raft::Role::follower && request != nullptr, kAppend,
                 "it received no entries from the leader of its term");
   if (request == nullptr) return;
-  judge.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
+  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
                 "its log lacks the entry at prevLogIndex");
   const evidence::LogEntry& first = e.entries.front();
-  judge.require(
+  rules.require(
       first.index > request->prev_log_index && e.entries.back().index == request->last_new(),
       kAppend, "the appended entries are not the last ones of the request");
-  judge.require(e.entries.back().term <= request->term, kAppend,
+  rules.require(e.entries.back().term <= request->term, kAppend,
                 "an entry has a later term than the leader");
   if (!s.conflict) return;
-  judge.require(first.index == s.conflict->index && first.term != s.conflict->term, kConflict,
+  rules.require(first.index == s.conflict->index && first.term != s.conflict->term, kConflict,
                 "the deleted entry does not conflict with the leader's");
 }
 
-void guard_replicate(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_replicate(Rules& rules, const State& s, const evidence::NodeEvent& event,
                      const evidence::ProgressChanged& e, bool its_own) {
   const std::optional<raft::Index> match = acknowledged(event.cause);
-  judge.require(its_own && match, kFollowerMatch, "the follower has not acknowledged anything");
+  rules.require(its_own && match, kFollowerMatch, "the follower has not acknowledged anything");
   if (!match) return;
-  judge.require(e.match_index >= *match, kFollowerMatch,
+  rules.require(e.match_index >= *match, kFollowerMatch,
                 "the follower has acknowledged more than its matchIndex");
   const Peer* known = s.peer(e.peer);
   if (known == nullptr || known->readded || e.from_replication != "probe") return;
-  judge.require(e.match_index == std::max(*match, known->match), kFollowerMatch,
+  rules.require(e.match_index == std::max(*match, known->match), kFollowerMatch,
                 "the follower has acknowledged less than its matchIndex");
 }
 
@@ -107,20 +107,20 @@ std::optional<raft::Index> next_after_rejection(const State& s,
   return s.snapshot == raft::Index{} ? std::optional(rejection.conflict_index) : std::nullopt;
 }
 
-void guard_probe(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_probe(Rules& rules, const State& s, const evidence::NodeEvent& event,
                  const evidence::ProgressChanged& e, bool its_own) {
   const auto* appended = message_of<evidence::AppendEntriesReply>(event.cause);
   const bool rejects =
       its_own && appended && !appended->success && appended->prev_log_index > e.match_index;
-  judge.require(rejects && e.from_replication == "replicate", kFollowerMatch,
+  rules.require(rejects && e.from_replication == "replicate", kFollowerMatch,
                 "the follower has not rejected anything");
   if (!rejects) return;
   const raft::Index most = appended->prev_log_index;
   const raft::Index least = e.match_index.next();
-  judge.require(e.next_index <= most, kFollowerMatch,
+  rules.require(e.next_index <= most, kFollowerMatch,
                 "nextIndex is beyond the rejected prevLogIndex");
   const auto next = next_after_rejection(s, *appended);
-  judge.require(!next || e.next_index == std::clamp(*next, least, most), kBacktrack,
+  rules.require(!next || e.next_index == std::clamp(*next, least, most), kBacktrack,
                 "nextIndex does not follow from the rejection");
 }
 
@@ -139,73 +139,73 @@ bool has_entry(const State& s, raft::Index index, raft::Term term) {
   return index <= s.log.last_index() && s.log.term_at(index) == term;
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::EntriesAppended& e) {
-  if (s.role == raft::Role::leader) return guard_own_entries(judge, s, event, e);
-  guard_leaders_entries(judge, s, event, e);
+  if (s.role == raft::Role::leader) return guard_own_entries(rules, s, event, e);
+  guard_leaders_entries(rules, s, event, e);
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::LogTruncated& e) {
   const evidence::AppendEntries* request = of_this_term(s, event);
-  judge.require(s.role == raft::Role::follower && request != nullptr, kConflict,
+  rules.require(s.role == raft::Role::follower && request != nullptr, kConflict,
                 "it received no entries from the leader of its term");
-  judge.require(e.first > s.commit, kCommitted, "it deletes entries that it knows to be committed");
+  rules.require(e.first > s.commit, kCommitted, "it deletes entries that it knows to be committed");
   if (request == nullptr) return;
-  judge.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
+  rules.require(has_entry(s, request->prev_log_index, request->prev_log_term), kPrev,
                 "its log lacks the entry at prevLogIndex");
-  judge.require(e.first > request->prev_log_index && e.first <= request->last_new(), kConflict,
+  rules.require(e.first > request->prev_log_index && e.first <= request->last_new(), kConflict,
                 "the request has no entry at the first deleted index");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::AppendRejected& e) {
   const auto* request = message_of<evidence::AppendEntries>(event.cause);
   const bool fits = request && std::get<evidence::MessageCause>(event.cause).src == e.leader &&
                     request->term == e.leader_term && request->prev_log_index == e.prev_log_index;
-  judge.require(fits, kTrueRejection, "it received no such request");
+  rules.require(fits, kTrueRejection, "it received no such request");
   if (!fits) return;
   if (e.reason == "old_term") {
-    judge.require(request->term < s.term, kTrueRejection,
+    rules.require(request->term < s.term, kTrueRejection,
                   "the request does not have an older term");
   } else if (e.reason == "log_too_short") {
-    judge.require(request->prev_log_index > s.log.last_index(), kTrueRejection,
+    rules.require(request->prev_log_index > s.log.last_index(), kTrueRejection,
                   "its log is long enough");
   } else if (e.reason == "term_mismatch") {
-    judge.require(!has_entry(s, request->prev_log_index, request->prev_log_term) &&
+    rules.require(!has_entry(s, request->prev_log_index, request->prev_log_term) &&
                       request->prev_log_index <= s.log.last_index(),
                   kTrueRejection, "its log has the entry at prevLogIndex");
   } else {
-    judge.require(false, kTrueRejection, "the reason is unknown");
+    rules.require(false, kTrueRejection, "the reason is unknown");
   }
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ProgressChanged& e) {
-  judge.require(s.leading.has_value(), kFollowerMatch, "it is not a leader");
+  rules.require(s.leading.has_value(), kFollowerMatch, "it is not a leader");
   if (!s.leading) return;
   const Peer* known = s.peer(e.peer);
-  judge.require(known || !s.leading->knows_peers, kFollowerMatch, "the follower is not a member");
+  rules.require(known || !s.leading->knows_peers, kFollowerMatch, "the follower is not a member");
   if (known) {
     // The leader may have reset the progress of a member that was removed and added again.
     const bool readded = known->readded && e.from_replication == "probe";
-    judge.require(readded || e.from_replication == known->replication, kFollowerMatch,
+    rules.require(readded || e.from_replication == known->replication, kFollowerMatch,
                   "the old replication mode is not the follower's mode");
-    judge.require(e.match_index >= known->match, kFollowerMatch,
+    rules.require(e.match_index >= known->match, kFollowerMatch,
                   "the follower's matchIndex decreased");
   }
-  judge.require(e.match_index <= s.log.last_index() && e.next_index > e.match_index, kFollowerMatch,
+  rules.require(e.match_index <= s.log.last_index() && e.next_index > e.match_index, kFollowerMatch,
                 "matchIndex is beyond the leader's log or not below nextIndex");
-  judge.require(e.next_index <= s.log.last_index().next(), kFollowerMatch,
+  rules.require(e.next_index <= s.log.last_index().next(), kFollowerMatch,
                 "nextIndex is beyond the end of the leader's log");
   const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
   const bool its_own = received && received->src == e.peer;
   if (e.replication == "replicate") {
-    guard_replicate(judge, s, event, e, its_own);
+    guard_replicate(rules, s, event, e, its_own);
   } else if (e.replication == "probe") {
-    guard_probe(judge, s, event, e, its_own);
+    guard_probe(rules, s, event, e, its_own);
   } else {
-    judge.require(e.replication != e.from_replication && e.next_index <= s.compacted, kSnapshot,
+    rules.require(e.replication != e.from_replication && e.next_index <= s.compacted, kSnapshot,
                   "the leader's log still has the next entry");
   }
 }

@@ -17,39 +17,39 @@ constexpr const char* kRetain =
 
 }  // namespace
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent&,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent&,
            const evidence::SnapshotTaken& e) {
   const raft::Index index = e.last.index;
-  judge.require(index <= s.applied && !s.restoring, kCompact,
+  rules.require(index <= s.applied && !s.restoring, kCompact,
                 "it has not applied the snapshot's last entry");
-  judge.require(index > s.snapshot, kCompact,
+  rules.require(index > s.snapshot, kCompact,
                 "it already has a snapshot up to this index or a later one");
   if (index > s.applied || index < s.log.base_index()) return;
-  judge.require(s.log.term_at(index) == e.last.term && s.log.digest_at(index) == e.last.digest,
+  rules.require(s.log.term_at(index) == e.last.term && s.log.digest_at(index) == e.last.digest,
                 kCompact, "the snapshot's last entry is not the one in its log");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::SnapshotInstalled& e) {
   const auto* chunk = message_of<evidence::InstallSnapshot>(event.cause);
-  judge.require(s.role == raft::Role::follower && chunk && chunk->term == s.term, kInstall,
+  rules.require(s.role == raft::Role::follower && chunk && chunk->term == s.term, kInstall,
                 "it received no snapshot from the leader of its term");
   if (chunk == nullptr) return;
-  judge.require(std::get<evidence::MessageCause>(event.cause).src == e.leader &&
+  rules.require(std::get<evidence::MessageCause>(event.cause).src == e.leader &&
                     chunk->last_included_index == e.last.index &&
                     chunk->last_included_term == e.last.term,
                 kInstall, "its leader sent another snapshot");
-  judge.require(chunk->offset + chunk->bytes == chunk->size, kInstall, "the last chunk is missing");
-  judge.require(e.last.index > s.commit, kInstall,
+  rules.require(chunk->offset + chunk->bytes == chunk->size, kInstall, "the last chunk is missing");
+  rules.require(e.last.index > s.commit, kInstall,
                 "it has already committed all entries in the snapshot");
-  judge.require(e.last.index < s.log.base_index() || !has_entry(s, e.last.index, e.last.term),
+  rules.require(e.last.index < s.log.base_index() || !has_entry(s, e.last.index, e.last.term),
                 kRetain, "its log has the snapshot's last entry");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent&, const evidence::Restored& e) {
-  judge.require(s.restoring && s.restoring->index == e.log_index && s.restoring->digest == e.digest,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent&, const evidence::Restored& e) {
+  rules.require(s.restoring && s.restoring->index == e.log_index && s.restoring->digest == e.digest,
                 kInstall, "the loaded state is not that of the installed snapshot");
-  judge.require(s.durable_snapshot >= e.log_index, kInstall, "the snapshot is not durable");
+  rules.require(s.durable_snapshot >= e.log_index, kInstall, "the snapshot is not durable");
 }
 
 }  // namespace checks::spec

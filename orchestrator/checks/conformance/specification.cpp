@@ -40,7 +40,7 @@ std::optional<Breach> Specification::on_node(const evidence::NodeEvent& event,
   }
   reliance_ = Reliance::none;
   if (!offered_ || broken_) return std::nullopt;
-  Judge judge;
+  Rules rules;
   const bool transition = is_transition(event);
   if (transition && counts_a_quorum(event) && state_.members() == nullptr) {
     unknown_members_ = true;
@@ -48,24 +48,24 @@ std::optional<Breach> Specification::on_node(const evidence::NodeEvent& event,
     ++judged_;
   }
   if (transition) {
-    judge.require(event.before && !is<evidence::UnknownCause>(event.cause), kCause,
+    rules.require(event.before && !is<evidence::UnknownCause>(event.cause), kCause,
                   "the line names no cause or no previous hard state");
   }
-  guard_step(judge, state_, event);
-  if (!judge.breach()) {
-    std::visit([&](const auto& e) { guard(judge, state_, event, e); }, event.detail);
+  guard_step(rules, state_, event);
+  if (!rules.breach()) {
+    std::visit([&](const auto& e) { guard(rules, state_, event, e); }, event.detail);
   }
-  broken_ = judge.breach().has_value();
-  if (broken_) return judge.breach();
-  reliance_ = judge.reliance();
+  broken_ = rules.breach().has_value();
+  if (broken_) return rules.breach();
+  reliance_ = rules.reliance();
   const auto& log_problem = node.log.problem();
   const auto& disk_problem = node.hard_state.problem();
-  if (log_problem) judge.require(false, kLog, log_problem->c_str());
-  if (disk_problem) judge.require(false, kLog, disk_problem->c_str());
+  if (log_problem) rules.require(false, kLog, log_problem->c_str());
+  if (disk_problem) rules.require(false, kLog, disk_problem->c_str());
   if (!log_problem) state_.advance(event, node);
-  guard_outcome(judge, state_, event);
-  broken_ = judge.breach().has_value();
-  return judge.breach();
+  guard_outcome(rules, state_, event);
+  broken_ = rules.breach().has_value();
+  return rules.breach();
 }
 
 }  // namespace checks::spec

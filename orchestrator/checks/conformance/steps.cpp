@@ -94,86 +94,86 @@ bool asks_for_pre_vote(const evidence::Cause& cause) {
 }
 
 // A node adopts a newer term before it does anything else for the message.
-void guard_term_of_message(Judge& judge, const evidence::NodeEvent& event, raft::Term before) {
+void guard_term_of_message(Rules& rules, const evidence::NodeEvent& event, raft::Term before) {
   const std::optional<raft::Term> term = term_of(event.cause);
   if (!term || is<evidence::Refused>(event)) return;
   const bool stuck_to_leader =
       is<evidence::VoteDenied>(event) &&
       std::get<evidence::VoteDenied>(event.detail).reason == "leader_alive";
-  judge.require(*term <= event.term || asks_for_pre_vote(event.cause) || stuck_to_leader, kTermRule,
+  rules.require(*term <= event.term || asks_for_pre_vote(event.cause) || stuck_to_leader, kTermRule,
                 "it did not adopt the newer term of the message");
   const bool rejects = is<evidence::AppendRejected>(event) || is<evidence::VoteDenied>(event);
   const auto* vote = message_of<evidence::RequestVoteReply>(event.cause);
   const bool pre_vote = vote && vote->pre_vote;  // it carries the voter's term, which may be older
-  judge.require(*term >= before || rejects || pre_vote, kStaleRequest,
+  rules.require(*term >= before || rejects || pre_vote, kStaleRequest,
                 "the message has an older term than the node");
 }
 
 // A node that gets a request from the leader of its term must be a follower, or become one first.
-void guard_current_leader(Judge& judge, const State& s, const evidence::NodeEvent& event) {
+void guard_current_leader(Rules& rules, const State& s, const evidence::NodeEvent& event) {
   const auto* append = message_of<evidence::AppendEntries>(event.cause);
   const auto* chunk = message_of<evidence::InstallSnapshot>(event.cause);
   if ((!append && !chunk) || is<evidence::Refused>(event)) return;
   const raft::Term term = append ? append->term : chunk->term;
   if (term != s.term || is<evidence::RoleChanged>(event) || is<evidence::TermAdvanced>(event))
     return;
-  judge.require(s.role == raft::Role::follower, kCurrentLeader,
+  rules.require(s.role == raft::Role::follower, kCurrentLeader,
                 "it received a request from the leader of its term but did not become a follower");
 }
 
-void guard_reply(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard_reply(Rules& rules, const State& s, const evidence::NodeEvent& event,
                  raft::Term before) {
   const bool steps_down = is<evidence::TermAdvanced>(event) || is<evidence::RoleChanged>(event);
   if (steps_down && term_of(event.cause) == event.term && event.term > before) return;
   if (is<evidence::Refused>(event)) return;
   if (const auto* vote = message_of<evidence::RequestVoteReply>(event.cause)) {
-    judge.require(vote->asked_in == (vote->pre_vote ? before.next() : before), kReply,
+    rules.require(vote->asked_in == (vote->pre_vote ? before.next() : before), kReply,
                   "the vote belongs to another election");
-    judge.require(vote->vote_granted, kReply, "the reply does not grant the vote");
+    rules.require(vote->vote_granted, kReply, "the reply does not grant the vote");
   }
   const auto* appended = message_of<evidence::AppendEntriesReply>(event.cause);
   const auto* installed = message_of<evidence::InstallSnapshotReply>(event.cause);
   if (!appended && !installed) return;
   const raft::Term asked_in = appended ? appended->asked_in : installed->asked_in;
-  judge.require(asked_in == before, kReply, "the reply answers a request from another term");
-  judge.require(s.role == raft::Role::leader, kReply, "only a leader can act on this reply");
+  rules.require(asked_in == before, kReply, "the reply answers a request from another term");
+  rules.require(s.role == raft::Role::leader, kReply, "only a leader can act on this reply");
   const raft::NodeId sender = std::get<evidence::MessageCause>(event.cause).src;
-  judge.require(!s.leading || !s.leading->knows_peers || s.peer(sender), kReply,
+  rules.require(!s.leading || !s.leading->knows_peers || s.peer(sender), kReply,
                 "the reply comes from a node that is not a member");
 }
 
 }  // namespace
 
-void guard_step(Judge& judge, const State& s, const evidence::NodeEvent& event) {
+void guard_step(Rules& rules, const State& s, const evidence::NodeEvent& event) {
   if (is<evidence::Started>(event)) return;
-  if (s.due != Due::nothing) judge.require(is_due(s, event), kComplete, missing(s.due));
+  if (s.due != Due::nothing) rules.require(is_due(s, event), kComplete, missing(s.due));
   if (!event.before) return;
-  judge.require(s.same_step(event) || *event.before == s.hard(), kStepState,
+  rules.require(s.same_step(event) || *event.before == s.hard(), kStepState,
                 "the step starts from a hard state that the node did not have");
   const raft::Term before = event.before->term;
-  guard_term_of_message(judge, event, before);
-  guard_current_leader(judge, s, event);
-  guard_reply(judge, s, event, before);
+  guard_term_of_message(rules, event, before);
+  guard_current_leader(rules, s, event);
+  guard_reply(rules, s, event, before);
 }
 
-void guard_outcome(Judge& judge, const State& s, const evidence::NodeEvent& event) {
+void guard_outcome(Rules& rules, const State& s, const evidence::NodeEvent& event) {
   if (is<evidence::Started>(event)) return;
-  judge.require(event.role == s.role, kStepState, "the line's role is not the node's role");
+  rules.require(event.role == s.role, kStepState, "the line's role is not the node's role");
   if (is<evidence::Persisted>(event)) return;  // the line has the term on disk
-  judge.require(event.term == s.term, kStepState, "the line's term is not the node's term");
+  rules.require(event.term == s.term, kStepState, "the line's term is not the node's term");
   if (const auto* recovered = std::get_if<evidence::Recovered>(&event.detail)) {
-    judge.require(recovered->last.term == s.log.last_term(), kStepState,
+    rules.require(recovered->last.term == s.log.last_term(), kStepState,
                   "its last entry has another term than before the restart");
   }
 }
 
-void guard(Judge& judge, const State&, const evidence::NodeEvent& event, const evidence::Refused&) {
-  judge.require(evidence::is<evidence::MessageCause>(event.cause), kStepState,
+void guard(Rules& rules, const State&, const evidence::NodeEvent& event, const evidence::Refused&) {
+  rules.require(evidence::is<evidence::MessageCause>(event.cause), kStepState,
                 "it refused an input that is not a message");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent&, const evidence::Stopped& e) {
-  judge.require(e.log_index == s.log.last_index() && e.commit_index == s.commit &&
+void guard(Rules& rules, const State& s, const evidence::NodeEvent&, const evidence::Stopped& e) {
+  rules.require(e.log_index == s.log.last_index() && e.commit_index == s.commit &&
                     e.applied_index == s.applied,
                 kStepState, "its last line disagrees with its log, commit index or applied index");
 }

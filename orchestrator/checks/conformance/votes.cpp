@@ -75,50 +75,50 @@ bool hears_a_leader(const State& s, const evidence::NodeEvent& event, raft::Node
          recent(s.contact->at);
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::VoteGranted& e) {
   if (e.candidate == s.self) {
     const bool campaigns =
         s.role == raft::Role::candidate && follows<evidence::RoleChanged>(s, event);
-    judge.require(
+    rules.require(
         campaigns && !e.pre_vote && e.candidate_term == s.term && s.voted_for == raft::NodeId{},
         kOwnVote, "it votes for itself without becoming a candidate");
     return;
   }
   const auto* request = request_of(event, e.candidate, e.candidate_term, e.pre_vote);
-  judge.require(request != nullptr, kOneVote, "it received no such vote request");
+  rules.require(request != nullptr, kOneVote, "it received no such vote request");
   if (request == nullptr) return;
-  judge.require(request->term >= s.term, kOldTerm, "the request has an older term than the node");
-  judge.require(e.pre_vote || request->term == s.term, kOneVote,
+  rules.require(request->term >= s.term, kOldTerm, "the request has an older term than the node");
+  rules.require(e.pre_vote || request->term == s.term, kOneVote,
                 "the request has another term than the node");
-  judge.require(free_to_vote(s, *request, e.candidate), kOneVote,
+  rules.require(free_to_vote(s, *request, e.candidate), kOneVote,
                 "it has voted for another candidate in this term");
-  judge.require(up_to_date(s, *request), kUpToDate, "its own log is more up-to-date");
+  rules.require(up_to_date(s, *request), kUpToDate, "its own log is more up-to-date");
   // If the request has a newer term, the node has adopted it in this step, and the guard of that
   // transition (elections.cpp) has already checked leader stickiness.
   const bool asked = e.pre_vote || (s.protocol->leader_stickiness && event.before->term == s.term);
-  judge.require(!asked || request->transfer || !hears_a_leader(s, event, e.candidate), kSticky,
+  rules.require(!asked || request->transfer || !hears_a_leader(s, event, e.candidate), kSticky,
                 "it heard from a leader recently");
 }
 
-void guard(Judge& judge, const State& s, const evidence::NodeEvent& event,
+void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::VoteDenied& e) {
   const auto* request = request_of(event, e.candidate, e.candidate_term, e.pre_vote);
-  judge.require(request != nullptr, kTrueReason, "it received no such vote request");
+  rules.require(request != nullptr, kTrueReason, "it received no such vote request");
   if (request == nullptr) return;
   if (e.reason == "leader_alive") {
-    judge.require(!request->transfer && (e.pre_vote || s.protocol->leader_stickiness), kTrueReason,
+    rules.require(!request->transfer && (e.pre_vote || s.protocol->leader_stickiness), kTrueReason,
                   "leader stickiness does not apply to this request");
-    if (!hears_a_leader(s, event, e.candidate)) judge.rely_on(Reliance::leader);
+    if (!hears_a_leader(s, event, e.candidate)) rules.rely_on(Reliance::leader);
   } else if (e.reason == "old_term") {
-    judge.require(request->term < s.term, kTrueReason, "the request does not have an older term");
+    rules.require(request->term < s.term, kTrueReason, "the request does not have an older term");
   } else if (e.reason == "voted_for_other") {
-    judge.require(!free_to_vote(s, *request, e.candidate), kTrueReason,
+    rules.require(!free_to_vote(s, *request, e.candidate), kTrueReason,
                   "it has not voted for another candidate");
   } else if (e.reason == "log_behind") {
-    judge.require(!up_to_date(s, *request), kTrueReason, "the candidate's log is not behind");
+    rules.require(!up_to_date(s, *request), kTrueReason, "the candidate's log is not behind");
   } else {
-    judge.require(false, kTrueReason, "the reason is unknown");
+    rules.require(false, kTrueReason, "the reason is unknown");
   }
 }
 

@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "orchestrator/linearizability/models/judgement.h"
+#include "orchestrator/linearizability/models/model_result.h"
 #include "orchestrator/linearizability/models/transactions.h"
 
 namespace linearizability {

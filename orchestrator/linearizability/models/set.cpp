@@ -251,8 +251,8 @@ Result<void> SetBuilder::complete(const Event& event) {
   return {};
 }
 
-Judgement SetBuilder::judge() {
-  Judgement judgement;
+ModelResult SetBuilder::judge() {
+  ModelResult judgement;
   history_.keys = keys_.release();
   history_.elements = elements_.release();
   judgement.keys = history_.keys.size();

@@ -95,8 +95,8 @@ Result<void> TransactionBuilder::complete(const Event& event) {
   return {};
 }
 
-Judgement TransactionBuilder::judge() {
-  Judgement judgement;
+ModelResult TransactionBuilder::judge() {
+  ModelResult judgement;
   history_.keys = keys_.release();
   history_.elements = elements_.release();
   judgement.keys = history_.keys.size();

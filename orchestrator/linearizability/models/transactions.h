@@ -9,7 +9,7 @@
 
 #include "orchestrator/linearizability/formats/events.h"
 #include "orchestrator/linearizability/history.h"
-#include "orchestrator/linearizability/models/judgement.h"
+#include "orchestrator/linearizability/models/model_result.h"
 #include "orchestrator/linearizability/pairing.h"
 #include "proxy/wire/result.h"
 
@@ -46,7 +46,7 @@ class TransactionBuilder {
 
   squall::Result<void> add(const Event& event);
   // Checks the history. The builder is empty afterwards.
-  Judgement judge();
+  ModelResult judge();
 
  private:
   squall::Result<void> invoke(const Event& event);

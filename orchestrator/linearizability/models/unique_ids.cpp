@@ -41,7 +41,7 @@ squall::Result<void> UniqueIdsBuilder::add(const Event& event) {
   return {};
 }
 
-Judgement UniqueIdsBuilder::judge() {
+ModelResult UniqueIdsBuilder::judge() {
   judgement_.left_out += pairing_.pending().size();
   judgement_.clients = pairing_.release_names().size();
   judgement_.keys = 1;

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "orchestrator/linearizability/formats/events.h"
-#include "orchestrator/linearizability/models/judgement.h"
+#include "orchestrator/linearizability/models/model_result.h"
 #include "orchestrator/linearizability/pairing.h"
 #include "proxy/wire/result.h"
 
@@ -18,10 +18,10 @@ class UniqueIdsBuilder {
  public:
   squall::Result<void> add(const Event& event);
   // Checks the history. The builder is empty afterwards.
-  Judgement judge();
+  ModelResult judge();
 
  private:
-  Judgement judgement_;
+  ModelResult judgement_;
   Pairing pairing_;
   Names ids_;
   std::vector<std::uint32_t> lines_;  // by id, of its first completion

@@ -19,7 +19,7 @@ namespace commands {
 namespace {
 
 namespace fs = std::filesystem;
-using Tell = std::function<void(evidence::Observer&)>;
+using Delivery = std::function<void(evidence::Observer&)>;
 
 // The events of each file, in order.
 class Files final : public evidence::Observer {
@@ -46,7 +46,7 @@ class Files final : public evidence::Observer {
   void interleave(std::uint64_t seed, std::size_t longest, evidence::Observer& observer) const {
     std::mt19937_64 random(seed);
     struct Rest {
-      const std::vector<Tell>* lines;
+      const std::vector<Delivery>* lines;
       std::size_t next = 0;
     };
     std::vector<Rest> rests;
@@ -64,7 +64,7 @@ class Files final : public evidence::Observer {
   }
 
  private:
-  std::map<std::uint32_t, std::vector<Tell>> files_;
+  std::map<std::uint32_t, std::vector<Delivery>> files_;
 };
 
 std::vector<fs::path> scenarios() {

@@ -15,7 +15,7 @@ struct Anomaly {
   std::vector<std::uint32_t> lines;  // of the operations involved, in the order of the account
 };
 
-struct Judgement {
+struct ModelResult {
   std::uint64_t operations = 0;  // those that may have had an effect, and answered reads
   std::uint64_t clients = 0;
   std::uint64_t keys = 0;
