@@ -2,7 +2,7 @@
 # Node kinds are tested from outside, with the programs and libraries in this folder.
 find_program(PYTHON python3 HINTS /usr/bin)
 if(NOT PYTHON)
-  return()
+  set(PYTHON python3)  # `./squall test` may install it after the first build
 endif()
 
 function(kinds_test name label)
