@@ -59,6 +59,19 @@ TEST(Judge, gives_unknown_if_the_outcome_of_an_operation_is_missing) {
   EXPECT_EQ(run.judge().verdict, Verdict::unknown);
 }
 
+TEST(Judge, accuses_nobody_of_a_violation_that_lost_lines_could_explain) {
+  struct MissesALine final : Check {
+    Conclusion conclude(const Ending&) override {
+      violated("n1 never voted", {});
+      return having_seen("1 vote");
+    }
+  };
+  EXPECT_EQ(MissesALine().finish("votes", {}).verdict, Verdict::fail);
+  const CheckResult doubted = MissesALine().finish("votes", {false, "n1 has no log"});
+  EXPECT_EQ(doubted.verdict, Verdict::unknown);
+  EXPECT_THAT(doubted.message, testing::StartsWith("n1 has no log"));
+}
+
 TEST(Judge, uses_the_checks_named_by_the_run_started_line) {
   RunFolder run;
   run.fault("run_started",
