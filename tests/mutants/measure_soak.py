@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures `squall soak` on wrong Rafts, and prints the tables of docs/soak.md.
 
