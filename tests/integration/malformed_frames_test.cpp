@@ -159,9 +159,10 @@ TEST_F(MalformedFrames, to_a_node_are_dropped) {
   zmq::socket_t control = proxy::bind_router(context_, endpoints.control);
   const evidence::RunFolder folder{folder_.path()};
   folder.make_nodes();
-  const node::ServerSettings settings = server_settings(plain_scenario(3, 1), {1}, 1);
+  const scenario::Scenario scenario = plain_scenario(3, 1);
+  const node::ServerSettings settings = server_settings(scenario, {1}, 1);
   const std::string on_network = node::connection_id(settings);
-  ChildProcess node(node_command(SQUALL_BINARIES, settings, endpoints, folder),
+  ChildProcess node(node_command(SQUALL_BINARIES, scenario.cluster, settings, endpoints, folder),
                     folder.node_output({1}));
   next_from_node<node::Ready>(control);
 
