@@ -63,7 +63,8 @@ void Invariants::check_progress(NodeId leader) {
   auto& matches = leaders_.at(raft.term()).match;
   const auto before = std::exchange(matches, {});
   for (const Progress& progress : raft.progress()) {
-    matches[progress.peer()] = progress.match_index();
+    if (raft.configuration().contains(progress.peer()))
+      matches[progress.peer()] = progress.match_index();
     const auto known = before.find(progress.peer());
     require(known == before.end() || progress.match_index() >= known->second,
             "monotonic: matchIndex of n{} at n{} goes back to i{}", progress.peer().value,
