@@ -117,11 +117,11 @@ Colour colour_for(int exit_code) {
   return exit_code == kPass ? Colour::good : Colour::bad;
 }
 
-// The folder as a user would type it: relative to the current one.
+// The folder as a user would type it: relative to the current one, if it is inside it.
 std::string folder_text(const fs::path& folder) {
   std::error_code ignored;
   const fs::path relative = fs::relative(folder, ignored);
-  return relative.empty() ? folder.string() : relative.string();
+  return relative.empty() || *relative.begin() == ".." ? folder.string() : relative.string();
 }
 
 // The last line of a failure names the check and its rule.
