@@ -28,11 +28,13 @@ function(compile_test name optimized)
 endfunction()
 
 # Adds one GoogleTest program:
-#   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] LIBRARIES ... SOURCES ...)
+#   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] [SLOW filter]
+#     LIBRARIES ... SOURCES ...)
 # Each GoogleTest case is a ctest case of that label; a program of the tier `all` is one ctest case.
 # PROCESSES says that the cases start clusters: each then runs alone, so that none starves another.
+# The cases that match the GoogleTest filter SLOW belong to the tier `suite`.
 function(squall_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PROCESSES;OPTIMIZED" "LABEL" "LIBRARIES;SOURCES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PROCESSES;OPTIMIZED" "LABEL;SLOW" "LIBRARIES;SOURCES")
   if(NOT arg_LABEL MATCHES "^(quick|suite|all)$" OR NOT arg_SOURCES OR arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "squall_test(${name}): LABEL quick|suite|all and SOURCES are needed, "
       "and nothing is meant by '${arg_UNPARSED_ARGUMENTS}'")
@@ -46,16 +48,19 @@ function(squall_test name)
   if(SQUALL_SANITIZE OR arg_LABEL STREQUAL "all")
     set(timeout 1800)
   endif()
-  set(properties LABELS ${arg_LABEL} TIMEOUT ${timeout})
+  set(properties TIMEOUT ${timeout})
   if(arg_PROCESSES)
     list(APPEND properties RUN_SERIAL ON)
   endif()
   if(arg_LABEL STREQUAL "all")
     add_test(NAME ${name} CONFIGURATIONS all COMMAND ${name})
-    set_tests_properties(${name} PROPERTIES ${properties})
-  else()
-    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-      PROPERTIES ${properties})
+    set_tests_properties(${name} PROPERTIES ${properties} LABELS all)
+    return()
+  endif()
+  set(discovery DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
+  gtest_discover_tests(${name} TEST_FILTER "*-${arg_SLOW}" ${discovery} LABELS ${arg_LABEL})
+  if(arg_SLOW)
+    gtest_discover_tests(${name} TEST_FILTER "${arg_SLOW}" ${discovery} LABELS suite)
   endif()
 endfunction()
 

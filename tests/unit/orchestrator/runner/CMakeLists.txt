@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(confirm|long_run)_test\\.cpp$")
-squall_test(unit_runner LABEL quick OPTIMIZED LIBRARIES commands SOURCES ${sources})
+squall_test(unit_runner LABEL quick OPTIMIZED SLOW "Determinism*:Checks/AnyOrder*:EveryCheck.*"
+  LIBRARIES commands SOURCES ${sources})
 target_compile_definitions(unit_runner PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SQUALL_BINARY="$<TARGET_FILE:squall>")
 add_dependencies(unit_runner squall)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-squall_test(unit_scenario LABEL quick LIBRARIES commands fmt::fmt allocation_meter
+squall_test(unit_scenario LABEL quick SLOW "DamagedFiles.*"
+  LIBRARIES commands fmt::fmt allocation_meter
   random_scenarios
   SOURCES ${sources})
 target_compile_definitions(unit_scenario PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
