@@ -27,6 +27,7 @@ using scenario::Step;
 
 // Processor time for one simulation. Most take a few milliseconds.
 constexpr std::clock_t kPatience = 60 * CLOCKS_PER_SEC;
+constexpr std::clock_t kShrinkPatience = 5 * CLOCKS_PER_SEC;
 
 // Notes the first expectation that fails, and ends a simulation that takes too long.
 class Observer final : public run::RunObserver {
@@ -155,8 +156,10 @@ std::string kind_of(const std::string& problem) {
 }
 
 Scenario shrunk(const Scenario& scenario, const std::string& problem) {
-  search::Shrinker shrinker(scenario, [&problem](const Scenario& smaller, unsigned /*seeds*/) {
-    const bool recurs = kind_of(problem_with(smaller)) == kind_of(problem);
+  const std::clock_t deadline = std::clock() + kShrinkPatience;
+  search::Shrinker shrinker(scenario, [&](const Scenario& smaller, unsigned /*seeds*/) {
+    const bool recurs =
+        std::clock() < deadline && kind_of(problem_with(smaller)) == kind_of(problem);
     return recurs ? std::optional(smaller.seed) : std::nullopt;
   });
   shrinker.shrink();

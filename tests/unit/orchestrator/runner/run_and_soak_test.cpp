@@ -221,7 +221,7 @@ TEST_F(CommandsTest, until_fail_ends_at_the_first_run_that_does_not_pass) {
   RunOptions until = options({write("a.yaml", kFailing)});
   until.until_fail = true;
   EXPECT_EQ(go(until), 1);
-  EXPECT_THAT(prose_, Not(HasSubstr("passed")));
+  EXPECT_THAT(prose_, HasSubstr("\n0 of 1 passed\n"));
 }
 
 TEST_F(CommandsTest, json_ends_with_the_result) {
