@@ -175,6 +175,9 @@ class Repetition final : public Chain {
     } else if (has_failed(last) || is_at_limit(context)) {
       return end(last);
     } else if (rounds_ > 0 && step_.until) {
+      if (context.now() < next_look_)
+        return begin(scenario::SleepStep{next_look_ - context.now()}, number_, context);
+      next_look_ = context.now() + kBetweenLooks;
       is_looking_ = true;
       return begin_look(*step_.until, number_, context);
     }
@@ -187,11 +190,15 @@ class Repetition final : public Chain {
     return rounds_ == times_ && (times_ > 0 || (!step_.duration && !step_.until));
   }
 
+  // Each look makes every node hash its state. Rounds that take no time would flood the nodes.
+  static constexpr raft::Duration kBetweenLooks{5'000};
+
   const scenario::RepeatStep& step_;
   int number_;
   raft::Time began_;
   std::uint64_t times_;
   std::uint64_t rounds_ = 0;
+  raft::Time next_look_{};
   bool is_looking_ = false;  // at `until`
 };
 

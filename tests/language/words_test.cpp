@@ -99,6 +99,13 @@ TEST(Blocks, repeat_ends_at_its_first_limit) {
   EXPECT_NEAR(rounds("times: {min: 6, max: 8}"), 7, 1);
 }
 
+TEST(Blocks, until_is_judged_at_most_every_5_ms) {
+  EXPECT_NEAR(play("- repeat: {until: {role: leader, of: n1, term: 9}, duration: 100ms, "
+                   "steps: [{name: round, heal: all}]}")
+                  .steps("round"),
+              21, 1);
+}
+
 TEST(Blocks, draws_follow_their_weights_and_the_seed_and_are_logged) {
   const std::string steps = R"(
 - repeat:
