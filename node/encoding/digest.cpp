@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/encoding/digest.h"
 
+#include <array>
+
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -37,12 +39,22 @@ std::string digest_text(std::uint64_t digest) {
 
 std::optional<std::uint64_t> digest_from_text(std::string_view text) {
   if (text.size() != 16) return std::nullopt;
+  // A table, because the processor cannot predict branches on random digits.
+  static constexpr auto kValues = [] {
+    std::array<std::uint8_t, 256> values{};
+    values.fill(0xFF);
+    for (std::uint8_t i = 0; i < 16; ++i)
+      values[static_cast<unsigned char>("0123456789abcdef"[i])] = i;
+    return values;
+  }();
   std::uint64_t digest = 0;
+  unsigned all_bits = 0;
   for (const char c : text) {
-    const bool decimal = c >= '0' && c <= '9';
-    if (!decimal && !(c >= 'a' && c <= 'f')) return std::nullopt;
-    digest = digest << 4 | static_cast<std::uint64_t>(decimal ? c - '0' : c - 'a' + 10);
+    const unsigned value = kValues[static_cast<unsigned char>(c)];
+    all_bits |= value;
+    digest = digest << 4 | value;
   }
+  if (all_bits > 0xF) return std::nullopt;
   return digest;
 }
 

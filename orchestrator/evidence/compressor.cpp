@@ -95,10 +95,11 @@ std::vector<fs::path> Compressor::finished_parts() const {
     std::error_code missing;
     for (const auto& entry : fs::directory_iterator(folder, missing)) {
       const fs::path part = entry.path();
+      if (!is_part(part.filename().string())) continue;
       // The writer of the log may need the last line of the part that it finished.
       std::error_code none;
       const auto size = fs::file_size(fs::path(part).replace_extension(), none);
-      if (is_part(part.filename().string()) && !none && size > 0) parts.push_back(part);
+      if (!none && size > 0) parts.push_back(part);
     }
   }
   return parts;

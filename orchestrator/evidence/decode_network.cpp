@@ -141,7 +141,7 @@ squall::Result<void> decode(const json::JsonRecord& line, NetworkEvent& event) {
   return f.result();
 }
 
-bool decode_plain(std::string_view line, NetworkEvent& event) {
+[[gnu::flatten]] bool decode_plain(std::string_view line, NetworkEvent& event) {
   PlainFields f(line);
   f.skip_text("time");
   event.at = f.time("mono_us");

@@ -372,7 +372,7 @@ squall::Result<void> decode(const json::JsonRecord& line, NodeEvent& event) {
   return f.result();
 }
 
-bool decode_plain(std::string_view line, NodeEvent& event) {
+[[gnu::flatten]] bool decode_plain(std::string_view line, NodeEvent& event) {
   PlainFields f(line);
   read_beginning(f, event);
   if (event.name == "entries_appended") {

@@ -134,7 +134,7 @@ squall::Result<void> decode(const json::JsonRecord& line, Operation& event) {
   return known ? f.result() : known;
 }
 
-bool decode_plain(std::string_view line, Operation& event) {
+[[gnu::flatten]] bool decode_plain(std::string_view line, Operation& event) {
   PlainFields f(line);
   return read_operation(f, event) && f.finish();
 }

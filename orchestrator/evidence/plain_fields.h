@@ -22,6 +22,8 @@
 
 namespace evidence {
 
+// Mark a function that uses this class [[gnu::flatten]]: the compiler then compares each name as a
+// constant, without a call.
 class PlainFields {
  public:
   // `line` must come from LineReader, which allows reading beyond its end.

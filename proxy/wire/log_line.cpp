@@ -53,7 +53,9 @@ void append_log_line(std::string& out, std::string_view line, std::uint64_t seq)
 std::optional<std::uint64_t> number_at_end(std::string_view line) {
   const auto rest = before_crc(line);
   if (!rest) return std::nullopt;
-  const std::size_t digits = rest->find_last_not_of("0123456789") + 1;
+  std::size_t digits = rest->size();
+  while (digits > 0 && (*rest)[digits - 1] >= '0' && (*rest)[digits - 1] <= '9')
+    --digits;
   if (!rest->substr(0, digits).ends_with(kSeq)) return std::nullopt;
   std::uint64_t number = 0;
   const char* end = rest->data() + rest->size();
