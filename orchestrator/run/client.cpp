@@ -180,12 +180,12 @@ evidence::Operation Client::event(Phase phase, raft::Time now) const {
 
 // Continues round-robin from the client's own last choice, not from the last redirect. Suppose n4
 // and n5 were removed and each believes that the other leads: following redirects alone, a client
-// would never leave the two.
+// would never leave the two. Random choices could also hit them for any length of time.
 void Client::target_next_node() {
   do {
     round_robin_ = raft::NodeId{round_robin_.value % settings_.nodes + 1};
   } while (!may_ask(round_robin_));
-  set_target(goes_to_any_node() ? draw_node() : round_robin_);
+  set_target(round_robin_);
 }
 
 void Client::target_first_node() {

@@ -183,6 +183,14 @@ steps:
   EXPECT_EQ(lossy.exit_code, kPass) << lossy.reason.line;
 }
 
+TEST_F(FairVerdict, a_read_from_any_node_finds_the_last_member) {
+  const FinishedRun alone = run(R"(cluster: {nodes: 3}
+workload: {clients: 8, reads_from: any}
+steps: [{elect: n2}, {remove: {nodes: [n1, n3]}}, {sleep: 30s}]
+)");
+  EXPECT_EQ(alone.exit_code, kPass) << alone.reason.line;
+}
+
 TEST_F(FairVerdict, a_patient_client_may_wait_for_a_lost_answer) {
   const FinishedRun lost = run(R"(cluster: {nodes: 3}
 workload: {through_proxy: true, request_timeout: 4s}
