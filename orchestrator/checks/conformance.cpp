@@ -49,15 +49,16 @@ class Conformance final : public Check {
   }
 
   Conclusion conclude(const Ending& ending) override {
+    std::string unknown;
     if (ending.whole) {
-      reliances_.judge(run().course(), [this](const spec::Reliances::Wrong& step) {
-        violated(step.message, {step.where});
+      reliances_.judge(run(), [&](const spec::Reliances::Wrong& step) {
+        if (step.stall.empty()) return violated(step.message, {step.where});
+        unknown = fmt::format("{} But {}, which may be the reason.", step.message, step.stall);
       });
     }
     std::uint64_t transitions = 0;
     std::uint64_t nodes = 0;
     bool offered = nodes_.empty();
-    std::string unknown;
     for (const auto& [name, node] : nodes_) {
       offered = offered || node.offered();
       transitions += node.judged();

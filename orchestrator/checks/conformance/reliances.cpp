@@ -42,13 +42,13 @@ void Reliances::add(Reliance reliance, const evidence::NodeEvent& event, const S
   steps_.push_back(step);
 }
 
-void Reliances::judge(const replay::Course& course,
+void Reliances::judge(const replay::Replay& run,
                       const std::function<void(const Wrong&)>& on_wrong) {
   std::sort(steps_.begin(), steps_.end(), [](const Step& a, const Step& b) {
     return std::tuple(a.at, a.where.file, a.where.line) <
            std::tuple(b.at, b.where.file, b.where.line);
   });
-  replay::Surroundings now(course);
+  replay::Surroundings now(run.course());
   for (const Step& step : steps_) {
     // The end of a fault may be recorded a little after the first message has passed.
     now.advance_to(step.at + kHandling);
@@ -76,7 +76,7 @@ void Reliances::judge(const replay::Course& course,
                           "leader could reach it for {} ms. The minimum election timeout is {} ms.",
                           kDenial, node, node::node_name(step.candidate),
                           (step.at - heard).count() / 1000, step.limit.count() / 1000),
-              step.where});
+              step.where, run.lateness().worst_stall_at(step.at, step.limit + kHandling)});
   }
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/replay/replay.h"
 #include "orchestrator/replay/surroundings.h"
 
 namespace checks::spec {
@@ -27,9 +28,11 @@ class Reliances {
   struct Wrong {
     std::string message;
     evidence::Where where;
+    // Unless empty, this stall may have delayed a leader's message, and the step may be right.
+    std::string stall{};
   };
   // Calls `on_wrong` for each wrong step. All evidence must have been read.
-  void judge(const replay::Course& course, const std::function<void(const Wrong&)>& on_wrong);
+  void judge(const replay::Replay& run, const std::function<void(const Wrong&)>& on_wrong);
 
  private:
   struct Step {

@@ -31,8 +31,8 @@ class ReliancesTest : public testing::Test {
   }
   std::vector<std::string> judge() {
     std::vector<std::string> messages;
-    reliances_.judge(cluster_.replay().course(), [&](const spec::Reliances::Wrong& wrong) {
-      messages.push_back(wrong.message);
+    reliances_.judge(cluster_.replay(), [&](const spec::Reliances::Wrong& wrong) {
+      if (wrong.stall.empty()) messages.push_back(wrong.message);
     });
     return messages;
   }
@@ -64,6 +64,14 @@ TEST_F(ReliancesTest, a_lease_ends_after_the_minimum_election_timeout) {
   step(spec::Reliance::lease, 1, 1400, raft::Role::leader);
   EXPECT_THAT(judge(), ElementsAre(HasSubstr("n1 served a read by its lease 400 ms after a quorum "
                                              "could answer it for the last time")));
+}
+
+TEST_F(ReliancesTest, a_stall_excuses_a_late_denial_but_no_late_lease) {
+  cluster_.log(2, evidence::Stalled{400'000});
+  step(spec::Reliance::leader, 2, 3000);
+  EXPECT_THAT(judge(), IsEmpty());
+  step(spec::Reliance::lease, 1, 3000, raft::Role::leader);
+  EXPECT_THAT(judge(), ElementsAre(HasSubstr("by its lease")));
 }
 
 TEST_F(ReliancesTest, a_wrong_clock_excuses_the_node) {
