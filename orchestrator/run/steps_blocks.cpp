@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/run/conditions.h"
 #include "orchestrator/run/describe.h"
 #include "orchestrator/run/election_time.h"
 #include "orchestrator/run/running_step.h"
@@ -177,7 +178,8 @@ class Repetition final : public Chain {
     } else if (rounds_ > 0 && step_.until) {
       if (context.now() < next_look_)
         return begin(scenario::SleepStep{next_look_ - context.now()}, number_, context);
-      next_look_ = context.now() + kBetweenLooks;
+      // Each node hashes its state for a look. Rounds that take no time would flood the nodes.
+      if (!is_local(*step_.until)) next_look_ = context.now() + kLookInterval;
       is_looking_ = true;
       return begin_look(*step_.until, number_, context);
     }
@@ -189,9 +191,6 @@ class Repetition final : public Chain {
     if (step_.duration && context.now() >= began_ + *step_.duration) return true;
     return rounds_ == times_ && (times_ > 0 || (!step_.duration && !step_.until));
   }
-
-  // Each look makes every node hash its state. Rounds that take no time would flood the nodes.
-  static constexpr raft::Duration kBetweenLooks{5'000};
 
   const scenario::RepeatStep& step_;
   int number_;

@@ -99,11 +99,11 @@ TEST(Blocks, repeat_ends_at_its_first_limit) {
   EXPECT_NEAR(rounds("times: {min: 6, max: 8}"), 7, 1);
 }
 
-TEST(Blocks, until_is_judged_at_most_every_5_ms) {
+TEST(Blocks, until_asks_the_nodes_at_most_every_20_ms) {
   EXPECT_NEAR(play("- repeat: {until: {role: leader, of: n1, term: 9}, duration: 100ms, "
                    "steps: [{name: round, heal: all}]}")
                   .steps("round"),
-              21, 1);
+              7, 1);
 }
 
 TEST(Blocks, draws_follow_their_weights_and_the_seed_and_are_logged) {
