@@ -43,12 +43,19 @@ Output& Host::step(Instant now, Input&& input) {
   const std::optional<raft::Time> due = out_.wake_at;
   begin_step(now);
   if (due) log_stall(now.mono - *due);
-  std::visit([this](auto& detail) { handle(detail); }, input);
+  static_assert(std::variant_size_v<Input> == 7, "each input needs its line here");
+  if (auto* in = std::get_if<PeerBytes>(&input)) on_peer_bytes(*in);
+  if (auto* in = std::get_if<PeerMessage>(&input)) on_peer_message(*in);
+  if (auto* in = std::get_if<DamagedFrame>(&input)) on_damaged_frame(*in);
+  if (auto* in = std::get_if<Requests>(&input)) on_client_requests(*in);
+  if (auto* in = std::get_if<Control>(&input)) on_control_message(*in);
+  if (auto* in = std::get_if<Written>(&input)) on_write_done(*in);
+  if (auto* in = std::get_if<Wake>(&input)) on_timer(*in);
   if (!out_.stop) on_step_end();
   return finish_step();
 }
 
-void Host::handle(PeerBytes& input) {
+void Host::on_peer_bytes(PeerBytes& input) {
   if (!going_) return;
   const proxy::Envelope& envelope = input.envelope;
   const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
@@ -64,12 +71,12 @@ void Host::handle(PeerBytes& input) {
 }
 
 // From a simulated squall-node in a mixed cluster.
-void Host::handle(PeerMessage& input) {
+void Host::on_peer_message(PeerMessage& input) {
   PeerBytes bytes{input.envelope, encode_message(input.message)};
-  handle(bytes);
+  on_peer_bytes(bytes);
 }
 
-void Host::handle(DamagedFrame& input) {
+void Host::on_damaged_frame(DamagedFrame& input) {
   line("discarded", "discards a damaged message")
       .field("reason", proxy::decode_error_name(input.error))
       .field("bytes", input.bytes)
@@ -77,13 +84,13 @@ void Host::handle(DamagedFrame& input) {
       .end_line();
 }
 
-void Host::handle(Requests& input) {
+void Host::on_client_requests(Requests& input) {
   if (going_) return on_requests(input.requests);
   for (const ClientRequest& request : input.requests)
     out_.replies.push_back(error_reply(request.client, request.request, ClientError::not_leader));
 }
 
-void Host::handle(Control& input) {
+void Host::on_control_message(Control& input) {
   if (std::holds_alternative<Go>(input.message)) {
     cause_ = BeginCause{};
     if (!std::exchange(going_, true)) on_go();
@@ -105,12 +112,12 @@ void Host::handle(Control& input) {
   }
 }
 
-void Host::handle(Written& input) {
+void Host::on_write_done(Written& input) {
   cause_ = WriteCause{input.up_to};
   on_written(input.up_to);
 }
 
-void Host::handle(Wake&) {
+void Host::on_timer(Wake&) {
   cause_ = TimerCause{};
   on_wake();
 }

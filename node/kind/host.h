@@ -83,13 +83,13 @@ class Host : public Node {
   Output out_;
 
  private:
-  void handle(PeerBytes& input);
-  void handle(PeerMessage& input);
-  void handle(DamagedFrame& input);
-  void handle(Requests& input);
-  void handle(Control& input);
-  void handle(Written& input);
-  void handle(Wake& input);
+  void on_peer_bytes(PeerBytes& input);
+  void on_peer_message(PeerMessage& input);
+  void on_damaged_frame(DamagedFrame& input);
+  void on_client_requests(Requests& input);
+  void on_control_message(Control& input);
+  void on_write_done(Written& input);
+  void on_timer(Wake& input);
   void stop();
   void begin_step(Instant now);
   Output& finish_step();

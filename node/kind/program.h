@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A foreign program with pipes to its stdin and stdout. Neither the program nor a process that it
-// starts outlives this one: a keeper process stands between them, adopts the program's orphans, and
+// A foreign program with pipes to its stdin and stdout. The program and its children never
+// outlive the caller: a keeper process stands between them, adopts the program's orphans, and
 // kills them all when the program or this process ends.
 #pragma once
 
@@ -25,7 +25,7 @@ class Program {
 
   // Readable when exchange() has something to do.
   int descriptor() const { return events_.get(); }
-  // Never blocks. Drops the line if 64 MiB wait that the program has not read.
+  // Never blocks. Drops the line if 64 MiB of input are already queued.
   void send(std::string_view line);
   // Writes waiting input, and appends a part of the program's output to `output`.
   void exchange(std::string& output);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clients that steps name. A clerk's operation may stay open while later steps run.
+// Clerks are named clients that the steps of a scenario control. A clerk's operation may stay open
+// while later steps run.
 #pragma once
 
 #include <map>
@@ -30,7 +31,7 @@ class Clerks {
   Clerk& named(const std::string& name);
   const Clerk* find(const std::string& name) const;
 
-  // These three ignore other clients.
+  // on_history(), on_accepted() and on_reply() ignore clients that are not clerks.
   void on_history(const evidence::Operation& event);
   void on_accepted(const node::Accepted& accepted);
   void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,

@@ -125,7 +125,7 @@ template <class T>
 squall::Result<T> read_fields(std::string_view text) {
   json::JsonRecord record;
   if (text.ends_with('\n')) text.remove_suffix(1);
-  if (!record.parse(text)) return squall::Error{"it is no JSON object"};
+  if (!record.parse(text)) return squall::Error{"it is not a JSON object"};
   T value;
   FieldReader reader{record.root()};
   list_fields(reader, value);

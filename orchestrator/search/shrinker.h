@@ -27,9 +27,9 @@ class Shrinker {
   void shrink();
   // The same, but it only removes steps.
   void remove_steps();
-  // Adds a second at the end. A shrunk scenario ends as early as it can, and processes are slower.
+  // Extends the scenario by one second, because real processes fail later than simulated ones.
   void add_time();
-  // Takes the candidate if it is valid and fails with one of so many seeds.
+  // Keeps `candidate` if it is valid and fails within `seeds` runs.
   bool attempt(Tree candidate, unsigned seeds);
 
   // The smallest failing scenario so far. The tree omits all defaults.
