@@ -10,11 +10,11 @@ workload: {clients: 4, rate: 150}
 steps:
   - wait_for: {leader: stable, timeout: 15s}
   - {name: start of the measurement, fault: delay, id: mark, latency: 1ms, duration: 10s}
-  - transfer: {to: n1, timeout: 1s}
-  - transfer: {to: n2, timeout: 1s}
-  - transfer: {to: n3, timeout: 1s}
+  - transfer: {to: n1, timeout: 950ms}
+  - transfer: {to: n2, timeout: 950ms}
+  - transfer: {to: n3, timeout: 950ms}
   - wait_for: {leader: stable, is: n3}
-  - transfer: {to: follower, timeout: 1s}
+  - transfer: {to: follower, timeout: 950ms}
   - wait_for: {leader: stable, is_not: n3}
   - sleep: 1s
   - expect: {acknowledged: {by: all, since: mark, at_least: 60}}
