@@ -39,7 +39,7 @@ steps:
   - sleep: 400ms
   - {fault: kill, target: leader, restart_after: 700ms}
   - sleep: 900ms
-  - {fault: pause, target: follower, duration: 300ms}
+  - {fault: pause, target: follower, duration: 380ms}
   - {fault: slow, target: follower, per_event: 1ms, duration: 300ms}
   - {fault: clock, target: follower, rate: 1.05, duration: 300ms}
   - sleep: 400ms
