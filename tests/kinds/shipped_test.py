@@ -41,7 +41,8 @@ class Libraft(Case):
                     says="by counting its replicas")
 
     def test_soak_finds_acknowledgements_of_other_entries(self):
-        self.squall(FAIL, *SOAK, "libraft", "--seeds", 200, "--checks",
+        # An earlier seed may fail to converge, after the damage of Figure 8.
+        self.squall(FAIL, *SOAK, "libraft", "--seeds", 60, "--keep-going", "--checks",
                     "acknowledged_when_durable", says="had another entry")
 
     def test_soak_finds_the_damage_without_reports(self):
