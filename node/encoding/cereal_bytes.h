@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,24 +30,31 @@ namespace node {
 
 class ByteOutput : public cereal::OutputArchive<ByteOutput, cereal::AllowEmptyClassElision> {
  public:
-  // Appends to `out`.
-  explicit ByteOutput(std::string& out) : OutputArchive(this), out_(out) {}
+  ByteOutput() : OutputArchive(this) {}
 
-  void append(std::string_view bytes) { out_ += bytes; }
+  void clear() { size_ = 0; }
+  // Always inlined, so that a number takes one store.
+  [[gnu::always_inline]] void append(std::string_view bytes) {
+    if (buffer_.size() - size_ < bytes.size()) buffer_.resize(size_ + bytes.size());
+    std::memcpy(buffer_.data() + size_, bytes.data(), bytes.size());
+    size_ += bytes.size();
+  }
+  std::string_view bytes() const { return {buffer_.data(), size_}; }
 
  private:
-  std::string& out_;
+  std::string buffer_;
+  std::size_t size_ = 0;  // the used bytes of buffer_
 };
 
 // After a failed read every further value is 0 or empty, and in().ok() is false.
 class ByteInput : public cereal::InputArchive<ByteInput, cereal::AllowEmptyClassElision> {
  public:
-  explicit ByteInput(std::string_view bytes) : InputArchive(this), in_(bytes) {}
+  ByteInput() : InputArchive(this) {}
 
   ByteReader& in() { return in_; }
 
  private:
-  ByteReader in_;
+  ByteReader in_{std::string_view()};
 };
 
 // Cereal finds the following functions through the archive's namespace.
@@ -91,18 +99,23 @@ void load(ByteInput& archive, std::vector<Element>& elements) {
 
 constexpr std::uint8_t kLittleEndian = 1;
 
+// Each archive builds several hash tables, which takes longer than to encode a message. So a thread
+// reuses its archives. The tables stay empty, because no codec has pointers or versions.
+
+// The result is valid until the thread's next call.
 template <class Value>
-std::string to_bytes(const Value& value) {
-  std::string bytes;
-  ByteOutput archive(bytes);
+std::string_view to_bytes(const Value& value) {
+  thread_local ByteOutput archive;
+  archive.clear();
   archive(kLittleEndian, value);
-  return bytes;
+  return archive.bytes();
 }
 
 // Whether `bytes` are exactly one encoded value. If so, `value` holds it.
 template <class Value>
 bool from_bytes(std::string_view bytes, Value& value) {
-  ByteInput archive(bytes);
+  thread_local ByteInput archive;
+  archive.in() = ByteReader(bytes);
   if (archive.in().u8() != kLittleEndian) return false;
   archive(value);
   return archive.in().ok() && archive.in().remaining() == 0;

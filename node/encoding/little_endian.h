@@ -3,8 +3,11 @@
 // stored or digested.
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -15,13 +18,14 @@ template <class Unsigned>
 class LittleEndian {
  public:
   explicit LittleEndian(Unsigned value) {
-    for (std::size_t i = 0; i < sizeof value; ++i)
-      bytes_[i] = static_cast<char>(value >> (8 * i) & 0xFF);
+    std::memcpy(bytes_.data(), &value, sizeof value);
+    if constexpr (std::endian::native == std::endian::big)
+      std::reverse(bytes_.begin(), bytes_.end());
   }
   operator std::string_view() const { return {bytes_.data(), bytes_.size()}; }
 
  private:
-  std::array<char, sizeof(Unsigned)> bytes_;
+  std::array<char, sizeof(Unsigned)> bytes_{};
 };
 
 inline void append_u8(std::string& out, std::uint8_t value) {
@@ -56,10 +60,10 @@ class ByteReader {
   Unsigned number() {
     const std::string_view read = bytes(sizeof(Unsigned));
     if (read.empty()) return 0;
-    std::uint64_t value = 0;
-    for (std::size_t i = 0; i < sizeof(Unsigned); ++i)
-      value |= std::uint64_t{static_cast<unsigned char>(read[i])} << (8 * i);
-    return static_cast<Unsigned>(value);
+    std::array<char, sizeof(Unsigned)> own{};
+    std::memcpy(own.data(), read.data(), own.size());
+    if constexpr (std::endian::native == std::endian::big) std::reverse(own.begin(), own.end());
+    return std::bit_cast<Unsigned>(own);
   }
   std::string_view bytes(std::size_t size) {
     if (size > rest_.size()) {

@@ -67,7 +67,10 @@ class Host : public Node {
   void log_stall(raft::Duration late);
   // Entries that are applied in a row share one line, which log_applied() writes.
   AppliedEntry& note_applied(raft::Index index, const raft::Entry& entry);
-  void log_applied();
+  AppliedEntry& note_applied(const Position& position, raft::EntryKind kind);
+  void log_applied() {
+    if (!applied_.empty()) write_applied();
+  }
 
   const ServerSettings settings_;
   const std::uint64_t nodes_;
@@ -90,6 +93,7 @@ class Host : public Node {
   void on_control_message(Control& input);
   void on_write_done(Written& input);
   void on_timer(Wake& input);
+  void write_applied();
   void stop();
   void begin_step(Instant now);
   Output& finish_step();

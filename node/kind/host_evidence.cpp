@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of Host that writes lines of evidence.
-#include <fmt/format.h>
-
 #include "node/kind/host.h"
 
 namespace node {
@@ -13,11 +11,7 @@ void Host::end_with_cause(proxy::JsonLine& text) {
   } else if (message_fields_.empty()) {
     text.raw("cause", R"({"kind":"opaque"})");
   } else {
-    const std::string src = node_name(message->src);
-    text.begin_object("cause")
-        .word("kind", "message")
-        .word("msg_id", fmt::format("{}.{}.{}", src, message->incarnation, message->id))
-        .word("src", src);
+    add_sender(text.begin_object("cause"), *message);
     add_fields(text, message_fields_);
     text.end_object();
   }
@@ -93,15 +87,17 @@ void Host::log_stall(raft::Duration late) {
 
 // The digest covers the bytes that the kind applies, whatever it has written to its log.
 Host::AppliedEntry& Host::note_applied(raft::Index index, const raft::Entry& entry) {
-  status_.applied_index = index;
-  status_.digest = chain_digest(status_.digest, index, entry);
-  return applied_.emplace_back(
-      AppliedEntry{{index, entry.term, status_.digest}, raft::name_of(entry.kind)});
+  return note_applied({index, entry.term, chain_digest(status_.digest, index, entry)}, entry.kind);
 }
 
-void Host::log_applied() {
-  if (applied_.empty()) return;
-  const std::vector<AppliedEntry> entries = std::exchange(applied_, {});
+Host::AppliedEntry& Host::note_applied(const Position& position, raft::EntryKind kind) {
+  status_.applied_index = position.index;
+  status_.digest = position.digest;
+  return applied_.emplace_back(AppliedEntry{position, raft::name_of(kind)});
+}
+
+void Host::write_applied() {
+  std::vector<AppliedEntry> entries = std::exchange(applied_, {});
   const Position& last = entries.back().position;
   // A kind that reports no commits holds an entry to be committed when it applies it.
   if (last.index > status_.commit_index) log_commit(last, {});
@@ -118,6 +114,8 @@ void Host::log_applied() {
   if (checkpoint_) text.field("state_digest", DigestText(*checkpoint_));
   checkpoint_.reset();
   text.end_line();
+  entries.clear();
+  applied_ = std::move(entries);  // keeps the memory
 }
 
 }  // namespace node

@@ -77,9 +77,21 @@ void LibraryHost::answer(std::uint32_t refusal, std::uint64_t first_index) {
   proposed_.clear();
 }
 
+// Whether the log has this entry, after those that were applied. Then the log's digest is valid.
+bool LibraryHost::is_next_in_log(raft::Index index, const squall_entry& entry) const {
+  if (index <= chain_.base_index() || index > chain_.last_index()) return false;
+  if (chain_.at(index - 1) != status_.digest) return false;
+  const raft::Entry& own = log_.at(index);
+  return own.term.value == entry.term && static_cast<std::uint32_t>(own.kind) == entry.type &&
+         own.command && *own.command == std::string_view(entry.bytes.data, entry.bytes.size);
+}
+
 void LibraryHost::apply(std::uint64_t index, const squall_entry* entry) {
   if (index == 0) broke_contract("it applies index 0, but the log begins at 1");
-  AppliedEntry& applied = note_applied({index}, entry_of(*entry));
+  AppliedEntry& applied =
+      is_next_in_log({index}, *entry)
+          ? note_applied(position({index}), static_cast<raft::EntryKind>(entry->type))
+          : note_applied({index}, entry_of(*entry));
   if (!store_) {
     status_.log_index = {index};
     return;

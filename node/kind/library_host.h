@@ -97,6 +97,7 @@ class LibraryHost final : public Host {
   void propose();
   void require_answer() const;
   void answer(std::uint32_t refusal, std::uint64_t first_index);
+  bool is_next_in_log(raft::Index index, const squall_entry& entry) const;
   void apply(std::uint64_t index, const squall_entry* entry);
   void execute(const ClientRequest& request, AppliedEntry& applied);
   squall_bytes state();

@@ -58,10 +58,17 @@ class SquallRaft {
   void receive(const squall_message& given) {
     auto message = decode_message({given.bytes.data, given.bytes.size});
     if (!message) return;
-    auto fields = object();
-    add_message_fields(fields, *message, given.entries);
-    host_->cause(host_, text(fields));
-    step(raft::Receive{{given.peer}, {given.id}, *std::move(message)});
+    const raft::Message cause = without_entries(*message);
+    const raft::Output out = raft_.step(
+        raft::Time(host_->now), raft::Receive{{given.peer}, {given.id}, *std::move(message)});
+    // Most messages lead to no line of evidence.
+    if (!out.transitions.empty() || out.refused || !out.reads.empty() || out.restore ||
+        out.apply.first <= out.apply.last) {
+      auto fields = object();
+      add_message_fields(fields, cause, given.entries);
+      host_->cause(host_, text(fields));
+    }
+    perform(out);
   }
 
   void durable(std::uint64_t write) {
@@ -93,13 +100,15 @@ class SquallRaft {
     step(raft::ChangeMembers{wanted.voters, wanted.learners});
   }
 
-  void step(raft::Input input) {
-    const raft::Output out = raft_.step(raft::Time(host_->now), std::move(input));
+  void step(raft::Input&& input) { perform(raft_.step(raft::Time(host_->now), std::move(input))); }
+
+ private:
+  void perform(const raft::Output& out) {
     for (const raft::Transition& transition : out.transitions)
       std::visit([this](const auto& detail) { on(detail); }, transition);
     if (out.write) writes_.emplace_back(last_write_, out.write->id);
     if (out.refused) report("refused", object().field("reason", out.refused));
-    report_role(raft_.role(), nullptr);
+    if (raft_.leader_id() != reported_leader_) report_role(raft_.role(), nullptr);
     if (out.proposal) {
       host_->answer(host_, static_cast<std::uint32_t>(out.proposal->refusal),
                     out.proposal->first_index.value);
@@ -117,9 +126,8 @@ class SquallRaft {
     host_->wake_at(host_, out.wake_at ? static_cast<std::uint64_t>(out.wake_at->count()) : 0);
   }
 
- private:
   void send(const raft::Outgoing& outgoing) {
-    const std::string bytes = encode_message(outgoing.message);
+    const std::string_view bytes = encoded_view(outgoing.message);
     const squall_message message{
         .peer = outgoing.to.value,
         .bytes = {bytes.data(), bytes.size()},
@@ -144,10 +152,10 @@ class SquallRaft {
     report("vote_granted", add_vote(fields, t));
   }
   void on(const raft::EntriesAppended& t) {
-    std::vector<squall_entry> entries;
+    entries_.clear();
     for (raft::Index i = t.first; i <= t.last; ++i)
-      entries.push_back(view_of(raft_.log().at(i)));
-    last_write_ = host_->append(host_, entries.data(), entries.size());
+      entries_.push_back(view_of(raft_.log().at(i)));
+    last_write_ = host_->append(host_, entries_.data(), entries_.size());
   }
   void on(const raft::LogTruncated& t) { last_write_ = host_->truncate(host_, t.first.value); }
   void on(const raft::SnapshotTaken&) { save_snapshot({}); }
@@ -170,11 +178,10 @@ class SquallRaft {
     report_role(t.after, text(fields));
   }
   void on(const raft::CommitAdvanced& t) {
-    std::vector<squall_match> match;
-    match.reserve(t.match.size());
+    match_.clear();
     for (const raft::Match& one : t.match)
-      match.push_back({one.node.value, one.index.value});
-    host_->commit(host_, t.after.value, match.data(), match.size());
+      match_.push_back({one.node.value, one.index.value});
+    host_->commit(host_, t.after.value, match_.data(), match_.size());
   }
   void on(const raft::ConfigurationChanged& t) {
     host_->members(host_, t.index.value, raft::encode(t.configuration).c_str());
@@ -216,8 +223,9 @@ class SquallRaft {
         .field("pre_vote", vote.pre_vote);
   }
   void report_role(raft::Role role, const char* details) {
+    reported_leader_ = raft_.leader_id();
     host_->role(host_, static_cast<std::uint32_t>(role), saved_.current_term.value,
-                raft_.leader_id().value, details);
+                reported_leader_.value, details);
   }
   void report(const char* event, proxy::JsonLine& fields) {
     host_->event(host_, event, text(fields));
@@ -235,11 +243,16 @@ class SquallRaft {
   squall_host* host_;
   raft::Raft raft_;
   raft::HardState saved_;
+  raft::NodeId reported_leader_;
   bool begun_ = false;
   std::uint64_t last_write_ = 0;
   std::deque<std::pair<std::uint64_t, raft::WriteId>> writes_;  // the host's number and Raft's
   std::map<raft::ReadId, std::uint64_t> reads_;
+
+  // Buffers for the calls to the host.
   std::string json_;
+  std::vector<squall_entry> entries_;
+  std::vector<squall_match> match_;
 };
 
 SquallRaft* raft_of(void* node) {

@@ -24,7 +24,7 @@ squall::Result<void> check_limits(const ClientRequest& request) {
 }
 
 std::string encode_command(const ClientRequest& request) {
-  return to_bytes(request);
+  return std::string(to_bytes(request));
 }
 
 std::optional<ClientRequest> decode_command(std::string_view bytes) {

@@ -162,6 +162,10 @@ std::size_t content_size(const raft::InstallSnapshot& message) {
 }  // namespace
 
 std::string encode_message(const raft::Message& message) {
+  return std::string(encoded_view(message));
+}
+
+std::string_view encoded_view(const raft::Message& message) {
   return to_bytes(MessageToSave{message});
 }
 
@@ -174,7 +178,7 @@ std::size_t encoded_size(const raft::Message& message) {
 std::optional<raft::Message> decode_message(std::string_view bytes) {
   std::optional<raft::Message> message(std::in_place);
   MessageToLoad loaded{*message};
-  if (!from_bytes(bytes, loaded)) return std::nullopt;
+  if (!from_bytes(bytes, loaded)) message.reset();
   return message;
 }
 

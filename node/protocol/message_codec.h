@@ -13,6 +13,8 @@
 namespace node {
 
 std::string encode_message(const raft::Message& message);
+// The same bytes without a copy. They are valid until this thread encodes another message.
+std::string_view encoded_view(const raft::Message& message);
 // encode_message(message).size(), without encoding.
 std::size_t encoded_size(const raft::Message& message);
 

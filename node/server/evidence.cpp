@@ -91,14 +91,7 @@ void add_message(JsonLine& line, const raft::ReadIndexReply& m, std::size_t) {
 }
 
 void add(JsonLine& line, const MessageCause& cause) {
-  const std::string src = node_name(cause.src);
-  std::array<char, 64> msg_id;
-  const auto end =
-      fmt::format_to(msg_id.begin(), FMT_COMPILE("{}.{}.{}"), src, cause.incarnation, cause.id);
-  line.field("kind", "message")
-      .field("msg_id",
-             std::string_view(msg_id.begin(), static_cast<std::size_t>(end - msg_id.begin())))
-      .field("src", src);
+  add_sender(line, cause);
   add_message_fields(line, *cause.message, cause.entries);
 }
 void add(JsonLine& line, const TimerCause&) {
@@ -156,6 +149,23 @@ JsonLine Evidence::line(std::string_view event, std::string_view message, raft::
   if (now_.error != raft::Duration::zero()) line.field("clock_us", now_.mono.count());
   line.field("event", event).field("term", term.value).field("role", raft::name_of(role));
   return line;
+}
+
+raft::Message without_entries(raft::Message& message) {
+  auto* append = std::get_if<raft::AppendEntries>(&message);
+  if (append == nullptr) return message;
+  std::vector<raft::Entry> kept = std::exchange(append->entries, {});
+  raft::Message fields = message;
+  append->entries = std::move(kept);
+  return fields;
+}
+
+void add_sender(JsonLine& line, const MessageCause& cause) {
+  const std::string src = node_name(cause.src);
+  std::array<char, 64> msg_id{};
+  const auto end =
+      fmt::format_to(msg_id.begin(), FMT_COMPILE("{}.{}.{}"), src, cause.incarnation, cause.id);
+  line.word("kind", "message").word("msg_id", {msg_id.begin(), end}).word("src", src);
 }
 
 void add_message_fields(JsonLine& line, const raft::Message& message, std::size_t entries) {

@@ -87,6 +87,10 @@ class Evidence {
 
 void add_cause(proxy::JsonLine& line, const Cause& cause);
 void add_cause(proxy::JsonLine& line, const Cause& cause, const raft::HardState& before);
+// Returns a copy for MessageCause. `message` keeps its entries.
+raft::Message without_entries(raft::Message& message);
+// `kind`, `msg_id` and `src` of a cause.
+void add_sender(proxy::JsonLine& line, const MessageCause& cause);
 // `type` and the fields of a message, as a cause has them.
 void add_message_fields(proxy::JsonLine& line, const raft::Message& message, std::size_t entries);
 void add_node(proxy::JsonLine& line, std::string_view name, raft::NodeId node);

@@ -54,17 +54,6 @@ std::uint32_t entries_in(const raft::Message& message) {
   return static_cast<std::uint32_t>(reply->match_index.value - reply->prev_log_index.value);
 }
 
-// A copy of the message. The copy of an AppendEntries has no entries; `entries` gets their number.
-raft::Message fields_of(raft::Message& message, std::size_t& entries) {
-  auto* append = std::get_if<raft::AppendEntries>(&message);
-  if (append == nullptr) return message;
-  entries = append->entries.size();
-  std::vector<raft::Entry> kept = std::exchange(append->entries, {});
-  raft::Message fields = message;
-  append->entries = std::move(kept);
-  return fields;
-}
-
 }  // namespace
 
 std::string connection_id(const ServerSettings& settings) {
@@ -179,8 +168,9 @@ void Server::on_peer_message(PeerMessage& input) {
   const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
   raft::Receive receive{src, pack(incarnation, envelope.id), std::move(input.message)};
   // The message moves into Raft. The evidence needs its fields and the number of its entries.
-  std::size_t entries = 0;
-  const raft::Message fields = fields_of(receive.message, entries);
+  const auto* append = std::get_if<raft::AppendEntries>(&receive.message);
+  const std::size_t entries = append != nullptr ? append->entries.size() : 0;
+  const raft::Message fields = without_entries(receive.message);
   run_raft(std::move(receive), MessageCause{src, incarnation, envelope.id, &fields, entries});
 }
 

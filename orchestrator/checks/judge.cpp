@@ -147,9 +147,9 @@ class Judge::Impl final : public evidence::Observer {
     of_harness_.push_back(compare_course());
     of_harness_.push_back(compare_processes());
     of_harness_.push_back(compare_rules());
+    of_nodes_.push_back(compare_receipts());
     if (!started->is_squall_node()) return;
     of_nodes_.push_back(compare_answers(replay_));
-    of_nodes_.push_back(compare_receipts());
     of_nodes_.push_back(compare_stalls());
   }
 

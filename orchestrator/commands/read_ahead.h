@@ -3,11 +3,11 @@
 // question to the judge first waits for that thread, so no answer depends on its speed.
 #pragma once
 
-#include <csignal>
 #include <filesystem>
 #include <future>
 
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/evidence/blocked_signals.h"
 #include "raft/types.h"
 
 namespace commands {
@@ -23,15 +23,10 @@ class ReadAhead {
       return;
     }
     wait();
-    // The new thread inherits the blocked signals, so their handler stays on this thread.
-    sigset_t all{};
-    sigset_t before{};
-    ::sigfillset(&all);
-    ::pthread_sigmask(SIG_SETMASK, &all, &before);
+    const evidence::BlockedSignals blocked;
     // Without a free thread, wait() does the reading.
     reading_ = std::async(std::launch::async | std::launch::deferred,
                           [this, written] { judge_.read_before(written); });
-    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   }
 
   // The judge, after the second thread has left it.

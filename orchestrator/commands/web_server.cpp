@@ -12,6 +12,7 @@
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/run_folders.h"
 #include "orchestrator/commands/serve.h"
+#include "orchestrator/evidence/blocked_signals.h"
 #include "orchestrator/report/html/page.h"
 
 namespace commands {
@@ -145,12 +146,9 @@ WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster
     throw std::runtime_error(fmt::format("cannot listen on port {}; try another --port", port));
   }
   url_ = fmt::format("http://127.0.0.1:{}/{}", bound, path);
-  listener_->listening = std::async(std::launch::async, [&server] {
-    sigset_t all;  // the main thread serves the signals: it owns the child processes
-    ::sigfillset(&all);
-    ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
-    return server.listen_after_bind();
-  });
+  const evidence::BlockedSignals blocked;
+  listener_->listening =
+      std::async(std::launch::async, [&server] { return server.listen_after_bind(); });
 }
 
 // stop() has no effect before the thread listens.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <csignal>
 #include <fstream>
 #include <memory>
 #include <string>
@@ -11,6 +10,7 @@
 
 #include <zstd.h>
 
+#include "orchestrator/evidence/blocked_signals.h"
 #include "proxy/edge/log_file.h"
 
 namespace evidence {
@@ -72,16 +72,11 @@ void Compressor::look() {
   std::vector<fs::path> parts = finished_parts();
   if (parts.empty()) return;
   busy_ = true;
-  // Signals are for the main thread, which has started all processes.
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  const BlockedSignals blocked;
   thread_ = std::thread([this, parts = std::move(parts)] {
     compress(parts);
     busy_ = false;
   });
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 
 void Compressor::finish() {

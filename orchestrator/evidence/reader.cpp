@@ -24,8 +24,9 @@ constexpr Time kTogether{100'000};
 }  // namespace
 
 template <class Event>
-EventReader<Event>::EventReader(const std::filesystem::path& folder, std::uint32_t file)
-    : lines_(folder / file_name(file)), file_(file) {}
+EventReader<Event>::EventReader(const std::filesystem::path& folder, std::uint32_t file,
+                                ReadCounter reads)
+    : lines_(folder / file_name(file), std::move(reads)), file_(file) {}
 
 template <class Event>
 bool EventReader<Event>::read_line() {
@@ -139,18 +140,19 @@ template class EventReader<NetworkEvent>;
 
 RunReader::RunReader(std::filesystem::path folder)
     : folder_{std::move(folder)},
-      faults_(folder_.root, Where::kFaults),
-      history_(folder_.root, Where::kHistory),
-      network_(folder_.root, Where::kNetwork) {
+      faults_(folder_.root, Where::kFaults, reads_),
+      history_(folder_.root, Where::kHistory, reads_),
+      network_(folder_.root, Where::kNetwork, reads_) {
   if (!log_exists(folder_.faults_log())) {
     throw std::runtime_error(fmt::format("{} is not the folder of a run: it has no {}",
                                          folder_.root.string(), file_name(Where::kFaults)));
   }
   for (const NodeId node : folder_.logged_nodes())
-    nodes_.try_emplace(node, folder_.root, file_of(node));
+    nodes_.try_emplace(node, folder_.root, file_of(node), reads_);
 }
 
 void RunReader::read_before(Time written, Observer& observer) {
+  ++*reads_;  // every file may have grown since the last call
   while (const auto next = next_time()) {
     if (written != Time::max() && *next >= written - kTogether) return;
     pass_until(*next + kTogether, observer);
@@ -220,7 +222,7 @@ void RunReader::pass(const NodeEvent& event, Observer& observer) {
 
 void RunReader::on_fault(const FaultEvent& event) {
   if (const auto* started = std::get_if<NodeStarted>(&event.detail)) {
-    nodes_.try_emplace(started->node, folder_.root, file_of(started->node));
+    nodes_.try_emplace(started->node, folder_.root, file_of(started->node), reads_);
   } else if (const auto* killed = std::get_if<NodeKilled>(&event.detail)) {
     if (killed->how == node::ProcessEnd::wiped) wipes_.push_back(*killed);
   } else if (const auto* closed = std::get_if<LogsClosed>(&event.detail)) {

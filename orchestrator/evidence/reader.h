@@ -28,7 +28,7 @@ template <class Event>
 class EventReader {
  public:
   // `folder` is the run's folder and `file` a number as in Where. A missing file has no events.
-  EventReader(const std::filesystem::path& folder, std::uint32_t file);
+  EventReader(const std::filesystem::path& folder, std::uint32_t file, ReadCounter reads = nullptr);
 
   // The next event, valid until the next call. Null at the end of the file and at damage.
   const Event* next();
@@ -99,6 +99,7 @@ class RunReader {
   void on_fault(const FaultEvent& event);
 
   RunFolder folder_;
+  ReadCounter reads_ = std::make_shared<std::uint64_t>();
   EventReader<FaultEvent> faults_;
   EventReader<Operation> history_;
   EventReader<NetworkEvent> network_;

@@ -118,6 +118,27 @@ Cost run_all(const std::vector<scenario::Scenario>& scenarios, Messages messages
   return sum;
 }
 
+scenario::Scenario with_kind(scenario::Scenario scenario, const char* name) {
+  scenario.cluster.settings.kind = std::get<scenario::NodeKind>(scenario::find_kind(name));
+  return scenario;
+}
+
+// The time behind the C interface, in percent of the time without it. The difference is smaller
+// than the noise of one run, so this takes more runs than the other rows, in pairs.
+void measure_c_interface(const scenario::Scenario& direct, const SimulationOptions& options,
+                         Table& table) {
+  const scenario::Scenario hosted = with_kind(direct, "squall-raft");
+  std::vector<double> alone;
+  std::vector<double> judged;
+  for (unsigned i = 0; i < options.repetitions * options.repetitions; ++i) {
+    const Cost without = run_all({direct}, Messages::values, options.folder);
+    const Cost with = run_all({hosted}, Messages::values, options.folder);
+    alone.push_back(100 * with.alone / without.alone);
+    judged.push_back(100 * with.judged / without.judged);
+  }
+  table.row("  C interface, % of time", median_and_range(alone), median_and_range(judged));
+}
+
 // The number of one-minute seeds that half an hour is enough for.
 double soak_minutes(unsigned minutes, const std::filesystem::path& folder) {
   commands::SoakOptions options;
@@ -172,14 +193,10 @@ void measure_simulations(const SimulationOptions& options, Table& table) {
   row("  encoded", measure({idle}, Messages::encoded), times_real);
   row("1000 op/s, times real", measure({loaded}), times_real);
   row("  encoded", measure({loaded}, Messages::encoded), times_real);
-  const auto kind_row = [&](const char* detail, scenario::Scenario scenario, const char* name) {
-    const auto& kind = scenario.cluster.settings.kind =
-        std::get<scenario::NodeKind>(scenario::find_kind(name));
-    if (scenario::why_unavailable(*kind, true).empty())
-      row(detail, measure({scenario}), times_real);
-  };
-  kind_row("  behind the C interface", loaded, "squall-raft");
-  kind_row("libraft idle, times real", idle, "libraft");
+  measure_c_interface(loaded, options, table);
+  const scenario::Scenario libraft = with_kind(idle, "libraft");
+  if (scenario::why_unavailable(*libraft.cluster.settings.kind, true).empty())
+    row("libraft idle, times real", measure({libraft}), times_real);
   row("101 nodes, ms", measure({read(kLarge)}), in_milliseconds);
 
   std::vector<scenario::Scenario> labs;

@@ -38,8 +38,8 @@ std::unique_ptr<Comparison> compare_course();     // of the run in faults.jsonl 
 std::unique_ptr<Comparison> compare_processes();  // starts and ends, in all files
 std::unique_ptr<Comparison> compare_rules();      // faults with the proxy's rules
 
-// A faulty node can cause these, so they prevent a pass but leave a failure as it is. They need the
-// logs of squall-node.
+// A faulty node can cause these, so they prevent a pass but leave a failure as it is. All but
+// compare_receipts() need the logs of squall-node.
 std::unique_ptr<Comparison> compare_answers(const replay::Replay& run);  // with the nodes' logs
 std::unique_ptr<Comparison> compare_receipts();  // causes with forwarded messages
 std::unique_ptr<Comparison> compare_stalls();    // with the lines around them
