@@ -13,7 +13,7 @@ target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
 node_part(protocol PUBLIC node_encoding PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
-node_part(kind PUBLIC node_server PRIVATE nlohmann_json::nlohmann_json)
+node_part(kind PUBLIC node_server PRIVATE Threads::Threads nlohmann_json::nlohmann_json)
 target_sources(node_kind PRIVATE kinds/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp

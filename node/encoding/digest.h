@@ -25,7 +25,7 @@ class DigestText {
   operator std::string_view() const { return {digits_.data(), digits_.size()}; }
 
  private:
-  std::array<char, 16> digits_;
+  std::array<char, 16> digits_{};
 };
 std::string digest_text(std::uint64_t digest);
 // Nothing if `text` is not exactly 16 such digits.

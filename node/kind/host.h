@@ -58,6 +58,7 @@ class Host : public Node {
     log_applied();
     return evidence_.line(event, evidence_.sentence(sentence...), status_.term, status_.role);
   }
+  void add_cause_of_step(proxy::JsonLine& text);
   void end_with_cause(proxy::JsonLine& text);
   static void add_position(proxy::JsonLine& text, const Position& position);
   static void add_fields(proxy::JsonLine& text, std::string_view object);

@@ -4,7 +4,7 @@
 
 namespace node {
 
-void Host::end_with_cause(proxy::JsonLine& text) {
+void Host::add_cause_of_step(proxy::JsonLine& text) {
   const auto* message = std::get_if<MessageCause>(&cause_);
   if (message == nullptr) {
     add_cause(text, cause_);
@@ -15,6 +15,10 @@ void Host::end_with_cause(proxy::JsonLine& text) {
     add_fields(text, message_fields_);
     text.end_object();
   }
+}
+
+void Host::end_with_cause(proxy::JsonLine& text) {
+  add_cause_of_step(text);
   text.begin_object("before").field("term", before_.current_term.value);
   add_node(text, "voted_for", before_.voted_for);
   text.end_object().end_line();

@@ -51,6 +51,7 @@ void LibraryHost::propose() {
 }
 
 void LibraryHost::require_answer() const {
+  if (is_abandoned()) return;
   if (control_id_ || !proposed_.empty()) broke_contract("it did not call answer() for a proposal");
 }
 
@@ -199,7 +200,8 @@ void LibraryHost::serve(const ClientRequest& request, raft::Index read_index) {
       .field("read_index", read_index.value)
       .field("log_index", status_.applied_index.value)
       .field("digest", DigestText(status_.digest));
-  end_with_cause(text);
+  add_cause_of_step(text);  // without `before`: a read is no transition
+  text.end_line();
   to_client({request.client,
              request.request,
              store_->get(request.operation.key),

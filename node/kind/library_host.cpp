@@ -2,6 +2,7 @@
 #include "node/kind/library_host.h"
 
 #include <charconv>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -10,6 +11,13 @@
 #include "node/server/settings_text.h"
 
 namespace node {
+namespace {
+
+// Simulated nodes share their library. After one has crashed in it, the others stay out of it until
+// the run ends, less than a virtual millisecond later. Go's runtime would end the process.
+std::set<const squall_kind*> abandoned_kinds;
+
+}  // namespace
 
 LibraryHost::LibraryHost(const Launch& how, const ServerSettings& settings, raft::Restored restored,
                          RecoveryNotes notes)
@@ -26,7 +34,7 @@ LibraryHost::LibraryHost(const Launch& how, const ServerSettings& settings, raft
 }
 
 LibraryHost::~LibraryHost() {
-  if (node_ == nullptr || in_call_ || error_ || kind_.destroy == nullptr) return;
+  if (node_ == nullptr || in_call_ || error_ || is_abandoned() || kind_.destroy == nullptr) return;
   try {
     guarded("destroy", [this] { kind_.destroy(node_); });
   } catch (const KindCrashed&) {
@@ -76,12 +84,18 @@ void LibraryHost::bind_callbacks() {
   bind<&LibraryHost::event>(callbacks_.event);
 }
 
+bool LibraryHost::is_abandoned() const {
+  return abandoned_kinds.contains(&kind_);
+}
+
 void LibraryHost::enter(const char* name, const std::function<void()>& function) {
+  if (is_abandoned()) return;
   callbacks_.now = static_cast<std::uint64_t>(now_.mono.count());
   in_call_ = true;
   try {
     guarded(name, function);
-  } catch (const KindCrashed&) {
+  } catch (const KindCrashed& crash) {
+    if (dynamic_cast<const KindAbandoned*>(&crash) != nullptr) abandoned_kinds.insert(&kind_);
     if (!error_) throw;  // otherwise the crash may follow from the calls that had no effect
   }
   in_call_ = false;
@@ -90,7 +104,13 @@ void LibraryHost::enter(const char* name, const std::function<void()>& function)
 
 void LibraryHost::on_start() {
   if (store_) log_recovered(position(log_.last_index()), position(status_.snapshot_index), notes_);
-  create();
+  try {
+    create();
+  } catch (const KindCrashed& crash) {
+    // A kind that has never run is taken to be set up wrongly, and is not accused.
+    if (settings_.incarnation == 1) throw std::runtime_error(crash.what());
+    throw;
+  }
   report_ready();
 }
 
@@ -99,6 +119,7 @@ void LibraryHost::create() {
     return text ? squall_bytes{text->data(), text->size()} : squall_bytes{"", 0};
   };
   std::vector<squall_entry> entries;
+  entries.reserve(1);  // Rust allows no null pointer in an empty slice
   for (raft::Index i = log_.first_index(); i <= log_.last_index(); ++i) {
     const raft::Entry& e = log_.at(i);
     entries.push_back({e.term.value, static_cast<std::uint32_t>(e.kind), bytes(e.command)});
@@ -122,7 +143,8 @@ void LibraryHost::create() {
                           .count = entries.size()};
   if (kind_.create == nullptr) broke_contract("its table lacks create()");
   enter("create", [&] { node_ = kind_.create(&callbacks_, &from); });
-  if (node_ == nullptr) throw std::runtime_error("the kind does not start: create() returned null");
+  if (node_ == nullptr && !is_abandoned())
+    throw std::runtime_error("the kind does not start: create() returned null");
 }
 
 void LibraryHost::on_go() {

@@ -23,6 +23,7 @@ class LibraryHost final : public Host {
 
  private:
   struct Callbacks : squall_host {
+    Callbacks() : squall_host{} {}
     LibraryHost* owner = nullptr;
   };
   // A write on its way to the disk.
@@ -50,6 +51,7 @@ class LibraryHost final : public Host {
   void on_change(const ChangeMembers& change) override;
   void on_transfer(const TransferLeadership& transfer) override;
   const Store* store() const override { return store_ ? &*store_ : nullptr; }
+  bool is_abandoned() const;
   // Calls a function of the kind, then throws the first error of its calls to the host.
   void enter(const char* name, const std::function<void()>& function);
   template <class Function, class... Arguments>
@@ -110,7 +112,7 @@ class LibraryHost final : public Host {
   void give_up_waiting(raft::Index first, raft::Index last = {UINT64_MAX});
 
   const squall_kind& kind_;
-  Callbacks callbacks_{};
+  Callbacks callbacks_;
   void* node_ = nullptr;
   bool in_call_ = false;  // stays true if the kind crashes
   std::exception_ptr error_;

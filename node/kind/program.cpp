@@ -174,10 +174,10 @@ void Program::flush() {
 }
 
 void Program::exchange(std::string& output) {
-  std::array<epoll_event, 2> seen;
+  std::array<epoll_event, 2> seen{};
   ::epoll_wait(events_.get(), seen.data(), seen.size(), 0);
   flush();
-  std::array<char, 1 << 16> bytes;
+  std::array<char, 1 << 16> bytes{};
   const ssize_t size = ::read(output_.get(), bytes.data(), bytes.size());
   if (size > 0) output.append(bytes.data(), static_cast<std::size_t>(size));
   if (size != 0 || end_) return;

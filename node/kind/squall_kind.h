@@ -75,7 +75,7 @@ typedef struct squall_request {
 enum {
   SQUALL_DONE,
   SQUALL_NOT_SWAPPED,  // a compare-and-set found another value
-  SQUALL_NO_EFFECT,    // now or later; the client asks another node
+  SQUALL_NO_EFFECT,    // the request has no effect and never will; the client asks another node
   SQUALL_MAYBE
 };
 typedef struct squall_reply {
@@ -83,7 +83,7 @@ typedef struct squall_reply {
   uint64_t number;
   uint32_t outcome;
   squall_bytes value;  // that a get or a compare-and-set found
-  uint64_t index;      // with the evidence `applied`: of the entry, or of the state that was read
+  uint64_t index;      // the log index of a write, or the applied index at a read; 0 if unknown
 } squall_reply;
 
 enum { SQUALL_FOLLOWER, SQUALL_PRE_CANDIDATE, SQUALL_CANDIDATE, SQUALL_LEADER };
@@ -109,7 +109,8 @@ typedef struct squall_host squall_host;
 struct squall_host {
   uint64_t now;  // the node's monotonic clock during this step
 
-  // A number or a flag of squall_start::settings, such as "heartbeat_interval_us".
+  // A number or a flag of squall_start::settings, such as "heartbeat_interval_us". The line
+  // `started` of a node's log has all names.
   uint64_t (*setting)(squall_host*, const char* name);
   // Calls tick() once, at this time. Replaces the previous request; 0 cancels it.
   void (*wake_at)(squall_host*, uint64_t time);
@@ -118,16 +119,18 @@ struct squall_host {
   void (*fail)(squall_host*, const char* reason);
 
   // The disk. Each call returns the number of its write; consecutive calls may share one. Writes
-  // become durable in their order, and durable() reports them. A crash may lose the others.
+  // become durable in their order, and durable() reports them. A crash may lose any write that
+  // durable() has not reported.
   uint64_t (*save_term)(squall_host*, uint64_t term, uint64_t voted_for);
   uint64_t (*append)(squall_host*, const squall_entry*, size_t count);
   uint64_t (*truncate)(squall_host*, uint64_t first_index);
   // `leader` is 0 for the node's own snapshot: the log keeps `trailing` of the covered entries.
-  // A snapshot from a leader replaces the whole log.
+  // It must end at the last applied entry. A snapshot from a leader replaces the whole log.
   uint64_t (*save_snapshot)(squall_host*, const squall_snapshot*, uint64_t leader,
                             uint64_t trailing);
   // For a library that expects a write to be durable when its call returns: later messages and
-  // replies wait until all writes so far are durable.
+  // replies wait until all writes so far are durable. commit() and apply() do not wait, so a leader
+  // may count its own copy of an entry only after durable().
   void (*barrier)(squall_host*);
 
   // Answers propose(), change_members() or transfer(): once, in the same step, before apply().
@@ -161,7 +164,7 @@ typedef struct squall_start {
   uint64_t self;
   uint64_t nodes;        // 1 to `nodes` exist
   uint64_t seed;         // differs for each node and each start
-  const char* members;   // of the new cluster
+  const char* members;   // the members at the cluster's first start
   const char* settings;  // a JSON object
   // The disk; all 0 at the first start. The store has the state of the snapshot.
   uint64_t term, voted_for;
@@ -192,7 +195,7 @@ typedef struct squall_kind {
 
   // The others may be null. Without read(), reads are commands in the log.
   void (*read)(void* node, uint64_t id);
-  // `snapshot_threshold` entries were applied since the last snapshot, the last one at `index`.
+  // Asks for a snapshot up to `index`. squall calls it after `snapshot_threshold` applied entries.
   void (*compact)(void* node, uint64_t index);
   void (*change_members)(void* node, const char* members);
   void (*transfer)(void* node, uint64_t target);

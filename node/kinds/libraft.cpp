@@ -53,7 +53,7 @@ Node& of(void* node) {
 }
 
 raft_configuration all_nodes(const Node& n) {
-  raft_configuration configuration;
+  raft_configuration configuration{};
   raft_configuration_init(&configuration);
   for (raft_id id = 1; id <= n.nodes; ++id)
     raft_configuration_add(&configuration, id, std::to_string(id).c_str(), RAFT_VOTER);

@@ -45,7 +45,7 @@ inline std::string encode(const raft_message& m) {
 
 // The caller sets the sender, and the configuration of a snapshot.
 inline raft_message decode(std::string_view bytes) {
-  raft_message m;
+  raft_message m{};
   std::memcpy(&m, bytes.data(), sizeof m);
   bytes.remove_prefix(sizeof m);
   if (m.type == RAFT_IO_INSTALL_SNAPSHOT) m.install_snapshot.data = copy_of(bytes);

@@ -6,5 +6,5 @@ command: ["{bin}/squall-node", --node, "{name}", --incarnation, "{incarnation}",
           --settings, "{settings}"]
 messages: squall
 settings: [all]
-serves: [members, transfer, message_types, log_indexes, terms]
+serves: [members, transfer, elect, message_types, log_indexes, terms]
 evidence: [roles, applied, commits, causes]

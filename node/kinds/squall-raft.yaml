@@ -4,5 +4,5 @@ speaks: log
 library: builtin
 messages: squall
 settings: [all]
-serves: [members, transfer, message_types, log_indexes, terms]
+serves: [members, transfer, elect, message_types, log_indexes, terms]
 evidence: [roles, applied, commits, causes]

@@ -103,7 +103,7 @@ struct TransitionContext {
   const Cause& cause;
   const raft::HardState& before;
   raft::Term term;  // the node's term and role after the transition
-  raft::Role role;
+  raft::Role role{};
   std::uint64_t digest = 0;  // the log's chained digest at the event's index
 };
 void write_line(const TransitionContext& context, const raft::TimedOut& transition);

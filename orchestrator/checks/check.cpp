@@ -16,9 +16,9 @@ namespace offer = evidence::offer;
 constexpr unsigned kAnyKind = 0;
 
 struct Maker {
-  const char* name;
-  std::unique_ptr<Check> (*make)();
-  unsigned needs;
+  const char* name = nullptr;
+  std::unique_ptr<Check> (*make)() = nullptr;
+  unsigned needs = 0;
   bool rests_on_absence = false;
 };
 

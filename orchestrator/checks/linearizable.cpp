@@ -60,8 +60,16 @@ class Linearizable final : public Check {
     const auto operation = find(place);
     if (operation == history_.operations.end()) return;
     if (event.phase == evidence::Operation::Phase::ok) return answered(event, *operation, place);
-    // A failed operation, and a read without an answer, restrict the order of the others in no way.
     const bool failed = event.phase == evidence::Operation::Phase::fail;
+    // lin-kv also refuses a cas on an absent key, although its value counts as empty here.
+    if (failed && event.op == node::OpKind::cas && event.error == node::ClientError::mismatch &&
+        operation->expected != history_.values.intern("")) {
+      operation->ret = now_;
+      operation->outcome = Outcome::cas_failed_without_output;
+      operation->answer_line = event.where.line;
+      return;
+    }
+    // Other failed operations, and reads without an answer, do not restrict the order.
     if (failed || !operation->mutates()) void_calls_.push_back(operation->call);
     if (2 * void_calls_.size() > history_.operations.size()) remove_void();
   }
@@ -84,6 +92,9 @@ class Linearizable final : public Check {
       return !operation.completed() && !operation.mutates();
     });
     if (history_.operations.empty()) return {{}, {}, false};
+    if (settled_ == 0 &&
+        std::ranges::none_of(history_.operations, &linearizability::Operation::completed))
+      return {{}, {}, false};
     linearizability::CheckOptions options;
     options.configurations = kConfigurations;
     options.log_is_complete = ending.whole && run().offers(evidence::offer::kStore) &&

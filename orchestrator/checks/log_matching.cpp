@@ -79,6 +79,9 @@ class LogMatching final : public Check {
   }
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Recovered& recovered) {
+    // A foreign node that is alone may keep its term, and use the index of a lost entry again.
+    if (servers_.size() == 1 && !run().offers(evidence::offer::kCauses))
+      seen_.erase(seen_.upper_bound(recovered.last.index), seen_.end());
     has_one_digest(server, event, recovered.last);
     has_one_digest(server, event, recovered.snapshot);
     server.changed_at = event.where;

@@ -47,7 +47,8 @@ class StateMachineSafety final : public Check {
   }
 
   Conclusion conclude(const Ending&) override {
-    if (run().committed().size() == 0 && states_.empty()) return {};
+    const bool has_states = !states_.empty() && run().offers(evidence::offer::kStore);
+    if (run().committed().size() == 0 && !has_states) return {};
     return having_seen(fmt::format("{} applied, {} compared",
                                    evidence::count(run().committed().size(), "entry", "entries"),
                                    evidence::count(compared_, "state")));

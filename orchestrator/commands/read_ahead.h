@@ -7,7 +7,7 @@
 #include <future>
 
 #include "orchestrator/checks/judge.h"
-#include "orchestrator/evidence/blocked_signals.h"
+#include "proxy/edge/blocked_signals.h"
 #include "raft/types.h"
 
 namespace commands {
@@ -23,7 +23,7 @@ class ReadAhead {
       return;
     }
     wait();
-    const evidence::BlockedSignals blocked;
+    const proxy::BlockedSignals blocked;
     // Without a free thread, wait() does the reading.
     reading_ = std::async(std::launch::async | std::launch::deferred,
                           [this, written] { judge_.read_before(written); });

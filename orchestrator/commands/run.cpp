@@ -176,12 +176,13 @@ class Rounds {
   }
 
   SuiteResult run_all() const {
-    if (plan(1) || options_.quiet) {
-      return run_suite(
-          {std::bind_front(&Rounds::plan, this), std::bind_front(&Rounds::perform, this)}, options_,
-          style_);
-    }
-    const RunRecord only = perform(0, nullptr);
+    const Suite suite{std::bind_front(&Rounds::plan, this),
+                      std::bind_front(&Rounds::perform, this)};
+    if (plan(1) || options_.quiet) return run_suite(suite, options_, style_);
+    // A simulated library could end this process, even with exit code 0.
+    const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
+                                                        std::vector{&scenario::default_kind()};
+    const RunRecord only = loads_library ? run_in_worker(suite, style_) : perform(0, nullptr);
     return {{only}, only.figures.exit_code};
   }
 

@@ -85,6 +85,18 @@ struct WorkerReport {
   }
 };
 
+// `signal` has interrupted squall, or is 0.
+WorkerReport report_of(const Workers::Done& done, const Suite& suite, int signal,
+                       report::ConsoleLog& console) {
+  if (WorkerReport worker{*suite.plan(done.task)}; worker.decode(done.output)) return worker;
+  RunRecord run = *suite.plan(done.task);
+  run.message =
+      "the run ended without a result: " + (done.crash.empty() ? "exit code 0" : done.crash);
+  if (signal != 0) run.figures.exit_code = kSignalled + signal;
+  if (signal == 0) console.warn(fmt::format("{}: {}", run.run_again, run.message));
+  return {run};
+}
+
 class RunningSuite {
  public:
   RunningSuite(const Suite& suite, const RunOptions& options, const report::ConsoleStyle& style)
@@ -131,14 +143,8 @@ class RunningSuite {
   void on_done(const Workers::Done& done) {
     table_.remove(done.task);
     table_.erase();
-    WorkerReport worker{*suite_.plan(done.task)};
+    WorkerReport worker = report_of(done, suite_, workers_.signal(), console_);
     RunRecord& run = worker.run;
-    if (!worker.decode(done.output)) {
-      worker = {*suite_.plan(done.task)};
-      run.message = fmt::format("the run ended without a result: {}", done.crash);
-      if (workers_.signal() != 0) run.figures.exit_code = kSignalled + workers_.signal();
-      if (workers_.signal() == 0) console_.warn(fmt::format("{}: {}", run.run_again, run.message));
-    }
     if (!run.passed() || !options_.quiet) {
       const bool repeats = options_.repeat > 1 || options_.until_fail;
       print(run.passed() ? Colour::plain : Colour::bad, lab_line(run, repeats));
@@ -188,6 +194,19 @@ class RunningSuite {
 };
 
 }  // namespace
+
+RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style) {
+  Workers workers([&suite](std::uint64_t task) {
+    WorkerReport worker{suite.perform(task, nullptr)};
+    report::standard_output().flush();
+    report::standard_error().flush();
+    return worker.encode();
+  });
+  workers.start(0);
+  const Workers::Done done = workers.wait();
+  report::ConsoleLog console(style);
+  return report_of(done, suite, workers.signal(), console).run;
+}
 
 SuiteResult run_suite(const Suite& suite, const RunOptions& options,
                       const report::ConsoleStyle& style) {

@@ -28,4 +28,8 @@ struct SuiteResult {
 SuiteResult run_suite(const Suite& suite, const RunOptions& options,
                       const report::ConsoleStyle& style);
 
+// Performs the first run in a process of its own, which prints as usual. If that process dies, the
+// run is a harness error.
+RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style);
+
 }  // namespace commands

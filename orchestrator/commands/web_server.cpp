@@ -12,8 +12,8 @@
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/run_folders.h"
 #include "orchestrator/commands/serve.h"
-#include "orchestrator/evidence/blocked_signals.h"
 #include "orchestrator/report/html/page.h"
+#include "proxy/edge/blocked_signals.h"
 
 namespace commands {
 namespace {
@@ -146,7 +146,7 @@ WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster
     throw std::runtime_error(fmt::format("cannot listen on port {}; try another --port", port));
   }
   url_ = fmt::format("http://127.0.0.1:{}/{}", bound, path);
-  const evidence::BlockedSignals blocked;
+  const proxy::BlockedSignals blocked;
   listener_->listening =
       std::async(std::launch::async, [&server] { return server.listen_after_bind(); });
 }

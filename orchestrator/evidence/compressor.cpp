@@ -10,7 +10,7 @@
 
 #include <zstd.h>
 
-#include "orchestrator/evidence/blocked_signals.h"
+#include "proxy/edge/blocked_signals.h"
 #include "proxy/edge/log_file.h"
 
 namespace evidence {
@@ -72,7 +72,7 @@ void Compressor::look() {
   std::vector<fs::path> parts = finished_parts();
   if (parts.empty()) return;
   busy_ = true;
-  const BlockedSignals blocked;
+  const proxy::BlockedSignals blocked;
   thread_ = std::thread([this, parts = std::move(parts)] {
     compress(parts);
     busy_ = false;
@@ -89,7 +89,7 @@ std::vector<fs::path> Compressor::finished_parts() const {
   for (const fs::path& folder : {folder_.root, folder_.nodes()}) {
     std::error_code missing;
     for (const auto& entry : fs::directory_iterator(folder, missing)) {
-      const fs::path part = entry.path();
+      const fs::path& part = entry.path();
       if (!is_part(part.filename().string())) continue;
       // The writer of the log may need the last line of the part that it finished.
       std::error_code none;

@@ -215,7 +215,7 @@ void read(Fields& f, FaultStarted& e) {
   if (f.has("may_not_match")) e.may_not_match = f.flag("may_not_match");
   ParameterFields parameters(f);
   if (auto fault = squall::read_fault<proxy::Fault>(parameters, e.fault)) {
-    e.rule = proxy::Rule{e.id, read_match(f), *std::move(fault)};
+    e.rule = proxy::Rule{e.id, read_match(f), *fault};
   } else {
     e.machine = squall::read_fault<node::MachineFault>(parameters, e.fault);
   }

@@ -20,7 +20,7 @@ std::optional<raft::NodeId> Facts::first_without_status(const Nodes& nodes) cons
 }
 
 std::string subject(const scenario::Target& target, const BoundCondition& bound) {
-  const std::string word = describe(target);
+  std::string word = describe(target);
   const auto resolved = bound.nodes.find(&target);
   if (resolved == bound.nodes.end() || resolved->second.empty() ||
       target.kind == scenario::Target::Kind::nodes) {

@@ -10,7 +10,7 @@ namespace {
 // "at least 1s and at most 2s"
 template <class Period>
 std::string period_text(const Period& c) {
-  const std::string least = "at least " + scenario::duration_text(c.at_least);
+  std::string least = "at least " + scenario::duration_text(c.at_least);
   if (!c.at_most) return least;
   const std::string most = "at most " + scenario::duration_text(*c.at_most);
   return c.at_least == raft::Duration{} ? most : fmt::format("{} and {}", least, most);

@@ -182,7 +182,7 @@ class RunningFault final : public RunningStep {
     std::visit([&](const auto& fault) { start(fault, resolved, context); }, step_.fault);
   }
 
-  void met_nobody(std::string text, std::string observed) {
+  void met_nobody(std::string text, const std::string& observed) {
     if (step_.may_not_match) return;
     outcome = impossible(std::move(text), observed + "; `may_not_match: true` allows this");
   }

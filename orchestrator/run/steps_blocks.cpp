@@ -8,6 +8,7 @@
 #include "orchestrator/run/describe.h"
 #include "orchestrator/run/election_time.h"
 #include "orchestrator/run/running_step.h"
+#include "raft/assert.h"
 
 namespace run {
 namespace {
@@ -329,6 +330,7 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
   std::uint64_t total = 0;
   for (const scenario::Step& step : steps)
     total += step.weight.value_or(1);
+  RAFT_ASSERT(total > 0);
   std::uint64_t draw = context.random().below(total);
   std::size_t chosen = 0;
   while (draw >= steps[chosen].weight.value_or(1))

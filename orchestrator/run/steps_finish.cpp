@@ -173,6 +173,8 @@ class RunningFinish final : public RunningStep {
   bool probe(RunContext& context) {
     probe_.wake(context);
     if (!sees_entries_ && probe_.ok()) return true;
+    if (probe_.ok() && probe_.ok()->term == raft::Term{})
+      no_probe_ = "the kind answers clients, but reports no term";
     if (probe_.ok() && probe_.ok()->term > probed_) {
       probed_ = probe_.ok()->term;
       probe_index_ = probe_.ok()->log_index.value_or(raft::Index{});
@@ -241,7 +243,7 @@ class RunningFinish final : public RunningStep {
 
   bool not_converged(RunContext& context) {
     give_up(context);
-    NotConverged end{phase_ == Phase::probing   ? "the probe was not committed"
+    NotConverged end{phase_ == Phase::probing   ? no_probe_
                      : phase_ == Phase::reading ? "not every key could be read"
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
@@ -269,6 +271,7 @@ class RunningFinish final : public RunningStep {
   raft::Time clients_until_{};
   raft::Time deadline_{};  // covers the probe and convergence
   Caller probe_;
+  std::string no_probe_ = "the probe was not committed";
   Caller reader_;
   bool sees_entries_;
   bool sees_store_;

@@ -138,6 +138,8 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   node::Operation operation{
       .kind = draw_kind(), .key = keys_[state.key], .value = {}, .expected = {}};
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
+  if (operation.kind == node::OpKind::cas && state.unknown_keys.contains(state.key))
+    operation.kind = node::OpKind::put;
   if (operation.kind == node::OpKind::append) {
     operation.value = padded(id, spec_.value_bytes > 0 ? spec_.value_bytes - 1 : 0) + ' ';
     std::size_t& appended = appended_[state.key];
@@ -166,6 +168,7 @@ void Workload::on_operation_end(ClientState& state, const evidence::Operation& e
       break;
     case evidence::Operation::Phase::fail:
       ++counts_.fail;
+      if (end.error == node::ClientError::mismatch) state.unknown_keys.insert(state.key);
       return;
     default:
       ++counts_.info;
@@ -176,6 +179,7 @@ void Workload::on_operation_end(ClientState& state, const evidence::Operation& e
   const bool stored =
       operation.kind == node::OpKind::put || (operation.kind == node::OpKind::cas && end.swapped);
   state.last_seen[state.key] = stored ? operation.value : end.value;
+  if (stored || !end.value.empty()) state.unknown_keys.erase(state.key);
 }
 
 void Workload::schedule(std::size_t index) {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <queue>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -70,6 +71,9 @@ class Workload {
     std::size_t key = 0;                // of the open operation; its position in keys_
     // By key; only of keys that the client has used. A thousand clients may share a million keys.
     std::unordered_map<std::size_t, std::string> last_seen;
+    // lin-kv refuses a cas without telling the value, and always if the key is absent. The next cas
+    // on such a key would fail too, so the client sends a put instead.
+    std::set<std::size_t> unknown_keys;
   };
   struct Wake {
     raft::Time at;

@@ -72,7 +72,8 @@ void kind_fields(Form& f, NodeKind& k) {
   }
   k.sessions = k.has_store();
   f.optional("sessions", flag(k.sessions));
-  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms"};
+  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
+                                         "duplicates"};
   if (k.speaks != "maelstrom") servable.insert(servable.end(), {"members", "transfer"});
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);

@@ -45,7 +45,16 @@ const std::vector<KindNeed>& kind_needs() {
         "type=transfer", "type=refused", "entries"}},
       {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
        "is a program with its own clock",
-       {"fault=clock", "fault=freeze_timers", "elect"}},
+       {"fault=clock", "fault=freeze_timers"}},
+      {[](const NodeKind& k) { return k.speaks != "maelstrom" && lists(k.serves, "elect"); },
+       "may not vote while its timers are frozen",
+       {"elect"}},
+      {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
+       "speaks lin-kv, whose values are integers",
+       {"value_size"}},
+      {[](const NodeKind& k) { return k.sessions || lists(k.serves, "duplicates"); },
+       "has no sessions, so it would execute a forwarded request twice",
+       {"fault=duplicate"}},
       {[](const NodeKind& k) { return k.speaks != "maelstrom"; },
        "speaks lin-kv, where a failed cas returns no value",
        {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
@@ -86,6 +95,7 @@ const std::vector<KindNeed>& kind_needs() {
 // `above` is the key of the nearest map around the node.
 bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
   if (above == "mix") return node.text != "0" && word == "mix." + node.key;
+  if (node.key == "value_size" && node.text == "0") return false;
   if (word == node.key || word == above + '.' + node.key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
   if (node.key == "name" || node.key == "key" || node.key == "value") return false;  // free text

@@ -41,9 +41,21 @@ class Simulated(Case):
                              ("squall_kind_table=other", "does not export squall_kind_table"),
                              ("ON_REQUEST=host->send(host,&(squall_message){9})", "message to n9"),
                              ("ON_REQUEST=host->truncate(host,7)", "the log ends at 0"),
+                             ("ON_LOAD=abort()", "cannot load .* SIGABRT"),
+                             ("ON_LOAD=exit(0)", r"called exit\(\) in dlopen"),
+                             ("ON_REQUEST=_exit(0)", "code 0"),
                              ("ON_REQUEST=exit(0)", r"called exit\(\) in request")]:
             self.play(HARNESS_ERROR, self.single(macro), says=words)
         self.play(HARNESS_ERROR, self.kind(speaks="log", library="none.so"), says="does not exist")
+
+    def test_no_node_enters_a_library_after_its_crash(self):
+        self.play(FAIL, self.single("ON_REQUEST=static int broken;if(broken++)_exit(4);abort()"),
+                  "sleep: 300ms", "workload: {rate: 0, clients: 50}")
+
+    def test_a_forked_child_ends_at_once(self):
+        self.play(PASS, self.single('ON_REQUEST=if(!fork())_exit(!puts("child")||fflush(0))'))
+        self.assertNotIn("child", self.squall(PASS, "run", *self.flags, "s.yaml") + "".join(
+            file.read_text() for file in self.folder.glob("runs/latest/nodes/*.stderr")))
 
     def test_a_mixed_cluster_conforms_step_by_step(self):
         self.play(PASS, "squall-node", "transfer: n3, sleep: 200ms, transfer: n1, sleep: 200ms",
@@ -54,10 +66,15 @@ class Simulated(Case):
 class OnProcesses(Simulated):
     flags = []
 
-    def test_an_endless_loop_fails_no_crash(self):
-        self.squall(FAIL, "run", "--simulate",
-                    self.scenario(self.single("ON_REQUEST=for(;;)"), cluster="nodes: 1"),
-                    says=r"does not return from request\(\)")
+    def test_a_call_that_loops_or_blocks_fails_no_crash(self):
+        for fault in "for(;;)", "for(;;)pause()":
+            self.squall(FAIL, "run", "--simulate",
+                        self.scenario(self.single("ON_REQUEST=" + fault)),
+                        says=r"does not return from request\(\)")
+
+    def test_a_double_free_fails_no_crash(self):
+        self.play(FAIL, self.single("ON_REQUEST=void*p=malloc(9000);free(p);free(p)"))
+        self.assertRegex(self.checks("fail")["no_crash"], r"in request\(\)")
 
 
 class WrongServers(Case):
@@ -78,6 +95,7 @@ class WrongServers(Case):
     def test_a_kind_that_answers_nothing_is_not_live(self):
         self.play(FAIL, self.single("ON_REQUEST=return"), "sleep: 10s")
         self.assertEqual({"liveness", "convergence", "expectations"}, set(self.checks("fail")))
+        self.assertNotIn("linearizable", self.checks("pass"))
 
     def test_a_kind_with_its_own_clock_is_named(self):
         self.squall(PASS, "kinds", "--verify", self.single())

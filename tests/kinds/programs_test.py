@@ -5,7 +5,7 @@ import select
 import subprocess
 import sys
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, Case
+from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, Case
 
 INIT_OK = """read l; echo '{"dest":"c0","body":{"type":"init_ok"}}'; """
 SINGLE = f"exec {sys.executable} {HERE}/single.py"
@@ -22,6 +22,22 @@ class Contract(Case):
         self.squall(PASS, "check", "--deep")
         self.squall(PASS, "logs")
         self.squall(PASS, "report")
+
+    def test_a_cas_must_succeed_if_it_finds_its_value(self):
+        load = "sleep: 1s", "workload: {type: cas, clients: 1, keys: 1}"
+        self.squall(PASS, "run", self.scenario(self.shell(SINGLE), *load))
+        self.assertIn('"swapped":true', (self.folder / "runs/latest/history.jsonl").read_text())
+        self.write("refuses.py", (HERE / "single.py").read_text().replace('op["from"]', "None"))
+        kind = self.shell(f"exec {sys.executable} {self.folder}/refuses.py")
+        self.squall(FAIL, "run", self.scenario(kind, *load))
+        self.assertIn("linearizable", self.checks("fail"))
+
+    def test_a_plain_node_gets_neither_strings_nor_copies(self):
+        kind = self.shell(SINGLE)
+        self.squall(USAGE, "run", self.scenario(kind, rest="workload: {value_size: 600}"),
+                    says="values are integers")
+        self.squall(USAGE, "run", self.scenario(kind, "{fault: duplicate, percent: 50}"),
+                    says="forwarded request twice")
 
     def test_a_node_without_a_store_never_passes(self):
         for script in f"exec {HERE}/echo.sh", INIT_OK + "exec tail -f /dev/null":

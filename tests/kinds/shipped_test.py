@@ -2,9 +2,10 @@
 """The shipped kinds and the reference node, with the findings of docs/other-rafts.md."""
 import importlib.util
 import pathlib
+import re
 import unittest
 
-from kit import FAIL, HERE, PASS, ROOT, SQUALL, Case
+from kit import FAIL, HERE, PASS, ROOT, SQUALL, USAGE, Case
 
 SCENARIOS = ROOT / "scenarios"
 LAB = SCENARIOS / "lab"
@@ -19,6 +20,11 @@ class OwnRaft(Case):
         self.squall(PASS, "run", "--simulate", "--kind", "squall-raft", *suites)
         self.assertIn("conformance", self.checks("pass"))
         self.squall(PASS, *SOAK, "squall-raft", "--seeds", 20)
+
+    def test_a_read_is_no_transition(self):
+        self.squall(PASS, *SOAK, "squall-raft", "--seeds", "156..156")
+        self.squall(PASS, *SOAK, "squall-raft", "--seeds", "32022..32022",
+                    SCENARIOS / "soak/brutal.yaml")
 
     def test_the_shipped_libraries_are_deterministic(self):
         self.squall(PASS, "kinds", "--verify", says="squall-raft: two runs")
@@ -35,6 +41,19 @@ class Libraft(Case):
                     SCENARIOS / "transfer", LAB / "snapshot_init.yaml",
                     LAB / "snapshot_install.yaml", SCENARIOS / "membership/remove_the_leader.yaml",
                     says="skipped .*remove_the_leader")
+
+    def test_the_example_of_the_guide_runs(self):
+        guide = (ROOT / "docs/bring-your-own-raft.md").read_text()
+        self.write("mine.yaml", re.search(r"name: mine\nspeaks: log[^`]*", guide)[0])
+        (self.folder / "mine.so").symlink_to(ADAPTER)
+        self.squall(PASS, "run", "--simulate", "--kind", "mine.yaml", LAB / "re_election.yaml")
+
+    def test_a_sole_voter_may_keep_its_term(self):
+        self.squall(PASS, *SOAK, "libraft", "--nodes", 1, "--seeds", 15)
+
+    def test_elect_does_not_apply(self):
+        self.squall(USAGE, "run", "--simulate", self.scenario("libraft", "elect: n1, elect: n2"),
+                    says="timers are frozen")
 
     def test_soak_finds_figure_8(self):
         self.squall(FAIL, *SOAK, "libraft", "--seeds", 50, "--checks", "commit_safety",

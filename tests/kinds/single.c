@@ -6,11 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "squall_kind.h"
 
 #ifndef ON_REQUEST
 #define ON_REQUEST
+#endif
+#ifndef ON_LOAD
+#define ON_LOAD
 #endif
 #ifndef AFTER_WRITE
 #define AFTER_WRITE host->barrier(host)
@@ -18,6 +22,10 @@
 #ifndef VERSION
 #define VERSION SQUALL_KIND_VERSION
 #endif
+
+__attribute__((constructor)) static void load(void) {
+  ON_LOAD;
+}
 
 typedef struct pair {
   char *key, *value;

@@ -5,7 +5,7 @@
 
 #include <csignal>
 
-namespace evidence {
+namespace proxy {
 
 // Blocks all signals while it exists. A thread that starts meanwhile keeps them blocked.
 class BlockedSignals {
@@ -23,4 +23,4 @@ class BlockedSignals {
   sigset_t before_{};
 };
 
-}  // namespace evidence
+}  // namespace proxy
