@@ -224,8 +224,14 @@ void add_soak(CLI::App& app, Command& chosen) {
   const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
     return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
   };
-  const CLI::callback_t seeds = [o](const auto& text) { return parse_seeds(text[0], *o); };
-  const CLI::callback_t shard = [o](const auto& text) { return parse_shard(text[0], *o); };
+  const CLI::callback_t seeds = [o](const auto& text) {
+    if (parse_seeds(text[0], *o)) return true;
+    throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
+  };
+  const CLI::callback_t shard = [o](const auto& text) {
+    if (parse_shard(text[0], *o)) return true;
+    throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
+  };
   search::Limits& only = o->limits;
   add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)");
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(kSeed);

@@ -12,8 +12,11 @@ namespace commands {
 namespace {
 
 squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) {
+  const auto rate = search::find_rate(text_of_file(options.file).value_or(""));
   if (options.failed.empty()) {
-    const auto rate = search::find_rate(text_of_file(options.file).value_or(""));
+    // A simulated scenario fails at least with its own seed.
+    if (rate && !rate->simulated && rate->failed == 0)
+      return squall::Error{"the scenario did not fail on processes, so a pass would prove nothing"};
     if (rate && (rate->simulated || !options.simulate)) return *rate;
     return squall::Error{"the file does not say how often it failed: give --failed K/N"};
   }
@@ -24,7 +27,7 @@ squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) 
       *runs > 1'000'000) {
     return squall::Error{"--failed takes K/N with 1 <= K <= N <= 1000000, such as 3/20"};
   }
-  return search::Rate{*failed, *runs, options.simulate};
+  return search::Rate{*failed, *runs, options.simulate || (rate && rate->simulated)};
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall confirm`: after a fix, runs a scenario that used to fail so often that it would have
-// failed again, with a chance of 99%, if the bug were still there.
+// `squall confirm`: repeats a scenario after a fix. It runs enough seeds to catch the old bug with
+// a chance of 99%.
 #pragma once
 
 #include "orchestrator/commands/shrink.h"
@@ -10,7 +10,7 @@ namespace commands {
 struct ConfirmOptions : SearchOptions {
   std::filesystem::path file;
   // How often it failed before the fix: "3/20". If empty, the comment that `squall shrink` wrote
-  // into the file gives the rate and the cluster.
+  // into the file says so. That comment also says whether the runs were simulated.
   std::string failed;
 };
 

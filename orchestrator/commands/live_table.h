@@ -33,7 +33,7 @@ class LiveTable {
  private:
   struct Row {
     std::string scenario;
-    RunProgress* progress;
+    RunProgress* progress = nullptr;
   };
   std::string pop_eraser();
 

@@ -40,9 +40,13 @@ squall::Result<Shards> read_shards(const std::set<std::string>& files) {
     if (!campaign)
       return squall::Error{fmt::format("{} is no campaign: {}", file, campaign.error())};
     const search::Campaign& other = shards.empty() ? *campaign : shards.begin()->second;
-    if (other.id != campaign->id || other.shard.count != campaign->shard.count) {
+    if (other.id != campaign->id) {
       return squall::Error{
           fmt::format("{} and {} differ in grammar, options or commit", *files.begin(), file)};
+    }
+    if (other.shard.count != campaign->shard.count || other.planned != campaign->planned) {
+      return squall::Error{
+          fmt::format("{} and {} differ in the number of shards or seeds", *files.begin(), file)};
     }
     if (!shards.emplace(campaign->shard.index, *campaign).second) {
       return squall::Error{fmt::format("{} repeats shard {}", file, campaign->shard.index)};

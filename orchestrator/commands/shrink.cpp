@@ -215,10 +215,15 @@ class Investigation {
     std::vector<std::string> comments;
     for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
       comments.push_back(story->comment_on(step));
-    const std::string heading = fmt::format(
+    std::string heading = fmt::format(
         "Breaks the check {} at commit {}.\nWith {} it {}.", failure_.check, options_.commit,
         rate.simulated == options_.simulate ? "other seeds" : "its seed", search::rate_text(rate));
-    const std::string text = search::commented_yaml(shrinker.tree(), heading, comments);
+    if (failure_.check == "expectations") {
+      heading +=
+          "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
+          "the expectation.";
+    }
+    std::string text = search::commented_yaml(shrinker.tree(), heading, comments);
     evidence::write_file(file, text);
     status_.erase();
     return text;
@@ -226,7 +231,7 @@ class Investigation {
 
   void show_no_return(const scenario::Scenario& scenario, const search::Story& story) {
     std::string table =
-        fmt::format("\nOf {} futures that branch off the failing run, so many fail:\n", kFutures);
+        fmt::format("\nsquall continued the run {} times from each moment. Failures:\n", kFutures);
     std::string certain;
     for (const scenario::Duration at : story.fork_times()) {
       const search::Rate rate =
@@ -374,9 +379,10 @@ int investigate(const scenario::Scenario& scenario, const search::Trial& failure
   return 0;
 }
 
-int shrink(const ShrinkOptions& options) {
+int shrink(ShrinkOptions options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
   std::filesystem::path file = options.path;
+  if (const auto result = report::read_result(file)) options.simulate |= result->simulated;
   // The new run moves the link `latest`.
   if (std::filesystem::is_directory(file))
     file = evidence::RunFolder{std::filesystem::proximate(file)}.scenario();

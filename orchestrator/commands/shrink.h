@@ -44,6 +44,6 @@ struct ShrinkOptions : SearchOptions {
 };
 
 // Returns the exit code: that of a failure, or of an unknown verdict if no run fails.
-int shrink(const ShrinkOptions& options);
+int shrink(ShrinkOptions options);
 
 }  // namespace commands

@@ -11,9 +11,11 @@
 #include "orchestrator/commands/run_again.h"
 #include "orchestrator/commands/soak_text.h"
 #include "orchestrator/commands/trials.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/printable.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/search/failure.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {
@@ -46,6 +48,10 @@ std::string campaign_id(const SoakOptions& options, const search::Grammar& gramm
   return fmt::format("{:08x}", raft::mix(hash) >> 32);
 }
 
+std::string grammar_source(const SoakOptions& options) {
+  return options.grammar.empty() ? "squall soak" : options.grammar;
+}
+
 class Soak {
  public:
   Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
@@ -58,6 +64,11 @@ class Soak {
 
   int run_all() {
     if (options_.resume && !resume()) return kUsage;
+    if (!options_.resume) set_failures_aside();
+    campaign_.planned = options_.seeds.value_or(0);
+    // A wrong path must not cost the verdict of a long soak.
+    if (!options_.coverage.empty())
+      evidence::write_file(options_.coverage, search::coverage_json(campaign_));
     console_.prose(report::indented(
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
                     options_.simulate ? "simulated" : "on processes"),
@@ -81,7 +92,9 @@ class Soak {
     const int verdict = summarize(campaign_, options_.coverage, console_);
     if (exit_code_ >= kSignalled && !campaign_.finished)
       console_.prose("Interrupted. The same command with --resume goes on.\n");
-    return worse(exit_code_, verdict);
+    if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
+    const int code = worse(exit_code_, verdict);
+    return has_mistake_ && (code == kPass || code == kUnknown) ? kUsage : code;
   }
 
  private:
@@ -107,17 +120,46 @@ class Soak {
     campaign_.finished = false;
     began_ -= std::chrono::duration_cast<raft::Duration>(
         std::chrono::duration<double>(campaign_.seconds));
-    console_.warn(fmt::format("Resuming after {} seeds. They count towards --seeds and --for.",
-                              campaign_.seeds));
+    console_.warn(fmt::format("Resuming after {}. --seeds and --for include that work.",
+                              evidence::count(campaign_.seeds, "seed")));
+    for (const search::Group& group : campaign_.groups)
+      resume_shrinking(group);
     return true;
   }
 
-  // A kill leaves the file of a second before. One seed alone repeats a failure, and must not
-  // replace the campaign that found it.
+  void resume_shrinking(const search::Group& group) {
+    if (group.verdict != "fail" || !may_shrink(group.folder)) return;
+    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
+    search::Trial trial;
+    trial.check = group.check;
+    trial.folder = group.folder;
+    trial.signatures = {group.signature};
+    if (const auto scenario =
+            read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_))
+      to_shrink_.emplace_back(*scenario, trial);
+  }
+
+  bool may_shrink(const std::string& folder) const {
+    return !options_.no_shrink && !folder.empty() && to_shrink_.size() < kGroupsShrunk;
+  }
+
+  // A soak of one seed repeats a failure. It must not overwrite the campaign that found it.
+  bool is_saved() const { return options_.seeds != 1 || options_.shard.count > 1; }
+
+  void set_failures_aside() {
+    const auto earlier = search::campaign_from(text_of_file(file()).value_or(""));
+    if (!is_saved() || !earlier || earlier->count("fail") == 0) return;
+    std::error_code error;
+    std::filesystem::rename(file(), file().string() + ".old", error);
+    if (!error)
+      console_.warn(fmt::format("An earlier soak failed; its file is now {}.old", file().string()));
+  }
+
+  // A kill loses about one second of work.
   void save() {
     saved_at_ = proxy::monotonic_now();
     campaign_.seconds = elapsed();
-    if (options_.seeds == 1 && options_.shard.count == 1) return;
+    if (!is_saved()) return;
     try {
       std::filesystem::create_directories(options_.out);
       evidence::write_file(file().string() + ".new", search::to_json(campaign_));
@@ -172,7 +214,15 @@ class Soak {
     lineage.push_back(seed);
     if (options_.guided) lineage = campaign_.guide(place, seed);
     lineages_[place] = lineage;
-    return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage))};
+    try {
+      return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage))};
+    } catch (const search::GrammarError& error) {
+      if (place == 0) throw;
+      status_.erase();
+      console_.warn(fmt::format("{} (seed {})", error.text(grammar_source(options_)), seed));
+      has_mistake_ = true;
+      return std::nullopt;  // the earlier seeds keep their verdicts
+    }
   }
 
   // Returns false if the soak ends with this run.
@@ -209,9 +259,9 @@ class Soak {
                                      fmt::format("\nseed {} fails\n", lineage.back())));
     console_.prose(failure_text(trial, options_));
     console_.prose(run_again_text(options_.simulate, group.run_again, options_.commit));
-    if (!options_.no_shrink && !trial.folder.empty() && to_shrink_.size() < kGroupsShrunk) {
-      to_shrink_.emplace_back(scenario_of(lineage), trial);
-    }
+    if (may_shrink(trial.folder)) to_shrink_.emplace_back(scenario_of(lineage), trial);
+    if (!options_.no_shrink && options_.keep == Keep::never)
+      console_.prose("With --keep never, squall does not shrink.\n");
   }
 
   const SoakOptions& options_;
@@ -228,7 +278,8 @@ class Soak {
   std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
   std::string last_kept_;
   std::string last_violation_ = "none";
-  bool used_up_ = false;  // the seeds or the time
+  bool used_up_ = false;      // the seeds or the time
+  bool has_mistake_ = false;  // a seed has drawn an invalid scenario
   bool warned_ = false;
   int exit_code_ = kPass;  // apart from the verdicts
 };
@@ -256,9 +307,11 @@ int soak(const SoakOptions& options) {
                  : search::read_grammar(scenario::parse_yaml_file(options.grammar));
     if (!built_in) search::check_grammar(grammar, 4);
     check_fault_words(grammar, options.limits.faults);
+    if (!options.limits.faults.empty() && !search::draws_faults(grammar, options.limits))
+      throw search::GrammarError({}, "none of these faults applies to this cluster");
     return Soak(options, grammar, console).run_all();
   } catch (const search::GrammarError& error) {
-    console.warn(error.text(built_in ? "squall soak" : options.grammar));
+    console.warn(error.text(grammar_source(options)));
     return kUsage;
   }
 }

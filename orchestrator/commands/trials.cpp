@@ -216,12 +216,12 @@ int run_trials(const TrialSeries& series) {
     unreported.erase(unreported.begin(), unreported.lower_bound(reported));
     if (wanted && series.progress) series.progress(sum_of(unreported));
   }
-  if (workers.signal() != 0) return workers.signal();  // an unreported trial may have failed
   for (const auto& [place, trial] : finished) {
+    if (workers.signal() != 0 && trial.verdict != "interrupted") continue;  // it may have failed
     std::error_code ignored;
     std::filesystem::remove_all(trial.folder, ignored);
   }
-  return 0;
+  return workers.signal();
 }
 
 unsigned jobs_for(std::optional<unsigned> jobs, bool simulate) {

@@ -23,7 +23,7 @@ struct TrialProgress {
 
 struct TrialSeries {
   unsigned jobs = 1;
-  // At most so many trials have started and are not reported yet.
+  // The limit on trials that have started but are not yet reported.
   std::uint64_t window = 1024;
   // The trial at this place, from 0; nullopt after the last.
   std::function<std::optional<TrialRequest>(std::uint64_t place)> request{};

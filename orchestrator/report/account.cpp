@@ -98,7 +98,7 @@ std::string capped(const std::string& text, std::size_t most) {
 // A message begins with the name of its rule and ends with the node's deed, so a long one loses its
 // middle.
 std::string abridged(const std::string& message, std::size_t most) {
-  const std::string text = indented(message, kNameColumn);
+  std::string text = indented(message, kNameColumn);
   if (lines_in(text) <= most) return text;
   std::size_t end = 0;
   for (std::size_t left = lines_in(text); left + 2 > most; --left)
@@ -109,7 +109,7 @@ std::string abridged(const std::string& message, std::size_t most) {
 // The wrong lines, and their neighbours if there is room for them.
 std::string excerpt_in(std::size_t room, const CheckResult& check,
                        const std::filesystem::path& folder) {
-  const std::string text = Excerpts(folder, {.before = 2, .after = 1}).text_for(check);
+  std::string text = Excerpts(folder, {.before = 2, .after = 1}).text_for(check);
   if (lines_in(text) <= room) return text;
   return capped(Excerpts(folder, {.before = 0, .after = 0}).text_for(check), room);
 }
@@ -213,7 +213,8 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
 
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder) {
   const std::vector<Problem> found = problems(result, folder);
-  if (result.verdict == Verdict::pass || found.empty()) return {};
+  if (result.verdict == Verdict::pass) return {};
+  if (found.empty()) return {"checks", "checks: none of the chosen checks applies", {}};
   const CheckResult& first = *found.front().check;
   std::string line = first.message;
   constexpr std::string_view kObserved = ". Observed";

@@ -89,7 +89,7 @@ std::size_t bytes_within(std::string_view text, std::size_t width) {
 
 // Two dots replace the middle.
 std::string brief(std::string_view text, std::size_t most) {
-  const std::string shown = printable(text);
+  std::string shown = printable(text);
   const std::size_t columns = columns_of(shown);
   if (columns <= most) return shown;
   const std::size_t tail = (most - 1) / 2;

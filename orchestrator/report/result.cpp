@@ -63,7 +63,7 @@ std::string text_of_result(const std::filesystem::path& folder) {
 std::string deciding_check(json::JsonValue list) {
   std::string unknown;
   for (json::JsonValue check = list.first(); check; check = check.next()) {
-    const std::string name(check.field("name").text().value_or(""));
+    std::string name(check.field("name").text().value_or(""));
     const auto verdict = check.field("verdict").text().value_or("");
     if (verdict == checks::name_of(Verdict::fail)) return name;
     if (verdict == checks::name_of(Verdict::unknown) && unknown.empty()) unknown = name;
@@ -145,6 +145,7 @@ std::optional<ResultSummary> read_result(const std::filesystem::path& folder) {
     summary.harness_error = true;
     return summary;
   }
+  summary.simulated = record.root().field("cluster").text() == "simulated";
   summary.check = deciding_check(f.array("checks"));
   evidence::Fields numbers = f.nested("numbers");
   summary.seconds = numbers.real("seconds");

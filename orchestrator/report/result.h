@@ -29,6 +29,7 @@ struct ResultSummary {
   double seconds = 0;
   std::string check;  // the first check that failed, else the first unknown one; empty after a pass
   bool harness_error = false;  // the environment failed, and nothing was judged
+  bool simulated = false;
 };
 // Empty if the folder has no readable result.json: the run has not finished, or was cut short.
 std::optional<ResultSummary> read_result(const std::filesystem::path& folder);

@@ -141,7 +141,7 @@ struct NodeSentence {
   }
   std::string operator()(const evidence::Applied& e) const {
     const evidence::AppliedEntry& first = e.entries.front();
-    const std::string text =
+    std::string text =
         fmt::format("applies {}", entries(first.entry.index, e.entries.back().entry.index));
     if (e.entries.size() > 1) return text;
     return fmt::format(

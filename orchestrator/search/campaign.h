@@ -54,16 +54,17 @@ struct Shard {
 };
 
 struct Campaign {
-  // A guided seed varies only scenarios that ran at least so many seeds earlier. Up to this number
-  // of jobs can then run without changing any scenario.
+  // A guided seed ignores the last kLag results, so the number of jobs does not change its
+  // scenario.
   static constexpr std::uint64_t kLag = 16;
 
   std::string id;      // equal for the shards of one campaign
   std::string commit;  // of the squall that ran it
   Shard shard;
-  bool finished = false;    // it ran out of seeds or time
-  std::uint64_t seeds = 0;  // that ran, without gaps
-  double seconds = 0;       // of wall time
+  std::uint64_t planned = 0;  // --seeds, for all shards together; 0 without it
+  bool finished = false;      // it ran out of seeds or time
+  std::uint64_t seeds = 0;    // that ran, without gaps
+  double seconds = 0;         // of wall time
   Activity activity;
   std::vector<Group> groups;
   std::map<std::string, std::uint64_t> coverage;  // how many seeds reached each point

@@ -26,7 +26,7 @@ template <class Io>
 void list_fields(Io& io, Campaign& c) {
   io("campaign", c.id)("commit", c.commit)("shard", c.shard.index)("shards", c.shard.count);
   io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
-  io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus);
+  io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
 }
 
 struct FieldWriter {
@@ -40,10 +40,11 @@ struct FieldWriter {
   template <class T>
   FieldWriter& operator()(std::string_view name, const std::vector<T>& values) {
     line.begin_array(name);
-    for (T value : values) {
+    for (const T& value : values) {
       if constexpr (std::is_same_v<T, Group>) {
         line.begin_object();
-        list_fields(*this, value);
+        Group group = value;
+        list_fields(*this, group);
         line.end_object();
       } else {
         line.element(value);
@@ -162,6 +163,13 @@ squall::Result<Campaign> campaign_from(std::string_view json) {
   const Shard& shard = campaign->shard;
   if (shard.index < 1 || shard.index > shard.count || shard.count > Shard::kMost)
     return squall::Error{"its shard is impossible"};
+  std::uint64_t left = campaign->seeds;
+  for (const Group& group : campaign->groups) {
+    if ((group.verdict != "fail" && group.verdict != "unknown") || group.count == 0 ||
+        group.count > left)
+      return squall::Error{"its groups are impossible"};
+    left -= group.count;
+  }
   return campaign;
 }
 

@@ -42,6 +42,9 @@ void Drawer::let(const Tree& map) {
 }
 
 Tree Drawer::draw(const Tree& pattern) {
+  constexpr std::size_t kMostValues = 200'000;
+  if (++drawn_ > kMostValues)
+    throw GrammarError(pattern.at, "the rules expand to more than 200,000 values");
   if (is_list(pattern)) return draw_list(pattern);
   if (!is_map(pattern)) return pattern.quoted ? pattern : draw_scalar(pattern);
   if (pattern.find("one_of")) return draw_choice(pattern);

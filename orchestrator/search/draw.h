@@ -44,6 +44,7 @@ class Drawer {
   raft::Random random_;
   Tree variables_{.kind = Tree::Kind::map};
   std::uint64_t nodes_ = 1;
+  std::size_t drawn_ = 0;  // values so far
   std::size_t depth_ = 0;  // of rules that are being drawn
 };
 

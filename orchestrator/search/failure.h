@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// When two failures count as the same, and how many clean runs show that one is gone.
+// Compares failures, and computes how many clean runs confirm a fix.
 #pragma once
 
 #include <cstdint>

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/draw.h"
 
@@ -95,7 +96,9 @@ bool ends_processes(const Tree& step) {
 bool ends_few(const Tree& tree, Words& few) {
   if (tree.key == "as") few.insert(tree.text);
   if (tree.find("when") && !ends_few(*tree.find("when"), few)) return false;
-  const std::string target = text_at(tree, tree.find("isolate") ? "isolate" : "target");
+  const Tree* named = tree.find(tree.find("isolate") ? "isolate" : "target");
+  if (named && is_list(*named) && named->children.size() == 1) named = &named->children.front();
+  const std::string target = named ? named->text : "";
   const bool is_node = target.starts_with('n') && number_from(target.substr(1));
   const bool small = is_node || few.contains(target.substr(0, target.find('+')));
   if (tree.find("id") && small) few.insert(text_at(tree, "id"));
@@ -294,6 +297,14 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   Tree root = Generator(grammar, limits, plan_of(grammar, lineage)).draw(lineage.back());
   // The grammar was written for other nodes than these, so a refusal is no mistake in it.
   const bool adapts = entry(root, "cluster").find("kind") || !limits.nodes.empty();
+  // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
+  if (adapts && limits.nodes.empty() && limits.kind.empty()) {
+    const scenario::ReadResult whole = scenario::read_scenario_tree(root, grammar.name);
+    if (const auto* errors = std::get_if<scenario::Errors>(&whole)) {
+      for (const scenario::Error& error : *errors)
+        if (!scenario::is_about_kinds({error})) throw GrammarError(error.at, error.message);
+    }
+  }
   while (adapts && drop_refused(root)) {
   }
   scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
@@ -328,6 +339,19 @@ std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
   } catch (const GrammarError& error) {
     return scenario::Error{file, std::max(error.at(), {1, 1}), error.what()};
   }
+}
+
+bool draws_faults(const Grammar& grammar, const Limits& limits) {
+  constexpr std::uint64_t kSample = 50;
+  for (std::uint64_t seed = 1; seed <= kSample; ++seed) {
+    Tree root = Generator(grammar, limits, plan_of(grammar, {seed})).draw(seed);
+    while (drop_refused(root)) {
+    }
+    Words faults;
+    collect_faults(entry(root, "steps"), faults);
+    if (!faults.empty()) return true;
+  }
+  return false;
 }
 
 std::vector<std::string> fault_words(const Grammar& grammar) {

@@ -43,4 +43,7 @@ std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
 // The words that Limits::faults may have for this grammar, sorted.
 std::vector<std::string> fault_words(const Grammar& grammar);
 
+// Whether any fault remains in a sample of scenarios, within the limits and on their kind.
+bool draws_faults(const Grammar& grammar, const Limits& limits);
+
 }  // namespace search

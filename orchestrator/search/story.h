@@ -14,7 +14,7 @@
 
 namespace search {
 
-// The scenario with its outermost steps named "#0", "#1" and so on, by which a Story knows them.
+// Names the top-level steps "#0", "#1" and so on. Story finds them by these names.
 // Names do not change a run.
 scenario::Scenario with_numbered_steps(scenario::Scenario scenario);
 
@@ -38,7 +38,7 @@ class Story : public evidence::Observer {
   // The events from the start of this step to that of the next, as sentences.
   std::string comment_on(std::size_t step) const;
 
-  // Steps without chance that lose, hold or copy the messages that the fault of this step did. Each
+  // Returns deterministic steps that affect the same messages as this step's fault. Each
   // names a link, a type, and places in the order of these messages. If `exact` is false, one step
   // covers all messages of a link and type from the first affected one to the last.
   std::vector<Tree> named_messages(std::size_t step, bool exact) const;

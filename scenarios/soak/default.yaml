@@ -154,7 +154,7 @@ between:
     - {weight: 4, value: {sleep: 1T..3T}}
     - [{sleep: 1T..2T}, {heal: all}, {restart: all}, {sleep: 1T..3T}]
 
-# A degraded quorum is left in peace for as long as the check `liveness` needs. All nodes become
+# A degraded quorum is left in peace so that the check `liveness` can judge it. All nodes become
 # members first, because a removed node may disturb the others.
 last:
   - heal: all

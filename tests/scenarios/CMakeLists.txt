@@ -52,10 +52,15 @@ endforeach()
 scenario_test(soak.processes suite PROCESSES COMMAND soak --seed 1 --seeds 3)
 add_test(NAME soak.campaigns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/campaigns.sh $<TARGET_FILE:squall>)
 set_tests_properties(soak.campaigns PROPERTIES LABELS suite TIMEOUT 300)
+add_test(NAME soak.commands COMMAND python3 -B -m unittest soak_test
+  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(soak.commands PROPERTIES LABELS suite TIMEOUT 600
+  ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/kinds")
 if(NOT SQUALL_SANITIZE)
   add_test(NAME soak.classics CONFIGURATIONS all COMMAND
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
-  add_test(NAME soak.long CONFIGURATIONS all COMMAND squall soak --simulate --seeds 1001..2000
-    --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
+  add_test(NAME soak.long CONFIGURATIONS all COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
+    $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long --simulate --jobs 1 --for 1m --seed 1001)
+  scenario_test(soak.c_interface all COMMAND soak --simulate --kind squall-raft --seeds 1000)
   set_tests_properties(soak.classics soak.long PROPERTIES LABELS all TIMEOUT 1800)
 endif()

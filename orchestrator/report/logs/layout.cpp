@@ -56,7 +56,7 @@ std::string Layout::in_row(const LogLine& line) const {
   std::string topic = padded(name_of(line.topic), kTopic);
   std::string out;
   for (const std::string& part : wrapped_lines(line.text, width)) {
-    out += head + coloured(topic + part, line.topic) + '\n';
+    out.append(head).append(coloured(topic + part, line.topic)) += '\n';
     head.assign(kIndent - kTopic, ' ');
     topic.assign(kTopic, ' ');
   }
