@@ -16,6 +16,9 @@ endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-g -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
+if(SQUALL_SANITIZE)  # optimising instrumented code takes longer than the tests gain from it
+  set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-Og -g1")
+endif()
 
 # In a unity build the sources of a library share their anonymous namespaces: give each name in them
 # one meaning per library.

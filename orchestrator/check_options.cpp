@@ -10,37 +10,11 @@
 
 namespace command_line {
 
-void add_check(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::CheckOptions>();
-  CLI::App* check = add_command(app, "check", "check a finished run again, from its folder alone");
-  check->add_option("RUN", options->run, "the run's folder")->capture_default_str();
-  check->add_flag("--deep", options->deep,
-                  "also compare the files on the nodes' disks with their logs");
-  add_no_color(*check, options->no_color);
-  check->add_flag("--json", options->json, "print the result as a line of JSON");
-  auto mapping = std::make_shared<std::string>();
-  check
-      ->add_option("--as", *mapping,
-                   "RUN is another tool's trace: of etcd, or as a YAML file maps it")
-      ->type_name("KIND");
-  check->callback([=, &chosen] {
-    chosen = [=] {
-      return mapping->empty() ? commands::check(*options)
-                              : commands::check_trace(*mapping, *options);
-    };
-  });
-}
+namespace {
 
-void add_check_history(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::CheckHistoryOptions>();
-  CLI::App* check =
-      add_command(app, "check-history", "check any client history for linearizability");
-  check
-      ->add_option(
-          "FILE", options->files,
-          "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; several files make a "
-          "table")
-      ->required();
+// The options that say how to interpret a history.
+void add_history_meaning(CLI::App* check,
+                         const std::shared_ptr<commands::CheckHistoryOptions>& options) {
   const auto set_model = [options](const std::string& text) {
     options->read.model = linearizability::model_from(text);
     if (!options->read.model) {
@@ -91,6 +65,42 @@ void add_check_history(CLI::App& app, Command& chosen) {
           "for list-append: serializable, or strict-serializable, which also respects real time")
       ->type_name("LEVEL")
       ->default_str("strict-serializable");
+}
+
+}  // namespace
+
+void add_check(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::CheckOptions>();
+  CLI::App* check = add_command(app, "check", "check a finished run again, from its folder alone");
+  check->add_option("RUN", options->run, "the run's folder")->capture_default_str();
+  check->add_flag("--deep", options->deep,
+                  "also compare the files on the nodes' disks with their logs");
+  add_no_color(*check, options->no_color);
+  check->add_flag("--json", options->json, "print the result as a line of JSON");
+  auto mapping = std::make_shared<std::string>();
+  check
+      ->add_option("--as", *mapping,
+                   "RUN is another tool's trace: of etcd, or as a YAML file maps it")
+      ->type_name("KIND");
+  check->callback([=, &chosen] {
+    chosen = [=] {
+      return mapping->empty() ? commands::check(*options)
+                              : commands::check_trace(*mapping, *options);
+    };
+  });
+}
+
+void add_check_history(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::CheckHistoryOptions>();
+  CLI::App* check =
+      add_command(app, "check-history", "check any client history for linearizability");
+  check
+      ->add_option(
+          "FILE", options->files,
+          "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; several files make a "
+          "table")
+      ->required();
+  add_history_meaning(check, options);
   check
       ->add_option("--budget", options->check.configurations,
                    "give up after the search has visited N configurations")

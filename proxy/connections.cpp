@@ -54,7 +54,7 @@ zmq::message_t Backlog::counted(zmq::message_t message) {
   *waiting_ += message.size();
   auto counted = std::make_unique<Counted>(Counted{std::move(message), waiting_});
   zmq::message_t same(counted->message.data(), counted->message.size(), forget, counted.get());
-  counted.release();
+  static_cast<void>(counted.release());  // forget() deletes it
   return same;
 }
 

@@ -10,8 +10,8 @@ using Kind = Selection::Kind;
 using Entries = Selection::Entries;
 
 struct Meaning {
-  MessageType type;
-  Kind kind;
+  MessageType type{};
+  Kind kind{};
   Entries entries = Entries::any;
 };
 

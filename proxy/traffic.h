@@ -110,7 +110,7 @@ class Traffic {
   };
   struct Held {
     std::string_view rule;  // empty once the message has left
-    Time due;               // if only the other rules counted
+    Time due{};             // if only the other rules counted
     Packet packet;
   };
 

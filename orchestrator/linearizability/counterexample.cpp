@@ -94,6 +94,7 @@ class Reducer {
 // The operations called up to `end`. Those that return later have no result.
 std::vector<Operation> prefix(const std::vector<Operation>& operations, Timestamp end) {
   std::vector<Operation> cut;
+  cut.reserve(operations.size());
   for (const Operation& operation : operations)
     cut.push_back(operation.ret <= end ? operation : without_result(operation));
   std::erase_if(cut, [end](const Operation& operation) { return operation.call > end; });

@@ -9,7 +9,7 @@
 namespace linearizability {
 namespace {
 
-constexpr std::size_t kBlockBytes = 64 * 1024;
+constexpr std::size_t kBlockBytes = std::size_t{64} << 10;
 constexpr std::size_t kFirstSlots = 64;
 
 }  // namespace

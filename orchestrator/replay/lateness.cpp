@@ -57,7 +57,7 @@ void Lateness::on_network(const evidence::NetworkEvent& event) {
 
 void Lateness::add(raft::Time at, const evidence::Stalled& stalled, std::string process) {
   if (raft::Time{stalled.late_us} >= kLimit / 2)
-    stalls_.push_back({at, raft::Time{stalled.late_us}, process});
+    stalls_.push_back({at, raft::Time{stalled.late_us}, std::move(process)});
 }
 
 std::string Lateness::worst_stall_at(raft::Time time, raft::Duration span) const {

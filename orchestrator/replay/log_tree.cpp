@@ -64,8 +64,8 @@ const Entry& LogTree::append(const Entry& last, const evidence::LogEntry& entry,
   const auto is_it = [&](const Entry* next) {
     return next->term == entry.term && next->digest == entry.digest;
   };
-  if (last.next && is_it(last.next)) return *last.next;
-  const Entry*& known = last.next ? forks_[{&last, entry.term, entry.digest}] : last.next;
+  if (last.next_ && is_it(last.next_)) return *last.next_;
+  const Entry*& known = last.next_ ? forks_[{&last, entry.term, entry.digest}] : last.next_;
   if (known) return *known;
   Entry next;
   next.index = last.index.next();
@@ -81,26 +81,26 @@ void LogTree::forget_all_but(std::vector<Part> parts) {
   std::sort(parts.begin(), parts.end(),
             [](const Part& a, const Part& b) { return a.from < b.from; });
   for (const Part& part : parts) {
-    part.last->needed = true;
-    for (const Entry* e = part.last->before; e && !e->needed && e->index >= part.from;
+    part.last->needed_ = true;
+    for (const Entry* e = part.last->before; e && !e->needed_ && e->index >= part.from;
          e = e->before)
-      e->needed = true;
+      e->needed_ = true;
   }
   for (const auto& entry : entries_)
-    entry->needed = entry->needed || entry->logs > 0 || entry->index == raft::Index{};
+    entry->needed_ = entry->needed_ || entry->logs_ > 0 || entry->index == raft::Index{};
 
-  std::erase_if(beginnings_, [](const auto& known) { return !known.second->needed; });
+  std::erase_if(beginnings_, [](const auto& known) { return !known.second->needed_; });
   std::erase_if(forks_, [](const auto& known) {
-    return !std::get<0>(known.first)->needed || !known.second->needed;
+    return !std::get<0>(known.first)->needed_ || !known.second->needed_;
   });
   for (const auto& entry : entries_) {
-    if (entry->before && !entry->before->needed) entry->before = nullptr;
-    if (entry->next && !entry->next->needed) entry->next = nullptr;
-    if (entry->needed) place(*entry);
+    if (entry->before && !entry->before->needed_) entry->before = nullptr;
+    if (entry->next_ && !entry->next_->needed_) entry->next_ = nullptr;
+    if (entry->needed_) place(*entry);
   }
-  std::erase_if(entries_, [](const auto& entry) { return !entry->needed; });
+  std::erase_if(entries_, [](const auto& entry) { return !entry->needed_; });
   for (const auto& entry : entries_)
-    entry->needed = false;
+    entry->needed_ = false;
 }
 
 }  // namespace replay

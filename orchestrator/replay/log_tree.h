@@ -30,24 +30,25 @@ struct Entry {
  private:
   friend class Log;
   friend class LogTree;
-  mutable const Entry* next = nullptr;  // the first entry that was appended after this one
-  mutable std::uint32_t logs = 0;       // the Log objects that end here
-  mutable bool needed = false;          // used by LogTree::forget()
+  mutable const Entry* next_ = nullptr;  // the first entry that was appended after this one
+  mutable std::uint32_t logs_ = 0;       // the Log objects that end here
+  mutable bool needed_ = false;          // used by LogTree::forget()
 };
 
 // One log, by its last entry. Copies are cheap, and stay valid as long as the tree.
 class Log {
  public:
   Log();  // the empty log
-  explicit Log(const Entry& last) : last_(&last) { ++last_->logs; }
+  explicit Log(const Entry& last) : last_(&last) { ++last_->logs_; }
   Log(const Log& other) : Log(*other.last_) {}
   Log& operator=(const Log& other) {
-    ++other.last_->logs;
-    --last_->logs;
+    if (this == &other) return *this;
+    ++other.last_->logs_;
+    --last_->logs_;
     last_ = other.last_;
     return *this;
   }
-  ~Log() { --last_->logs; }
+  ~Log() { --last_->logs_; }
 
   const Entry& last() const { return *last_; }
   raft::Index last_index() const { return last_->index; }

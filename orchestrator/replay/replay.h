@@ -5,8 +5,8 @@
 // The judge feeds each event to the replay first and to the checks afterwards. So a check sees the
 // state after the event. A check that compares it with the state before must keep its own copy.
 //
-// The replay decides what is forgotten in a long run (horizon.h). The judge tells the checks
-// before, so that they judge what they still need.
+// In a long run the replay forgets old entries and requests (horizon.h). The checks judge them
+// first.
 //
 // Nothing here judges Raft. Where a node's lines contradict one another, the replay says so
 // (NodeLog::problem), and the checks decide which rule that breaks.
@@ -71,7 +71,7 @@ class Replay final : public evidence::Observer {
   void forget(const Horizon& horizon);
 
  private:
-  // A moment of the run, at which the horizon may be later.
+  // A candidate for a later horizon.
   struct Moment {
     Horizon horizon;
     std::uint64_t size = 0;  // size_of_run() at that moment

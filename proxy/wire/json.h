@@ -140,7 +140,8 @@ class JsonLine {
     first_ = false;
     *at++ = '"';
     std::memcpy(at, name.data(), name.size());
-    std::memcpy(at + name.size(), "\":", 2);
+    at[name.size()] = '"';
+    at[name.size() + 1] = ':';
     size_ += size;
   }
 

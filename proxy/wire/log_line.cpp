@@ -39,7 +39,7 @@ std::optional<std::string_view> before_crc(std::string_view line) {
 
 void append_log_line(std::string& out, std::string_view line, std::uint64_t seq) {
   line.remove_suffix(1);  // the closing bracket
-  std::array<char, kLongestLineEnd + 1> end;
+  std::array<char, kLongestLineEnd + 1> end{};
   char* at = std::copy(kSeq.begin(), kSeq.end(), end.data());
   at = std::to_chars(at, at + kSeqDigits, seq).ptr;
   const CrcText crc = text_of(crc32c({end.data(), at}, crc32c(line)));

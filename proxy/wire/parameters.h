@@ -57,7 +57,7 @@ struct Parameter {
   T Fault::*member;
   T least;  // a scenario may say `least` to `most`, both included
   T most;
-  bool required;  // a scenario must say it
+  bool required = false;  // a scenario must say it
 
   // Whether a message may carry this value. The default always is valid, since it ends the fault:
   // `slow` with per_event 0 makes a node as fast as before.

@@ -12,4 +12,5 @@ run=$(command -v run-clang-tidy-14 || command -v run-clang-tidy) || {
 commands=$1/UnifiedSource
 cmake -S . -B "$commands" -DCMAKE_UNITY_BUILD=ON -DSQUALL_PCH=OFF -DSQUALL_TESTS=OFF >/dev/null
 exec "$run" -quiet -p "$commands" -j "$(nproc)" -extra-arg=-Wno-unknown-warning-option \
-  -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg=mode=shallow
+  -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg=mode=shallow \
+  '^(?!.*/built_from\.cpp$)'  # only a build generates this file

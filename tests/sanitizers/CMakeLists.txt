@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# asan and tsan: builds the preset of that name in a build directory of its own and runs the quick
-# and suite tests there.
+# asan and tsan: builds the preset of that name in a build directory of its own, and tests it.
 foreach(preset asan tsan)
   add_test(NAME ${preset} CONFIGURATIONS all
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${preset} ${CMAKE_BINARY_DIR}/${preset}

@@ -1,7 +1,18 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# usage, from the root of the sources: run.sh PRESET BUILD_DIR
+# usage, from the root of the sources: run.sh asan|tsan BUILD_DIR
+# `ctest --preset asan` and `ctest --preset tsan` run more tests than the tier `all` has time for.
 set -eu
-cmake --preset "$1" -B "$2"
-cmake --build "$2"
-ctest --test-dir "$2" --output-on-failure --no-tests=error --parallel 2
+build=$2
+tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 "$@"; }
+cmake --preset "$1" -B "$build"
+if [ "$1" = asan ]; then
+  cmake --build "$build"
+  tests -L quick
+  tests -L suite -R '^scenario\.(processes|simulated\.(guide|production))|^soak\.(default|processes)'
+else
+  # The code with threads: the disk of a node, the compressor, the judge that reads ahead of a busy
+  # simulation, and the watchdog of a library.
+  cmake --build "$build" --target squall squall-node squall-proxy unit_evidence
+  tests -R '^(LogParts\.|soak\.processes|scenario\.simulated\.lab/kv_|kinds\..*WrongServers)'
+fi

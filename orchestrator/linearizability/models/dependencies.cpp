@@ -135,7 +135,7 @@ std::vector<Dependencies::Step> Dependencies::find_cycle_from(
     const std::vector<std::uint32_t>& component) {
   ++searches_;
   std::vector<std::uint32_t> states = {2 * start};
-  reached_[2 * start] = {searches_, 0, kNoNode};
+  reached_[std::size_t{2} * start] = {searches_, 0, kNoNode};
   for (std::size_t at = 0; at < states.size(); ++at) {
     const std::uint32_t state = states[at];
     const std::uint32_t node = state / 2;
