@@ -17,7 +17,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 from driver.build import Build
-from driver.mutant import ROOT, GalleryError, select
+from driver.mutant import ROOT, GalleryError, all_mutants, select
 
 LAB_CATCHES = "efhikmnsty"  # the classics that fail a test of the MIT 6.5840 Raft lab
 
@@ -41,7 +41,7 @@ def find(mutant, squall, options):
     caught = run["verdict"] == "fail"
     letter = mutant.fields.get("Classic")
     lab = "" if not letter else "yes" if letter in LAB_CATCHES else "no"
-    return caught, [lab, run["seed"] if caught else "escaped", f"{seconds:.1f}", run["check"]]
+    return caught, [lab, run["seed"] if caught else "escaped", f"{seconds:.2f}", run["check"]]
 
 
 def compare(_, squall, options):
@@ -52,7 +52,7 @@ def compare(_, squall, options):
         needed = statistics.median_low(last["summary"]["seeds"] + 1 - last["summary"]["failed"]
                                        for last, _ in runs)
         cells += [needed if needed <= options.seeds else f"> {options.seeds}",
-                  f"{statistics.median_low(seconds for _, seconds in runs):.1f}"]
+                  f"{statistics.median_low(seconds for _, seconds in runs):.2f}"]
     return True, cells
 
 
@@ -84,7 +84,8 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter,
                                      allow_abbrev=False)
     parser.add_argument("table", choices=TABLES)
-    parser.add_argument("mutants", nargs="+", help="names, families, letters, or 'classics'")
+    parser.add_argument("mutants", nargs="*",
+                        help="names, families, letters, or 'classics' (default: all wrong Rafts)")
     parser.add_argument("--build", default=os.environ.get("SQUALL_BUILD", ROOT / "build"))
     parser.add_argument("--seeds", type=int, default=1000, help="give up after so many")
     parser.add_argument("--starts", type=int, default=5, help="soaks for each median")
@@ -101,7 +102,8 @@ def main():
     row(["mutant"] + columns)
     row(["---"] * (1 + len(columns)))
     all_good = True
-    for mutant in [mutant for word in options.mutants for mutant in select(word)]:
+    chosen = [mutant for word in options.mutants for mutant in select(word)]
+    for mutant in chosen or [mutant for mutant in all_mutants() if "Scenario" in mutant.fields]:
         good, cells = measure(mutant, build.mutate(mutant, programs) / "squall", options)
         row([f"`{mutant.name}`"] + cells)
         all_good &= good
