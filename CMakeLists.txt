@@ -35,15 +35,13 @@ if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
 
-# lld and gold link in a fraction of the time of ld.bfd, g++'s default.
+# gold links in a fraction of the time of ld.bfd, g++'s default. lld is faster still, but it can
+# make exceptions uncatchable: see tests/format/unwind_tables.sh.
 include(CheckLinkerFlag)
-foreach(linker lld gold)
-  check_linker_flag(CXX -fuse-ld=${linker} SQUALL_HAS_${linker})
-  if(SQUALL_HAS_${linker})
-    add_link_options(-fuse-ld=${linker})
-    break()
-  endif()
-endforeach()
+check_linker_flag(CXX -fuse-ld=gold SQUALL_HAS_GOLD)
+if(SQUALL_HAS_GOLD)
+  add_link_options(-fuse-ld=gold)
+endif()
 
 find_package(Threads REQUIRED)
 find_package(cppzmq REQUIRED)

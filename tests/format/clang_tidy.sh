@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # usage, from the root of the sources: clang_tidy.sh BUILD_DIR
 # Runs clang-tidy on the programs' sources, in a unity build: the libraries' headers take most of
-# its time. The static analyzer runs in its shallow mode, which follows only calls of small functions.
+# its time. The static analyzer runs in its shallow mode: it follows only small functions.
 set -eu
 run=$(command -v run-clang-tidy-14 || command -v run-clang-tidy) || {
   echo "run-clang-tidy is not installed: apt-get install clang-tidy"
