@@ -292,6 +292,14 @@ motifs:
       - {one_of: [~, {fault: kill, target: $voters, restart_after: 0ms}]}
       - sleep: 2T
 
+  # A candidate reaches one voter, and hears each of its replies twice.
+  repeated_votes_in_a_minority:
+    steps:
+      - $find_leader
+      - {fault: duplicate, percent: 100, kind: reply, duration: 3T}
+      - {fault: partition, groups: [[old+1, old+2]], duration: 3T}
+      - sleep: 2T
+
   # The followers must have an acknowledged entry on their disks, because the leader stays away.
   blackout_at_a_commit:
     steps:
@@ -312,6 +320,17 @@ motifs:
       - {fault: partition, isolate: old, in_flight: deliver, duration: 3T..5T}
       - {one_of: [~, {fault: pause, target: old, duration: 1.5T..3T}]}
       - sleep: 3T
+
+  # Replies to old heartbeats arrive after another leader has written, and after new reads.
+  replies_outlive_the_leadership:
+    weight: 2
+    steps:
+      - $find_leader
+      - {fault: hold, dst: old, kind: reply, duration: 4T}
+      - sleep: 0.3T
+      - {fault: freeze_timers, target: old, duration: 4T}
+      - {fault: partition, isolate: old, in_flight: deliver, duration: 4T}
+      - sleep: 4T
 
   # The old leader hears nothing and goes on sending heartbeats. Then its successor fails.
   deaf_old_leader:
@@ -356,6 +375,17 @@ motifs:
       - when: {event: {type: {one_of: [snapshot_installed, restored]}, by: behind}, timeout: 3T}
         with: {one_of: [{sleep: 2T}, {weight: 3, value: {fault: kill, target: {one_of: [behind, behind, old]}, restart_after: $downtime}}]}
 
+  # Only some of these crashes fall between the write of the snapshot and that of the log.
+  crashes_within_installations:
+    steps:
+      - $find_leader
+      - repeat:
+          times: 3..6
+          steps:
+            - {fault: partition, isolate: old+1, duration: 0.3T}
+            - start: {target: old, count: 20}
+            - {when: {event: {type: snapshot_installed, by: old+1}, timeout: 1T}, fault: kill, target: old+1, restart_after: 0ms}
+
   crash_within_a_truncation:
     steps:
       - $find_leader
@@ -379,7 +409,9 @@ motifs:
   transfer_races_a_candidacy:
     steps:
       - $find_leader
-      - {with: $lateness, messages: [timeout_now, request_vote], duration: 3T}
+      - one_of:
+          - {with: $lateness, messages: [timeout_now, request_vote], duration: 3T}
+          - {fault: loss, percent: 100, messages: [timeout_now], duration: 3T}
       - {fault: partition, links: [[old, old+2]], duration: 2T}
       - sleep: 0.3T..0.8T
       - transfer: {to: old+1, timeout: 2T}

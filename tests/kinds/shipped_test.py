@@ -22,9 +22,7 @@ class OwnRaft(Case):
         self.squall(PASS, *SOAK, "squall-raft", "--seeds", 20)
 
     def test_a_read_is_no_transition(self):
-        self.squall(PASS, *SOAK, "squall-raft", "--seeds", "156..156")
-        self.squall(PASS, *SOAK, "squall-raft", "--seeds", "32022..32022",
-                    SCENARIOS / "soak/brutal.yaml")
+        self.squall(PASS, "run", "--simulate", HERE / "read_after_a_term.yaml")
 
     def test_the_shipped_libraries_are_deterministic(self):
         self.squall(PASS, "kinds", "--verify", says="squall-raft: two runs")
@@ -62,7 +60,7 @@ class Libraft(Case):
     def test_soak_finds_acknowledgements_of_other_entries(self):
         # An earlier seed may fail to converge, after the damage of Figure 8.
         self.squall(FAIL, *SOAK, "libraft", "--seeds", 60, "--keep-going", "--checks",
-                    "acknowledged_when_durable", says="had another entry")
+                    "acknowledged_when_durable", says="by counting the copy on")
 
     def test_soak_finds_the_damage_without_reports(self):
         self.squall(FAIL, *SOAK, self.applied_only(), "--seeds", 1000, "--checks",
