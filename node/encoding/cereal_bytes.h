@@ -35,13 +35,15 @@ class ByteOutput : public cereal::OutputArchive<ByteOutput, cereal::AllowEmptyCl
   void clear() { size_ = 0; }
   // Always inlined, so that a number takes one store.
   [[gnu::always_inline]] void append(std::string_view bytes) {
-    if (buffer_.size() - size_ < bytes.size()) buffer_.resize(size_ + bytes.size());
+    if (buffer_.size() - size_ < bytes.size()) buffer_.resize(size_ + bytes.size() + kSpare);
     std::memcpy(buffer_.data() + size_, bytes.data(), bytes.size());
     size_ += bytes.size();
   }
   std::string_view bytes() const { return {buffer_.data(), size_}; }
 
  private:
+  static constexpr std::size_t kSpare = 128;  // enough for the fixed fields of any message
+
   std::string buffer_;
   std::size_t size_ = 0;  // the used bytes of buffer_
 };
@@ -99,13 +101,9 @@ void load(ByteInput& archive, std::vector<Element>& elements) {
 
 constexpr std::uint8_t kLittleEndian = 1;
 
-// Each archive builds several hash tables, which takes longer than to encode a message. So a thread
-// reuses its archives. The tables stay empty, because no codec has pointers or versions.
-
-// The result is valid until the thread's next call.
+// The result is a view into the archive.
 template <class Value>
-std::string_view to_bytes(const Value& value) {
-  thread_local ByteOutput archive;
+std::string_view to_bytes(ByteOutput& archive, const Value& value) {
   archive.clear();
   archive(kLittleEndian, value);
   return archive.bytes();
@@ -113,8 +111,7 @@ std::string_view to_bytes(const Value& value) {
 
 // Whether `bytes` are exactly one encoded value. If so, `value` holds it.
 template <class Value>
-bool from_bytes(std::string_view bytes, Value& value) {
-  thread_local ByteInput archive;
+bool from_bytes(ByteInput& archive, std::string_view bytes, Value& value) {
   archive.in() = ByteReader(bytes);
   if (archive.in().u8() != kLittleEndian) return false;
   archive(value);

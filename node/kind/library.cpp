@@ -14,10 +14,12 @@
 
 #include <dlfcn.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "node/server/exit_codes.h"
 #include "proxy/edge/blocked_signals.h"
+#include "proxy/edge/descriptor.h"
 
 namespace node {
 namespace {
@@ -51,10 +53,12 @@ void on_fault_signal(int number) {
 }
 
 // Takes no lock and allocates nothing, so the process may fork at any time.
-[[noreturn]] void watch(pthread_t guarded_thread) {
+[[noreturn]] void watch(pthread_t guarded_thread, proxy::TimerDescriptor timer) {
   std::uint64_t seen = 0;
   for (int looks = 0;; ++looks) {
-    std::this_thread::sleep_for(kWatchInterval);
+    timer.arm(proxy::monotonic_now() + kWatchInterval);
+    pollfd due{timer.get(), POLLIN, 0};
+    ::poll(&due, 1, -1);
     if (const std::uint64_t edges = call_edges; std::exchange(seen, edges) != edges) looks = 0;
     if (seen % 2 == 1 && looks >= kLooksAtACall) ::pthread_kill(guarded_thread, SIGVTALRM);
     const char* function = escaped_function;
@@ -104,7 +108,7 @@ void install_guard() {
   if (guarded_process == 0) install_handlers();
   guarded_process = ::getpid();
   const proxy::BlockedSignals blocked;
-  std::thread(watch, ::pthread_self()).detach();
+  std::thread(watch, ::pthread_self(), proxy::TimerDescriptor()).detach();
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ class SquallRaft {
   void tick() { std::exchange(begun_, true) ? step(raft::Tick{}) : step(raft::Begin{}); }
 
   void receive(const squall_message& given) {
-    auto message = decode_message({given.bytes.data, given.bytes.size});
+    auto message = codec_.decode({given.bytes.data, given.bytes.size});
     if (!message) return;
     const raft::Message cause = without_entries(*message);
     const raft::Output out = raft_.step(
@@ -127,7 +127,7 @@ class SquallRaft {
   }
 
   void send(const raft::Outgoing& outgoing) {
-    const std::string_view bytes = encoded_view(outgoing.message);
+    const std::string_view bytes = codec_.encode(outgoing.message);
     const squall_message message{
         .peer = outgoing.to.value,
         .bytes = {bytes.data(), bytes.size()},
@@ -250,6 +250,7 @@ class SquallRaft {
   std::map<raft::ReadId, std::uint64_t> reads_;
 
   // Buffers for the calls to the host.
+  MessageCodec codec_;
   std::string json_;
   std::vector<squall_entry> entries_;
   std::vector<squall_match> match_;

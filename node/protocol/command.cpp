@@ -24,13 +24,15 @@ squall::Result<void> check_limits(const ClientRequest& request) {
 }
 
 std::string encode_command(const ClientRequest& request) {
-  return std::string(to_bytes(request));
+  ByteOutput archive;
+  return std::string(to_bytes(archive, request));
 }
 
 std::optional<ClientRequest> decode_command(std::string_view bytes) {
   std::optional<ClientRequest> request(std::in_place);
-  const bool valid = from_bytes(bytes, *request) && request->operation.kind <= OpKind::cas &&
-                     check_limits(*request);
+  ByteInput archive;
+  const bool valid = from_bytes(archive, bytes, *request) &&
+                     request->operation.kind <= OpKind::cas && check_limits(*request);
   if (!valid) return std::nullopt;
   return request;
 }

@@ -130,6 +130,13 @@ struct MessageToLoad {
   }
 };
 
+std::optional<raft::Message> load_message(ByteInput& archive, std::string_view bytes) {
+  std::optional<raft::Message> message(std::in_place);
+  MessageToLoad loaded{*message};
+  if (!from_bytes(archive, bytes, loaded)) message.reset();
+  return message;
+}
+
 // encoded_size() adds two parts: the size of an empty message of this kind, measured once, and the
 // size of the entries, nodes and data that the message holds.
 template <class Kind>
@@ -161,12 +168,25 @@ std::size_t content_size(const raft::InstallSnapshot& message) {
 
 }  // namespace
 
-std::string encode_message(const raft::Message& message) {
-  return std::string(encoded_view(message));
+struct MessageCodec::Archives {
+  ByteOutput out;
+  ByteInput in;
+};
+
+MessageCodec::MessageCodec() : archives_(std::make_unique<Archives>()) {}
+MessageCodec::~MessageCodec() = default;
+
+std::string_view MessageCodec::encode(const raft::Message& message) {
+  return to_bytes(archives_->out, MessageToSave{message});
 }
 
-std::string_view encoded_view(const raft::Message& message) {
-  return to_bytes(MessageToSave{message});
+std::optional<raft::Message> MessageCodec::decode(std::string_view bytes) {
+  return load_message(archives_->in, bytes);
+}
+
+std::string encode_message(const raft::Message& message) {
+  ByteOutput archive;
+  return std::string(to_bytes(archive, MessageToSave{message}));
 }
 
 std::size_t encoded_size(const raft::Message& message) {
@@ -176,10 +196,8 @@ std::size_t encoded_size(const raft::Message& message) {
 }
 
 std::optional<raft::Message> decode_message(std::string_view bytes) {
-  std::optional<raft::Message> message(std::in_place);
-  MessageToLoad loaded{*message};
-  if (!from_bytes(bytes, loaded)) message.reset();
-  return message;
+  ByteInput archive;
+  return load_message(archive, bytes);
 }
 
 }  // namespace node

@@ -4,6 +4,7 @@
 // encoded as node/encoding/cereal_bytes.h describes.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,8 +14,6 @@
 namespace node {
 
 std::string encode_message(const raft::Message& message);
-// The same bytes without a copy. They are valid until this thread encodes another message.
-std::string_view encoded_view(const raft::Message& message);
 // encode_message(message).size(), without encoding.
 std::size_t encoded_size(const raft::Message& message);
 
@@ -22,5 +21,21 @@ std::size_t encoded_size(const raft::Message& message);
 // never throws and allocates memory in proportion to the bytes. The values of the fields are
 // checked by Raft, not here.
 std::optional<raft::Message> decode_message(std::string_view bytes);
+
+// The same encoding, for a caller with many messages. It reuses Cereal's archives, because each new
+// archive builds several hash tables.
+class MessageCodec {
+ public:
+  MessageCodec();
+  ~MessageCodec();
+
+  // The result is valid until the next encode().
+  std::string_view encode(const raft::Message& message);
+  std::optional<raft::Message> decode(std::string_view bytes);
+
+ private:
+  struct Archives;
+  std::unique_ptr<Archives> archives_;
+};
 
 }  // namespace node

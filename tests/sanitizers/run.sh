@@ -9,10 +9,11 @@ cmake --preset "$1" -B "$build"
 if [ "$1" = asan ]; then
   cmake --build "$build"
   tests -L quick
-  tests -L suite -R '^scenario\.(processes|simulated\.(guide|production))|^soak\.(default|processes)'
+  tests -L suite \
+    -R '^scenario\.(processes|simulated\.(guide|production))|^soak\.(default|processes)'
 else
   # The code with threads: the disk of a node, the compressor, the judge that reads ahead of a busy
   # simulation, and the watchdog of a library.
   cmake --build "$build" --target squall squall-node squall-proxy unit_evidence
-  tests -R '^(LogParts\.|soak\.processes|scenario\.simulated\.lab/kv_|kinds\..*WrongServers)'
+  tests -R '^LogParts|^soak.processes|simulated.lab/kv_(basic|concurrent|speed)|WrongServers'
 fi

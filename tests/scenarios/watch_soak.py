@@ -57,7 +57,7 @@ def print_table(samples):
     for name in sorted(set().union(*samples)):
         parts = [[one[name] for one in samples[part * length:][:length] if name in one] or [0]
                  for part in range(PARTS)]
-        print(f"| {name} |" + "".join(f" {statistics.median(p):.0f} ({max(p):.0f}) |" for p in parts))
+        print(f"| {name} |", *(f"{statistics.median(p):.0f} ({max(p):.0f}) |" for p in parts))
         # Caches fill in the first part, and the size of a run varies from seed to seed.
         if statistics.median(parts[-1]) > 1.2 * statistics.median(parts[1]) + 2:
             growing.append(name)
