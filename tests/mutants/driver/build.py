@@ -41,8 +41,10 @@ class Build:
             for source in sources:
                 self._units.setdefault(source, (entry, sources))
 
-    def mutate(self, mutant, programs=("squall", "squall-node")):
+    def mutate(self, mutant, programs=None):
         """Returns a folder like bin/ in which `programs` contain the patch."""
+        in_node = all(file.startswith(("raft/", "node/")) for file in mutant.patched_sources())
+        programs = programs or (("squall", "squall-node") if in_node else ("squall",))
         home = self.out / mutant.name
         objects = {}
         for file, text in mutant.patched_sources().items():
