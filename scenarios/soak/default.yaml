@@ -167,7 +167,7 @@ last:
       - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
       - {fault: partition, shape: bridge}
   - sleep: 13T
-  - sleep: 600ms
+  - sleep: 2600ms
 
 motifs:
   fault_of_a_node:
