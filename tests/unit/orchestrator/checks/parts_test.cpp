@@ -158,7 +158,8 @@ TEST(StoreModel, executes_get_put_append_and_cas) {
   auto answer = model.execute({6}, command(node::OpKind::cas, "k", "d", "ab"));
   EXPECT_FALSE(answer.swapped);
   EXPECT_EQ(answer.value, "c");
-  answer = model.execute({7}, command(node::OpKind::cas, "k", "d", "c"));
+  const auto swap = command(node::OpKind::cas, "k", "d", "c");
+  answer = model.execute({7}, swap);
   EXPECT_TRUE(answer.swapped);
   EXPECT_EQ(answer.value, "c");
   EXPECT_EQ(model.execute({8}, command(node::OpKind::get, "k", "", "")).value, "d");
