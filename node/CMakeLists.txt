@@ -2,9 +2,9 @@
 # One library per folder. Each may use the ones before it: encoding; protocol and storage; server;
 # the hosts of other kinds; the event loop of squall-node.
 function(node_part name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
-  file(GLOB sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  squall_library(node_${name} FOLDERS node/${name} SOURCES ${sources}
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;PUBLIC;PRIVATE")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
+  squall_library(node_${name} FOLDERS node/${name} ${arg_FOLDERS} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
 
@@ -13,13 +13,14 @@ target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
 node_part(protocol PUBLIC node_encoding PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
-node_part(kind PUBLIC node_server PRIVATE Threads::Threads nlohmann_json::nlohmann_json)
-target_sources(node_kind PRIVATE kinds/squall_raft.cpp)
+node_part(hosts FOLDERS node/kind
+  PUBLIC node_server PRIVATE Threads::Threads nlohmann_json::nlohmann_json)
+target_sources(node_hosts PRIVATE adapters/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
-  PUBLIC node_kind proxy_edge PRIVATE Threads::Threads)
+  PUBLIC node_hosts proxy_edge PRIVATE Threads::Threads)
 
 add_executable(squall-node main.cpp)
 target_link_libraries(squall-node PRIVATE node_loop spdlog::spdlog)
 
-add_subdirectory(kinds)
+add_subdirectory(adapters)

@@ -147,7 +147,7 @@ void Loop::on_network_messages() {
       on_client_frame(payload, requests);
       continue;
     }
-    if (settings_.kind.speaks != "squall") {
+    if (settings_.kind.speaks.is_hosted()) {
       step(PeerBytes{envelope, std::string(payload)});
       continue;
     }

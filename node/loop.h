@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-#include "node/kind/launch.h"
+#include "node/hosts/launch.h"
 
 namespace node {
 

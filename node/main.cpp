@@ -18,6 +18,19 @@
 #include "proxy/edge/arguments.h"
 #include "proxy/edge/descriptor.h"
 
+namespace {
+
+auto store_way_in(node::WayIn& way) {
+  return [&way](const std::string& name) -> squall::Result<void> {
+    const node::WayIn* found = node::find_way_in(name);
+    if (found == nullptr) return squall::Error{"no kind speaks '" + name + "'"};
+    way = *found;
+    return {};
+  };
+}
+
+}  // namespace
+
 int main(int argc, char** argv) {
   spdlog::set_default_logger(spdlog::stderr_logger_st("squall-node"));
   spdlog::set_pattern("%n %l: %v");
@@ -46,7 +59,7 @@ int main(int argc, char** argv) {
       {"--settings", "server settings as a JSON object; must list the first voters",
        proxy::store_text(settings_json)},
       {"--speaks", "host a log, server or maelstrom kind; its library or command follows '--'",
-       proxy::store_text(settings.kind.speaks), proxy::Option::Kind::optional},
+       store_way_in(settings.kind.speaks), proxy::Option::Kind::optional},
       {"--nodes", "with --speaks: the size of the cluster",
        proxy::store_number(settings.kind.nodes), proxy::Option::Kind::optional}};
   char** const dashes = std::find(argv + 1, argv + argc, std::string_view("--"));

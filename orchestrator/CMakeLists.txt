@@ -1,34 +1,29 @@
 # SPDX-License-Identifier: Apache-2.0
 # One library per folder, each with the folders that it may know. Data flows
-# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> commands.
+# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> commands.
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/report/printable\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
   squall_library(${name} FOLDERS orchestrator/${name} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
 
-# The escapes for terminals alone, for the parts that print but may not know the reports.
-set(view ${CMAKE_BINARY_DIR}/include/printable/orchestrator/report)
-file(MAKE_DIRECTORY ${view})
-file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/report/printable.h ${view}/printable.h SYMBOLIC)
-squall_library(printable SOURCES report/printable.cpp PUBLIC proxy_wire)
-
+squall_part(text PUBLIC proxy_wire)
 squall_part(json PRIVATE simdjson::simdjson)
-squall_part(linearizability PUBLIC proxy_wire PRIVATE printable)
+squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_protocol json proxy 
   PRIVATE node_server zstd Threads::Threads)
-squall_part(cluster PUBLIC scenario evidence node_kind proxy
+squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE Threads::Threads)
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
-squall_part(report PUBLIC checks run linearizability printable scenario PRIVATE json ZLIB::ZLIB)
+squall_part(report PUBLIC checks run linearizability text scenario PRIVATE json ZLIB::ZLIB)
 
 # The default kind needs no file at run time.
-set(kind_file ${CMAKE_SOURCE_DIR}/node/kinds/squall-node.yaml)
+set(kind_file ${CMAKE_SOURCE_DIR}/node/adapters/squall-node.yaml)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${kind_file})
 file(READ ${kind_file} kind_text)
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/scenario/default_kind.h
@@ -58,18 +53,23 @@ file(SHA1 ${reference} hash)
 set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "SQUALL_REFERENCE=\"${reference}\";SQUALL_REFERENCE_HASH=\"${hash}\"")
 
-squall_part(commands PUBLIC report search PRIVATE cluster)
-target_link_libraries(commands PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
+squall_part(engine PUBLIC report search PRIVATE cluster)
+target_link_libraries(engine PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
 # The flags must be those that the library was compiled with: they change its classes.
-set_source_files_properties(commands/web_server.cpp TARGET_DIRECTORY commands PROPERTIES
+set_source_files_properties(engine/web_server.cpp TARGET_DIRECTORY engine PROPERTIES
   COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
+
+squall_part(commands PUBLIC engine)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
 add_custom_target(ask_for_the_commit BYPRODUCTS ${built_from} VERBATIM
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DOUT=${built_from}
     -P ${CMAKE_CURRENT_SOURCE_DIR}/built_from.cmake)
-add_executable(squall main.cpp check_options.cpp help_formatter.cpp ${built_from})
+# CLI11 is slow to compile, so all files that use it form one unit.
+file(GLOB options CONFIGURE_DEPENDS commands/*options.cpp)
+add_executable(squall main.cpp help_formatter.cpp ${options} ${built_from})
+set_target_properties(squall PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 set_source_files_properties(${built_from} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(squall PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(squall PRIVATE commands CLI11::CLI11)

@@ -110,7 +110,7 @@ struct Output {
   void clear();
 };
 
-// A node of any kind: Server, or the host of a foreign kind (node/kind/).
+// A node of any kind: Server, or the host of a foreign kind (node/hosts/).
 class Node {
  public:
   virtual ~Node() = default;

@@ -49,10 +49,11 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
   const NodeId self = settings.raft.self;
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   std::vector<std::string> argv = kind.command;
-  if (kind.speaks != "squall") {
+  if (kind.speaks.is_hosted()) {
     const node::Launch how = launch_of(cluster, self);
     argv = scenario::default_kind().command;
-    argv.insert(argv.end(), {"--speaks", how.speaks, "--nodes", std::to_string(how.nodes), "--"});
+    argv.insert(argv.end(), {"--speaks", std::string(how.speaks.name), "--nodes",
+                             std::to_string(how.nodes), "--"});
     argv.insert(argv.end(), how.words.begin(), how.words.end());
   }
   std::string peers;

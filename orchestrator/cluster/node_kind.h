@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "node/kind/launch.h"
+#include "node/hosts/launch.h"
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/scenario/scenario.h"
 

@@ -10,7 +10,7 @@
 #include "node/server/settings_text.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/run/describe.h"
+#include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/reader.h"
 
 namespace commands {

@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 
 #include "orchestrator/commands/as_written.h"
-#include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/numbers.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
 

@@ -8,14 +8,14 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
-#include "orchestrator/commands/run_again.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/line_reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
 #include "orchestrator/report/history_result.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/edge/log_file.h"
 #include "proxy/wire/log_line.h"
 

@@ -4,15 +4,15 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/foreign_trace.h"
-#include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/kinds.h"
 #include "orchestrator/commands/page.h"
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/account.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/soak_text.h"
-#include "orchestrator/commands/trials.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/soak_text.h"
+#include "orchestrator/engine/trials.h"
 #include "orchestrator/search/failure.h"
 
 namespace commands {

@@ -3,7 +3,7 @@
 // a chance of 99%.
 #pragma once
 
-#include "orchestrator/commands/shrink.h"
+#include "orchestrator/engine/investigation.h"
 
 namespace commands {
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/exit_codes.h"
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/commands/page.h"
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
@@ -49,7 +49,7 @@ std::string kind_text(const scenario::NodeKind& kind) {
                : scenario::why_unavailable(kind, true).empty() ? "on processes and simulated"
                                                                : "on processes"});
   if (!kind.package.empty()) row("package", {kind.package});
-  row("speaks", {kind.speaks});
+  row("speaks", {std::string(kind.speaks.name)});
   row("settings", kind.settings);
   row("ignores", kind.ignores);
   row("operations", kind.operations);

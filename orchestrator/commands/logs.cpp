@@ -8,9 +8,9 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
-#include "orchestrator/commands/run_folders.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/export.h"
 #include "orchestrator/report/logs/json_line.h"
@@ -18,7 +18,7 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/why.h"
 #include "orchestrator/report/logs/window.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {

@@ -7,16 +7,16 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/exit_codes.h"
 #include "orchestrator/commands/page.h"
-#include "orchestrator/commands/run_folders.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
 namespace {

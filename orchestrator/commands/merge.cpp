@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "orchestrator/commands/soak_text.h"
-#include "orchestrator/commands/trials.h"
+#include "orchestrator/engine/soak_text.h"
+#include "orchestrator/engine/trials.h"
 #include "orchestrator/report/wrap.h"
 
 namespace commands {

@@ -13,7 +13,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "orchestrator/commands/exit_codes.h"
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/terminal.h"
 
 namespace commands {

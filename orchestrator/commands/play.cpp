@@ -11,15 +11,15 @@
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/commands/play_script.h"
-#include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/commands/serve.h"
-#include "orchestrator/commands/web_server.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/web_server.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/run/player.h"
 #include "orchestrator/scenario/writer.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/watched.h"
+#include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/scenario/reader.h"
 
 namespace commands {

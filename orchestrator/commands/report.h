@@ -21,12 +21,4 @@ struct ReportOptions {
 // Returns 0, 3 if the page cannot be written, or 4 if there is no such run.
 int report(const ReportOptions& options);
 
-// The page of one run or of two. Throws std::runtime_error if a folder holds no run.
-std::string report_page(const std::vector<std::filesystem::path>& runs);
-
-// Writes report.html into the folder of a run that has just failed, and returns its path. It has a
-// tenth of the details that `squall report` allows, because the user waits for the verdict. Throws
-// std::runtime_error.
-std::filesystem::path write_failure_report(const std::filesystem::path& folder);
-
 }  // namespace commands

@@ -10,10 +10,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/suite.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/suite.h"
 #include "orchestrator/report/console_log.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
@@ -21,6 +20,7 @@
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"

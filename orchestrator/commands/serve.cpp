@@ -5,41 +5,12 @@
 #include <poll.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/commands/exit_codes.h"
-#include "orchestrator/commands/run_folders.h"
-#include "orchestrator/commands/web_server.h"
-#include "orchestrator/evidence/reader.h"
-#include "orchestrator/report/printable.h"
-#include "orchestrator/report/result.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/web_server.h"
 #include "orchestrator/report/terminal.h"
-#include "proxy/wire/json.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
-
-std::string runs_json(const std::filesystem::path& runs) {
-  std::string out;
-  proxy::JsonLine json(out);
-  json.begin_array("runs");
-  for (const std::filesystem::path& folder : run_folders(runs)) {
-    json.begin_object().field("run", folder.lexically_relative(runs).string());
-    evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
-    const evidence::FaultEvent* first = faults.next();
-    if (const auto* run = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr) {
-      // A number of JavaScript cannot hold every seed.
-      json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
-      json.field("cluster", run->cluster).field("commit", run->commit);
-    }
-    if (const auto result = report::read_result(folder)) {
-      json.field("verdict", result->harness_error ? "error" : checks::name_of(result->verdict));
-      json.field("check", result->check).field("seconds", result->seconds);
-    } else {
-      json.field("verdict", "unfinished");
-    }
-    json.end_object();
-  }
-  json.end_array().end_line();
-  return out;
-}
 
 int announce_and_wait(const std::string& text) {
   cluster::Interrupts interrupts;

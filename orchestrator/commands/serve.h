@@ -17,9 +17,6 @@ struct ServeOptions {
 // Throws std::runtime_error if the port is in use.
 int serve(const ServeOptions& options);
 
-// {"runs":[{"run","scenario","seed","cluster","commit","verdict","check","seconds"}, ...]}
-std::string runs_json(const std::filesystem::path& runs);
-
 // Prints `text`, waits for a signal, and returns 128 plus the signal.
 int announce_and_wait(const std::string& text);
 

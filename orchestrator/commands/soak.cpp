@@ -8,14 +8,14 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/commands/run_again.h"
-#include "orchestrator/commands/soak_text.h"
-#include "orchestrator/commands/trials.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/soak_text.h"
+#include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/search/failure.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {

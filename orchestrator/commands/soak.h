@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "orchestrator/commands/shrink.h"
+#include "orchestrator/engine/investigation.h"
 #include "orchestrator/search/campaign.h"
 
 namespace commands {

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "orchestrator/commands/exit_codes.h"
+#include "orchestrator/engine/exit_codes.h"
 
 namespace commands {
 

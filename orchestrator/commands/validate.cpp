@@ -4,12 +4,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "orchestrator/commands/exit_codes.h"
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 
 namespace commands {

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
 namespace linearizability {

@@ -9,9 +9,9 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/excerpt.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {

@@ -12,9 +12,9 @@
 #include "orchestrator/evidence/run_lines.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/fault_text.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/report/terminal.h"
+#include "orchestrator/run/clients/workload.h"
 #include "orchestrator/run/interpreter_output.h"
-#include "orchestrator/run/workload.h"
 
 namespace report {
 

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/describe.h"
+#include "orchestrator/run/steps/describe.h"
 
 namespace report {
 namespace {

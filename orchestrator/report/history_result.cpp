@@ -11,9 +11,9 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/picture.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 
 namespace report {

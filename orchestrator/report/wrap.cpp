@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
 namespace report {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 

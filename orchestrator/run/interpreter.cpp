@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/run/describe.h"
+#include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds.h"
 
 namespace run {

@@ -14,7 +14,7 @@
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/run_context.h"
-#include "orchestrator/run/running_step.h"
+#include "orchestrator/run/steps/running_step.h"
 
 namespace run {
 

@@ -10,7 +10,7 @@
 
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/run_events.h"
-#include "orchestrator/run/client_output.h"
+#include "orchestrator/run/clients/client_output.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/control.h"
 #include "proxy/rules.h"

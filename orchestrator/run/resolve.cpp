@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/run/partitions.h"
+#include "orchestrator/run/faults/partitions.h"
 
 namespace run {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "orchestrator/run/describe.h"
-#include "orchestrator/run/watched.h"
+#include "orchestrator/run/conditions/watched.h"
+#include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds.h"
 
 namespace run {

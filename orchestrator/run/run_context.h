@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "orchestrator/run/clerks.h"
-#include "orchestrator/run/faults.h"
+#include "orchestrator/run/clients/clerks.h"
+#include "orchestrator/run/clients/submissions.h"
+#include "orchestrator/run/clients/workload.h"
+#include "orchestrator/run/conditions/measurements.h"
+#include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
-#include "orchestrator/run/measurements.h"
 #include "orchestrator/run/resolve.h"
-#include "orchestrator/run/submissions.h"
-#include "orchestrator/run/workload.h"
 
 namespace run {
 

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/partitions.h"
+#include "orchestrator/run/faults/partitions.h"
 
 namespace run {
 namespace {

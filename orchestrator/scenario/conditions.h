@@ -4,7 +4,7 @@
 //   - targets(), if some of its parameters are targets; they are resolved when the step starts;
 //   - kLocal, if the orchestrator can judge it without asking the nodes;
 //   - its keys in conditions.cpp;
-//   - its meaning, in words and as a judgement, in orchestrator/run/condition_rules.h.
+//   - its meaning, in words and as a judgement, in orchestrator/run/conditions/condition_rules.h.
 // A node is connected if it is up and not isolated.
 #pragma once
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "node/protocol/way_in.h"
+
 namespace scenario {
 
 struct NodeKind {
@@ -15,7 +17,7 @@ struct NodeKind {
   std::string folder{};  // of its file
   std::string name{};
   std::string description{};
-  std::string speaks{};
+  node::WayIn speaks{};
   std::string library{};  // an absolute path, or "builtin"
   Words command{};        // with placeholders
   std::string package{};
@@ -28,7 +30,7 @@ struct NodeKind {
   bool sessions = false;
 
   // Whether squall's own key-value store runs on top of the kind's log.
-  bool has_store() const { return speaks == "squall" || speaks == "log"; }
+  bool has_store() const { return speaks.has_store; }
   friend bool operator==(const NodeKind&, const NodeKind&) = default;
 };
 

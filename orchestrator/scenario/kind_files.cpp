@@ -24,15 +24,19 @@ Value some_of(NodeKind::Words& field, const std::vector<std::string_view>& words
 }
 
 void start_fields(Form& f, NodeKind& k) {
-  f.required("speaks", word(k.speaks, {"log", "server", "maelstrom", "squall"}));
+  std::vector<std::string_view> names(node::kWaysIn.size());
+  std::ranges::transform(node::kWaysIn, names.begin(), &node::WayIn::name);
+  std::string speaks;
+  f.required("speaks", word(speaks, names));
+  if (const node::WayIn* way = node::find_way_in(speaks)) k.speaks = *way;
   f.optional("library", text(k.library, kLongestKindText));
   f.optional("command", list<std::string>(k.command, "texts", [](std::string& one) {
                return text(one, kLongestKindText);
              }));
-  const bool is_library = k.speaks == "log" || k.speaks == "server";
-  f.check(k.speaks.empty() || (f.has("library") == is_library && f.has("command") != is_library),
+  const bool is_library = k.speaks.is_library();
+  f.check(speaks.empty() || (f.has("library") == is_library && f.has("command") != is_library),
           {"speaks", "library", "command"},
-          fmt::format("speaks: {} needs {}", k.speaks,
+          fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
   f.optional("package", text(k.package, kLongestKindText));
 }
@@ -63,7 +67,7 @@ void kind_fields(Form& f, NodeKind& k) {
   f.optional("settings", some_of(k.settings, settings));
   f.optional("ignores", some_of(k.ignores, settings));
   k.operations = {"read", "put", "cas"};
-  if (k.speaks != "maelstrom") k.operations.emplace_back("append");
+  if (k.speaks.has_texts) k.operations.emplace_back("append");
   const NodeKind::Words possible = k.operations;
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
   for (const char* needed : {"read", "put"}) {
@@ -74,7 +78,7 @@ void kind_fields(Form& f, NodeKind& k) {
   f.optional("sessions", flag(k.sessions));
   std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
                                          "duplicates"};
-  if (k.speaks != "maelstrom") servable.insert(servable.end(), {"members", "transfer"});
+  if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);
 }

@@ -115,7 +115,7 @@ struct PartitionFault {
     to,    // nothing reaches the isolated nodes, the first group, or the side that names the shape
     from,  // nothing leaves them
   };
-  // Drawn among the voters when the fault starts. orchestrator/run/partitions.h draws them.
+  // Drawn among the voters when the fault starts. orchestrator/run/faults/partitions.h draws them.
   enum class Shape : std::uint8_t {
     halves,
     majority,

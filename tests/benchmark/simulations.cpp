@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/commands/soak.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"

@@ -9,7 +9,7 @@
 
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/evidence/run_lines.h"
-#include "orchestrator/run/workload.h"
+#include "orchestrator/run/clients/workload.h"
 #include "proxy/edge/log_file.h"
 
 namespace benchmark {

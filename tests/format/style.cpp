@@ -293,8 +293,8 @@ const std::vector<Allowance>& allowances() {
 const std::vector<std::string_view>& shells() {
   static const std::vector<std::string_view> all = {
       "node/disk_thread.",
-      "node/kind/library.cpp",
-      "node/kind/program.",
+      "node/hosts/library/library.cpp",
+      "node/hosts/program/program.",
       "node/loop.",
       "node/main.cpp",
       "node/storage/posix_file.",
@@ -307,6 +307,7 @@ const std::vector<std::string_view>& shells() {
       "orchestrator/cluster/socket_folder.",
       "orchestrator/cluster/kernel_log.",
       "orchestrator/commands/",
+      "orchestrator/engine/",
       "orchestrator/checks/disk/files.cpp",
       "orchestrator/checks/disk/node_files.cpp",
       "orchestrator/evidence/cluster_log.",

@@ -11,8 +11,8 @@
 
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
-#include "orchestrator/commands/run_scenario.h"
 #include "orchestrator/commands/soak.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/driver.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The invariants of the workloads find the answers that no correct store gives.
-#include "orchestrator/run/workload_model.h"
+#include "orchestrator/run/clients/workload_model.h"
 
 #include <gmock/gmock.h>
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 
 namespace linearizability {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "orchestrator/linearizability/flat_map.h"
 #include "orchestrator/linearizability/models/dependencies.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 
 namespace linearizability {
 namespace {

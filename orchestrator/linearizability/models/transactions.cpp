@@ -8,7 +8,7 @@
 
 #include "orchestrator/linearizability/flat_map.h"
 #include "orchestrator/linearizability/models/list_append.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 
 namespace linearizability {
 

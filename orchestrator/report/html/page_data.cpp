@@ -5,7 +5,7 @@
 
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/html/table.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
 namespace report {

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/sentence.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {

@@ -10,8 +10,8 @@
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/logs/story.h"
 #include "orchestrator/report/logs/why_parts.h"
-#include "orchestrator/report/printable.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {

@@ -9,7 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "orchestrator/commands/check.h"
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/falsifier/alterations.h"

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/report/numbers.h"
-#include "orchestrator/report/printable.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/client.h"
+#include "orchestrator/run/clients/client.h"
 
 #include <set>
 

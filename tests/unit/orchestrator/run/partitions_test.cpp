@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The shapes of partitions, checked against their definitions for one to nine voters.
-#include "orchestrator/run/partitions.h"
+#include "orchestrator/run/faults/partitions.h"
 
 #include <algorithm>
 #include <functional>

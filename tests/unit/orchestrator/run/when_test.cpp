@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/run/watched.h"
+#include "orchestrator/run/conditions/watched.h"
 #include "tests/unit/orchestrator/run/scripted_cluster.h"
 
 namespace run {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/workload.h"
+#include "orchestrator/run/clients/workload.h"
 
 #include <algorithm>
 #include <cmath>

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"

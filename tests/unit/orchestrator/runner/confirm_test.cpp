@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/shrink.h"
-#include "orchestrator/commands/trials.h"
+#include "orchestrator/engine/trials.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 

@@ -10,7 +10,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"

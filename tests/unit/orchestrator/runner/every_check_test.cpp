@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/checks/check.h"
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"

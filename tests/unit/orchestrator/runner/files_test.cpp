@@ -10,7 +10,7 @@
 #include "node/storage/posix_file.h"
 #include "node/storage/wal.h"
 #include "orchestrator/checks/disk/node_files.h"
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/reader.h"
 #include "proxy/wire/log_line.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"

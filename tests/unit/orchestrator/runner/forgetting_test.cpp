@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"

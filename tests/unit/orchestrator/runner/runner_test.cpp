@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/reader.h"

@@ -2,7 +2,7 @@
 // Coverage, stories, forks and the generator's limit, on simulated runs.
 #include <gtest/gtest.h>
 
-#include "orchestrator/commands/run_scenario.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/search/coverage.h"
 #include "orchestrator/search/generator.h"

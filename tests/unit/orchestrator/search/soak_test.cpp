@@ -7,7 +7,7 @@
 
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/merge.h"
-#include "orchestrator/commands/trials.h"
+#include "orchestrator/engine/trials.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

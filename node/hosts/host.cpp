@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/host.h"
+
+#include <fmt/format.h>
+
+#include "node/protocol/message_codec.h"
+#include "node/server/settings_text.h"
+
+namespace node {
+namespace {
+
+// squall_message::id has the sender's incarnation above so many bits for the message's number.
+constexpr unsigned kNumberBits = 40;
+
+static_assert(SQUALL_READ_INDEX == static_cast<int>(proxy::MessageType::read_index));
+static_assert(SQUALL_LEADER == static_cast<int>(raft::Role::leader));
+static_assert(SQUALL_MEMBERS == static_cast<int>(raft::EntryKind::configuration));
+static_assert(SQUALL_INVALID == static_cast<int>(raft::Proposal::Refusal::invalid));
+static_assert(SQUALL_CAS == static_cast<int>(OpKind::cas));
+
+}  // namespace
+
+Host::Host(const ServerSettings& settings, std::uint64_t nodes)
+    : settings_(settings), nodes_(nodes), evidence_(settings.raft.self, settings.incarnation) {
+  status_.node = settings.raft.self;
+  status_.incarnation = settings.incarnation;
+  status_.configuration = settings.raft.first_configuration;
+}
+
+Output& Host::start(Instant now) {
+  begin_step(now);
+  line("started", "starts its incarnation ", settings_.incarnation)
+      .field("pid", settings_.pid)
+      .field("seed", DigestText(settings_.seed))
+      .field("cluster", DigestText(settings_.cluster))
+      .raw("settings", settings_text(settings_))
+      .end_line();
+  on_start();
+  return finish_step();
+}
+
+Output& Host::step(Instant now, Input&& input) {
+  const std::optional<raft::Time> due = out_.wake_at;
+  begin_step(now);
+  if (due) log_stall(now.mono - *due);
+  static_assert(std::variant_size_v<Input> == 7, "each input needs its line here");
+  if (auto* in = std::get_if<PeerBytes>(&input)) on_peer_bytes(*in);
+  if (auto* in = std::get_if<PeerMessage>(&input)) on_peer_message(*in);
+  if (auto* in = std::get_if<DamagedFrame>(&input)) on_damaged_frame(*in);
+  if (auto* in = std::get_if<Requests>(&input)) on_client_requests(*in);
+  if (auto* in = std::get_if<Control>(&input)) on_control_message(*in);
+  if (auto* in = std::get_if<Written>(&input)) on_write_done(*in);
+  if (auto* in = std::get_if<Wake>(&input)) on_timer(*in);
+  if (!out_.stop) on_step_end();
+  return finish_step();
+}
+
+void Host::on_peer_bytes(PeerBytes& input) {
+  if (!going_) return;
+  const proxy::Envelope& envelope = input.envelope;
+  const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
+  const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
+  cause_ = MessageCause{src, incarnation, envelope.id, nullptr, 0};
+  on_message({.peer = src.value,
+              .bytes = {input.payload.data(), input.payload.size()},
+              .type = static_cast<std::uint32_t>(envelope.type),
+              .is_reply = envelope.kind == proxy::MessageKind::reply,
+              .term = envelope.term,
+              .entries = envelope.entries,
+              .id = std::uint64_t{incarnation} << kNumberBits | envelope.id});
+}
+
+// From a simulated squall-node in a mixed cluster.
+void Host::on_peer_message(PeerMessage& input) {
+  PeerBytes bytes{input.envelope, encode_message(input.message)};
+  on_peer_bytes(bytes);
+}
+
+void Host::on_damaged_frame(DamagedFrame& input) {
+  line("discarded", "discards a damaged message")
+      .field("reason", proxy::decode_error_name(input.error))
+      .field("bytes", input.bytes)
+      .field("discarded", ++damaged_frames_)
+      .end_line();
+}
+
+void Host::on_client_requests(Requests& input) {
+  if (going_) return on_requests(input.requests);
+  for (const ClientRequest& request : input.requests)
+    out_.replies.push_back(error_reply(request.client, request.request, ClientError::not_leader));
+}
+
+void Host::on_control_message(Control& input) {
+  if (std::holds_alternative<Go>(input.message)) {
+    cause_ = BeginCause{};
+    if (!std::exchange(going_, true)) on_go();
+  } else if (const auto* request = std::get_if<StatusRequest>(&input.message)) {
+    Status answer = status_;
+    answer.id = request->id;
+    answer.state_digest = state_digest();
+    add_contents(answer, request->key);
+    out_.replies.push_back(std::move(answer));
+  } else if (const auto* change = std::get_if<ChangeMembers>(&input.message)) {
+    going_ ? on_change(*change) : Host::on_change(*change);
+  } else if (const auto* transfer = std::get_if<TransferLeadership>(&input.message)) {
+    going_ ? on_transfer(*transfer) : Host::on_transfer(*transfer);
+  } else if (const auto* watch = std::get_if<Watch>(&input.message)) {
+    reports_at_once_ = watch->progress;
+    evidence_.watch(watch->events);
+  } else if (std::holds_alternative<Stop>(input.message)) {
+    stop();
+  }
+}
+
+void Host::on_write_done(Written& input) {
+  cause_ = WriteCause{input.up_to};
+  on_written(input.up_to);
+}
+
+void Host::on_timer(Wake&) {
+  cause_ = TimerCause{};
+  on_wake();
+}
+
+void Host::on_change(const ChangeMembers& change) {
+  out_.replies.push_back(Answer{change.id, raft::Proposal::Refusal::not_leader, {}});
+}
+
+void Host::on_transfer(const TransferLeadership& transfer) {
+  out_.replies.push_back(Answer{transfer.id, raft::Proposal::Refusal::not_leader, {}});
+}
+
+void Host::stop() {
+  line("stopped", "stops as requested")
+      .field("log_index", status_.log_index.value)
+      .field("commit_index", status_.commit_index.value)
+      .field("applied_index", status_.applied_index.value)
+      .field("digest", DigestText(status_.digest))
+      .field("state_digest", DigestText(state_digest()))
+      .end_line();
+  out_.stop = true;
+}
+
+void Host::broke_contract(const std::string& how) {
+  throw std::runtime_error("the kind broke its contract: " + how);
+}
+
+raft::NodeId Host::checked_node(std::uint64_t number, std::string_view use) const {
+  if (number >= 1 && number <= nodes_) return {number};
+  broke_contract(fmt::format("{} n{}, but the nodes are n1 to n{}", use, number, nodes_));
+}
+
+PeerBytes Host::addressed(const squall_message& message) {
+  checked_node(message.peer, "it sends a message to");
+  if (message.type > SQUALL_READ_INDEX) broke_contract("a message has an unknown type");
+  if (message.bytes.size > proxy::kMaxPayload) broke_contract("a message exceeds 64 MiB");
+  return {{.type = static_cast<proxy::MessageType>(message.type),
+           .kind = message.is_reply ? proxy::MessageKind::reply : proxy::MessageKind::request,
+           .src = static_cast<proxy::Address>(status_.node.value),
+           .src_incarnation = static_cast<proxy::Incarnation>(status_.incarnation),
+           .dst = static_cast<proxy::Address>(message.peer),
+           .dst_incarnation = static_cast<proxy::Incarnation>(message.id >> kNumberBits),
+           .id = ++last_message_id_,
+           .in_reply_to = message.id & ((std::uint64_t{1} << kNumberBits) - 1),
+           .term = message.term,
+           .entries = message.entries},
+          std::string(std::string_view(message.bytes.data, message.bytes.size))};
+}
+
+ClientReply Host::error_reply(std::string client, std::uint64_t request, ClientError error) const {
+  return {std::move(client), request, error, {}, {}, status_.leader};
+}
+
+void Host::report_ready() {
+  out_.replies.push_back(Ready{status_.node, status_.incarnation, settings_.pid});
+}
+
+void Host::begin_step(Instant now) {
+  now_ = now;
+  evidence_.set_time(now);
+  out_.clear();
+  cause_ = RequestCause{};
+  before_ = {status_.term, voted_for_};
+  message_fields_.clear();
+}
+
+Output& Host::finish_step() {
+  log_applied();
+  if (store() != nullptr) status_.voted_for = voted_for_;
+  out_.wake_at = kind_wake_at_;
+  if (going_) report_status();
+  for (std::string& event : evidence_.watched())
+    out_.replies.push_back(Logged{std::move(event)});
+  evidence_.swap_lines(out_.evidence);
+  return out_;
+}
+
+// As often as protocol.h promises.
+void Host::report_status() {
+  const auto differs = [this](auto... member) {
+    return ((status_.*member != reported_.*member) || ...);
+  };
+  if (!differs(&Status::role, &Status::term, &Status::leader, &Status::voted_for)) {
+    const bool progressed =
+        differs(&Status::applied_index, &Status::configuration_index) ||
+        (reports_at_once_ && differs(&Status::log_index, &Status::commit_index));
+    if (!progressed) return;
+    if (!reports_at_once_ && now_.mono < status_due_) {
+      out_.wake_at = std::min(status_due_, out_.wake_at.value_or(status_due_));
+      return;
+    }
+  }
+  reported_ = status_;
+  status_due_ = now_.mono + settings_.status_interval;
+  out_.replies.push_back(reported_);
+}
+
+}  // namespace node

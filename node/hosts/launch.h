@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the node of any kind, for the event loop of squall-node and for the simulator.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "node/protocol/way_in.h"
+#include "node/server/server.h"
+
+namespace node {
+
+struct Launch {
+  WayIn speaks = kNative;
+  std::vector<std::string> words{};  // the path of the library, or the command of the program
+  std::uint64_t nodes = 0;           // of the cluster
+  std::string folder{};              // the working directory of a program
+};
+
+// Throws std::runtime_error if the kind cannot be started, and KindCrashed if it crashes.
+std::unique_ptr<Node> launch(const Launch& how, const ServerSettings& settings,
+                             raft::Restored restored, RecoveryNotes notes);
+
+}  // namespace node

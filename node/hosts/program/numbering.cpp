@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/program/numbering.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include <fmt/format.h>
+
+namespace node {
+namespace {
+
+// The last four digits stand for the part before the dot: c1 is 1, k1 is 2001, "probe" is 9000.
+constexpr std::uint64_t kKeysAbove = 2'000;
+constexpr std::uint64_t kWordsFrom = 9'000;
+constexpr std::uint64_t kStems = 10'000;
+constexpr std::array<std::string_view, 4> kStemWords{"probe", "final", "agree", "start"};
+
+std::uint64_t leading_number(std::string_view text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.begin(), text.end(), number);
+  return number;
+}
+
+}  // namespace
+
+std::optional<std::uint64_t> number_of_name(std::string_view name) {
+  if (name.empty()) return 0;
+  const std::size_t dot = name.find('.');
+  const auto word = std::find(kStemWords.begin(), kStemWords.end(), name.substr(0, dot));
+  std::uint64_t number = word != kStemWords.end()
+                             ? kWordsFrom + static_cast<std::uint64_t>(word - kStemWords.begin())
+                             : leading_number(name.substr(1)) + (name[0] == 'k' ? kKeysAbove : 0);
+  if (dot != name.npos) number += kStems * leading_number(name.substr(dot + 1));
+  if (name_of_number(number) != name) return std::nullopt;
+  return number;
+}
+
+std::string name_of_number(std::uint64_t number) {
+  if (number == 0) return {};
+  const std::uint64_t stem = number % kStems;
+  if (stem == 0 || stem >= kWordsFrom + kStemWords.size()) return fmt::to_string(number);
+  const std::string name = stem >= kWordsFrom  ? std::string(kStemWords[stem - kWordsFrom])
+                           : stem > kKeysAbove ? fmt::format("k{}", stem - kKeysAbove)
+                                               : fmt::format("c{}", stem);
+  return number < kStems ? name : fmt::format("{}.{}", name, number / kStems);
+}
+
+}  // namespace node

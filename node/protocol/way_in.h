@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways in which an implementation of Raft can join a cluster: the values of `speaks` in a kind
+// file. Code asks a way in for a capability and never compares its name. A new one gets a row here,
+// and a folder in node/hosts/ that implements node::Node.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace node {
+
+// The part of squall-node that runs the implementation.
+enum class HostType : std::uint8_t {
+  none,     // the implementation has the sockets and logs of squall-node itself
+  library,  // node/hosts/library/
+  program,  // node/hosts/program/
+};
+
+struct WayIn {
+  std::string_view name;
+  HostType host = HostType::none;
+  bool has_store = false;       // squall's key-value store runs on top of the kind's log
+  bool takes_time = false;      // from squall, which can therefore change or stop its clock
+  bool has_texts = false;       // values are texts, and a failed cas returns the one that it found
+  bool takes_controls = false;  // squall can ask it to change members or to transfer leadership
+
+  bool is_hosted() const { return host != HostType::none; }
+  bool is_library() const { return host == HostType::library; }
+  friend bool operator==(const WayIn&, const WayIn&) = default;
+};
+
+constexpr WayIn kNative{.name = "squall",
+                        .has_store = true,
+                        .takes_time = true,
+                        .has_texts = true,
+                        .takes_controls = true};
+
+constexpr std::array kWaysIn{
+    WayIn{.name = "log",
+          .host = HostType::library,
+          .has_store = true,
+          .takes_time = true,
+          .has_texts = true,
+          .takes_controls = true},
+    WayIn{.name = "server",
+          .host = HostType::library,
+          .takes_time = true,
+          .has_texts = true,
+          .takes_controls = true},
+    WayIn{.name = "maelstrom", .host = HostType::program},
+    kNative,
+};
+
+// Null if there is none of this name.
+inline const WayIn* find_way_in(std::string_view name) {
+  for (const WayIn& way : kWaysIn) {
+    if (way.name == name) return &way;
+  }
+  return nullptr;
+}
+
+}  // namespace node

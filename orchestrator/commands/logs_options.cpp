@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of `squall logs`.
+#include <CLI/CLI.hpp>
+#include <fmt/ranges.h>
+
+#include "orchestrator/commands/logs.h"
+#include "orchestrator/commands/options.h"
+
+namespace command_line {
+
+void add_logs(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::LogsOptions>();
+  report::LogWords& words = options->words;
+  CLI::App* logs = add_command(app, "logs", "print the events of a run as one timeline");
+  logs->add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
+  const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* type,
+                            const std::string& help) {
+    logs->add_option(name, list, help)->delimiter(',')->type_name(type)->allow_extra_args(false);
+  };
+  add_list("--node", words.nodes, "NODES", "only these nodes: n1,n2");
+  add_list("--event", words.events, "EVENTS", "only these events: role_changed,applied");
+  add_list("--just", words.just, "TOPICS",
+           fmt::format("only these topics: {}", fmt::join(report::topic_names(), ", ")));
+  add_list("--ignore", words.ignore, "TOPICS", "all topics but these");
+  logs->add_option("--term", words.term, "only this term and the attempts to begin it")
+      ->type_name("N");
+  logs->add_option("--client", words.client, "only the operations of this client: c3")
+      ->type_name("CLIENT");
+  logs->add_option("--grep", words.grep, "only events whose text matches, as in grep -E")
+      ->type_name("REGEX");
+  logs->add_option("--from", words.from, "only from this time on: 0.8 (seconds) or 800ms")
+      ->type_name("TIME");
+  logs->add_option("--to", words.to, "only until this time")->type_name("TIME");
+  logs->add_option("--around", words.around,
+                   "only the lines around an event (role_changed), a time (0.8) or a line "
+                   "(nodes/n2.jsonl:723)")
+      ->type_name("PLACE");
+  logs->add_option("--context", options->context, "with --around: so many lines before and after")
+      ->type_name("N")
+      ->capture_default_str();
+  logs->add_flag("--messages", words.messages,
+                 "also all messages between nodes: sent, late, or lost and by which fault");
+  CLI::Option* columns =
+      logs->add_flag("--columns", options->columns, "one column per node, with short words");
+  CLI::Option* follow =
+      logs->add_flag("--follow", options->follow, "show a running cluster until it ends");
+  CLI::Option* json = logs->add_flag("--json", options->json, "print each event as a JSON object")
+                          ->excludes(columns);
+  logs->add_option("--why", options->why,
+                   "explain an entry (n2:17), an election (term=4) or an operation (c3/12)")
+      ->type_name("WHAT")
+      ->excludes(columns)
+      ->excludes(follow)
+      ->excludes(json);
+  logs->add_option("--format", options->format,
+                   "write a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
+                   "(sqlite)")
+      ->type_name("TOOL")
+      ->check(CLI::IsMember({"shiviz", "perfetto", "sqlite"}).description(""))
+      ->excludes(columns)
+      ->excludes(follow)
+      ->excludes(json);
+  logs->add_flag("--color", options->color, "use colours even if stdout is not a terminal");
+  add_no_color(*logs, options->no_color);
+  logs->footer("Exit codes: 0, or 4 if there is no such run, node, event or topic.");
+  logs->callback([options, &chosen] { chosen = [options] { return commands::logs(*options); }; });
+}
+
+}  // namespace command_line

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/commands/options.h"
+
+#include <charconv>
+#include <limits>
+#include <map>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "orchestrator/built_from.h"
+#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/values.h"
+
+namespace command_line {
+
+namespace {
+
+const std::map<std::string, commands::Keep> kKeep = {{"always", commands::Keep::always},
+                                                     {"failed", commands::Keep::failed},
+                                                     {"never", commands::Keep::never}};
+
+// Durations are spelled as in scenarios: "250ms".
+scenario::Duration duration_from(const std::string& option, const std::string& text) {
+  const squall::Result<scenario::Duration> duration =
+      scenario::parse_duration(text, std::chrono::milliseconds(1), std::chrono::hours(240));
+  if (!duration) throw CLI::ValidationError(option, duration.error());
+  return *duration;
+}
+
+// `run` and `soak` share these options.
+template <class Options>
+CLI::Option* add_simulate(CLI::App& app, Options& options) {
+  CLI::Option* simulate =
+      app.add_flag("--simulate", options.simulate,
+                   "run all nodes in this process and in virtual time: the same seed gives the "
+                   "same run");
+  app.add_flag("--encoded", options.encoded,
+               "with --simulate: nodes serialize their messages, as real ones do")
+      ->needs(simulate);
+  return simulate;
+}
+template <class Options>
+void add_output(CLI::App& app, Options& options, const std::string& default_keep) {
+  options.commit = commands::built_from();
+  app.add_option("--out", options.out, "folder for the runs")
+      ->type_name("DIR")
+      ->capture_default_str();
+  app.add_option_function<std::string>(
+         "--keep",
+         [&options](const std::string& word) {
+           const auto which = kKeep.find(word);
+           if (which == kKeep.end()) {
+             throw CLI::ValidationError("--keep", word + " is not always, failed or never");
+           }
+           options.keep = which->second;
+         },
+         "keep the folders of all runs (always), of those that did not pass (failed), or of none "
+         "(never)")
+      ->type_name("WHICH")
+      ->default_str(default_keep);
+  add_no_color(app, options.no_color);
+  app.add_flag("--json", options.json,
+               "print the events as JSON lines on stdout, and the account on stderr");
+}
+
+}  // namespace
+
+// CLI11 itself would accept -1 as the largest number.
+CLI::Validator whole_number(std::uint64_t least, std::uint64_t most) {
+  return {[least, most](const std::string& text) {
+            std::uint64_t number = 0;
+            const char* const end = text.data() + text.size();
+            const auto [rest, error] = std::from_chars(text.data(), end, number);
+            const bool good =
+                error == std::errc{} && rest == end && number >= least && number <= most;
+            return good ? "" : fmt::format("must be a whole number from {} to {}", least, most);
+          },
+          ""};
+}
+
+CLI::Validator any_seed() {
+  return whole_number(0, std::numeric_limits<std::uint64_t>::max());
+}
+
+CLI::Validator any_count() {
+  return whole_number(1, std::numeric_limits<unsigned>::max());
+}
+
+void add_duration(CLI::App& app, const std::string& option,
+                  std::optional<scenario::Duration>& duration, const std::string& help) {
+  app.add_option_function<std::string>(
+         option,
+         [&duration, option](const std::string& text) { duration = duration_from(option, text); },
+         help)
+      ->type_name("DURATION");
+}
+
+CLI::App* add_command(CLI::App& app, const std::string& name, const std::string& description) {
+  return app.add_subcommand(name, description)->group("Commands");
+}
+
+void add_no_color(CLI::App& app, bool& no_color) {
+  app.add_flag("--no-color", no_color, "print no colours; so does NO_COLOR in the environment");
+}
+
+void add_set(CLI::App& command, std::vector<std::string>& overrides) {
+  command
+      .add_option("--set", overrides,
+                  "set a variable of the scenario, or a key such as cluster.nodes")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+  const auto set_kind = [&overrides](const std::string& kind) {
+    const auto found = scenario::find_kind(kind);
+    if (const auto* errors = std::get_if<scenario::Errors>(&found)) {
+      const scenario::Error& first = errors->front();
+      throw CLI::ValidationError("--kind", first.file.empty() ? first.message : first.text());
+    }
+    overrides.push_back("cluster.kind=" + std::get<scenario::NodeKind>(found).source);
+  };
+  command
+      .add_option_function<std::string>(
+          "--kind", set_kind, "the implementation to test: one of 'squall kinds', or its YAML file")
+      ->type_name("KIND");
+}
+
+void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
+  add_simulate(app, options);
+  app.add_option("--jobs", options.jobs, "runs in parallel (default: 1, simulated all processors)")
+      ->check(whole_number(1, 256))
+      ->type_name("N");
+  if (shrinks) {
+    add_duration(app, "--shrink-for", options.shrink_for, "the time for shrinking (default: 90s)");
+    app.add_option("--confirm", options.confirm, "replay a shrunk failure N times on processes")
+        ->check(whole_number(0, 1000))
+        ->type_name("N")
+        ->capture_default_str();
+  }
+  add_output(app, options, "failed");
+}
+
+void add_port(CLI::App& app, std::uint16_t& port) {
+  app.add_option("--port", port, "listen on this port of 127.0.0.1 (default: any free one)")
+      ->check(whole_number(0, 65535))
+      ->type_name("N");
+}
+
+void add_simulate_and_output(CLI::App& app, commands::RunOptions& options) {
+  add_simulate(app, options);
+  add_output(app, options, "always");
+}
+
+}  // namespace command_line

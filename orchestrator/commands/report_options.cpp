@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of `squall report`.
+#include <CLI/CLI.hpp>
+
+#include "orchestrator/commands/options.h"
+#include "orchestrator/commands/report.h"
+
+namespace command_line {
+
+void add_report(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::ReportOptions>();
+  CLI::App* report = add_command(app, "report", "write a page that shows what happened in a run");
+  report->add_option("RUN", options->runs, "the run's folder, or two to compare")
+      ->expected(0, 2)
+      ->default_str("runs/latest");
+  report->add_option("--out", options->out, "write the page to FILE")
+      ->type_name("FILE")
+      ->default_str("report.html in the run's folder");
+  add_duration(*report, "--around", options->around,
+               "show the details of a long run around this time, instead of its failure or end");
+  report->add_flag("--json", options->json, "print the data of the page as JSON instead");
+  report->callback(
+      [options, &chosen] { chosen = [options] { return commands::report(*options); }; });
+}
+
+}  // namespace command_line

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of `squall run`.
+#include <cstdlib>
+
+#include <CLI/CLI.hpp>
+
+#include "orchestrator/commands/options.h"
+#include "orchestrator/commands/run.h"
+
+namespace command_line {
+
+namespace {
+
+void add_suite_options(CLI::App& run, commands::RunOptions& options) {
+  using Log = scenario::Scenario::LogNetwork;
+  run.add_option("--jobs", options.jobs, "perform N runs at the same time")
+      ->check(whole_number(1, 256))
+      ->type_name("N");
+  run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and the summary");
+  run.add_option("--junit", options.junit, "write a JUnit report to FILE")->type_name("FILE");
+  run.add_option_function<std::string>(
+         "--log-network",
+         [&options](const std::string& word) {
+           options.log_network = word == "all" ? Log::all : Log::capped;
+         },
+         "log every message (all), or omit deliveries after 16 MiB of lines (capped)")
+      ->check(CLI::IsMember({"all", "capped"}).description(""))
+      ->type_name("WHICH");
+  const char* github = std::getenv("GITHUB_ACTIONS");
+  options.annotate = github != nullptr && std::string_view(github) == "true";
+}
+
+}  // namespace
+
+void add_run(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::RunOptions>();
+  CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
+  run->add_option("SCENARIO", options->paths, "scenario files, or folders with .yaml files")
+      ->required();
+  run->add_option("--filter", options->filter,
+                  "only scenarios with a word in path or name that begins with TEXT")
+      ->type_name("TEXT");
+  run->add_option("--tag", options->tags, "only scenarios with one of these tags: safety,reads")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("TAGS");
+  run->add_option("--seed", options->seed, "use this seed instead of the scenario's")
+      ->check(any_seed())
+      ->type_name("N");
+  run->add_option("--repeat", options->repeat, "run each scenario N times, with the next seeds")
+      ->check(any_count())
+      ->type_name("N");
+  run->add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
+  add_duration(*run, "--time-limit", options->time_limit,
+               "use this time limit instead of the scenario's");
+  add_set(*run, options->overrides);
+  add_suite_options(*run, *options);
+  add_simulate_and_output(*run, *options);
+  run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
+}
+
+}  // namespace command_line

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of `squall soak`.
+#include <CLI/CLI.hpp>
+
+#include "orchestrator/commands/options.h"
+#include "orchestrator/commands/soak.h"
+
+namespace command_line {
+
+void add_soak(CLI::App& app, Command& chosen) {
+  auto o = std::make_shared<commands::SoakOptions>();
+  CLI::App* soak = add_command(app, "soak", "run random scenarios, and shrink one that fails");
+  const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
+    return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
+  };
+  const CLI::callback_t seeds = [o](const auto& text) {
+    if (parse_seeds(text[0], *o)) return true;
+    throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
+  };
+  const CLI::callback_t shard = [o](const auto& text) {
+    if (parse_shard(text[0], *o)) return true;
+    throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
+  };
+  search::Limits& only = o->limits;
+  add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)");
+  add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
+  add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
+  add_duration(*soak, "--for", o->for_duration,
+               "start no further seed after this time (default: 1m, or no limit with --seeds)");
+  soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
+  soak->add_flag("--keep-going", o->keep_going, "go on after a failure")->excludes("--until-fail");
+  soak->add_flag("--resume", o->resume, "go on where the same command stopped");
+  add("--shard", shard, "I/N", "run the I-th of N shares of the seeds, for 'squall merge'");
+  add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
+  add("--nodes", only.nodes, "LIST", "only these sizes: 3,5")->delimiter(',')->check(any_count());
+  add("--rate", only.rate, "N", "operations per second")->check(whole_number(0, 1'000'000));
+  add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
+  add("--kind", only.kind, "KIND", "the implementation to test: a name or a file");
+  add_duration(*soak, "--length", only.length, "let each scenario run for at least this time");
+  add("--vary", o->vary, "SEEDS", "vary the scenario of this seed")
+      ->delimiter(',')
+      ->check(any_seed());
+  soak->add_flag("--guided", o->guided, "vary scenarios with new coverage")->excludes("--vary");
+  add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
+  soak->add_flag("--no-shrink", o->no_shrink, "only report a failure");
+  add_search(*soak, *o, true);
+  soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });
+}
+
+}  // namespace command_line

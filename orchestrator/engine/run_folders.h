@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the runs below a folder.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace commands {
+
+// Links are not followed, so runs/latest adds no second entry.
+std::vector<std::filesystem::path> run_folders(const std::filesystem::path& runs);
+
+// The newest run without a result; empty if there is none.
+std::filesystem::path running_run(const std::filesystem::path& runs);
+
+// {"runs":[{"run","scenario","seed","cluster","commit","verdict","check","seconds"}, ...]}
+std::string runs_json(const std::filesystem::path& runs);
+
+}  // namespace commands

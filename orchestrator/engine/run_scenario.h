@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs one scenario on one cluster: makes the run's folder, plays the scenario, checks the evidence
+// while the run goes on, and writes the result.
+#pragma once
+
+#include <atomic>
+#include <filesystem>
+#include <string>
+
+#include "orchestrator/checks/judge.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/report/account.h"
+#include "orchestrator/report/console_log.h"
+#include "orchestrator/run/runner.h"
+#include "orchestrator/scenario/scenario.h"
+
+namespace commands {
+
+// Which runs' folders remain on disk. The folder of a run with a harness error always remains.
+enum class Keep : std::uint8_t {
+  always,
+  failed,  // those of runs that did not pass
+  never,
+};
+
+// The state of a run in progress. Another process may read it at any time.
+struct RunProgress {
+  enum class Phase : std::uint8_t { starting, steps, finishing, judging };
+  std::atomic<Phase> phase{};
+  std::atomic<int> step{};
+  std::atomic<std::uint64_t> leader{};  // 0: none
+  std::atomic<std::uint64_t> term{};    // the latest one with a leader
+  std::atomic<std::uint64_t> committed{};
+  std::atomic<std::uint64_t> faults{};  // begun so far
+  std::atomic<double> seconds{};        // by the run's clock
+};
+
+struct ScenarioRunOptions {
+  bool simulate = false;
+  bool encoded = false;  // simulated nodes serialize their messages
+  std::filesystem::path out = "runs";
+  Keep keep = Keep::always;
+  std::string run_again;                   // the command line that repeats this run
+  std::string commit = "unknown";          // the commit that squall was built from
+  evidence::Observer* observer = nullptr;  // gets the evidence as the checks do
+  std::optional<run::Fork> fork{};
+  run::Player* player = nullptr;    // adds steps while the run goes on
+  RunProgress* progress = nullptr;  // receives the progress instead of the console
+};
+
+struct FinishedRun {
+  int exit_code = kHarnessError;
+  std::filesystem::path folder;  // empty if it was deleted, or could not be made
+  checks::Result result;
+  report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
+  run::Tally tally;
+  std::filesystem::path page;  // report.html of a failed run that is kept; else empty
+  std::string error;           // the harness error; empty if there was none
+  int unmet_line = 0;          // in the scenario file, of an expectation that was not met; 0: none
+};
+
+// Reports failures of the environment in FinishedRun::error and throws nothing for them.
+FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
+                         report::ConsoleLog& console);
+
+// Points the link OUT/latest at this folder. Prints a warning if that fails: no verdict depends on
+// it.
+void update_latest(const std::filesystem::path& out, const std::filesystem::path& folder,
+                   report::ConsoleLog& console);
+
+}  // namespace commands

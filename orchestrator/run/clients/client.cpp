@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/clients/client.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "raft/assert.h"
+
+namespace run {
+namespace {
+
+constexpr raft::Duration kFirstBackOff{5'000};
+constexpr raft::Duration kLongestBackOff{80'000};
+
+using Phase = evidence::Operation::Phase;
+
+}  // namespace
+
+Client::Client(const ClientSettings& settings)
+    : settings_(settings), random_(settings.seed), leader_(draw_node()) {}
+
+std::optional<raft::Time> Client::wake_at() const {
+  if (idle()) return std::nullopt;
+  return std::min(deadline_, give_up_at_);
+}
+
+void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct) {
+  RAFT_ASSERT(idle());
+  ++request_;
+  operation_ = std::move(operation);
+  conduct_ = std::move(conduct);
+  target_first_node();
+  since_ = known_;
+  renewed_ = false;
+  attempts_ = 0;
+  pending_attempts_ = 0;
+  redirects_ = 0;
+  back_off_ = kFirstBackOff;
+  last_error_.reset();
+  give_up_at_ = now + conduct_.give_up_after.value_or(settings_.give_up_after);
+  out.history.push_back(event(Phase::invoke, now));
+  send_request(now, out);
+}
+
+void Client::resend(std::vector<raft::NodeId> only, raft::NodeId first, raft::Time now,
+                    ClientOutput& out) {
+  RAFT_ASSERT(!idle());
+  conduct_.only = std::move(only);
+  conduct_.first = first;
+  target_first_node();
+  send_request(now, out);
+}
+
+void Client::send_request(raft::Time now, ClientOutput& out) {
+  if (!conduct_.session && pending_attempts_ > 0) {
+    give_up(now, out);
+    Conduct rest = conduct_;
+    rest.first = target_;
+    rest.give_up_after = give_up_at_ - now;
+    return invoke(operation_, now, out, std::move(rest));
+  }
+  if (!settings_.sessions && pending_attempts_ > 0 && operation_.kind != node::OpKind::get) {
+    return give_up(now, out);
+  }
+  state_ = State::waiting;
+  deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
+  ++attempts_;
+  ++pending_attempts_;
+  out.requests.push_back(
+      {target_, {settings_.name, request_, operation_, since_}, settings_.through_proxy});
+}
+
+void Client::back_off(raft::Time now) {
+  state_ = State::backing_off;
+  redirects_ = 0;
+  const auto half = static_cast<std::uint64_t>(back_off_.count() / 2);
+  deadline_ = now + raft::Duration(static_cast<std::int64_t>(half + random_.below(half)));
+  back_off_ = std::min(2 * back_off_, kLongestBackOff);
+}
+
+void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
+                      ClientOutput& out) {
+  known_ = std::max(known_, reply.log_index);
+  if (idle() || reply.request != request_) return;
+  const auto* result = std::get_if<node::OpResult>(&reply.outcome);
+  if (!result) {
+    on_error(from, reply, now, out);
+    return;
+  }
+  evidence::Operation end = event(Phase::ok, now);
+  end.value = result->value;
+  end.swapped = result->swapped;
+  // A kind without sessions may have no index, and lin-kv's cas_ok has no value.
+  if (settings_.sessions || reply.log_index != raft::Index{}) end.log_index = reply.log_index;
+  if (!settings_.sessions && end.swapped && end.value.empty()) end.value = operation_.expected;
+  end.term = reply.term;
+  end.node = from;
+  out.history.push_back(std::move(end));
+  set_target(from);
+  state_ = State::idle;
+}
+
+void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
+                      ClientOutput& out) {
+  using Error = node::ClientError;
+  const Error error = std::get<node::ClientError>(reply.outcome);
+  last_error_ = error;
+  // Each attempt gets at most one reply, so counting the attempts without effect is enough. A proxy
+  // may have repeated the request, and the copy can still take effect.
+  const bool has_no_copy = !settings_.through_proxy;
+  if (node::is_certain(error) && has_no_copy && pending_attempts_ > 0) --pending_attempts_;
+  switch (error) {
+    case Error::malformed:
+    case Error::mismatch:
+    case Error::stale:
+      give_up(now, out);  // every node would answer the same
+      return;
+    case Error::expired:
+      // With no attempt pending, no entry up to known_ can hold this request, so the client may
+      // send it again with a higher `since`.
+      if (pending_attempts_ > 0) return give_up(now, out);
+      since_ = known_;
+      renewed_ = true;
+      return send_request(now, out);
+    default:
+      break;
+  }
+  if (state_ != State::waiting || from != target_) return;
+  if (!conduct_.retry) return give_up(now, out);
+  const bool redirect = !goes_to_any_node() && reply.leader != raft::NodeId{} &&
+                        reply.leader != from && may_ask(reply.leader);
+  const bool busy = error == Error::transferring || error == Error::overloaded;
+  if (redirect && ++redirects_ <= settings_.nodes) {
+    set_target(reply.leader);
+    return send_request(now, out);
+  }
+  if (!busy) target_next_node();
+  back_off(now);
+}
+
+void Client::on_wake(raft::Time now, ClientOutput& out) {
+  if (idle() || now < *wake_at()) return;
+  if (now >= give_up_at_) {
+    give_up(now, out);
+    return;
+  }
+  if (state_ == State::waiting) {
+    target_next_node();
+    redirects_ = 0;
+  }
+  send_request(now, out);
+}
+
+void Client::give_up(raft::Time now, ClientOutput& out) {
+  if (idle()) return;
+  evidence::Operation end = event(pending_attempts_ == 0 ? Phase::fail : Phase::info, now);
+  end.error = last_error_;
+  out.history.push_back(std::move(end));
+  state_ = State::idle;
+}
+
+evidence::Operation Client::event(Phase phase, raft::Time now) const {
+  evidence::Operation event;
+  event.at = now;
+  event.phase = phase;
+  event.client = settings_.name;
+  event.request = request_;
+  event.op = operation_.kind;
+  event.key = operation_.key;
+  if (phase == Phase::invoke) {
+    event.value = operation_.value;
+    event.expected = operation_.expected;
+  } else {
+    event.attempts = attempts_;
+  }
+  const bool has_since = phase == Phase::invoke || renewed_;
+  if (has_since && since_ != raft::Index{}) event.since = since_;
+  return event;
+}
+
+// Continues round-robin from the client's own last choice, not from the last redirect. Suppose n4
+// and n5 were removed and each believes that the other leads: following redirects alone, a client
+// would never leave the two. Random choices could also hit them for any length of time.
+void Client::target_next_node() {
+  do {
+    round_robin_ = raft::NodeId{round_robin_.value % settings_.nodes + 1};
+  } while (!may_ask(round_robin_));
+  set_target(round_robin_);
+}
+
+void Client::target_first_node() {
+  if (conduct_.first != raft::NodeId{}) leader_ = conduct_.first;
+  if (!may_ask(leader_)) leader_ = conduct_.only.front();
+  set_target(goes_to_any_node() ? draw_node() : leader_);
+  round_robin_ = target_;
+}
+
+bool Client::may_ask(raft::NodeId node) const {
+  return conduct_.only.empty() ||
+         std::binary_search(conduct_.only.begin(), conduct_.only.end(), node);
+}
+
+bool Client::goes_to_any_node() const {
+  return settings_.reads_from_any && operation_.kind == node::OpKind::get;
+}
+
+void Client::set_target(raft::NodeId node) {
+  target_ = node;
+  if (!goes_to_any_node()) leader_ = node;
+}
+
+}  // namespace run

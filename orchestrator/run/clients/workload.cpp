@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/clients/workload.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace run {
+namespace {
+
+constexpr std::size_t kMaxValueBytes = 4096;
+
+std::string padded(std::string id, std::size_t size) {
+  if (id.size() < size) id.append(size - id.size(), '_');
+  return id;
+}
+
+}  // namespace
+
+Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
+                   bool sessions)
+    : spec_(spec), random_(seed), appended_(spec.keys) {
+  for (std::size_t i = 0; i < spec.keys; ++i)
+    keys_.push_back(fmt::format("k{}", i + 1));
+  clients_.reserve(spec.clients);
+  for (unsigned i = 1; i <= spec.clients; ++i) {
+    clients_.emplace_back(
+        ClientSettings{.name = fmt::format("c{}", i),
+                       .nodes = nodes,
+                       .reads_from_any = spec.reads_from == scenario::WorkloadSpec::ReadsFrom::any,
+                       .request_timeout = spec.request_timeout,
+                       .give_up_after = spec.give_up_after,
+                       .through_proxy = spec.through_proxy,
+                       .seed = random_.next(),
+                       .sessions = sessions});
+  }
+}
+
+void Workload::run(raft::Time now) {
+  if (running_) return;
+  running_ = true;
+  draw_starts(now);
+}
+
+void Workload::release(raft::Time now) {
+  if (--holds_ == 0) draw_starts(now);
+}
+
+void Workload::set_rate(double rate, raft::Time now) {
+  spec_.rate = rate;
+  for (ClientState& state : clients_)
+    state.next_start = now;
+  draw_starts(now);
+}
+
+bool Workload::has_work(const ClientState& state) const {
+  return running_ && (spec_.operations == 0 || state.client.request() < spec_.operations);
+}
+
+bool Workload::is_finished() const {
+  return idle() && std::none_of(clients_.begin(), clients_.end(),
+                                [this](const ClientState& state) { return has_work(state); });
+}
+
+void Workload::draw_starts(raft::Time now) {
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    clients_[i].next_start = std::max(clients_[i].next_start, now + draw_interarrival());
+    schedule(i);
+  }
+}
+
+void Workload::pause() {
+  running_ = false;
+}
+
+void Workload::give_up(raft::Time now, ClientOutput& out) {
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    step(i, out, [&](Client& client) { client.give_up(now, out); });
+  }
+}
+
+void Workload::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
+                        ClientOutput& out) {
+  ClientState* state = find_client(reply.client);
+  if (!state) return;
+  step(static_cast<std::size_t>(state - clients_.data()), out,
+       [&](Client& client) { client.on_reply(from, reply, now, out); });
+}
+
+void Workload::on_wake(raft::Time now, ClientOutput& out) {
+  while (!wakes_.empty() && wakes_.top().at <= now) {
+    const Wake wake = wakes_.top();
+    wakes_.pop();
+    ClientState& state = clients_[wake.client];
+    if (state.wake_at != wake.at) continue;  // replaced by an earlier one
+    state.wake_at.reset();
+    const std::optional<raft::Time> at = next_wake(state);
+    if (!at || *at > now) {
+      schedule(wake.client);
+      continue;
+    }
+    step(wake.client, out, [&](Client& client) {
+      if (client.idle()) {
+        begin(state, now, out);
+      } else {
+        client.on_wake(now, out);
+      }
+    });
+  }
+}
+
+std::optional<raft::Time> Workload::wake_at() const {
+  if (wakes_.empty()) return std::nullopt;
+  return wakes_.top().at;
+}
+
+// Calls `act` on a client, then counts an operation that ended and schedules the next wake-up.
+template <class Step>
+void Workload::step(std::size_t index, ClientOutput& out, Step&& act) {
+  ClientState& state = clients_[index];
+  const bool was_idle = state.client.idle();
+  act(state.client);
+  if (was_idle && !state.client.idle()) ++open_;
+  if (!was_idle && state.client.idle()) {
+    --open_;
+    on_operation_end(state, out.history.back());
+  }
+  schedule(index);
+}
+
+void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
+  state.next_start = now + draw_interarrival();
+  state.key = spec_.private_keys ? static_cast<std::size_t>(&state - clients_.data())
+                                 : random_.below(keys_.size());
+  node::Operation operation{
+      .kind = draw_kind(), .key = keys_[state.key], .value = {}, .expected = {}};
+  const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
+  if (operation.kind == node::OpKind::cas && state.unknown_keys.contains(state.key))
+    operation.kind = node::OpKind::put;
+  if (operation.kind == node::OpKind::append) {
+    operation.value = padded(id, spec_.value_bytes > 0 ? spec_.value_bytes - 1 : 0) + ' ';
+    std::size_t& appended = appended_[state.key];
+    if (spec_.type == scenario::WorkloadSpec::Type::list_append) {
+      const bool is_full = appended + operation.value.size() > node::kMaxValue;
+      if (is_full) operation = {node::OpKind::get, operation.key, {}, {}};
+    } else if (appended > 0 && appended + operation.value.size() > kMaxValueBytes) {
+      operation.kind = node::OpKind::put;
+      appended = 0;
+    }
+    appended += operation.value.size();
+  } else if (operation.kind == node::OpKind::cas) {
+    operation.expected = state.last_seen[state.key];
+    const std::string number = model_.next_number(state.client.name(), operation.expected, random_);
+    operation.value = padded(number + id, spec_.value_bytes);
+  } else if (operation.kind == node::OpKind::put) {
+    operation.value = padded(id, spec_.value_bytes);
+  }
+  state.client.invoke(std::move(operation), now, out);
+}
+
+void Workload::on_operation_end(ClientState& state, const evidence::Operation& end) {
+  switch (end.phase) {
+    case evidence::Operation::Phase::ok:
+      ++counts_.ok;
+      break;
+    case evidence::Operation::Phase::fail:
+      ++counts_.fail;
+      if (end.error == node::ClientError::mismatch) state.unknown_keys.insert(state.key);
+      return;
+    default:
+      ++counts_.info;
+      return;
+  }
+  const node::Operation& operation = state.client.operation();
+  if (operation.kind == node::OpKind::append) return;  // the reply does not contain the whole value
+  const bool stored =
+      operation.kind == node::OpKind::put || (operation.kind == node::OpKind::cas && end.swapped);
+  state.last_seen[state.key] = stored ? operation.value : end.value;
+  if (stored || !end.value.empty()) state.unknown_keys.erase(state.key);
+}
+
+void Workload::schedule(std::size_t index) {
+  ClientState& state = clients_[index];
+  const std::optional<raft::Time> at = next_wake(state);
+  if (!at || (state.wake_at && *state.wake_at <= *at)) return;
+  state.wake_at = at;
+  wakes_.push({*at, index});
+}
+
+std::optional<raft::Time> Workload::next_wake(const ClientState& state) const {
+  if (!state.client.idle()) return state.client.wake_at();
+  if (holds_ > 0 || !has_work(state)) return std::nullopt;
+  return state.next_start;
+}
+
+Workload::ClientState* Workload::find_client(std::string_view client) {
+  std::size_t number = 0;
+  if (client.size() < 2 || client[0] != 'c') return nullptr;
+  const auto [end, error] =
+      std::from_chars(client.data() + 1, client.data() + client.size(), number);
+  if (error != std::errc() || end != client.data() + client.size()) return nullptr;
+  return number >= 1 && number <= clients_.size() ? &clients_[number - 1] : nullptr;
+}
+
+node::OpKind Workload::draw_kind() {
+  const scenario::Mix& mix = spec_.mix;
+  std::uint64_t draw = random_.below(mix.read + mix.put + mix.append + mix.cas);
+  if (draw < mix.read) return node::OpKind::get;
+  draw -= mix.read;
+  if (draw < mix.put) return node::OpKind::put;
+  return draw - mix.put < mix.append ? node::OpKind::append : node::OpKind::cas;
+}
+
+// The time between two starts of one client. It is exponential, so the starts of all clients
+// together are a Poisson process.
+raft::Duration Workload::draw_interarrival() {
+  if (spec_.rate == 0) return raft::Duration(0);
+  const double uniform = static_cast<double>(random_.next() >> 11) * 0x1p-53;  // in [0, 1)
+  const double mean_us = 1e6 * spec_.clients / spec_.rate;
+  return raft::Duration(static_cast<std::int64_t>(-std::log1p(-uniform) * mean_us));
+}
+
+}  // namespace run

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// The clients of a run. One seed decides which client starts which operation, and when. Each client
+// has at most one operation open. Operations start as a Poisson process at the scenario's rate;
+// operations that an outage delayed are not made up for later.
+//
+// Every write carries a unique value: "c3.17" is the 17th operation of client c3. An append ends
+// the value with a space. A compare-and-set expects the value that its client saw last. Once enough
+// bytes were appended to a key, a put takes the place of the next append, so that values stay small
+// in long runs.
+#pragma once
+
+#include <queue>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "orchestrator/run/clients/client.h"
+#include "orchestrator/run/clients/workload_model.h"
+#include "orchestrator/scenario/scenario.h"
+
+namespace run {
+
+struct Counts {
+  std::uint64_t ok = 0;
+  std::uint64_t fail = 0;
+  std::uint64_t info = 0;
+};
+
+class Workload {
+ public:
+  Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
+           bool sessions = true);
+
+  // Clients start new operations from now on, until pause().
+  void run(raft::Time now);
+  // Clients finish their open operations and start no new ones.
+  void pause();
+  // The same for the time of one step. Clients work again once each hold() has its release().
+  void hold() { ++holds_; }
+  void release(raft::Time now);
+  void set_rate(double rate, raft::Time now);
+  // Ends every open operation, as Client::give_up() does.
+  void give_up(raft::Time now, ClientOutput& out);
+
+  // Ignores replies to clients that are not part of the workload.
+  void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
+                ClientOutput& out);
+  void on_wake(raft::Time now, ClientOutput& out);
+  std::optional<raft::Time> wake_at() const;
+
+  bool idle() const { return open_ == 0; }
+  void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
+  // No operation is open, and no client will start one.
+  bool is_finished() const;
+  // Call for every line of the history, also for those of other clients.
+  void on_history(const evidence::Operation& event) {
+    model_.on_history(event, find_client(event.client) != nullptr);
+  }
+  const WorkloadModel& model() const { return model_; }
+  const Counts& counts() const { return counts_; }
+  const std::vector<std::string>& keys() const { return keys_; }
+
+ private:
+  struct ClientState {
+    explicit ClientState(const ClientSettings& settings) : client(settings) {}
+    Client client;
+    raft::Time next_start{};
+    std::optional<raft::Time> wake_at;  // the only valid entry of this client in wakes_
+    std::size_t key = 0;                // of the open operation; its position in keys_
+    // By key; only of keys that the client has used. A thousand clients may share a million keys.
+    std::unordered_map<std::size_t, std::string> last_seen;
+    // lin-kv refuses a cas without telling the value, and always if the key is absent. The next cas
+    // on such a key would fail too, so the client sends a put instead.
+    std::set<std::size_t> unknown_keys;
+  };
+  struct Wake {
+    raft::Time at;
+    std::size_t client;  // its position in clients_
+    friend bool operator>(const Wake& a, const Wake& b) {
+      return a.at != b.at ? a.at > b.at : a.client > b.client;
+    }
+  };
+
+  void begin(ClientState& state, raft::Time now, ClientOutput& out);
+  void on_operation_end(ClientState& state, const evidence::Operation& end);
+  template <class Step>
+  void step(std::size_t index, ClientOutput& out, Step&& act);
+  void draw_starts(raft::Time now);
+  bool has_work(const ClientState& state) const;
+  void schedule(std::size_t index);
+  std::optional<raft::Time> next_wake(const ClientState& state) const;
+  ClientState* find_client(std::string_view client);
+  node::OpKind draw_kind();
+  raft::Duration draw_interarrival();
+
+  scenario::WorkloadSpec spec_;
+  raft::Random random_;
+  WorkloadModel model_{spec_.type};
+  bool running_ = false;
+  unsigned holds_ = 0;
+  std::vector<ClientState> clients_;
+  std::vector<std::string> keys_;
+  // By key: the bytes appended since the last put of this kind, whether the appends succeeded or
+  // not.
+  std::vector<std::size_t> appended_;
+  std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes_;
+  std::size_t open_ = 0;
+  Counts counts_;
+};
+
+}  // namespace run

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// Conditions on messages, answers to clients, and events that nodes log.
+#include "orchestrator/run/conditions/condition_rules.h"
+
+namespace run {
+
+std::string clause(const scenario::AcknowledgedCondition& c, const BoundCondition& bound) {
+  return fmt::format(
+      "{} acknowledged {} since {}", subject(c.by, bound),
+      c.at_most == 0U ? "nothing" : quantity(c, "operation"),
+      bound.since_fault.empty() ? c.since : fmt::format("the {}", bound.since_fault));
+}
+
+ConditionResult judge(const scenario::AcknowledgedCondition& c, const Facts& facts) {
+  const Nodes& nodes = facts.nodes_of(c.by);
+  std::size_t number = 0;
+  for (const raft::NodeId node : nodes)
+    number += facts.view.acknowledged_since(node, facts.bound.since + c.after);
+  return {is_within(number, c), fmt::format("{} acknowledged {} {}", describe(nodes), number,
+                                            evidence::plural(number, "operation"))};
+}
+
+std::string clause(const scenario::MessagesCondition& c, const BoundCondition&) {
+  using Messages = scenario::MessagesCondition;
+  std::string noun = c.type ? fmt::format("{} ", proxy::message_type_name(*c.type)) : "";
+  if (c.kind == Messages::Kind::reply) noun += "reply ";
+  if (c.kind == Messages::Kind::request && !c.type) noun += "request ";
+  noun += c.word == Messages::Word::bytes ? "byte" : "message";
+  return fmt::format(
+      "{} {}{}", c.counted == Messages::Counted::sent ? "the nodes sent" : "the network delivered",
+      quantity(c, noun), since_text(c.since));
+}
+
+ConditionResult judge(const scenario::MessagesCondition& c, const Facts& facts) {
+  using Messages = scenario::MessagesCondition;
+  if (!facts.view.network_totals()) return {false, "the proxy did not answer"};
+  const bool sent = c.counted == Messages::Counted::sent;
+  const auto total = [&](const proxy::Sums& sums) {
+    proxy::Count count;
+    for (const proxy::TypeSum& sum : sums.types) {
+      const bool is_reply = sum.kind == proxy::MessageKind::reply;
+      if (c.type ? sum.type != c.type : sum.type == proxy::MessageType::client) continue;
+      if (c.kind != Messages::Kind::any && is_reply != (c.kind == Messages::Kind::reply)) continue;
+      count += sent ? sum.outcomes.sent : sum.outcomes.delivered;
+    }
+    return c.word == Messages::Word::bytes ? count.bytes : count.messages;
+  };
+  const std::uint64_t number =
+      total(*facts.view.network_totals()) - total(facts.bound.run->moment(c.since)->totals);
+  return {is_within(number, c), fmt::format("{} were {}", number, sent ? "sent" : "delivered")};
+}
+
+std::string clause(const scenario::AffectedCondition& c, const BoundCondition&) {
+  return fmt::format("the fault '{}' affected {}", c.by, quantity(c, "message"));
+}
+
+ConditionResult judge(const scenario::AffectedCondition& c, const Facts& facts) {
+  if (!facts.view.network_totals()) return {false, "the proxy did not answer"};
+  std::uint64_t number = 0;
+  for (const proxy::RuleSum& sum : facts.view.network_totals()->rules)
+    if (sum.rule == c.by) number = sum.affected;
+  return {is_within(number, c), fmt::format("it affected {}", number)};
+}
+
+std::string clause(const scenario::ErrorsCondition& c, const BoundCondition&) {
+  return fmt::format("clients received {}",
+                     quantity(c, fmt::format("{} error", node::name_of(c.type))));
+}
+
+ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts) {
+  const std::uint64_t number = facts.view.error_replies(c.type);
+  return {is_within(number, c), fmt::format("clients received {}", number)};
+}
+
+std::string clause(const scenario::EventCondition& c, const BoundCondition& bound) {
+  return fmt::format("{} logs {}", c.by ? subject(*c.by, bound) : "a node", c.type);
+}
+
+ConditionResult judge(const scenario::EventCondition& c, const Facts& facts) {
+  const Nodes& nodes = c.by ? facts.nodes_of(*c.by) : facts.view.all();
+  const std::uint64_t number = facts.view.events(c.type, nodes) - facts.bound.events_before;
+  return {number > 0, number > 0 ? "it was logged" : "it was not logged"};
+}
+
+std::string clause(const scenario::MessageCondition& c, const BoundCondition& bound) {
+  std::string names;
+  for (const proxy::MessageName name : c.link.selection.messages)
+    names += fmt::format("{}{}", names.empty() ? "" : " or ", proxy::name_of(name));
+  const std::string conditions = describe(c.link.selection);
+  return fmt::format("{} sends {}{}{}", c.link.src ? subject(*c.link.src, bound) : "a node",
+                     names.empty() ? "a message" : names,
+                     c.link.dst ? " to " + subject(*c.link.dst, bound) : "",
+                     conditions.empty() ? "" : fmt::format(" ({})", conditions));
+}
+
+ConditionResult judge(const scenario::MessageCondition&, const Facts& facts) {
+  if (facts.bound.watch == 0)
+    return {false, "a target matches no node", Expectation::About::scenario};
+  const bool seen = facts.view.has_seen(facts.bound.watch);
+  return {seen, seen ? "it was sent" : "no such message was sent"};
+}
+
+}  // namespace run

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/faults/faults.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "orchestrator/run/run_context.h"
+
+namespace run {
+namespace {
+
+std::vector<proxy::Address> addresses(const Faults::Nodes& nodes) {
+  std::vector<proxy::Address> all;
+  for (raft::NodeId node : nodes)
+    all.push_back(static_cast<proxy::Address>(node.value));
+  return all;
+}
+
+}  // namespace
+
+proxy::Match match_of(const scenario::LinkSelector& link,
+                      const std::vector<Faults::Nodes>& resolved) {
+  proxy::Match match;
+  std::size_t next = 0;
+  if (link.src) match.src = addresses(resolved[next++]);
+  if (link.dst) match.dst = addresses(resolved[next]);
+  match.selection = link.selection;
+  return match;
+}
+
+void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
+  heal(fault.id);
+  if (fault.machine && std::holds_alternative<node::Pause>(*fault.machine)) {
+    std::erase_if(fault.targets, [&](raft::NodeId node) { return !run_.view().is_running(node); });
+    isolated = fault.targets;
+  }
+  if (fault.rule || fault.machine) {
+    active_[fault.id] = {
+        .of_network = fault.rule.has_value(), .duration = duration, .fault = fault};
+  }
+  if (fault.rule) return add_rule(std::move(fault), std::move(isolated));
+  Change change{fault.id, fault, {}};
+  if (fault.machine) {
+    machines_.begin(fault.id, *fault.machine, fault.targets);
+    for (const raft::NodeId node : fault.targets)
+      update_machine(node, change.awaited);
+    const auto* slow = std::get_if<node::SlowDown>(&*fault.machine);
+    if (slow && slow->cpu_percent < 100) {
+      const auto percent = static_cast<std::int64_t>(slow->cpu_percent);
+      throttle(fault.id, false, node::SlowDown::kCpuPeriod * percent / 100);
+    }
+  } else {
+    for (const raft::NodeId node : fault.targets) {
+      if (run_.view().at(node).up) change.awaited.push_back({0, node});
+    }
+  }
+  if (!isolated.empty()) run_.view().isolate(fault.id, std::move(isolated));
+  add(std::move(change));
+}
+
+void Faults::throttle(const std::string& id, bool stopped, raft::Duration length) {
+  std::vector<Confirmation> nobody_waits;
+  for (const raft::NodeId node : machines_.throttle(id, stopped))
+    update_machine(node, nobody_waits);
+  call_at(run_.now() + length, id, [this, id, stopped, length](RunContext&) {
+    throttle(id, !stopped, node::SlowDown::kCpuPeriod - length);
+  });
+}
+
+void Faults::add_rule(FaultStarted fault, Nodes isolated, bool replaces) {
+  if (const auto active = active_.find(fault.id); active != active_.end()) {
+    active->second.fault = fault;
+    active->second.isolated = isolated;
+  }
+  if (!isolated.empty()) run_.view().isolate(fault.id, std::move(isolated));
+  if (!fault.cut().empty()) run_.view().cut(fault.id, fault.cut());
+  const std::uint64_t command = run_.command(proxy::Change{proxy::AddRule{*fault.rule, replaces}});
+  std::string id = fault.id;
+  add({std::move(id), std::move(fault), {{command, {}}}});
+}
+
+void Faults::go_on(FaultStarted fault, Nodes isolated) {
+  // The removal of a hold rule would release the messages of all its links.
+  const bool holds = std::holds_alternative<proxy::Hold>(fault.rule->fault);
+  end(fault.id, holds ? 0 : run_.command(proxy::Change{proxy::RemoveRule{fault.id}}));
+  add_rule(std::move(fault), std::move(isolated), holds);
+}
+
+void Faults::call_at(raft::Time at, const std::string& id, std::function<void(RunContext&)> act) {
+  const auto found = active_.find(id);
+  if (found == active_.end()) return;
+  found->second.changes_at = at;
+  found->second.change = std::move(act);
+}
+
+bool Faults::heal(const std::string& id) {
+  const auto found = active_.find(id);
+  if (found == active_.end()) return false;
+  const bool of_network = found->second.of_network;
+  active_.erase(found);
+  end(id, of_network ? run_.command(proxy::Change{proxy::RemoveRule{id}}) : 0);
+  return true;
+}
+
+void Faults::heal_all() {
+  std::uint64_t all_rules = 0;
+  for (const auto& [id, active] : std::exchange(active_, {})) {
+    if (active.of_network && all_rules == 0) {
+      all_rules = run_.command(proxy::Change{proxy::HealAll{}});
+    }
+    end(id, active.of_network ? all_rules : 0);
+  }
+}
+
+void Faults::end(const std::string& id, std::uint64_t command) {
+  Change change{id, FaultEnded{id}, {}};
+  if (command != 0) change.awaited.push_back({command, {}});
+  for (const raft::NodeId node : machines_.end(id))
+    update_machine(node, change.awaited);
+  run_.view().heal(id);
+  add(std::move(change));
+}
+
+void Faults::abandon() {
+  std::vector<Confirmation> nobody_waits;
+  for (const auto& [id, active] : std::exchange(active_, {})) {
+    for (const raft::NodeId node : machines_.end(id))
+      update_machine(node, nobody_waits);
+  }
+  changes_.clear();
+}
+
+bool Faults::loses_everything() const {
+  return std::any_of(active_.begin(), active_.end(), [](const auto& active) {
+    const std::optional<proxy::Rule>& rule = active.second.fault.rule;
+    const auto* loss = rule ? std::get_if<proxy::Loss>(&rule->fault) : nullptr;
+    return loss && loss->percent >= 100 && rule->match == proxy::Match{};
+  });
+}
+
+bool Faults::is_settled(const std::string& id) const {
+  return std::none_of(changes_.begin(), changes_.end(),
+                      [&](const Change& change) { return id.empty() || change.id == id; });
+}
+
+void Faults::on_confirmed(std::uint64_t id) {
+  confirm([id](const Confirmation& awaited) { return awaited.id == id; });
+}
+
+// The new process learns of its machine's faults before it gets any other message.
+void Faults::on_ready(raft::NodeId node) {
+  std::vector<Confirmation> nobody_waits;
+  update_machine(node, nobody_waits);
+}
+
+void Faults::on_exited(raft::NodeId node) {
+  for (auto& [id, paused] : machines_.on_exited(node)) {
+    active_.at(id).fault.targets = paused;
+    run_.view().isolate(id, std::move(paused));
+    for (Change& change : changes_) {
+      auto* started = std::get_if<FaultStarted>(&change.event);
+      if (started && change.id == id) std::erase(started->targets, node);
+    }
+  }
+  confirm([node](const Confirmation& awaited) { return awaited.node == node; });
+}
+
+std::optional<raft::Time> Faults::wake_at() const {
+  std::optional<raft::Time> next;
+  for (const auto& [id, active] : active_) {
+    for (const std::optional<raft::Time>& at : {active.ends_at, active.changes_at}) {
+      if (at && (!next || *at < *next)) next = at;
+    }
+  }
+  return next;
+}
+
+void Faults::run_due() {
+  std::vector<std::function<void(RunContext&)>> changes;
+  for (auto& [id, active] : active_) {
+    const bool ends = active.ends_at && *active.ends_at <= run_.now();
+    if (ends || !active.changes_at || *active.changes_at > run_.now()) continue;
+    active.changes_at.reset();
+    changes.push_back(std::exchange(active.change, {}));
+  }
+  for (const std::function<void(RunContext&)>& change : changes)
+    change(run_);
+  std::vector<std::string> due;
+  for (const auto& [id, active] : active_) {
+    if (active.ends_at && *active.ends_at <= run_.now()) due.push_back(id);
+  }
+  for (const std::string& id : due)
+    heal(id);
+}
+
+void Faults::update_machine(raft::NodeId node, std::vector<Confirmation>& awaited) {
+  if (!run_.view().is_running(node)) return;
+  for (const node::MachineFault& fault : machines_.update(node, run_.view().at(node).ready)) {
+    const std::uint64_t id = run_.new_id();
+    run_.send(node, node::ChangeMachine{id, fault});
+    // A paused process reads no message, but it can be stopped and continued.
+    const bool answers = std::holds_alternative<node::Pause>(fault) || !machines_.is_paused(node);
+    if (answers) awaited.push_back({id, node});
+  }
+}
+
+void Faults::add(Change change) {
+  changes_.push_back(std::move(change));
+  record_confirmed();
+}
+
+template <class Confirmed>
+void Faults::confirm(Confirmed&& confirmed) {
+  for (Change& change : changes_)
+    std::erase_if(change.awaited, confirmed);
+  record_confirmed();
+}
+
+// The changes of one fault are recorded in the order in which they were asked for.
+void Faults::record_confirmed() {
+  std::set<std::string> waiting;
+  std::vector<Change> left;
+  for (Change& change : std::exchange(changes_, {})) {
+    if (!change.awaited.empty() || waiting.contains(change.id)) {
+      waiting.insert(change.id);
+      left.push_back(std::move(change));
+      continue;
+    }
+    const auto active = active_.find(change.id);
+    if (std::holds_alternative<FaultStarted>(change.event) && active != active_.end() &&
+        active->second.duration && !active->second.ends_at) {
+      active->second.ends_at = run_.now() + *active->second.duration;
+    }
+    run_.record(std::move(change.event));
+  }
+  changes_ = std::move(left);
+}
+
+}  // namespace run

@@ -1,0 +1,362 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps that change nodes and the network: fault, restart, heal, release, sleep.
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/faults/partition_phases.h"
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+namespace {
+
+// The targets of a fault, in the order in which its start() expects them.
+std::vector<const scenario::Target*> fault_targets(const scenario::FaultStep& step) {
+  std::vector<const scenario::Target*> targets;
+  const auto add = [&](const std::optional<scenario::Target>& target) {
+    if (target) targets.push_back(&*target);
+  };
+  if (const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault)) {
+    targets = targets_of(*partition);
+  } else if (const auto* swizzle = std::get_if<scenario::SwizzleFault>(&step.fault)) {
+    add(swizzle->target);
+  } else if (const auto* link = std::get_if<scenario::LinkFault>(&step.fault)) {
+    add(link->link.src);
+    add(link->link.dst);
+  } else {
+    std::visit(
+        [&](const auto& fault) {
+          if constexpr (requires { fault.target.kind; }) targets.push_back(&fault.target);
+        },
+        step.fault);
+  }
+  return targets;
+}
+
+bool is_about_leaders(const scenario::FaultStep& step) {
+  const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);
+  return partition != nullptr && partition->shape == scenario::PartitionFault::Shape::primaries;
+}
+
+// Waits until everybody who carries out the beginning or the end of a fault has confirmed it. An
+// empty id means all faults.
+class Confirming {
+ public:
+  Confirming(std::string id, const RunContext& context)
+      : id_(std::move(id)), deadline_(context.now() + kConfirmPatience) {}
+
+  // Returns true when the wait is over; `outcome` is set if it was in vain.
+  bool is_over(const RunContext& context, std::optional<StepResult>& outcome) const {
+    if (context.faults().is_settled(id_)) return true;
+    if (context.now() < deadline_) return false;
+    outcome = StepResult{false,
+                         fmt::format("the fault{} changes within {}", id_.empty() ? "" : " " + id_,
+                                     scenario::duration_text(kConfirmPatience)),
+                         "not every node has confirmed it", Expectation::About::time};
+    return true;
+  }
+  raft::Time deadline() const { return deadline_; }
+
+ private:
+  std::string id_;
+  raft::Time deadline_;
+};
+
+// `wipe` erases the disks of nodes that are down, and `restart_all` starts them.
+bool reaches_dead_nodes(const node::ProcessFault& how) {
+  return how.end == node::ProcessEnd::wiped ||
+         (how.restarts && how.nodes == node::ProcessFault::Nodes::all);
+}
+
+// Ends the processes of a fault, together or one by one (node/protocol/process_faults.h).
+class EndingProcesses {
+ public:
+  EndingProcesses(std::string id, const scenario::KillFault& fault, Nodes nodes)
+      : id_(std::move(id)), fault_(fault), waiting_(std::move(nodes)) {}
+
+  // Returns true when the fault is over; `outcome` is set if a process did not exit.
+  bool advance(RunContext& context, std::optional<StepResult>& outcome) {
+    for (;; end_next(context)) {
+      if (exits_ && !exits_->is_over(context, outcome)) return false;
+      exits_.reset();
+      if (outcome) return true;
+      if (fault_.how.restarts && !are_back(context.view())) return false;
+      if (waiting_.empty()) return true;
+    }
+  }
+  std::optional<raft::Time> wake_at() const {
+    return exits_ ? std::optional(exits_->deadline()) : std::nullopt;
+  }
+
+ private:
+  void end_next(RunContext& context) {
+    const node::ProcessFault& how = fault_.how;
+    const bool alone = how.nodes == node::ProcessFault::Nodes::one_by_one;
+    const auto last = alone ? waiting_.begin() + 1 : waiting_.end();
+    Nodes nodes(waiting_.begin(), last);
+    waiting_.erase(waiting_.begin(), last);
+    const auto is_dead = [&](raft::NodeId node) { return !context.view().is_running(node); };
+    Nodes dead;
+    if (how.restarts && !alone) std::ranges::copy_if(nodes, std::back_inserter(dead), is_dead);
+    if (how.end != node::ProcessEnd::wiped) std::erase_if(nodes, is_dead);
+    for (const raft::NodeId node : dead) {
+      ended_[node] = context.view().at(node).incarnation;
+      context.start(node);
+    }
+    if (nodes.empty()) return;
+    std::optional<raft::Duration> restart_after = fault_.restart_after;
+    if (how.restarts && !restart_after) restart_after.emplace();
+    for (const raft::NodeId node : nodes) {
+      ended_[node] = context.view().at(node).incarnation;
+      context.kill(node, restart_after, how.end);
+    }
+    context.faults().begin({id_, std::string(how.name), nodes}, {}, {});
+    exits_.emplace(id_, context);
+  }
+
+  // Another step may have killed the new process already.
+  bool are_back(const ClusterView& view) const {
+    return std::ranges::all_of(ended_, [&view](const auto& ended) {
+      const NodeView& now = view.at(ended.first);
+      return now.incarnation > ended.second && (now.ready || !now.up);
+    });
+  }
+
+  std::string id_;
+  const scenario::KillFault& fault_;
+  Nodes waiting_;
+  std::map<raft::NodeId, std::uint32_t> ended_;  // incarnations
+  std::optional<Confirming> exits_;
+};
+
+class RunningFault final : public RunningStep {
+ public:
+  RunningFault(const scenario::FaultStep& step, int number, RunContext& context)
+      : step_(step),
+        number_(number),
+        leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
+
+  bool advance(RunContext& context) override {
+    if (!confirming_) {
+      if (waits_for_leader(context)) return false;
+      fire(context);
+      confirming_.emplace(step_.id, context);
+    }
+    if (ending_ && !ending_->advance(context, outcome)) return false;
+    if (!outcome && !confirming_->is_over(context, outcome)) return false;
+    if (!outcome) context.remember(step_.id, targets_);
+    return true;
+  }
+
+  std::optional<raft::Time> wake_at() const override {
+    if (ending_) return ending_->wake_at();
+    return confirming_ ? confirming_->deadline() : leader_deadline_;
+  }
+
+ private:
+  bool waits_for_leader(const RunContext& context) const {
+    const std::vector<const scenario::Target*> targets = fault_targets(step_);
+    const bool needs_one =
+        is_about_leaders(step_) ||
+        std::any_of(targets.begin(), targets.end(),
+                    [](const scenario::Target* target) { return needs_leader(*target); });
+    const bool may_wait = !step_.may_not_match && context.now() < leader_deadline_;
+    return needs_one && !context.view().leader() && may_wait;
+  }
+
+  void fire(RunContext& context) {
+    std::vector<Nodes> resolved;
+    for (const scenario::Target* target : fault_targets(step_)) {
+      resolved.push_back(context.resolve(*target, number_));
+      targets_.insert(targets_.end(), resolved.back().begin(), resolved.back().end());
+      if (!resolved.back().empty()) continue;
+      targets_.clear();
+      return met_nobody(fmt::format("'{}' matches a node", describe(*target)),
+                        needs_leader(*target) ? "no connected node leads" : "it matches none");
+    }
+    std::sort(targets_.begin(), targets_.end());
+    targets_.erase(std::unique(targets_.begin(), targets_.end()), targets_.end());
+    std::erase(targets_, raft::NodeId{});  // the clients
+    std::visit([&](const auto& fault) { start(fault, resolved, context); }, step_.fault);
+  }
+
+  void met_nobody(std::string text, const std::string& observed) {
+    if (step_.may_not_match) return;
+    outcome = impossible(std::move(text), observed + "; `may_not_match: true` allows this");
+  }
+
+  // The targets whose processes run.
+  Nodes running_targets(const RunContext& context) {
+    Nodes running = targets_;
+    std::erase_if(running, [&](raft::NodeId node) { return !context.view().is_running(node); });
+    if (running.empty()) {
+      met_nobody(fmt::format("the fault '{}' meets a node that is up", step_.id),
+                 describe(targets_) + (targets_.size() == 1 ? " is down" : " are down"));
+    }
+    return running;
+  }
+
+  void start(const scenario::PartitionFault&, const std::vector<Nodes>& resolved,
+             RunContext& context) {
+    partition(resolved, context);
+  }
+
+  void start(const scenario::SwizzleFault&, const std::vector<Nodes>& resolved,
+             RunContext& context) {
+    partition(resolved, context);
+  }
+
+  void partition(const std::vector<Nodes>& resolved, RunContext& context) {
+    std::optional<Nodes> nodes = start_partition(step_, resolved, number_, context);
+    if (!nodes) return met_nobody("the partition cuts a link", "it cuts none");
+    targets_ = std::move(*nodes);
+  }
+
+  void start(const scenario::LinkFault& fault, const std::vector<Nodes>& resolved,
+             RunContext& context) {
+    const auto as_fault = [](const auto& effect) -> proxy::Fault { return effect; };
+    proxy::Rule rule{step_.id, match_of(fault.link, resolved), std::visit(as_fault, fault.effect)};
+    context.faults().begin({step_.id, std::string(squall::name_of(fault.effect)), targets_,
+                            std::move(rule), step_.may_not_match},
+                           {}, step_.duration);
+  }
+
+  void start(const scenario::KillFault& fault, const std::vector<Nodes>&, RunContext& context) {
+    if (!reaches_dead_nodes(fault.how) && running_targets(context).empty()) return;
+    ending_.emplace(step_.id, fault, targets_);
+  }
+
+  // With may_not_match, the fault waits for the next process of a node that is down.
+  void start(const scenario::MachineFault& fault, const std::vector<Nodes>&, RunContext& context) {
+    running_targets(context);
+    if (outcome) return;
+    context.faults().begin(
+        {step_.id, std::string(squall::name_of(fault.effect)), targets_, {}, false, fault.effect},
+        {}, step_.duration);
+  }
+
+  const scenario::FaultStep& step_;
+  int number_;
+  raft::Time leader_deadline_;
+  std::optional<Confirming> confirming_;  // once the fault was asked for
+  std::optional<EndingProcesses> ending_;
+  Nodes targets_;
+};
+
+class RunningRestart final : public RunningStep {
+ public:
+  RunningRestart(Nodes nodes, RunContext& context) : nodes_(std::move(nodes)) {
+    for (raft::NodeId node : nodes_)
+      context.start(node);
+  }
+  // A node that ends before it is ready does not block the step: its exit ends the run.
+  bool advance(RunContext& context) override {
+    return std::all_of(nodes_.begin(), nodes_.end(), [&](raft::NodeId node) {
+      const NodeView& view = context.view().at(node);
+      return (view.ready || !view.up) && !view.ending;
+    });
+  }
+
+ private:
+  Nodes nodes_;
+};
+
+class RunningHeal final : public RunningStep {
+ public:
+  explicit RunningHeal(RunContext& context) : confirming_("", context) {}
+  RunningHeal(const scenario::HealStep& step, RunContext& context) : confirming_(step.id, context) {
+    if (step.id.empty()) {
+      context.faults().heal_all();
+    } else if (!context.faults().heal(step.id)) {
+      outcome =
+          impossible(fmt::format("the fault '{}' is active", step.id), "it has ended already");
+    }
+  }
+  bool advance(RunContext& context) override {
+    return outcome || confirming_.is_over(context, outcome);
+  }
+  std::optional<raft::Time> wake_at() const override { return confirming_.deadline(); }
+
+ private:
+  Confirming confirming_;
+};
+
+// Lets held messages go. The step is over when the proxy has confirmed it.
+class RunningRelease final : public RunningStep {
+ public:
+  RunningRelease(const scenario::ReleaseStep& step, RunContext& context)
+      : command_(context.command(proxy::Change{proxy::Release{step.id, step.order}})) {}
+  bool advance(RunContext& context) override { return context.is_in_effect(command_); }
+
+ private:
+  std::uint64_t command_;
+};
+
+class RunningSleep final : public RunningStep {
+ public:
+  explicit RunningSleep(raft::Time until) : until_(until) {}
+  bool advance(RunContext& context) override { return context.now() >= until_; }
+  std::optional<raft::Time> wake_at() const override { return until_; }
+
+ private:
+  raft::Time until_;
+};
+
+}  // namespace
+
+std::unique_ptr<RunningStep> begin(const scenario::FaultStep& step, int number,
+                                   RunContext& context) {
+  return std::make_unique<RunningFault>(step, number, context);
+}
+
+std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number,
+                                   RunContext& context) {
+  const Nodes nodes = context.resolve(step.target, number);
+  const bool all_run = std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId node) {
+    return context.view().is_running(node);
+  });
+  std::unique_ptr<RunningStep> restart = begin_restart(nodes, context);
+  using Kind = scenario::Target::Kind;
+  if (all_run && step.target.kind != Kind::all && step.target.kind != Kind::down) {
+    restart->outcome = impossible(fmt::format("a node of '{}' is down", describe(step.target)),
+                                  nodes.empty() ? "it matches no node" : "all are up");
+  }
+  return restart;
+}
+
+std::unique_ptr<RunningStep> begin(const scenario::HealStep& step, int number,
+                                   RunContext& context) {
+  if (!step.nodes) return std::make_unique<RunningHeal>(step, context);
+  return begin_with_nodes(*step.nodes, number, [](const Nodes& nodes, RunContext& then) {
+    then.faults().heal_nodes(nodes);
+    return begin_settling(then);
+  });
+}
+
+Running begin_settling(RunContext& context) {
+  return std::make_unique<RunningHeal>(context);
+}
+
+std::unique_ptr<RunningStep> begin(const scenario::ReleaseStep& step, int, RunContext& context) {
+  return std::make_unique<RunningRelease>(step, context);
+}
+
+std::unique_ptr<RunningStep> begin(const scenario::SleepStep& step, int number,
+                                   RunContext& context) {
+  raft::Duration time = step.duration;
+  if (step.longest) {
+    const auto range = static_cast<std::uint64_t>((*step.longest - time).count());
+    time += raft::Duration(static_cast<std::int64_t>(context.random().below(range + 1)));
+    context.record(evidence::Decided{number, "sleeps for " + scenario::duration_text(time)});
+  }
+  return std::make_unique<RunningSleep>(context.now() + time);
+}
+
+std::unique_ptr<RunningStep> begin_restart(const std::vector<raft::NodeId>& nodes,
+                                           RunContext& context) {
+  return std::make_unique<RunningRestart>(nodes, context);
+}
+
+}  // namespace run

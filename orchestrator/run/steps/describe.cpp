@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/steps/describe.h"
+
+#include <fmt/format.h>
+
+#include "node/protocol/protocol.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/clients/clerks.h"
+
+namespace run {
+namespace {
+
+using scenario::duration_text;
+
+std::string link_words(const scenario::LinkSelector& link) {
+  std::string text;
+  if (link.src) text += fmt::format(" from {}", describe(*link.src));
+  if (link.dst) text += fmt::format(" to {}", describe(*link.dst));
+  const std::vector<proxy::MessageName>& messages = link.selection.messages;
+  for (std::size_t i = 0; i < messages.size(); ++i) {
+    text += fmt::format("{}{}", i == 0 ? " of " : ", ", proxy::name_of(messages[i]));
+  }
+  const std::string conditions = describe(link.selection);
+  return conditions.empty() ? text : fmt::format("{} ({})", text, conditions);
+}
+
+std::string words(const scenario::PartitionFault& f) {
+  std::string text = "partition:";
+  if (f.shape) text += fmt::format(" {}", scenario::name_of(*f.shape));
+  if (f.isolate) text += fmt::format(" {} cut off", describe(*f.isolate));
+  for (std::size_t i = 0; i < f.groups.size(); ++i) {
+    text += fmt::format("{}{}", i == 0 ? " " : " | ", describe(f.groups[i]));
+  }
+  for (std::size_t i = 0; i < f.links.size(); ++i) {
+    text += fmt::format("{}{} -> {}", i == 0 ? " " : ", ", describe(f.links[i].src),
+                        describe(f.links[i].dst));
+  }
+  if (f.direction == scenario::PartitionFault::Direction::to) text += ", hears nothing";
+  if (f.direction == scenario::PartitionFault::Direction::from) text += ", is not heard";
+  if (f.interval) text += fmt::format(", drawn anew every {}", duration_text(*f.interval));
+  return text;
+}
+
+std::string words(const scenario::SwizzleFault& f) {
+  return fmt::format("swizzle: {} cut off one by one, every {}",
+                     f.target ? describe(*f.target) : "random members", duration_text(f.interval));
+}
+
+std::string text_of(double percentage) {
+  return fmt::format("{}", percentage);
+}
+std::string text_of(scenario::Duration duration) {
+  return duration_text(duration);
+}
+std::string text_of(std::uint64_t number) {
+  return fmt::format("{}", number);
+}
+std::string text_of(squall::Rate rate) {
+  return fmt::format("{}", static_cast<double>(rate.ppm) / 1e6);
+}
+template <class Enum>
+std::string text_of(Enum value) {
+  return std::string(squall::json_value(value));
+}
+
+// The parameters that a scenario must say or has changed.
+template <class Parameters>
+std::string chosen(const Parameters& parameters) {
+  std::string text;
+  squall::for_each_parameter(parameters, [&](const auto& parameter, const auto& value) {
+    if (!parameter.required && parameter.is_default(value)) return;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", parameter.name, text_of(value));
+  });
+  return text;
+}
+template <class... Faults>
+std::string parameters_of(const std::variant<Faults...>& fault) {
+  return std::visit([](const auto& one) { return chosen(one); }, fault);
+}
+
+// "delay leader: latency 80ms"; without the colon if there are no parameters.
+std::string with_parameters(const std::string& text, const std::string& parameters) {
+  return parameters.empty() ? text : fmt::format("{}: {}", text, parameters);
+}
+
+std::string words(const scenario::LinkFault& f) {
+  return with_parameters(fmt::format("{}{}", squall::name_of(f.effect), link_words(f.link)),
+                         parameters_of(f.effect));
+}
+
+std::string words(const scenario::KillFault& f) {
+  std::string text = std::string(f.how.name == "kill" ? "kill -9" : f.how.name);
+  if (f.how.nodes != node::ProcessFault::Nodes::all) text += " " + describe(f.target);
+  if (f.restart_after) text += fmt::format(", restart after {}", duration_text(*f.restart_after));
+  return text;
+}
+
+std::string words(const scenario::MachineFault& f) {
+  const std::string parameters = parameters_of(f.effect);
+  return fmt::format("{} {}{}{}", squall::name_of(f.effect), describe(f.target),
+                     parameters.empty() ? "" : ": ", parameters);
+}
+
+std::string words(const scenario::FaultStep& s) {
+  std::string text = std::visit([](const auto& fault) { return words(fault); }, s.fault);
+  if (s.duration) text += fmt::format(", for {}", duration_text(*s.duration));
+  return text;
+}
+
+std::string words(const scenario::RestartStep& s) {
+  return fmt::format("restart {}", describe(s.target));
+}
+
+std::string words(const scenario::HealStep& s) {
+  if (s.nodes) return fmt::format("heal the faults of {}", describe(*s.nodes));
+  return s.id.empty() ? "heal all" : fmt::format("heal {}", s.id);
+}
+
+std::string words(const scenario::ReleaseStep& s) {
+  return s.order.empty() ? fmt::format("release all messages of {}", s.id)
+                         : fmt::format("release messages {} of {}", fmt::join(s.order, ", "), s.id);
+}
+
+std::string words(const scenario::SleepStep& s) {
+  return fmt::format("sleep {}{}", duration_text(s.duration),
+                     s.longest ? " to " + duration_text(*s.longest) : "");
+}
+
+std::string words(const scenario::WaitForStep& s) {
+  return fmt::format("wait until {}", describe(s.condition));
+}
+
+std::string words(const scenario::ExpectStep& s) {
+  return fmt::format("expect that {}", describe(s.condition));
+}
+
+std::string words(const scenario::AgreeStep& s) {
+  std::string text = fmt::format("commit {} {} on {} nodes", s.times,
+                                 evidence::plural(s.times, "command"), s.nodes);
+  if (s.parallel > 1) text += fmt::format(", by each of {} clients", s.parallel);
+  if (s.log_index) text += fmt::format(", from index {}", s.log_index->value);
+  return text + (s.retry ? "" : ", without retry");
+}
+
+std::string words(const scenario::StartStep& s) {
+  return fmt::format("submit {} {} to {} without waiting", s.count,
+                     evidence::plural(s.count, "command"), describe(s.target));
+}
+
+std::string words(const scenario::MembersStep& s) {
+  const std::string nodes = describe(s.nodes);
+  switch (s.change) {
+    case scenario::MembersStep::Change::add:
+      return fmt::format("add {}{}", nodes,
+                         s.replacing ? fmt::format(" in place of {}", describe(*s.replacing)) : "");
+    case scenario::MembersStep::Change::add_learner:
+      return fmt::format("add {} as a learner{}", nodes,
+                         s.replacing ? fmt::format(" in place of {}", describe(*s.replacing)) : "");
+    case scenario::MembersStep::Change::promote:
+      return fmt::format("promote {}", nodes);
+    case scenario::MembersStep::Change::demote:
+      return fmt::format("demote {}", nodes);
+    case scenario::MembersStep::Change::remove:
+      return fmt::format("remove {}", nodes);
+  }
+  return "";
+}
+
+std::string words(const scenario::TransferStep& s) {
+  return fmt::format("transfer leadership to {}", describe(s.to));
+}
+
+std::string words(const scenario::RepeatStep& s) {
+  std::string text = "repeat";
+  if (s.most_times) text += fmt::format(" {} to", s.times);
+  if (s.times > 0) text += fmt::format(" {} times", s.most_times.value_or(s.times));
+  if (s.duration) text += fmt::format(" for {}", duration_text(*s.duration));
+  return s.until ? fmt::format("{} until {}", text, describe(*s.until)) : text;
+}
+
+std::string words(const scenario::BlockStep& s) {
+  const std::string steps = evidence::count(s.steps.size(), "step");
+  if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
+  return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
+}
+
+std::string words(const scenario::AttemptsStep& s) {
+  return "make up to " + evidence::count(s.attempts, "attempt");
+}
+
+std::string words(const scenario::ForEachStep& s) {
+  return fmt::format("for each {} of {}", s.as, describe(s.nodes));
+}
+
+std::string words(const scenario::MarkStep& s) {
+  return fmt::format("mark {} as {}", s.nodes ? describe(*s.nodes) : "this moment", s.id);
+}
+
+std::string words(const scenario::ElectStep& s) {
+  return "elect " + describe(s.node);
+}
+
+std::string words(const scenario::DisconnectStep& s) {
+  return "disconnect " + describe(s.nodes);
+}
+
+std::string words(const scenario::SetStep& s) {
+  if (s.rate) return fmt::format("set the rate of the clients to {}", *s.rate);
+  return fmt::format("change the settings of {} for the next start", describe(s.target));
+}
+
+std::string words(const scenario::OperationStep& s) {
+  return describe(s) + (s.wait ? "" : ", without waiting");
+}
+
+std::string words(const scenario::ResendStep& s) {
+  return fmt::format("{} sends its request again, to {}", s.client, describe(s.at));
+}
+
+std::string words(const scenario::ClientsStep& s) {
+  return fmt::format("clients: {}",
+                     scenario::ClientsStep::kOrders[static_cast<std::size_t>(s.order)]);
+}
+
+}  // namespace
+
+std::string describe(const std::vector<raft::NodeId>& nodes) {
+  std::string text;
+  for (raft::NodeId node : nodes)
+    text += (text.empty() ? "" : " ") + node::node_name(node);
+  return text.empty() ? "no node" : text;
+}
+
+std::string describe(const raft::Configuration& configuration) {
+  std::string text = configuration.joint()
+                         ? fmt::format("joint voters {} and {}", describe(configuration.old_voters),
+                                       describe(configuration.voters))
+                         : fmt::format("voters {}", describe(configuration.voters));
+  if (configuration.learners.empty()) return text;
+  return text + fmt::format(", learners {}", describe(configuration.learners));
+}
+
+std::string describe(const scenario::Target& target) {
+  return target.kind == scenario::Target::Kind::nodes ? describe(target.nodes)
+                                                      : scenario::target_text(target);
+}
+
+std::string describe(const proxy::Selection& selection) {
+  return chosen(selection);
+}
+
+std::string describe(const proxy::Fault& fault) {
+  return parameters_of(fault);
+}
+
+std::string describe(const node::MachineFault& fault) {
+  return parameters_of(fault);
+}
+
+std::string describe(const scenario::OperationStep& step) {
+  const std::string value = step.value ? value_text(*step.value) : "a value";
+  std::string text = step.client;
+  switch (step.kind) {
+    case node::OpKind::get:
+      text += fmt::format(" gets {} from {}", value, step.key);
+      break;
+    case node::OpKind::put:
+      text += fmt::format(" puts {} into {}", value, step.key);
+      break;
+    case node::OpKind::append:
+      text += fmt::format(" appends {} to {}", value, step.key);
+      break;
+    case node::OpKind::cas:
+      text += fmt::format(" {} {} from {} to {}",
+                          !step.swapped   ? "tries to change"
+                          : *step.swapped ? "changes"
+                                          : "fails to change",
+                          step.key, value_text(step.from), value);
+      break;
+  }
+  if (step.at) text += " at " + describe(*step.at);
+  return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
+}
+
+std::string describe(const scenario::Step& step) {
+  std::string text = step.when ? fmt::format("when {}: ", describe(step.when->condition)) : "";
+  text += std::visit([](const auto& action) { return words(action); }, step.action);
+  return step.name.empty() ? text : fmt::format("{}: {}", step.name, text);
+}
+
+}  // namespace run

@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps that consist of other steps, and the keys that decide whether and when a step runs.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/conditions/conditions.h"
+#include "orchestrator/run/election_time.h"
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+#include "raft/assert.h"
+
+namespace run {
+namespace {
+
+using Ended = std::optional<StepResult>;
+
+bool has_failed(const Ended& outcome) {
+  return outcome && !outcome->met;
+}
+
+// Runs one step after another. next() chooses each from the outcome of the one before.
+class Chain : public RunningStep {
+ public:
+  bool advance(RunContext& context) override {
+    for (;;) {
+      if (part_ && !part_ended_ && !part_->advance(context)) return false;
+      part_ended_ = true;
+      if (context.turns_left == 0) return false;
+      --context.turns_left;
+      part_ = next(part_ ? part_->outcome : Ended{}, context);
+      part_ended_ = false;
+      if (!part_) return true;
+    }
+  }
+  std::optional<raft::Time> wake_at() const override {
+    return is_busy() ? part_->wake_at() : std::nullopt;
+  }
+  void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) override {
+    if (is_busy()) part_->on_reply(from, reply, context);
+  }
+  void on_answer(raft::NodeId from, const node::Answer& answer, RunContext& context) override {
+    if (is_busy()) part_->on_answer(from, answer, context);
+  }
+  void give_up(RunContext& context) override {
+    if (is_busy()) part_->give_up(context);
+  }
+
+ protected:
+  // Null ends the chain. The first call has no outcome.
+  virtual Running next(const Ended& last, RunContext& context) = 0;
+  Running end(Ended last) {
+    outcome = std::move(last);
+    return nullptr;
+  }
+
+ private:
+  bool is_busy() const { return part_ && !part_ended_; }
+
+  Running part_;
+  bool part_ended_ = false;
+};
+
+// One step of the file: its chance, its conditions, then its action.
+class Turn final : public Chain {
+ public:
+  explicit Turn(const scenario::Step& step) : step_(step) {}
+
+  bool advance(RunContext& context) override {
+    if (!began_) began_ = context.now();
+    lacked_quorum_ =
+        lacked_quorum_ || !context.view().has_quorum() || context.faults().loses_everything();
+    return Chain::advance(context);
+  }
+
+ private:
+  enum class Stage : std::uint8_t { chance, only_if, unless, when, action };
+
+  Running next(const Ended& last, RunContext& context) override {
+    const int number = context.number_of(&step_);
+    if (stage_ == Stage::chance && !is_drawn(number, context)) return nullptr;
+    if (stage_ == Stage::only_if || stage_ == Stage::unless) {
+      if (last->met != (stage_ == Stage::only_if)) {
+        context.record(evidence::Decided{number, "skipped: " + last->observed});
+        return nullptr;
+      }
+    } else if (last && !conclude(*last, context)) {
+      return nullptr;
+    }
+    if (enters(Stage::only_if) && step_.only_if) return begin_look(*step_.only_if, 0, context);
+    if (enters(Stage::unless) && step_.unless) return begin_look(*step_.unless, 0, context);
+    if (enters(Stage::when)) {
+      context.latest_step = &step_;
+      context.record(StepFired{number, describe(step_)});
+      if (step_.when) return begin_when(*step_.when, number, context);
+    }
+    if (!enters(Stage::action)) return nullptr;
+    return std::visit([&](const auto& action) { return begin(action, number, context); },
+                      step_.action);
+  }
+
+  // False if the step has been there.
+  bool enters(Stage stage) { return std::exchange(stage_, std::max(stage_, stage)) < stage; }
+
+  bool is_drawn(int number, RunContext& context) const {
+    if (!step_.chance) return true;
+    const bool runs = static_cast<double>(context.random().below(1'000'000)) < *step_.chance * 1e4;
+    context.record(evidence::Decided{
+        number, fmt::format("{} by its chance of {}%", runs ? "taken" : "skipped", *step_.chance)});
+    return runs;
+  }
+
+  // The default timeouts of the steps do not suit election timeouts of many seconds. A timeout
+  // below a second is no default: its author demands this speed.
+  bool election_takes_longer(const RunContext& context) const {
+    const raft::Duration waited = context.now() - *began_;
+    return !context.view().leader() && waited >= std::chrono::seconds(1) &&
+           waited < time_to_elect(context.scenario().cluster);
+  }
+
+  // Records a success. A failure becomes the outcome, because `attempts` may forgive it.
+  bool conclude(StepResult result, RunContext& context) {
+    if (result.step == nullptr) {
+      result.step = &step_;
+      const bool late = !result.met && result.about == Expectation::About::time;
+      // A stall at any time of a long step may have cost it its time limit.
+      if (late) result.span = std::max(result.span, context.now() - *began_);
+      if (late && result.needs_quorum && lacked_quorum_) {
+        result.observed += "; meanwhile, no quorum was connected";
+        result.about = Expectation::About::scenario;
+      } else if (late && result.needs_quorum && election_takes_longer(context)) {
+        result.observed += "; the step waited for less than two election timeouts";
+        result.about = Expectation::About::scenario;
+      }
+    }
+    if (result.met) {
+      record_outcome(result, context);
+    } else {
+      outcome = result;
+    }
+    return result.met;
+  }
+
+  const scenario::Step& step_;
+  Stage stage_ = Stage::chance;
+  std::optional<raft::Time> began_;
+  bool lacked_quorum_ = false;  // at some time during the step
+};
+
+class Sequence final : public Chain {
+ public:
+  explicit Sequence(const std::vector<scenario::Step>& steps) : steps_(steps) {}
+
+ private:
+  Running next(const Ended& last, RunContext&) override {
+    if (has_failed(last) || next_ == steps_.size()) return end(last);
+    return std::make_unique<Turn>(steps_[next_++]);
+  }
+
+  const std::vector<scenario::Step>& steps_;
+  std::size_t next_ = 0;
+};
+
+class Repetition final : public Chain {
+ public:
+  Repetition(const scenario::RepeatStep& step, int number, RunContext& context)
+      : step_(step), number_(number), began_(context.now()), times_(step.times) {
+    if (!step.most_times) return;
+    times_ = context.random().between(step.times, *step.most_times);
+    context.record(evidence::Decided{number, fmt::format("repeats {} times", times_)});
+  }
+
+ private:
+  Running next(const Ended& last, RunContext& context) override {
+    if (std::exchange(is_looking_, false)) {
+      if (last->met) return nullptr;
+    } else if (has_failed(last) || is_at_limit(context)) {
+      return end(last);
+    } else if (rounds_ > 0 && step_.until) {
+      if (context.now() < next_look_)
+        return begin(scenario::SleepStep{next_look_ - context.now()}, number_, context);
+      // Each node hashes its state for a look. Rounds that take no time would flood the nodes.
+      if (!is_local(*step_.until)) next_look_ = context.now() + kLookInterval;
+      is_looking_ = true;
+      return begin_look(*step_.until, number_, context);
+    }
+    ++rounds_;
+    return begin_steps(step_.steps);
+  }
+
+  bool is_at_limit(const RunContext& context) const {
+    if (step_.duration && context.now() >= began_ + *step_.duration) return true;
+    return rounds_ == times_ && (times_ > 0 || (!step_.duration && !step_.until));
+  }
+
+  const scenario::RepeatStep& step_;
+  int number_;
+  raft::Time began_;
+  std::uint64_t times_;
+  std::uint64_t rounds_ = 0;
+  raft::Time next_look_{};
+  bool is_looking_ = false;  // at `until`
+};
+
+class Attempts final : public Chain {
+ public:
+  Attempts(const scenario::AttemptsStep& step, int number) : step_(step), number_(number) {}
+
+ private:
+  Running next(const Ended& last, RunContext& context) override {
+    is_attempting_ = !is_attempting_;
+    if (is_attempting_) return begin_steps(step_.steps);
+    if (!has_failed(last) || last->about == Expectation::About::safety) return end(last);
+    const std::string attempt = fmt::format("attempt {} of {}", ++failed_, step_.attempts);
+    if (failed_ == step_.attempts) {
+      StepResult failure = *last;
+      failure.observed += fmt::format(" ({})", attempt);
+      return end(failure);
+    }
+    context.record(evidence::Decided{number_, fmt::format("{} failed. Expected: {}. Observed: {}",
+                                                          attempt, last->text, last->observed)});
+    return begin(scenario::SleepStep{step_.interval}, number_, context);
+  }
+
+  const scenario::AttemptsStep& step_;
+  int number_;
+  unsigned failed_ = 0;
+  bool is_attempting_ = false;  // otherwise it sleeps between two attempts
+};
+
+class EachNode final : public Chain {
+ public:
+  EachNode(const scenario::ForEachStep& step, std::vector<raft::NodeId> nodes)
+      : step_(step), nodes_(std::move(nodes)) {}
+
+ private:
+  Running next(const Ended& last, RunContext& context) override {
+    if (has_failed(last) || next_ == nodes_.size()) return end(last);
+    context.remember(step_.as, {nodes_[next_++]});
+    return begin_steps(step_.steps);
+  }
+
+  const scenario::ForEachStep& step_;
+  std::vector<raft::NodeId> nodes_;
+  std::size_t next_ = 0;
+};
+
+class UntilLeader final : public RunningStep {
+ public:
+  explicit UntilLeader(raft::Time deadline) : deadline_(deadline) {}
+  bool advance(RunContext& context) override {
+    return context.view().leader() || context.now() >= deadline_;
+  }
+  std::optional<raft::Time> wake_at() const override { return deadline_; }
+
+ private:
+  raft::Time deadline_;
+};
+
+class WithNodes final : public Chain {
+ public:
+  using Then = std::function<Running(const std::vector<raft::NodeId>&, RunContext&)>;
+  WithNodes(const scenario::Target& target, int number, Then then)
+      : target_(target), number_(number), then_(std::move(then)) {}
+
+ private:
+  Running next(const Ended& last, RunContext& context) override {
+    if (!then_) return end(last);
+    if (!needs_leader(target_) || context.view().leader()) {
+      return std::exchange(then_, nullptr)(context.resolve(target_, number_), context);
+    }
+    if (!std::exchange(has_waited_, true)) {
+      return std::make_unique<UntilLeader>(context.now() + context.scaled(kLeaderPatience));
+    }
+    return end(impossible(fmt::format("'{}' matches a node", describe(target_)),
+                          "no connected node leads"));
+  }
+
+  const scenario::Target& target_;
+  int number_;
+  Then then_;
+  bool has_waited_ = false;
+};
+
+class Together final : public RunningStep {
+ public:
+  explicit Together(std::vector<Running> parts) : parts_(std::move(parts)) {}
+
+  bool advance(RunContext& context) override {
+    for (auto part = parts_.begin(); part != parts_.end();) {
+      if (!(*part)->advance(context)) {
+        ++part;
+        if (context.turns_left > 0) continue;
+        // The part that used up the turns comes last next time, so that it starves no other.
+        std::rotate(parts_.begin(), part, parts_.end());
+        return false;
+      }
+      outcome = (*part)->outcome;
+      part = parts_.erase(part);
+      if (!has_failed(outcome)) continue;
+      give_up(context);
+      return true;
+    }
+    return parts_.empty();
+  }
+  std::optional<raft::Time> wake_at() const override {
+    std::optional<raft::Time> next;
+    for (const Running& part : parts_)
+      next = earlier(next, part->wake_at());
+    return next;
+  }
+  void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) override {
+    for (const Running& part : parts_)
+      part->on_reply(from, reply, context);
+  }
+  void on_answer(raft::NodeId from, const node::Answer& answer, RunContext& context) override {
+    for (const Running& part : parts_)
+      part->on_answer(from, answer, context);
+  }
+  void give_up(RunContext& context) override {
+    for (const Running& part : parts_)
+      part->give_up(context);
+  }
+
+ private:
+  std::vector<Running> parts_;  // that have not ended
+};
+
+Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunContext& context) {
+  std::uint64_t total = 0;
+  for (const scenario::Step& step : steps)
+    total += step.weight.value_or(1);
+  RAFT_ASSERT(total > 0);
+  std::uint64_t draw = context.random().below(total);
+  std::size_t chosen = 0;
+  while (draw >= steps[chosen].weight.value_or(1))
+    draw -= steps[chosen++].weight.value_or(1);
+  context.record(
+      evidence::Decided{number, fmt::format("takes choice {} of {}", chosen + 1, steps.size())});
+  return std::make_unique<Turn>(steps[chosen]);
+}
+
+}  // namespace
+
+void record_outcome(const StepResult& outcome, RunContext& context) {
+  context.record(Expectation{context.number_of(outcome.step), outcome.step ? outcome.step->line : 0,
+                             outcome.text, outcome.met, outcome.observed, outcome.about,
+                             outcome.span.count()});
+}
+
+Running begin_steps(const std::vector<scenario::Step>& steps) {
+  return std::make_unique<Sequence>(steps);
+}
+
+Running begin_together(std::vector<Running> steps) {
+  return std::make_unique<Together>(std::move(steps));
+}
+
+Running ended_with(std::optional<StepResult> outcome) {
+  Running nothing = begin_together({});
+  nothing->outcome = std::move(outcome);
+  return nothing;
+}
+
+Running begin_with_nodes(const scenario::Target& target, int number, WithNodes::Then then) {
+  return std::make_unique<WithNodes>(target, number, std::move(then));
+}
+
+Running begin(const scenario::BlockStep& step, int number, RunContext& context) {
+  using Kind = scenario::BlockStep::Kind;
+  if (step.kind == Kind::serial) return begin_steps(step.steps);
+  if (step.kind == Kind::choose) return begin_choice(step.steps, number, context);
+  std::vector<Running> all;
+  for (const scenario::Step& one : step.steps)
+    all.push_back(std::make_unique<Turn>(one));
+  return begin_together(std::move(all));
+}
+
+Running begin(const scenario::RepeatStep& step, int number, RunContext& context) {
+  return std::make_unique<Repetition>(step, number, context);
+}
+
+Running begin(const scenario::AttemptsStep& step, int number, RunContext&) {
+  return std::make_unique<Attempts>(step, number);
+}
+
+Running begin(const scenario::ForEachStep& step, int number, RunContext&) {
+  return begin_with_nodes(step.nodes, number, [&step](const auto& nodes, RunContext&) {
+    return std::make_unique<EachNode>(step, nodes);
+  });
+}
+
+}  // namespace run

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+// The operations of clerks, the step `clients`, and the thresholds.
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/faults/partitions.h"
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+namespace {
+
+raft::NodeId known_leader(const RunContext& context) {
+  return context.view().leader().value_or(raft::NodeId{});
+}
+
+Running without_receiver(const scenario::Target& at) {
+  return ended_with(
+      impossible(fmt::format("'{}' matches a node", describe(at)), "it matches none"));
+}
+
+class RunningOperation final : public RunningStep {
+ public:
+  RunningOperation(const scenario::OperationStep& step, Nodes at, RunContext& context)
+      : step_(step), at_(std::move(at)), clerk_(context.clerks().named(step.client)) {}
+
+  bool advance(RunContext& context) override {
+    if (!clerk_.client.idle()) {
+      if (invoked_ > 0) return false;
+      outcome = impossible(step_.client + " has no open operation", "an earlier one is open");
+      return true;
+    }
+    if (invoked_ > 0 && (!is_as_expected() || invoked_ == step_.times)) {
+      outcome = StepResult{is_as_expected(), describe(step_), clerk_.state(),
+                           Expectation::About::time, !clerk_.succeeded()};
+      if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
+        outcome = impossible(describe(step_), "`at` names no connected leader; " + clerk_.state());
+      }
+      return true;
+    }
+    invoke(context);
+    return !step_.wait;
+  }
+
+  void give_up(RunContext& context) override {
+    context.with_clients([&](ClientOutput& out) { clerk_.client.give_up(context.now(), out); });
+  }
+
+ private:
+  void invoke(RunContext& context) {
+    ++invoked_;
+    node::Operation operation{step_.kind, step_.key, {}, step_.from};
+    if (step_.kind != node::OpKind::get) {
+      operation.value =
+          step_.value.value_or(fmt::format("{}.{} ", step_.client, clerk_.client.request() + 1));
+    }
+    const Conduct conduct{at_, known_leader(context), step_.retry, step_.session, step_.timeout};
+    context.with_clients(
+        [&](ClientOutput& out) { clerk_.client.invoke(operation, context.now(), out, conduct); });
+  }
+
+  // A follower may serve a read, but no write.
+  bool asks_in_vain(const ClusterView& view) const {
+    if (at_.empty()) return false;
+    return view.connected(at_).empty() ||
+           (step_.kind != node::OpKind::get && view.leader() && !contains(at_, *view.leader()));
+  }
+
+  bool is_as_expected() const {
+    if (!clerk_.succeeded()) return step_.may_fail;
+    if (step_.kind == node::OpKind::get) return !step_.value || step_.value == clerk_.end->value;
+    return !step_.swapped || step_.swapped == clerk_.end->swapped;
+  }
+
+  const scenario::OperationStep& step_;
+  Nodes at_;
+  Clerk& clerk_;
+  unsigned invoked_ = 0;
+};
+
+class RunningDrain final : public RunningStep {
+ public:
+  RunningDrain(raft::Duration timeout, RunContext& context)
+      : timeout_(timeout), deadline_(context.now() + timeout) {}
+
+  bool advance(RunContext& context) override {
+    const Workload& workload = *context.workload();
+    if (!workload.is_finished() && context.now() < deadline_) return false;
+    outcome = StepResult{workload.is_finished(),
+                         "the clients finish within " + scenario::duration_text(timeout_),
+                         evidence::count(workload.counts().ok, "operation") + " succeeded",
+                         Expectation::About::time,
+                         true,
+                         timeout_};
+    return true;
+  }
+  std::optional<raft::Time> wake_at() const override { return deadline_; }
+
+ private:
+  raft::Duration timeout_;
+  raft::Time deadline_;
+};
+
+// The clients' own timeouts end every wait of this step.
+class RunningReadAll final : public RunningStep {
+ public:
+  RunningReadAll(raft::Duration timeout, int number, RunContext& context)
+      : timeout_(timeout), reader_(context.clerks().named(fmt::format("reader.{}", number))) {
+    context.workload()->hold();
+  }
+
+  bool advance(RunContext& context) override {
+    const std::vector<std::string>& keys = context.workload()->keys();
+    if (!context.workload()->idle() || !reader_.client.idle()) return false;
+    if (asked_ > 0 && (!reader_.succeeded() || asked_ == keys.size())) {
+      outcome = StepResult{reader_.succeeded(), "every key can be read",
+                           fmt::format("{}: {}", keys[asked_ - 1], reader_.state()),
+                           Expectation::About::time, true};
+      give_up(context);
+      return true;
+    }
+    context.with_clients([&](ClientOutput& out) {
+      reader_.client.invoke({node::OpKind::get, keys[asked_++], {}, {}}, context.now(), out,
+                            {.first = known_leader(context), .give_up_after = timeout_});
+    });
+    return false;
+  }
+  void give_up(RunContext& context) override { context.workload()->release(context.now()); }
+
+ private:
+  raft::Duration timeout_;
+  Clerk& reader_;
+  std::size_t asked_ = 0;
+};
+
+StepResult judge_threshold(std::string_view name, const scenario::Threshold& threshold,
+                           const Durations& times, raft::Duration span) {
+  const std::string text = fmt::format("{}: {}", name, scenario::threshold_text(threshold));
+  const std::optional<double> value = statistic_of(threshold, times, span);
+  if (!value) return impossible(text, "the run has nothing to measure");
+  const std::string observed =
+      threshold.is_duration()
+          ? fmt::format("it is {}, of {}",
+                        measured_text(raft::Duration(static_cast<std::int64_t>(*value))),
+                        evidence::count(times.size(), "measurement"))
+          : fmt::format("it is {:.6g}", *value);
+  return {is_met(threshold, *value), text, observed, Expectation::About::time, false, span};
+}
+
+}  // namespace
+
+Running begin(const scenario::OperationStep& step, int number, RunContext& context) {
+  if (!step.at) return std::make_unique<RunningOperation>(step, Nodes{}, context);
+  return begin_with_nodes(*step.at, number, [&step](const Nodes& nodes, RunContext& then) {
+    if (nodes.empty()) return without_receiver(*step.at);
+    return Running(std::make_unique<RunningOperation>(step, nodes, then));
+  });
+}
+
+Running begin(const scenario::ResendStep& step, int number, RunContext&) {
+  return begin_with_nodes(step.at, number, [&step](const Nodes& nodes, RunContext& then) {
+    if (nodes.empty()) return without_receiver(step.at);
+    Client& client = then.clerks().named(step.client).client;
+    if (client.idle()) {
+      return ended_with(impossible(step.client + " has an open operation", "it has none"));
+    }
+    then.with_clients(
+        [&](ClientOutput& out) { client.resend(nodes, known_leader(then), then.now(), out); });
+    return ended_with();
+  });
+}
+
+Running begin(const scenario::ClientsStep& step, int number, RunContext& context) {
+  using Order = scenario::ClientsStep::Order;
+  Workload* workload = context.workload();
+  if (!workload) return ended_with(impossible("the scenario has a workload", "it has none"));
+  switch (step.order) {
+    case Order::pause:
+      workload->pause();
+      break;
+    case Order::resume:
+      workload->run(context.now());
+      break;
+    case Order::finish:
+      if (context.scenario().workload->operations == 0) workload->pause();
+      return std::make_unique<RunningDrain>(step.timeout, context);
+    case Order::read_all:
+      return std::make_unique<RunningReadAll>(step.timeout, number, context);
+  }
+  return ended_with();
+}
+
+std::vector<StepResult> judge_thresholds(const RunContext& context) {
+  const scenario::Thresholds& all = context.scenario().thresholds;
+  const Measurements& measured = context.measurements();
+  const raft::Time began = context.moment("")->at;
+  std::vector<StepResult> outcomes;
+  const auto add = [&](std::string_view name, const auto& thresholds, const Durations& times) {
+    for (const scenario::Threshold& threshold : thresholds)
+      outcomes.push_back(judge_threshold(name, threshold, times, context.now() - began));
+  };
+  add("election_duration", all.election_duration, measured.elections(context.now()));
+  add("latency", all.latency, measured.latencies(began));
+  add("throughput", all.throughput, measured.latencies(began));
+  add("availability_gap", all.availability_gap, measured.gaps(began, context.now()));
+  return outcomes;
+}
+
+}  // namespace run

@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+// Steps that send a request to the leader and wait for its effect: membership changes and transfers
+// of leadership.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+namespace {
+
+using Nodes = std::vector<raft::NodeId>;
+using Refusal = raft::Proposal::Refusal;
+
+// The pause after a refusal, and between two looks for a leader.
+constexpr scenario::Duration kAskPause{50'000};
+
+// Repeats the request until it has taken effect, because a new leader may not know of a change that
+// its predecessor accepted. If the change did survive, the new leader refuses the repeated request
+// with `no_change`, and the step is done.
+class LeaderRequest : public RunningStep {
+ public:
+  bool advance(RunContext& context) override {
+    const bool late = context.now() >= deadline_;
+    if (!resolved_ && (context.view().leader() || !needs_leader_ || late)) {
+      resolved_ = true;
+      resolve(context);
+    }
+    if (!over_ && resolved_ && (no_change_left_ || is_done(context.view()))) {
+      outcome = StepResult{true, expected(), observed(context.view()), Expectation::About::time};
+      over_ = true;
+    }
+    if (!over_ && late && !has_its_nodes(context.view())) {
+      end(impossible(expected(),
+                     "a node that the step needs is down or cut off; " + observed(context.view())));
+    }
+    if (!over_ && late) fail(observed(context.view()));
+    if (!over_ && resolved_ && context.now() >= next_ask_) ask(context);
+    return over_;
+  }
+
+  std::optional<raft::Time> wake_at() const override {
+    return resolved_ ? std::min(deadline_, next_ask_) : deadline_;
+  }
+
+  void on_answer(raft::NodeId from, const node::Answer& answer, RunContext& context) override {
+    if (answer.id != request_ || !resolved_) return;
+    last_answer_ =
+        fmt::format("; {} answered: {}", node::node_name(from),
+                    answer.refusal == Refusal::none ? "accepted" : name_of(answer.refusal));
+    if (answer.refusal == Refusal::none) {
+      accepted_ = true;
+      configuration_before_ = configuration_when_asked_;
+      return;
+    }
+    if (answer.refusal == Refusal::no_change) no_change_left_ = true;
+    if (answer.refusal == Refusal::invalid) {
+      end(impossible(expected(), "the change is impossible" + last_answer_));
+    }
+    next_ask_ = context.now() + kAskPause;
+  }
+
+ protected:
+  // If the request has not taken effect `answer_timeout` after it was sent, it is sent again.
+  LeaderRequest(scenario::Duration timeout, scenario::Duration answer_timeout, bool may_fail,
+                RunContext& context)
+      : deadline_(context.now() + timeout),
+        answer_timeout_(answer_timeout),
+        may_fail_(may_fail),
+        next_ask_(context.now()) {}
+
+  void require_leader() { needs_leader_ = true; }
+  void fail(std::string detail) {
+    end(StepResult{false, expected(), std::move(detail), Expectation::About::time,
+                   /*needs_quorum=*/true});
+  }
+  void fail_without_target() { end(impossible(expected(), "the target matches no node")); }
+  // A leader has accepted the request.
+  bool accepted() const { return accepted_; }
+  // The log index of the latest known configuration at the time when that leader was asked.
+  raft::Index configuration_before() const { return configuration_before_; }
+
+ private:
+  virtual void resolve(RunContext& context) = 0;
+  virtual node::ToNode request(std::uint64_t id) const = 0;
+  virtual bool is_done(const ClusterView& view) const = 0;
+  virtual bool has_its_nodes(const ClusterView& view) const = 0;
+  virtual std::string expected() const = 0;
+  virtual std::string state(const ClusterView& view) const = 0;
+
+  std::string observed(const ClusterView& view) const { return state(view) + last_answer_; }
+
+  void end(StepResult failure) {
+    over_ = true;
+    if (!may_fail_) outcome = std::move(failure);
+  }
+
+  void ask(RunContext& context) {
+    next_ask_ = context.now() + kAskPause;
+    const std::optional<raft::NodeId> leader = context.view().leader();
+    if (!leader) return;
+    next_ask_ = context.now() + answer_timeout_;
+    request_ = context.new_id();
+    configuration_when_asked_ = context.view().configuration_index();
+    context.send(*leader, request(request_));
+  }
+
+  raft::Time deadline_;
+  scenario::Duration answer_timeout_;
+  bool may_fail_;
+  bool needs_leader_ = false;
+  bool resolved_ = false;
+  bool over_ = false;
+  raft::Time next_ask_;
+  std::uint64_t request_ = 0;
+  raft::Index configuration_when_asked_;
+  raft::Index configuration_before_;
+  bool accepted_ = false;
+  bool no_change_left_ = false;  // a leader answered `no_change`
+  std::string last_answer_;
+};
+
+class RunningMembers final : public LeaderRequest {
+ public:
+  RunningMembers(const scenario::MembersStep& step, int number, RunContext& context)
+      : LeaderRequest(step.timeout, scenario::Duration(500'000), step.may_fail, context),
+        step_(step),
+        number_(number) {
+    if (needs_leader(step.nodes) || (step.replacing && needs_leader(*step.replacing))) {
+      require_leader();
+    }
+  }
+
+ private:
+  using Change = scenario::MembersStep::Change;
+
+  void resolve(RunContext& context) override {
+    const Nodes nodes = context.resolve(step_.nodes, number_);
+    if (step_.replacing) removed_ = context.resolve(*step_.replacing, number_);
+    if (nodes.empty() || (step_.replacing && removed_.empty())) return fail_without_target();
+    switch (step_.change) {
+      case Change::add:
+      case Change::promote:
+        voters_ = nodes;
+        break;
+      case Change::add_learner:
+      case Change::demote:
+        learners_ = nodes;
+        break;
+      case Change::remove:
+        removed_ = nodes;
+    }
+    // A node that the same step adds is not removed.
+    std::erase_if(removed_, [&](raft::NodeId node) {
+      return step_.replacing && std::binary_search(nodes.begin(), nodes.end(), node);
+    });
+  }
+
+  node::ToNode request(std::uint64_t id) const override {
+    return node::ChangeMembers{id, voters_, learners_, removed_};
+  }
+
+  // A majority of the new voters must store the change.
+  bool has_its_nodes(const ClusterView& view) const override {
+    Nodes voters = voters_;
+    for (const raft::NodeId node : view.configuration().voters) {
+      if (!contains(voters_, node) && !contains(learners_, node) && !contains(removed_, node))
+        voters.push_back(node);
+    }
+    return 2 * view.connected(voters).size() > voters.size();
+  }
+
+  bool is_done(const ClusterView& view) const override {
+    if (!accepted()) return false;
+    if (!step_.wait) return true;
+    const raft::Configuration& now = view.configuration();
+    const auto all = [](const Nodes& nodes, const auto& holds) {
+      return std::all_of(nodes.begin(), nodes.end(), holds);
+    };
+    const auto is_in = [](const Nodes& nodes) {
+      return
+          [&](raft::NodeId node) { return std::binary_search(nodes.begin(), nodes.end(), node); };
+    };
+    return view.configuration_index() > configuration_before() && !now.joint() &&
+           all(voters_, is_in(now.voters)) && all(learners_, is_in(now.learners)) &&
+           all(removed_, [&](raft::NodeId node) { return !now.contains(node); });
+  }
+
+  std::string expected() const override {
+    std::string text;
+    const auto add = [&](const Nodes& nodes, const char* role) {
+      if (nodes.empty()) return;
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", describe(nodes), role);
+    };
+    add(voters_, "as voter");
+    add(learners_, "as learner");
+    add(removed_, "removed");
+    if (text.empty()) return fmt::format("{} matches a node", describe(step_.nodes));
+    return fmt::format("membership change {} within {}: {}", step_.wait ? "committed" : "accepted",
+                       scenario::duration_text(step_.timeout), text);
+  }
+
+  std::string state(const ClusterView& view) const override {
+    return describe(view.configuration());
+  }
+
+  const scenario::MembersStep& step_;
+  int number_;
+  Nodes voters_;
+  Nodes learners_;
+  Nodes removed_;
+};
+
+class RunningTransfer final : public LeaderRequest {
+ public:
+  // A leader aborts a transfer after an election timeout, so the step asks again after that time.
+  RunningTransfer(const scenario::TransferStep& step, int number, RunContext& context)
+      : LeaderRequest(step.timeout, context.scenario().cluster.settings.raft.election_timeout_max,
+                      step.may_fail, context),
+        step_(step),
+        number_(number) {
+    if (needs_leader(step.to)) require_leader();
+  }
+
+ private:
+  void resolve(RunContext& context) override {
+    const Nodes nodes = context.resolve(step_.to, number_);
+    if (nodes.empty()) return fail_without_target();
+    to_ = nodes.front();
+    const auto& leaders = context.view().leaders();
+    if (!leaders.empty()) before_ = leaders.rbegin()->first;
+  }
+
+  node::ToNode request(std::uint64_t id) const override {
+    return node::TransferLeadership{id, to_};
+  }
+
+  bool has_its_nodes(const ClusterView& view) const override { return view.is_connected(to_); }
+
+  bool is_done(const ClusterView& view) const override {
+    const auto& leaders = view.leaders();
+    return std::any_of(leaders.upper_bound(before_), leaders.end(),
+                       [this](const auto& led) { return led.second == to_; });
+  }
+
+  std::string expected() const override {
+    return fmt::format("{} leads a new term within {}",
+                       to_ == raft::NodeId{} ? describe(step_.to) : node::node_name(to_),
+                       scenario::duration_text(step_.timeout));
+  }
+
+  std::string state(const ClusterView& view) const override {
+    const auto& leaders = view.leaders();
+    if (leaders.empty()) return "no node has led";
+    const auto& [term, node] = *leaders.rbegin();
+    return fmt::format("{} leads term {}", node::node_name(node), term.value);
+  }
+
+  const scenario::TransferStep& step_;
+  int number_;
+  raft::NodeId to_;
+  raft::Term before_;  // the highest term with a known leader when the step started
+};
+
+}  // namespace
+
+std::unique_ptr<RunningStep> begin(const scenario::MembersStep& step, int number,
+                                   RunContext& context) {
+  return std::make_unique<RunningMembers>(step, number, context);
+}
+
+std::unique_ptr<RunningStep> begin(const scenario::TransferStep& step, int number,
+                                   RunContext& context) {
+  return std::make_unique<RunningTransfer>(step, number, context);
+}
+
+}  // namespace run

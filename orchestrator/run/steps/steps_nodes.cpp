@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps mark, elect, disconnect and set.
+#include <fmt/format.h>
+
+#include "orchestrator/run/faults/partitions.h"
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+namespace {
+
+// A scenario cannot give an id with a dot.
+constexpr const char* kElectFault = "elect.others";
+
+class RunningMark final : public RunningStep {
+ public:
+  RunningMark(const scenario::MarkStep& step, RunContext& context) : step_(step) {
+    context.request_network_totals();
+  }
+  bool advance(RunContext& context) override {
+    const auto& totals = context.view().network_totals();
+    if (totals) context.mark(step_.id).totals = *totals;
+    return totals.has_value();
+  }
+
+ private:
+  const scenario::MarkStep& step_;
+};
+
+// The workload pauses: the entries of an old leader would reset the candidate's timer, and leave
+// its log behind.
+class RunningElect final : public RunningStep {
+ public:
+  RunningElect(const scenario::ElectStep& step, raft::NodeId node, RunContext& context)
+      : step_(step), node_(node), deadline_(context.now() + step.timeout) {
+    Nodes others = context.view().all();
+    std::erase(others, node);
+    if (context.workload()) context.workload()->hold();
+    if (context.faults().move_to(kElectFault, others) || others.empty()) return;
+    context.faults().begin({kElectFault,
+                            std::string(node::FreezeTimers::kName),
+                            others,
+                            {},
+                            true,
+                            node::FreezeTimers::begun()},
+                           {}, {});
+  }
+
+  bool advance(RunContext& context) override {
+    const std::optional<node::Status>& status = context.view().at(node_).status;
+    const bool leads = status && status->role == raft::Role::leader &&
+                       status->term == context.view().leaders().rbegin()->first;
+    if (!leads && context.now() < deadline_) return false;
+    const std::string name = node::node_name(node_);
+    outcome = StepResult{
+        leads, fmt::format("{} is elected within {}", name, scenario::duration_text(step_.timeout)),
+        status ? fmt::format("it is {} in term {}", raft::name_of(status->role), status->term.value)
+               : "it has started no election",
+        Expectation::About::time, true};
+    if (!leads && !could_win(context.view())) {
+      outcome->observed += "; it cannot win: it is cut off, no voter, or its log is behind";
+      outcome->about = Expectation::About::scenario;
+    } else if (!leads && !context.faults().is_active(kElectFault)) {
+      outcome->observed += "; another step released the timers of its rivals";
+      outcome->about = Expectation::About::scenario;
+    }
+    if (context.workload()) context.workload()->release(context.now());
+    if (!step_.keep) context.faults().heal(kElectFault);
+    return true;
+  }
+
+  std::optional<raft::Time> wake_at() const override { return deadline_; }
+
+  void give_up(RunContext& context) override {
+    if (context.workload()) context.workload()->release(context.now());
+    context.faults().heal(kElectFault);
+  }
+
+ private:
+  // Section 5.4.1: a voter "denies its vote if its own log is more up-to-date".
+  bool could_win(const ClusterView& view) const {
+    const auto log_of = [&](raft::NodeId node) {
+      const node::Status status = view.at(node).status.value_or(node::Status{});
+      return std::pair(status.log_term.value_or(raft::Term{}), status.log_index);
+    };
+    return view.is_connected(node_) && contains(view.configuration().voters, node_) &&
+           raft::has_quorum(view.configuration(), [&](raft::NodeId voter) {
+             return view.is_connected(voter) && log_of(voter) <= log_of(node_);
+           });
+  }
+
+  const scenario::ElectStep& step_;
+  raft::NodeId node_;
+  raft::Time deadline_;
+};
+
+}  // namespace
+
+Running begin(const scenario::MarkStep& step, int number, RunContext& context) {
+  if (!step.nodes) return std::make_unique<RunningMark>(step, context);
+  return begin_with_nodes(*step.nodes, number, [&step](const Nodes& nodes, RunContext& then) {
+    then.remember(step.id, nodes);
+    return ended_with();
+  });
+}
+
+Running begin(const scenario::ElectStep& step, int number, RunContext&) {
+  return begin_with_nodes(step.node, number, [&step](const Nodes& nodes, RunContext& then) {
+    if (nodes.size() == 1) return Running(std::make_unique<RunningElect>(step, nodes[0], then));
+    return ended_with(impossible(fmt::format("'{}' matches one node", describe(step.node)),
+                                 "it matches " + describe(nodes)));
+  });
+}
+
+Running begin(const scenario::DisconnectStep& step, int number, RunContext&) {
+  return begin_with_nodes(step.nodes, number, [](const Nodes& nodes, RunContext& then) {
+    for (const raft::NodeId node : nodes) {
+      const std::string id = "disconnect." + node::node_name(node);
+      const auto links =
+          cut_around({node}, then.view().size(), scenario::PartitionFault::Direction::both);
+      if (links.empty() || then.faults().is_active(id)) continue;
+      const proxy::Rule rule{id, {.links = links}, proxy::Partition{}};
+      then.faults().begin({id, "partition", {node}, rule, /*may_not_match=*/true}, {node}, {});
+    }
+    return begin_settling(then);
+  });
+}
+
+Running begin(const scenario::SetStep& step, int number, RunContext& context) {
+  if (step.rate) {
+    if (context.workload()) context.workload()->set_rate(*step.rate, context.now());
+    return ended_with();
+  }
+  return begin_with_nodes(step.target, number, [&step](const Nodes& nodes, RunContext& then) {
+    for (const raft::NodeId node : nodes)
+      then.configure(node, step.settings);
+    return ended_with();
+  });
+}
+
+}  // namespace run
