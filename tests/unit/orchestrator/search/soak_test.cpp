@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands soak, merge, shrink and confirm, with simulated clusters.
+#include "orchestrator/commands/shrink.h"
 #include "orchestrator/commands/soak.h"
 
 #include <gmock/gmock.h>
