@@ -9,9 +9,10 @@ option(SQUALL_PCH "precompile the standard headers and fmt" ON)
 option(CMAKE_UNITY_BUILD "compile several sources with one call: half the time for a new build" ON)
 option(SQUALL_FUZZ "the fuzz targets search, with clang's libFuzzer" OFF)
 
-# No build type defines NDEBUG: assertions stay on.
+# No build type defines NDEBUG: assertions stay on. The default has no debug information, which
+# would cost a sixth of the build.
 if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "Debug, Release or RelWithDebInfo" FORCE)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release or RelWithDebInfo" FORCE)
 endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-g -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
@@ -22,7 +23,7 @@ endif()
 
 # In a unity build the sources of a library share their anonymous namespaces: give each name in them
 # one meaning per library.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 8)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -71,7 +72,9 @@ target_compile_options(squall_options INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
   -Woverloaded-virtual
   # False in a unity build, where every source is included.
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
+  # g++ collects no garbage below 768 MB.
+  $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 if(SQUALL_SANITIZE)
   target_compile_options(squall_options INTERFACE
     -fsanitize=${SQUALL_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
@@ -126,6 +129,14 @@ function(squall_library name)
   if(SQUALL_PCH)
     target_precompile_headers(${name} REUSE_FROM squall_pch)
   endif()
+endfunction()
+
+# For code that runs once per command or scenario, not once per event. -O0 would compile faster
+# still, but the linker would then pick its copies of shared templates for the hot code too.
+function(squall_cold)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endforeach()
 endfunction()
 
 add_subdirectory(raft)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# `cmake --install build` installs the three programs, their man page and completions, the scenarios
-# and the licence. `cpack --config build/CPackConfig.cmake` makes a Debian package of them.
+# `cmake --install build` installs the three programs, their man page and completions, the
+# scenarios and the docs. `cpack --config build/CPackConfig.cmake` makes a Debian package of them.
 include(GNUInstallDirs)
 set(generated ${PROJECT_BINARY_DIR}/packaging)
 file(MAKE_DIRECTORY ${generated})
@@ -15,7 +15,9 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/campaigns DESTINATION ${CMAKE_INSTA
   USE_SOURCE_PERMISSIONS)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/squall DESTINATION lib)
 install(FILES ${PROJECT_SOURCE_DIR}/node/kind/squall_kind.h TYPE INCLUDE)
-install(FILES ${PROJECT_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
+  DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
 
 install(CODE "

@@ -21,6 +21,6 @@ squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
   PUBLIC node_hosts proxy_edge PRIVATE Threads::Threads)
 
 add_executable(squall-node main.cpp)
-target_link_libraries(squall-node PRIVATE node_loop spdlog::spdlog)
+target_link_libraries(squall-node PRIVATE node_loop)
 
 add_subdirectory(adapters)

@@ -8,8 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include "node/loop.h"
@@ -17,6 +16,7 @@
 #include "node/server/settings_text.h"
 #include "proxy/edge/arguments.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace {
 
@@ -32,8 +32,7 @@ auto store_way_in(node::WayIn& way) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  spdlog::set_default_logger(spdlog::stderr_logger_st("squall-node"));
-  spdlog::set_pattern("%n %l: %v");
+  proxy::diagnostics::begin("squall-node");
 
   node::LoopSettings settings;
   node::ServerSettings& server = settings.server;
@@ -53,6 +52,8 @@ int main(int argc, char** argv) {
        proxy::store_text(settings.control_endpoint)},
       {"--state", "folder for the persistent state", proxy::store_text(settings.state_folder)},
       {"--log", "evidence file; the node appends to it", proxy::store_text(settings.log_path)},
+      {"--log-level", proxy::diagnostics::kLevelHelp, proxy::diagnostics::set_level,
+       proxy::Option::Kind::optional},
       {"--seed", "seed for all random choices of this node", proxy::store_number(server.seed)},
       {"--cluster", "number of the cluster; the node refuses a state of another cluster",
        proxy::store_number(server.cluster)},
@@ -73,12 +74,12 @@ int main(int argc, char** argv) {
     return node::kStopped;
   }
   if (const squall::Result<void> read = proxy::read_arguments(arguments, options); !read) {
-    spdlog::error(read.error());
+    proxy::diagnostics::fatal(read.error());
     return node::kBadArguments;
   }
   auto read = node::read_settings(settings_json, server);
   if (!read) {
-    spdlog::error("--settings: " + read.error());
+    proxy::diagnostics::fatal("--settings: " + read.error());
     return node::kBadArguments;
   }
   server = *std::move(read);
@@ -87,11 +88,14 @@ int main(int argc, char** argv) {
 
   const proxy::Descriptor termination = proxy::termination_signals();
   settings.stop_fd = termination.get();
-  settings.warn = [](const std::string& text) { spdlog::warn(text); };
+  settings.warn = proxy::diagnostics::warn;
   try {
+    proxy::diagnostics::info(fmt::format(
+        "incarnation {} starts from {:?} and speaks {} {:?}", server.incarnation,
+        settings.state_folder, settings.kind.speaks.name, fmt::join(settings.kind.words, " ")));
     node::run_loop(settings);
   } catch (const std::exception& error) {
-    spdlog::error(std::string(error.what()));
+    proxy::diagnostics::fatal(std::string(error.what()));
     const auto exit_code = node::exit_code_after(error);
     if (!exit_code) std::abort();
     return *exit_code;

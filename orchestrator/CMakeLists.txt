@@ -75,3 +75,9 @@ target_include_directories(squall PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(squall PRIVATE commands CLI11::CLI11)
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
+
+squall_cold(scenario search report engine commands squall)
+
+# squall looks for the shipped scenarios in ../share/squall, seen from its program.
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)
+file(CREATE_LINK ${CMAKE_SOURCE_DIR}/scenarios ${CMAKE_BINARY_DIR}/share/squall/scenarios SYMBOLIC)

@@ -16,10 +16,12 @@
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/page.h"
+#include "orchestrator/engine/run_again.h"
 #include "orchestrator/help_formatter.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/text/printable.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace command_line {
 
@@ -108,6 +110,7 @@ int parse_and_run(int argc, char** argv) {
   add_ls(app, chosen);
   add_kinds(app, chosen);
   add_test(app, chosen);
+  add_log_level(app);
   // Set after the commands were added: they inherit the footer above.
   app.footer(std::string("'squall COMMAND --help' lists the options of a command.\n\n") +
              kExitCodes);
@@ -135,6 +138,8 @@ int parse_and_run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
+  proxy::diagnostics::begin("squall");
+  if (argc > 0) commands::set_program(argv[0]);
   try {
     return commands::with_output_written(command_line::parse_and_run(argc, argv));
   } catch (const std::exception& error) {

@@ -4,7 +4,8 @@ squall_library(proxy_wire FOLDERS proxy/wire SOURCES ${sources}
   PRIVATE nlohmann_json::nlohmann_json)
 
 file(GLOB sources CONFIGURE_DEPENDS edge/*.cpp)
-squall_library(proxy_edge FOLDERS proxy/edge SOURCES ${sources} PUBLIC proxy_wire cppzmq)
+squall_library(proxy_edge FOLDERS proxy/edge SOURCES ${sources} PUBLIC proxy_wire cppzmq
+  PRIVATE spdlog::spdlog)
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
@@ -12,4 +13,4 @@ squall_library(proxy FOLDERS proxy SOURCES ${sources}
   PUBLIC proxy_wire proxy_edge raft_random PRIVATE nlohmann_json::nlohmann_json)
 
 add_executable(squall-proxy main.cpp)
-target_link_libraries(squall-proxy PRIVATE proxy spdlog::spdlog)
+target_link_libraries(squall-proxy PRIVATE proxy)

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <fmt/format.h>
 
 #include "proxy/edge/arguments.h"
 #include "proxy/edge/descriptor.h"
+#include "proxy/edge/diagnostics.h"
 #include "proxy/relay.h"
 
 namespace proxy {
@@ -21,14 +21,14 @@ constexpr int kBadArguments = 4;
 constexpr std::uint32_t kMaxNodes = 256;  // links are counted in a matrix
 
 int run(int argc, char** argv) {
-  spdlog::set_default_logger(spdlog::stderr_logger_st("squall-proxy"));
-  spdlog::set_pattern("%n %l: %v");
+  diagnostics::begin("squall-proxy");
 
   RelaySettings settings;
   const std::vector<Option> options = {
       {"--network", "endpoint to which the nodes connect", store_text(settings.network_endpoint)},
       {"--control", "the orchestrator's endpoint", store_text(settings.control_endpoint)},
       {"--log", "file for network.jsonl", store_text(settings.log_path)},
+      {"--log-level", diagnostics::kLevelHelp, diagnostics::set_level, Option::Kind::optional},
       {"--seed", "seed of all random decisions", store_number(settings.network.seed)},
       {"--nodes", "number of nodes: n1 to nN", store_number(settings.network.nodes, 1, kMaxNodes)},
       {"--log-cap", "most bytes of log lines about messages without a fault",
@@ -48,13 +48,15 @@ int run(int argc, char** argv) {
     return 0;
   }
   if (const squall::Result<void> read = read_arguments(arguments, options); !read) {
-    spdlog::error(read.error());
+    diagnostics::fatal(read.error());
     return kBadArguments;
   }
 
-  settings.warn = [](const std::string& text) { spdlog::warn(text); };
+  settings.warn = diagnostics::warn;
   const Descriptor stop = termination_signals();
   settings.stop_fd = stop.get();
+  diagnostics::info(fmt::format("relays for {} nodes on {:?}", settings.network.nodes,
+                                settings.network_endpoint));
   run_relay(settings);
   return 0;
 }
@@ -66,7 +68,7 @@ int main(int argc, char** argv) {
   try {
     return proxy::run(argc, argv);
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "squall-proxy error: %s\n", error.what());
+    proxy::diagnostics::fatal(error.what());
     return proxy::kCannotRun;
   }
 }

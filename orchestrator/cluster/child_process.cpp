@@ -17,7 +17,10 @@ extern "C" {  // missing in the header of glibc 2.36
 #include <sys/pidfd.h>
 }
 
+#include <fmt/format.h>
+
 #include "orchestrator/evidence/harness_error.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace cluster {
 namespace {
@@ -114,6 +117,9 @@ void ChildProcess::run(const std::vector<std::string>& argv) {
   if (pid == 0) become(prepared);
   check(pid, "fork for " + argv[0]);
   pid_ = pid;
+  proxy::diagnostics::info(fmt::format("starts {:?} as process {}; its output goes to {:?}",
+                                       argv[0], pid, output_.string()));
+  proxy::diagnostics::debug(fmt::format("process {} runs {:?}", pid, fmt::join(argv, " ")));
   errors_in_child = Descriptor();
   pidfd_ = Descriptor(::pidfd_open(pid_, 0), "pidfd_open");
   if (const auto error = exec_error(errors.get())) {

@@ -13,6 +13,7 @@
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
 #include "orchestrator/evidence/describe.h"
+#include "proxy/edge/diagnostics.h"
 #include "proxy/wire/envelope.h"
 
 namespace cluster {
@@ -41,6 +42,7 @@ ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
       endpoints_{sockets_.endpoint("network"), sockets_.endpoint("control")},
       control_(endpoints_.control),
       log_(folder_.cluster_log()) {
+  proxy::diagnostics::info(fmt::format("listens on {:?}", endpoints_.control));
   folder_.make_nodes();
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id)
     nodes_.emplace_back().id = id;
@@ -223,6 +225,7 @@ void ProcessCluster::on_node_message(Node& node, const ControlSocket::Received& 
         ready->incarnation < node.connected) {
       return reject(received.peer, "ready as another node or incarnation", received.bytes);
     }
+    proxy::diagnostics::info(fmt::format("{} is ready", received.peer));
     node.connected = ready->incarnation;
   }
   // Ready is the first message of each connection, and the messages of the previous incarnation
@@ -271,6 +274,9 @@ void ProcessCluster::on_proxy_report(const ControlSocket::Received& received) {
 
 void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung) {
   std::string last_line = node.process->last_output_line();
+  proxy::diagnostics::info(fmt::format("{}, process {}, has ended: {}", node::node_name(node.id),
+                                       node.process->pid(),
+                                       evidence::how_ended(exit.exit_code, exit.signal)));
   node.process.reset();
   const bool expected = (node.kill_asked && exit.signal == SIGKILL) ||
                         (node.ended == node::ProcessEnd::terminated && exit.signal == SIGTERM) ||

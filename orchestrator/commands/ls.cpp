@@ -131,12 +131,20 @@ std::string scenario_table(const fs::path& folder, const std::vector<std::string
                      evidence::count(listed, "scenario"), rough_time(total));
 }
 
+fs::path default_folder(const LsOptions& options) {
+  std::error_code none;
+  if (fs::is_directory("scenarios", none)) return "scenarios";
+  if (!options.tags.empty() || !fs::is_directory("runs", none))
+    return scenario::or_shipped("scenarios");
+  fmt::print(stderr, "These are the runs; 'squall ls scenarios' lists the shipped scenarios.\n");
+  return "runs";
+}
+
 }  // namespace
 
 int ls(const LsOptions& options) {
   std::error_code none;
-  fs::path folder = options.folder;
-  if (folder.empty()) folder = fs::is_directory("scenarios", none) ? "scenarios" : "runs";
+  const fs::path folder = options.folder.empty() ? default_folder(options) : options.folder;
   const std::string name = report::printable(folder.string());
   if (!fs::is_directory(folder, none)) {
     fmt::print(stderr, "squall ls: no such folder: {}\n", name);

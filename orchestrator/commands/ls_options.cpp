@@ -12,7 +12,8 @@ void add_ls(CLI::App& app, Command& chosen) {
   CLI::App* ls =
       add_command(app, "ls", "list scenarios with their tags and expected time, or runs");
   ls->add_option("DIR", options->folder, "a folder of scenarios, or of runs")
-      ->default_str("scenarios, else runs");
+      ->transform(or_shipped())
+      ->default_str("scenarios, else runs, else the shipped scenarios");
   ls->add_option("--tag", options->tags, "only scenarios with one of these tags")
       ->delimiter(',')
       ->allow_extra_args(false)

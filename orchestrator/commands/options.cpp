@@ -9,8 +9,10 @@
 #include <fmt/format.h>
 
 #include "orchestrator/built_from.h"
+#include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace command_line {
 
@@ -97,7 +99,26 @@ void add_duration(CLI::App& app, const std::string& option,
 }
 
 CLI::App* add_command(CLI::App& app, const std::string& name, const std::string& description) {
-  return app.add_subcommand(name, description)->group("Commands");
+  CLI::App* command = app.add_subcommand(name, description)->group("Commands");
+  add_log_level(*command);
+  return command;
+}
+
+CLI::Validator or_shipped() {
+  return {[](std::string& path) {
+            path = scenario::or_shipped(path);
+            return std::string();
+          },
+          ""};
+}
+
+void add_log_level(CLI::App& app) {
+  const auto set = [](const std::string& name) {
+    const squall::Result<void> known = proxy::diagnostics::set_level(name);
+    if (!known) throw CLI::ValidationError("--log-level", known.error());
+  };
+  app.add_option_function<std::string>("--log-level", set, proxy::diagnostics::kLevelHelp)
+      ->type_name("LEVEL");
 }
 
 void add_no_color(CLI::App& app, bool& no_color) {

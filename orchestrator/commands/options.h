@@ -22,7 +22,10 @@ using Command = std::function<int()>;
 CLI::Validator whole_number(std::uint64_t least, std::uint64_t most);
 CLI::Validator any_seed();
 CLI::Validator any_count();
+// Replaces a path that does not exist by the shipped scenario or folder of that name.
+CLI::Validator or_shipped();
 CLI::App* add_command(CLI::App& app, const std::string& name, const std::string& description);
+void add_log_level(CLI::App& app);
 void add_no_color(CLI::App& app, bool& no_color);
 void add_duration(CLI::App& app, const std::string& option,
                   std::optional<scenario::Duration>& duration, const std::string& help);

@@ -218,7 +218,7 @@ int play(const PlayOptions& options) {
   how.simulate = options.simulate;
   how.out = options.out;
   how.commit = options.commit;
-  how.run_again = fmt::format("./squall run {}{}", cluster_flags(options.simulate, false),
+  how.run_again = fmt::format("{} run {}{}", program(), cluster_flags(options.simulate, false),
                               shell_quoted_path(file.string()));
   how.player = &player;
   report::ConsoleLog silent({.prose = false});

@@ -103,8 +103,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
 
 std::string command_for(const RunOptions& options, const std::string& path, std::uint64_t seed) {
   std::string command =
-      fmt::format("./squall run {}{} --seed {}", cluster_flags(options.simulate, options.encoded),
-                  shell_quoted_path(path), seed);
+      fmt::format("{} run {}{} --seed {}", program(),
+                  cluster_flags(options.simulate, options.encoded), shell_quoted_path(path), seed);
   if (options.time_limit) {
     command += fmt::format(" --time-limit {}", scenario::duration_text(*options.time_limit));
   }
@@ -135,11 +135,11 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
   if (run.exit_code != kPass) {
     if (!run.folder.empty() && run.error.empty()) {
       const std::string folder = shell_quoted_path(folder_text(run.folder));
-      console.prose(fmt::format("all checks: ./squall check {}\n", folder));
+      console.prose(fmt::format("all checks: {} check {}\n", program(), folder));
       if (!run.page.empty()) console.prose(fmt::format("picture: {}/report.html\n", folder));
       if (!run.reason.where.empty()) {
         console.prose(
-            fmt::format("timeline: ./squall logs {} --around {}\n", folder, run.reason.where));
+            fmt::format("timeline: {} logs {} --around {}\n", program(), folder, run.reason.where));
       }
     }
     console.prose(run_again_text(options.simulate, run_again, options.commit));

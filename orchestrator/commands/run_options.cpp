@@ -35,7 +35,9 @@ void add_suite_options(CLI::App& run, commands::RunOptions& options) {
 void add_run(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::RunOptions>();
   CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
-  run->add_option("SCENARIO", options->paths, "scenario files, or folders with .yaml files")
+  run->add_option("SCENARIO", options->paths,
+                  "scenario files, folders with .yaml files, or names of shipped ones")
+      ->transform(or_shipped())
       ->required();
   run->add_option("--filter", options->filter,
                   "only scenarios with a word in path or name that begins with TEXT")

@@ -196,8 +196,8 @@ class Soak {
         lineage.size() == 1
             ? ""
             : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
-    return fmt::format("./squall soak {}{}{}--seed {} --seeds 1", grammar, drawing_flags(options_),
-                       vary, lineage.back());
+    return fmt::format("{} soak {}{}{}--seed {} --seeds 1", program(), grammar,
+                       drawing_flags(options_), vary, lineage.back());
   }
 
   scenario::Scenario scenario_of(const search::Lineage& lineage) const {

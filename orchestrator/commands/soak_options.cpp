@@ -22,7 +22,8 @@ void add_soak(CLI::App& app, Command& chosen) {
     throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
   };
   search::Limits& only = o->limits;
-  add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)");
+  add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)")
+      ->transform(or_shipped());
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
   add_duration(*soak, "--for", o->for_duration,

@@ -10,7 +10,10 @@ namespace command_line {
 void add_validate(CLI::App& app, Command& chosen) {
   auto paths = std::make_shared<std::vector<std::string>>();
   CLI::App* validate = add_command(app, "validate", "check scenario files without running them");
-  validate->add_option("SCENARIO", *paths, "scenario files, or folders with .yaml files")
+  validate
+      ->add_option("SCENARIO", *paths,
+                   "scenario files, folders with .yaml files, or names of shipped ones")
+      ->transform(or_shipped())
       ->required();
   auto options = std::make_shared<commands::ValidateOptions>();
   add_set(*validate, options->overrides);

@@ -175,7 +175,7 @@ class Investigation {
       say("The smallest scenario so far is " + file.string());
       throw;
     }
-    console_.prose(fmt::format("shrunk: ./squall run {0}{1}\nafter a fix: ./squall confirm {1}\n",
+    console_.prose(fmt::format("shrunk: {0} run {1}{2}\nafter a fix: {0} confirm {2}\n", program(),
                                cluster_flags(options_.simulate, options_.encoded),
                                shell_quoted_path(file.string())));
     std::string json;
@@ -310,8 +310,8 @@ class Investigation {
     }
     const std::filesystem::path file = folder_ / "replay.yaml";
     save(file, shrinker, rate);
-    console_.prose(fmt::format("\nThe replay {}.\nreplay: ./squall run {}\n",
-                               search::rate_text(rate), shell_quoted_path(file.string())));
+    console_.prose(fmt::format("\nThe replay {}.\nreplay: {} run {}\n", search::rate_text(rate),
+                               program(), shell_quoted_path(file.string())));
     std::string json;
     proxy::JsonLine(json)
         .field("event", "confirmed")
@@ -351,7 +351,7 @@ ScenarioRunOptions run_options(const SearchOptions& options, std::string run_aga
 
 std::string run_command(const SearchOptions& options, const std::filesystem::path& file,
                         std::uint64_t seed) {
-  return fmt::format("./squall run {}--seed {} {}",
+  return fmt::format("{} run {}--seed {} {}", program(),
                      cluster_flags(options.simulate, options.encoded), seed,
                      shell_quoted_path(file.string()));
 }

@@ -19,6 +19,8 @@ const char* cluster_flags(bool simulate, bool encoded) {
 
 namespace {
 
+std::string called_as = "./squall";
+
 // Bash's $'...', which shows control characters, and bytes that are no character, as numbers.
 std::string ansi_quoted(std::string_view word) {
   std::string out = "$'";
@@ -38,6 +40,14 @@ std::string ansi_quoted(std::string_view word) {
 }
 
 }  // namespace
+
+void set_program(const std::string& word) {
+  called_as = shell_quoted(word);
+}
+
+const std::string& program() {
+  return called_as;
+}
 
 std::string shell_quoted(const std::string& word) {
   if (report::printable(word) != word) return ansi_quoted(word);

@@ -6,6 +6,10 @@
 
 namespace commands {
 
+// Printed commands begin with the word by which the user called squall, so that they can be pasted.
+void set_program(const std::string& word);
+const std::string& program();
+
 // The flags that choose the cluster, each followed by a space: "--simulate --encoded ".
 const char* cluster_flags(bool simulate, bool encoded);
 

@@ -145,13 +145,13 @@ std::string failure_text(const search::Trial& trial, const SearchOptions& option
   std::string text = trial.account + '\n';
   if (trial.folder.empty()) return text;
   const std::string folder = shell_quoted_path(trial.folder);
-  text += fmt::format("folder: {}\nits scenario: ./squall run {}{}\n", folder,
+  text += fmt::format("folder: {}\nits scenario: {} run {}{}\n", folder, program(),
                       cluster_flags(options.simulate, options.encoded),
                       shell_quoted_path(evidence::RunFolder{trial.folder}.scenario().string()));
   if (const std::string page = trial.folder + "/report.html"; std::filesystem::exists(page))
     text += fmt::format("picture: {}\n", shell_quoted_path(page));
   if (!trial.where.empty())
-    text += fmt::format("timeline: ./squall logs {} --around {}\n", folder, trial.where);
+    text += fmt::format("timeline: {} logs {} --around {}\n", program(), folder, trial.where);
   return text;
 }
 

@@ -50,6 +50,25 @@ std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
   return files;
 }
 
+std::string or_shipped(const std::string& path) {
+  std::error_code none;
+  if (path.empty() || path.starts_with('.') || fs::exists(fs::symlink_status(path, none)))
+    return path;
+  const fs::path prefix = fs::read_symlink("/proc/self/exe", none).parent_path().parent_path();
+  const fs::path shipped = fs::canonical(prefix / "share/squall/scenarios", none);
+  if (none) return path;
+  if (*fs::path(path).begin() == "scenarios") {
+    // A file that is missing from the user's own folder is a mistake.
+    const fs::path same = shipped.parent_path() / path;
+    return !fs::exists("scenarios", none) && fs::exists(same, none) ? same.string() : path;
+  }
+  if (fs::is_directory(shipped / path, none)) return shipped / path;
+  std::vector<fs::path> named = in_folder(shipped);
+  std::erase_if(
+      named, [&](const fs::path& file) { return !file.string().ends_with('/' + path + ".yaml"); });
+  return named.size() == 1 ? named[0].string() : path;
+}
+
 bool is_grammar(const fs::path& file) {
   std::error_code ignored;
   if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once

@@ -16,6 +16,10 @@ std::vector<std::filesystem::path> yaml_files(const std::vector<std::string>& pa
 // The same without the grammars that the folders contain.
 std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>& paths);
 
+// The path itself if it exists or names nothing shipped. A shipped scenario or folder has the names
+// "scenarios/lab/backup.yaml", "lab/backup" and, if no other one shares it, "backup".
+std::string or_shipped(const std::string& path);
+
 // Whether the file is a grammar for `squall soak`: one of its lines begins with `grammar:`.
 bool is_grammar(const std::filesystem::path& file);
 

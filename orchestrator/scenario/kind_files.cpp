@@ -8,6 +8,7 @@
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/values.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace scenario {
 namespace {
@@ -138,6 +139,7 @@ std::variant<NodeKind, Errors> find_kind(const std::string& source,
   if (!is_name && !is_present(path)) path = source;
   if (is_present(path)) {
     path = std::filesystem::absolute(path).lexically_normal();
+    proxy::diagnostics::info(fmt::format("reads the kind {:?}", path.string()));
     return read_kind(parse_yaml_file(path.string()), is_name ? source : path.string(), path);
   }
   const std::vector<std::string> names = shipped_kinds();

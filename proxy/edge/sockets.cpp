@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "proxy/edge/diagnostics.h"
+
 namespace proxy {
 namespace {
 
@@ -26,6 +28,7 @@ zmq::socket_t connect_dealer(zmq::context_t& context, const std::string& routing
                              const std::string& endpoint, int send_queue,
                              std::int64_t max_message) {
   check_endpoint(endpoint);
+  diagnostics::debug(fmt::format("connects to {:?} as {:?}", endpoint, routing_id));
   zmq::socket_t socket(context, zmq::socket_type::dealer);
   socket.set(zmq::sockopt::routing_id, routing_id);
   socket.set(zmq::sockopt::immediate, true);
