@@ -15,11 +15,6 @@ add_test(NAME unwind_tables COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tables.sh
   $<TARGET_FILE:squall> $<TARGET_FILE:squall-node> $<TARGET_FILE:squall-proxy>)
 set_tests_properties(unwind_tables PROPERTIES LABELS quick TIMEOUT 60)
 
-add_test(NAME clang_tidy CONFIGURATIONS all
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clang_tidy.sh ${CMAKE_BINARY_DIR}
-  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(clang_tidy PROPERTIES LABELS all RUN_SERIAL ON TIMEOUT 2400)
-
 # A target must not find a header of a folder that it may not know; `finds_header` shows that the
 # same compiler call finds one that it may.
 function(compile_include target header)

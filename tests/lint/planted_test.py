@@ -1,0 +1,90 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Each checker objects to a mistake in a new file, and to none in an old one."""
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+RUN = Path(__file__).resolve().parent / "run"
+BAD_NAME = "int BadName() { return 1; }\n"
+UNTYPED_PYTHON = "def twice(x):\n    return 2 * x\n"
+UNTYPED_JAVASCRIPT = "export const twice = (x) => 2 * x;\n"
+MISTAKES = [
+    ("clang-tidy", "node/new.cpp", BAD_NAME),
+    ("clang-tidy", "node/new.h", BAD_NAME),
+    ("clang-tidy", "tests/new_test.cpp", BAD_NAME),
+    ("clang-tidy", "tests/new.c", BAD_NAME),
+    ("flake8", "tests/new_test.py", "import os\n"),
+    ("mypy", "node/new.py", UNTYPED_PYTHON),
+    ("shellcheck", "tests/script", "#!/bin/sh\nrm $1\n"),
+    ("eslint", "tests/new.test.js", "const unused = 1;\n"),
+    ("tsc", "node/new.js", UNTYPED_JAVASCRIPT),
+    ("gofmt", "node/shim/new.go", "package shim\nvar  X = 1\n"),
+    ("go", "node/shim/new.go",
+     'package shim\n\nimport "fmt"\n\nfunc F() { fmt.Printf("%d", "text") }\n'),
+]
+
+
+class Planted(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.git("init")
+        self.write(".gitignore", "/build\n")
+        self.write("CMakeLists.txt", "cmake_minimum_required(VERSION 3.25)\nproject(planted CXX)\n"
+                   "add_library(old node/old.cpp)\n")
+        self.write("node/old.cpp", BAD_NAME)
+        self.write("node/old.h", BAD_NAME)
+        self.write("node/old.js", UNTYPED_JAVASCRIPT)
+        self.write("node/old.py", "import os\n")
+        self.commit()
+        self.git("tag", "release")
+
+    def git(self, *words):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@localhost", *words],
+                       cwd=self.root, check=True, capture_output=True)
+
+    def commit(self):
+        self.git("add", "--all")
+        self.git("commit", "--message", "Change")
+
+    def write(self, path, text):
+        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / path).write_text(text)
+
+    def lint(self):
+        return subprocess.run([RUN, "--root", self.root, "--since", "release"], text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              env={**os.environ, "SQUALL_BUILD": str(self.root / "build")})
+
+    def test_a_mistake_in_each_language_fails(self):
+        for checker, path, text in MISTAKES:
+            with self.subTest(checker=checker, path=path):
+                self.write(path, text)
+                done = self.lint()
+                (self.root / path).unlink()
+                self.assertEqual(done.returncode, 1, done.stdout)
+                self.assertIn(f"{checker} objects:", done.stdout)
+                self.assertIn(Path(path).name, done.stdout)
+
+    def test_old_files_are_exempt_when_moved_rewritten_or_imported(self):
+        self.git("mv", "node/old.py", "node/moved.py")
+        self.commit()
+        self.write("node/moved.py", "import sys\nx=1\n")
+        self.commit()
+        self.write("node/new.cpp", '#include "node/old.h"\n')
+        self.write("node/new.js", 'export {twice} from "./old.js";\n')
+        done = self.lint()
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn("to 2 new files", done.stdout)
+
+    def test_tests_need_no_types(self):
+        self.write("tests/kit.py", UNTYPED_PYTHON)
+        self.write("node/test/kit.js", UNTYPED_JAVASCRIPT)
+        done = self.lint()
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn("to 2 new files", done.stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes the calls of clang-tidy that check some files of a CMake project, and no others."""
+import json
+import os
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+Flags = tuple[str, ...]
+
+
+def flags_by_source(root: Path, build: Path) -> dict[Path, Flags]:
+    subprocess.run(["cmake", "-S", root, "-B", build, "-DCMAKE_UNITY_BUILD=OFF", "-DSQUALL_PCH=OFF",
+                    "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "--no-warn-unused-cli"],
+                   check=True, stdout=subprocess.DEVNULL)
+    found = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"])
+        # Warnings are the compiler's business.
+        found[Path(entry["file"])] = tuple(word for word in words[1:words.index("-o")]
+                                           if not word.startswith(("-W", "--param")))
+    return found
+
+
+def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
+    """A header, or a source that only a test compiles, borrows the flags of a neighbour."""
+    if file in flags:
+        return flags[file]
+    return flags[max(flags, key=lambda source: (len(os.path.commonpath([source, file])),
+                                                len(os.path.commonprefix([source, file]))))]
+
+
+def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
+    flags = flags_by_source(root, build)
+    units: dict[tuple[Flags, str], list[str]] = {}
+    key: tuple[Flags, str]
+    for path in paths:
+        if path.endswith(".c"):
+            key = (("-x", "c", f"-I{root}/node/kind"), path)
+        else:
+            # Headers take most of the time, so the files of a library form one unit, as in the
+            # build. The sources of tests may use one name twice.
+            key = (nearest(root / path, flags), path if path.startswith("tests/") else "")
+        units.setdefault(key, []).append(path)
+    result = []
+    for number, ((unit_flags, _), members) in enumerate(units.items()):
+        # The analyzer looks into included sources only if the including file has this name.
+        unit = build / f"UnifiedSource{number}.cpp"
+        unit.write_text("".join(f'#include "{path}"\n' for path in members))
+        only = "|".join(re.escape(path) for path in members)
+        result.append([
+            "clang-tidy", "--quiet", f"--config-file={Path(__file__).parents[2]}/.clang-tidy",
+            f"--header-filter=/({only})$", str(unit), "--", *unit_flags, f"-I{root}",
+            "-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"])
+    return result
