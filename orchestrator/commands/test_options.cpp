@@ -11,7 +11,7 @@ void add_test(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::TestOptions>();
   CLI::App* test = add_command(app, "test", "run squall's own tests");
   test->add_flag("--all", options->all,
-                 "also run the slow tests: sanitizers, clang-tidy, crash sweeps");
+                 "also run the slow tests: sanitizers, mutants, the page in a browser");
   test->prefix_command();
   test->footer("Further arguments go to ctest: squall test -R election");
   test->callback([options, test, &chosen] {
