@@ -22,8 +22,10 @@ if(SQUALL_SANITIZE)  # optimising instrumented code takes longer than the tests 
 endif()
 
 # In a unity build the sources of a library share their anonymous namespaces: give each name in them
-# one meaning per library.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
+# one meaning per library. Each unit instantiates the same templates again, for five seconds or
+# more, so large units make a new build faster, and small ones the build after an edit.
+set(SQUALL_UNIT_SIZE 40 CACHE STRING "the most sources that one call of the compiler takes")
+set(CMAKE_UNITY_BUILD_BATCH_SIZE ${SQUALL_UNIT_SIZE})
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

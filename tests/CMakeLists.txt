@@ -2,12 +2,13 @@
 # Three tiers, each a ctest label:
 #   quick   unit, golden, format and naming; a minute at most in all
 #   suite   scenarios on processes and simulated; fifteen minutes at most with quick
-#   all     sanitizers, clang-tidy, sweeps, long properties; eighty minutes at most with the others
+#   all     sanitizers, sweeps, long properties; eighty minutes at most with the others
 # `ctest` runs quick and suite; `ctest -C all` runs everything; `ctest -L quick` one tier.
 
 set(SQUALL_TEST_OPTIMIZATION -O0)
 set(tests_unity ${CMAKE_UNITY_BUILD})
 set(CMAKE_UNITY_BUILD OFF)  # gains nothing for small programs
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 
 # Test sources are mostly GoogleTest's templates: optimising them costs more than it gains, and
 # makes g++ 12 warn falsely of array bounds. OPTIMIZED is for sources that compute much themselves.
