@@ -129,6 +129,7 @@ void Raft::on_install_snapshot_reply(NodeId from, const InstallSnapshotReply& re
   if (role() != Role::leader || reply.asked_in != term()) return;
   Progress* progress = progress_of(from);
   if (!progress) return;  // removed from the cluster
+  if (is_of_earlier_membership(from, reply.round)) return;
   progress->on_reply(reply.round, now_);
   if (reply.installed) {
     on_follower_accepted(*progress, reply.last_included_index);

@@ -78,6 +78,7 @@ void Raft::on_append_entries_reply(NodeId from, const AppendEntriesReply& reply)
   if (role() != Role::leader || reply.asked_in != term()) return;
   Progress* progress = progress_of(from);
   if (!progress) return;  // removed from the cluster
+  if (is_of_earlier_membership(from, reply.round)) return;
   progress->on_reply(reply.round, now_);
   if (reply.success) return on_follower_accepted(*progress, reply.match_index);
   const Replication before = progress->replication();

@@ -54,7 +54,10 @@ void Raft::append_configuration(const Configuration& configuration) {
   // Suppose n3 is removed, gets a new disk and is added again before drop_removed() has run. Its
   // old matchIndex would count entries that it has lost.
   std::erase_if(leader().followers, [&](const Progress& old) {
-    return configuration.contains(old.peer()) && !this->configuration().contains(old.peer());
+    const NodeId peer = old.peer();
+    const bool returns = configuration.contains(peer) && !this->configuration().contains(peer);
+    if (returns) leader().removed_in[peer] = leader().round;
+    return returns;
   });
   append_to_log({{term(), EntryKind::configuration,
                   std::make_shared<const std::string>(encode(configuration))}});
@@ -121,6 +124,8 @@ const Configuration& Raft::configuration_at(Index index) const {
 void Raft::sync_followers() {
   for (NodeId member : configuration().members()) {
     if (member == settings_.self || progress_of(member)) continue;
+    // No round may belong to two memberships of a server.
+    if (is_of_earlier_membership(member, leader().round)) ++leader().round;
     // "nextIndex[]: initialized to leader last log index + 1"
     leader().followers.emplace_back(member, log_.last_index().next(), now_);
   }
@@ -130,7 +135,18 @@ void Raft::drop_removed() {
   leader().removed_needs_last_append = false;
   auto& followers = leader().followers;
   const auto removed = [this](const Progress& p) { return !configuration().contains(p.peer()); };
+  for (const Progress& progress : followers) {
+    if (removed(progress)) leader().removed_in[progress.peer()] = leader().round;
+  }
   followers.erase(std::remove_if(followers.begin(), followers.end(), removed), followers.end());
+}
+
+// The term does not tell whether a reply is current. Suppose n3 acknowledges entry 5, and the reply
+// is delayed while n3 is removed, gets a new disk and is added again. If the leader believed it, it
+// would count entries that n3 has lost, and take n3's rejections for stale ones.
+bool Raft::is_of_earlier_membership(NodeId peer, Round round) const {
+  const auto removed = leader().removed_in.find(peer);
+  return removed != leader().removed_in.end() && round <= removed->second;
 }
 
 // Only voters start elections, with one exception: "a server that is not part of its own latest

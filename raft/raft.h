@@ -348,6 +348,7 @@ class Raft {
   const Configuration& configuration_at(Index index) const;
   void sync_followers();
   void drop_removed();
+  bool is_of_earlier_membership(NodeId peer, Round round) const;
   bool can_campaign() const;
 
   // leadership_transfer.cpp

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <variant>
 
 #include "raft/log.h"
@@ -89,6 +90,9 @@ struct Leader {
   bool handed_over = false;
   // A configuration was committed. Removed members get one last AppendEntries that says so.
   bool removed_needs_last_append = false;
+  // For each server that was removed in this term, the last round of that membership. The server
+  // may return with an empty disk, so its replies to these rounds no longer count.
+  std::map<NodeId, Round> removed_in;
 };
 
 using RoleState = std::variant<Follower, PreCandidate, Candidate, Leader>;
