@@ -17,7 +17,7 @@ std::vector<proxy::Link> links(const proxy::Change& change) {
   return std::get<proxy::AddRule>(change).rule.match.links;
 }
 
-proxy::Link link(std::uint32_t src, std::uint32_t dst) {
+proxy::Link link_from(std::uint32_t src, std::uint32_t dst) {
   return {proxy::Address{src}, proxy::Address{dst}};
 }
 
@@ -62,7 +62,7 @@ TEST(Steps, a_partition_heals_after_its_duration) {
   cluster.pass(ms(5));
   ASSERT_THAT(cluster.changes(), SizeIs(1));
   EXPECT_THAT(links(cluster.changes()[0]),
-              ElementsAre(link(1, 2), link(2, 1), link(2, 3), link(3, 2)));
+              ElementsAre(link_from(1, 2), link_from(2, 1), link_from(2, 3), link_from(3, 2)));
   EXPECT_TRUE(cluster.interpreter().view().is_isolated(n(2)));
   EXPECT_EQ(cluster.recorded<FaultStarted>().front().targets, std::vector{n(2)});
   cluster.pass(ms(100));
@@ -103,7 +103,7 @@ TEST(Steps, nodes_outside_the_majority_group_count_as_isolated) {
   cluster.boot();
   cluster.pass(ms(5));
   EXPECT_THAT(links(cluster.changes()[0]),
-              ElementsAre(link(1, 3), link(2, 3), link(3, 1), link(3, 2)));
+              ElementsAre(link_from(1, 3), link_from(2, 3), link_from(3, 1), link_from(3, 2)));
   EXPECT_THAT(cluster.interpreter().view().connected(), ElementsAre(n(1), n(2)));
 }
 
