@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Measures the linearizability checkers, and Porcupine if `run` has built it.
+# Measures the linearizability checkers, and Porcupine if its program is given.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(linearizability_benchmark ${sources})
 target_link_libraries(linearizability_benchmark PRIVATE

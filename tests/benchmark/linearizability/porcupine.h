@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs Porcupine on the same parsed history, passed as a file of events.
-// tests/benchmark/linearizability/run builds the program from Porcupine's source.
+// The user supplies the program; docs/linearizability.md describes its input and output.
 #pragma once
 
 #include <filesystem>
