@@ -46,12 +46,16 @@ set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
 target_sources(search PRIVATE ${built_in})
 set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-set(reference ${CMAKE_SOURCE_DIR}/docs/scenarios.md)
-# A compiler cache does not see the embedded file, but it sees its hash.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${reference})
-file(SHA1 ${reference} hash)
+# A compiler cache does not see the embedded pages of the reference, but it sees their hashes.
+set(docs ${CMAKE_SOURCE_DIR}/docs)
+set(hashes "")
+foreach(name scenario-keys steps conditions faults)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/${name}.md)
+  file(SHA1 ${docs}/${name}.md hash)
+  string(APPEND hashes ${hash})
+endforeach()
 set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-  COMPILE_DEFINITIONS "SQUALL_REFERENCE=\"${reference}\";SQUALL_REFERENCE_HASH=\"${hash}\"")
+  COMPILE_DEFINITIONS "SQUALL_DOCS=\"${docs}\";SQUALL_REFERENCE_HASH=\"${hashes}\"")
 
 squall_part(engine PUBLIC report search PRIVATE cluster)
 target_link_libraries(engine PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)

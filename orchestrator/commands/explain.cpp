@@ -33,9 +33,10 @@ std::vector<std::string> subjects_of(const Section& section) {
   return subjects;
 }
 
+// The end of a link to the section, from any page of the reference.
 std::string anchor_of(std::string title) {
   std::replace(title.begin(), title.end(), ' ', '-');
-  return fmt::format("(#{})", title);
+  return fmt::format("#{})", title);
 }
 
 std::string example_line(const std::string& line) {

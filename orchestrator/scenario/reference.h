@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reference of the language. Keys, values and defaults come from the reader's own tables
-// (language.h). Meanings and examples come from docs/scenarios.md, which is built into the program.
+// (language.h). Meanings and examples come from the four pages that built_in_page.cpp embeds.
 #pragma once
 
 #include <string>

@@ -11,6 +11,9 @@ add_test(NAME commit_subjects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/commit_subject
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(commit_subjects PROPERTIES LABELS quick SKIP_RETURN_CODE 77 TIMEOUT 60)
 
+add_test(NAME doc_links COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
+set_tests_properties(doc_links PROPERTIES LABELS quick TIMEOUT 60)
+
 add_test(NAME unwind_tables COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tables.sh
   $<TARGET_FILE:squall> $<TARGET_FILE:squall-node> $<TARGET_FILE:squall-proxy>)
 set_tests_properties(unwind_tables PROPERTIES LABELS quick TIMEOUT 60)

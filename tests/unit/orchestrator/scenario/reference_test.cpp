@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/scenarios.md lists exactly the keys that the reader accepts, with their values and defaults.
+// The reference lists exactly the keys that the reader accepts, with their values and defaults.
 #include "orchestrator/scenario/reference.h"
 
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <set>
@@ -20,8 +21,37 @@
 namespace scenario {
 namespace {
 
+constexpr std::array kPages = {"docs/scenario-keys.md", "docs/steps.md", "docs/conditions.md",
+                               "docs/faults.md"};
+
 std::string reference() {
-  return text_of(SQUALL_SOURCE_DIR "/docs/scenarios.md");
+  std::string text;
+  for (const std::string page : kPages)
+    text += text_of(SQUALL_SOURCE_DIR "/" + page);
+  return text;
+}
+
+// reference_of() has added this section, because the text lacks it.
+bool is_added(const Section& section) {
+  return section.heading.starts_with('\n');
+}
+
+// A section that no page has goes to the end of the faults or of the steps.
+std::string regenerated(const std::string& page) {
+  Reference sections = reference_of(text_of(SQUALL_SOURCE_DIR "/" + page));
+  std::erase_if(sections, is_added);
+  for (const Section& section : reference_of(reference())) {
+    const char* home = section.title.starts_with("fault: ") ? "docs/faults.md" : "docs/steps.md";
+    if (is_added(section) && page == home) sections.push_back(section);
+  }
+  return page_of(sections);
+}
+
+std::multiset<std::string> titles_of(std::string_view text) {
+  std::multiset<std::string> titles;
+  for (const Section& section : reference_of(text))
+    titles.insert(section.title);
+  return titles;
 }
 
 void expect_up_to_date(const std::string& file, const std::string& generated) {
@@ -32,7 +62,15 @@ void expect_up_to_date(const std::string& file, const std::string& generated) {
 }
 
 TEST(Reference, lists_every_key_with_its_values_and_default) {
-  expect_up_to_date("docs/scenarios.md", page_of(reference_of(reference())));
+  for (const std::string page : kPages)
+    expect_up_to_date(page, regenerated(page));
+}
+
+TEST(Reference, is_built_in_with_each_section_once) {
+  const std::multiset<std::string> titles = titles_of(reference());
+  EXPECT_EQ(titles_of(built_in_page()), titles);
+  for (const std::string& title : titles)
+    EXPECT_EQ(titles.count(title), 1U) << title;
 }
 
 TEST(Reference, has_its_schema_shipped) {
@@ -78,6 +116,12 @@ TEST(Explain, prints_defaults_and_suggests_words) {
   EXPECT_THAT(explained("partiton", 4), testing::HasSubstr("did you mean 'partition'?"));
 }
 
+TEST(Explain, finds_sections_on_other_pages_and_prints_no_introduction) {
+  EXPECT_THAT(explained("include"), testing::HasSubstr("variables for the included steps"));
+  EXPECT_THAT(explained("wait_for"), testing::HasSubstr("saves the leader that was found"));
+  EXPECT_EQ(built_in_page().find("\n# "), std::string_view::npos);
+}
+
 TEST(Reference, lists_every_check) {
   const std::string text = reference();
   for (const std::string& name : scenario::check_names()) {
@@ -99,7 +143,7 @@ std::string scenario_from(const std::string& example) {
 }
 
 TEST(Reference, has_valid_examples) {
-  const std::string text = reference();
+  const std::string text = text_of(SQUALL_SOURCE_DIR "/docs/scenarios.md") + reference();
   const std::string opening = "```yaml\n";
   int examples = 0;
   for (std::size_t at = text.find(opening); at != text.npos; at = text.find(opening, at + 1)) {

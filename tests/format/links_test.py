@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Every relative link in a Markdown file names a file that exists, and a heading that it has."""
+import os
+import re
+import tempfile
+import unittest
+from collections import Counter
+from pathlib import Path
+from urllib.parse import unquote, urlsplit
+
+ROOT = Path(__file__).resolve().parents[2]
+FOLDERS = ("docs", "node", "orchestrator", "proxy", "raft", "scenarios", "tests")
+
+
+def prose_of(page):
+    return re.sub(r"^ *```.*?^ *```", "", page.read_text(encoding="utf-8"), flags=re.M | re.S)
+
+
+def anchors_of(page):
+    """As GitHub names them: a repeated heading gets -1, -2 and so on."""
+    seen = Counter()
+    for heading in re.findall(r"^#+ (.*)", prose_of(page), flags=re.M):
+        name = re.sub(r"[^\w -]", "", heading.strip().lower()).replace(" ", "-")
+        yield f"{name}-{seen[name]}" if seen[name] else name
+        seen[name] += 1
+
+
+def broken_links(page):
+    text = re.sub(r"`[^`\n]*`", "", prose_of(page))
+    for link in re.findall(r"\]\(([^)\s]+)[^)]*\)", text):
+        url = urlsplit(link)
+        if url.scheme:
+            continue
+        target = page.parent / unquote(url.path) if url.path else page
+        if not target.exists():
+            yield link
+        elif url.fragment and target.suffix == ".md" and url.fragment not in anchors_of(target):
+            yield link
+
+
+def all_pages():
+    yield from ROOT.glob("*.md")
+    for top in FOLDERS:
+        for folder, folders, files in os.walk(ROOT / top):
+            folders[:] = [name for name in folders if name != "node_modules"]
+            yield from (Path(folder, name) for name in files if name.endswith(".md"))
+
+
+class Links(unittest.TestCase):
+    def test_a_missing_file_or_heading_is_found(self):
+        with tempfile.TemporaryDirectory() as folder:
+            Path(folder, "b.md").write_text("# fault: `x_y`\n## Two\n## two\n```\n# code\n```\n")
+            page = Path(folder, "a.md")
+            page.write_text("# A\n[a](#a) [b](b.md#fault-x_y) [b](b.md#two-1) `[c](quoted.md)`\n"
+                            "[c](https://example.org/c.md) ![c](c.png) [b](b.md#code) [a](#b)\n")
+            self.assertEqual(list(broken_links(page)), ["c.png", "b.md#code", "#b"])
+
+    def test_all_links_of_the_tree_resolve(self):
+        pages = list(all_pages())
+        self.assertIn(ROOT / "docs/scenarios.md", pages)
+        broken = [f"{page.relative_to(ROOT)}: {link}"
+                  for page in pages for link in broken_links(page)]
+        self.assertFalse(broken, "\n" + "\n".join(broken))
+
+
+if __name__ == "__main__":
+    unittest.main()
