@@ -403,6 +403,7 @@ void SimulatedCluster::begin_sync(Node& node) {
   schedule(now_ + disk_latency(node.disk.work()), SyncDone{node.id, node.incarnation});
 }
 
+// Inputs and messages travel by reference: a move at each call on their way is a measurable cost.
 void SimulatedCluster::step(Node& node, node::Input&& input) {
   node::Output* output = nullptr;
   if (run_in_process(node,
@@ -436,7 +437,7 @@ void SimulatedCluster::perform(Node& node, node::Output& output) {
     std::uint64_t bytes = proxy::kEnvelopeSize;
     const bool encoded = run_in_process(node, [&] {
       if (messages_ == Messages::encoded) send = serialize_round_trip(send);
-      bytes += node::encoded_size(send.message);
+      bytes += node::encoded_size(send.message);  // faster than encoding it only for its size
     });
     if (!encoded) return;
     send_to_peer(send, bytes);

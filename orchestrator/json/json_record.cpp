@@ -12,7 +12,8 @@ namespace json {
 
 namespace dom = simdjson::dom;
 
-// Owns simdjson's parser, whose buffer holds the strings that the cells refer to.
+// Owns simdjson's parser, whose buffer holds the strings that the cells refer to. Every line of the
+// evidence passes through it, so a slower parser would take most of the time of the checks.
 class JsonRecord::Parser {
  public:
   Parser() : parser_(kMaxBytes) {
