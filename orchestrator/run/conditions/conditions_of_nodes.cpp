@@ -220,21 +220,21 @@ ConditionResult judge(const scenario::ConvergedCondition&, const Facts& facts) {
     const node::Status* status = facts.status(node);
     if (!status || status->state_digest == 0) return no_answer(node);
   }
+  if (facts.view.configuration().joint()) return {false, "a membership change is in progress"};
   const node::Status& first = *facts.status(members.front());
   std::string observed;
   bool met = true;
   bool differ = false;
   for (const raft::NodeId node : members) {
     const node::Status& status = *facts.status(node);
-    if (status.configuration != facts.view.configuration() || status.configuration.joint()) {
-      return {false, "a membership change is in progress"};
-    }
+    const bool same_members = status.configuration == facts.view.configuration();
     const bool same_index = status.applied_index == first.applied_index;
     const bool same = status.digest == first.digest && status.state_digest == first.state_digest;
-    met = met && same_index && same;
+    met = met && same_members && same_index && same;
     differ = differ || (same_index && !same);
     append(observed,
-           fmt::format("{} applied {}", node::node_name(node), status.applied_index.value));
+           fmt::format("{} applied {}{}", node::node_name(node), status.applied_index.value,
+                       same_members ? "" : " and lacks the latest configuration"));
   }
   if (differ) observed += "; their digests differ at the same index";
   return {met, observed, differ ? About::safety : About::time};

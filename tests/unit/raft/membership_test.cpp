@@ -312,5 +312,48 @@ TEST(Membership, last_message_to_a_removed_follower_carries_its_removal) {
   EXPECT_EQ(last.entries[2].kind, EntryKind::configuration);
 }
 
+// S4 is a learner whose reply to `request` is still on its way when it is removed and added again.
+class ReturnedMember : public testing::TestWithParam<bool> {
+ protected:
+  ReturnedMember() {
+    request_ = sent<AppendEntries>(s_.wake(), kS4).at(0);
+    s_.change_members({kS1, kS2, kS3});
+    replicate_to(s_, {kS2});
+    if (GetParam()) s_.wake();  // the heartbeat after which the leader forgets S4
+    probe_ = sent<AppendEntries>(s_.change_members({kS1, kS2, kS3}, {kS4}), kS4).at(0);
+    s_.pass(Duration{1});
+  }
+  void expect_ignored(const Message& reply) {
+    const Progress before = s_.progress(kS4);
+    EXPECT_TRUE(s_.receive(kS4, reply).messages.empty());
+    EXPECT_EQ(s_.match(kS4), 0U);
+    EXPECT_EQ(s_.progress(kS4).next_index(), before.next_index());
+    EXPECT_EQ(s_.progress(kS4).last_contact(), before.last_contact());
+    EXPECT_EQ(s_.progress(kS4).answered_round(), Round{});
+  }
+
+  Server s_ = settled({{kS1, kS2, kS3}, {}, {kS4}});
+  AppendEntries request_;
+  AppendEntries probe_;
+};
+INSTANTIATE_TEST_SUITE_P(Membership, ReturnedMember, testing::Bool());
+
+TEST_P(ReturnedMember, replies_of_its_earlier_membership_are_ignored) {
+  AppendEntriesReply rejection =
+      refused({.asked_in = 2, .prev = probe_.prev_log_index.value, .conflict_index = 1});
+  rejection.round = request_.round;
+  InstallSnapshot snapshot = chunk({.term = 2, .last = {1, 2}, .data = "state"});
+  snapshot.round = request_.round;
+  expect_ignored(accepted(request_));
+  expect_ignored(rejection);
+  expect_ignored(installed(snapshot));
+  expect_ignored(wants(snapshot, 0));
+}
+
+TEST_P(ReturnedMember, its_reply_to_the_first_new_request_counts) {
+  s_.receive(kS4, accepted(probe_));
+  EXPECT_EQ(s_.match(kS4), probe_.prev_log_index.value + probe_.entries.size());
+}
+
 }  // namespace
 }  // namespace raft::test
