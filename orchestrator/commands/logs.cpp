@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/logs.h"
 
+#include <algorithm>
 #include <deque>
 #include <system_error>
 
@@ -123,23 +124,42 @@ int explain(const fs::path& folder, const std::string& why, const report::Layout
   return kPass;
 }
 
+void warn_if_capped(const report::LogEvent& event) {
+  const auto* network = std::get_if<const evidence::NetworkEvent*>(&event);
+  const auto* capped = network ? std::get_if<evidence::Capped>(&(*network)->detail) : nullptr;
+  if (!capped) return;
+  fmt::print(stderr,
+             "squall logs: the export lacks some {} messages, because the proxy's log was full; "
+             "'squall run --log-network all' logs them all\n",
+             report::printable(capped->lines));
+}
+
 // Prints the events that the filter chooses in the format of another tool.
 void write_export(report::Export& format, const report::LogRequest& request, report::Merge& merge,
                   Page& page) {
   report::Narrator narrator;
+  const auto is_chosen = [&](const report::LogEvent& event) {
+    warn_if_capped(event);
+    return request.filter.choose(event, narrator) != Choice::no;
+  };
+  auto event = merge.next();
+  for (; event && narrator.since_start(*event) < request.from; event = merge.next()) {
+    if (is_chosen(*event)) format.add_earlier(*event, narrator.describe(*event));
+    narrator.on_event(*event);
+  }
   std::string out;
-  format.begin(out);
-  while (const auto event = merge.next()) {
-    const raft::Duration at = narrator.since_start(*event);
-    if (at > request.to) break;
-    if (at >= request.from && request.filter.choose(*event, narrator) != Choice::no) {
+  raft::Duration last = std::max(request.from, raft::Duration{});
+  format.begin(last, out);
+  for (; event && narrator.since_start(*event) <= request.to; event = merge.next()) {
+    last = narrator.since_start(*event);
+    if (is_chosen(*event)) {
       format.add(*event, narrator.describe(*event), out);
       if (!page.print(out)) return;
       out.clear();
     }
     narrator.on_event(*event);
   }
-  format.end(out);
+  format.end(event ? std::max(request.to, last) : last, out);
   page.print(out);
 }
 

@@ -19,11 +19,13 @@ class Export {
   Export& operator=(const Export&) = delete;
   virtual ~Export() = default;
 
-  // Each appends to `out`. Call begin() once, add() with the events in the order of their times,
-  // then end().
-  virtual void begin(std::string& /*out*/) {}
+  // Call add_earlier() with the chosen events before the exported span of time, then begin(), then
+  // add() with the events of the span, then end(). Events come in the order of their times. Text is
+  // appended to `out`.
+  virtual void add_earlier(const LogEvent& event, const LogLine& line) = 0;
+  virtual void begin(raft::Duration from, std::string& out) = 0;
   virtual void add(const LogEvent& event, const LogLine& line, std::string& out) = 0;
-  virtual void end(std::string& /*out*/) {}
+  virtual void end(raft::Duration /*to*/, std::string& /*out*/) {}
 };
 
 // The input of ShiViz, which draws the events of all processes with their messages: for each event

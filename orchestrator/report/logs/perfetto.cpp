@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -27,7 +28,26 @@ constexpr std::uint64_t kEvents = 3;
 
 class Perfetto final : public Export {
  public:
-  void begin(std::string& out) override { out += "{\"traceEvents\":[\n"; }
+  // Keeps what lasts into the exported span: roles, counters, faults, operations, held messages.
+  void add_earlier(const LogEvent& event, const LogLine& line) override {
+    std::string unused;
+    add(event, line, unused);
+    out_ = nullptr;
+  }
+
+  void begin(raft::Duration from, std::string& out) override {
+    out += "{\"traceEvents\":[\n";
+    out_ = &out;
+    from_ = now_ = from;
+    first_ = true;
+    flows_ = 0;
+    for (const auto& [place, name] : std::exchange(names_, {}))
+      name_track(place.first, place.second, name);
+    for (const auto& [key, value] : std::exchange(counters_, {}))
+      counter(key.first, key.second, value);
+    for (const auto& [id, text] : faults_)
+      fault("b", id, text);
+  }
 
   void add(const LogEvent& event, const LogLine& line, std::string& out) override {
     out_ = &out;
@@ -35,8 +55,13 @@ class Perfetto final : public Export {
     std::visit([&](const auto* e) { visit(*e, line); }, event);
   }
 
-  void end(std::string& out) override {
+  void end(raft::Duration to, std::string& out) override {
     out_ = &out;
+    now_ = std::max(now_, to);
+    for (const auto& [client, operation] : open_)
+      span_until_now(operation.name + ": open", kClients, clients_.at(client), operation.since);
+    for (const auto& [id, held] : held_)
+      at_node(std::get<0>(id), held.name, held.since);
     while (!roles_.empty())
       end_role(roles_.begin()->first);
     for (const auto& [id, text] : faults_)
@@ -45,11 +70,8 @@ class Perfetto final : public Export {
   }
 
  private:
-  struct Role {
-    std::string name;
-    raft::Duration since{};
-  };
-  struct Operation {
+  // Something that has begun and not ended.
+  struct Lasting {
     std::string name;
     raft::Duration since{};
   };
@@ -64,7 +86,7 @@ class Perfetto final : public Export {
         .field("name", name)
         .field("pid", process)
         .field("tid", process * 100'000 + track)  // no two processes share a thread
-        .field("ts", at.count());
+        .field("ts", *phase == 'M' ? 0 : std::max(at, from_).count());
     return json;
   }
   // Ends the event without a newline, which would follow the comma.
@@ -74,16 +96,19 @@ class Perfetto final : public Export {
   }
 
   void name_process(std::uint64_t process, const std::string& name) {
-    if (!named_.insert({process, 0}).second) return;
-    proxy::JsonLine json = begin("M", "process_name", process, 0, {});
+    name_track(process, 0, name);
+  }
+  // Track 0 stands for the process.
+  void name_track(std::uint64_t process, std::uint64_t track, const std::string& name) {
+    if (!names_.try_emplace({process, track}, name).second) return;
+    proxy::JsonLine json =
+        begin("M", track == 0 ? "process_name" : "thread_name", process, track, {});
     json.begin_object("args").field("name", name).end_object();
     finish(json);
   }
-  void name_track(std::uint64_t process, std::uint64_t track, const std::string& name) {
-    if (!named_.insert({process, track}).second) return;
-    proxy::JsonLine json = begin("M", "thread_name", process, track, {});
-    json.begin_object("args").field("name", name).end_object();
-    finish(json);
+  void span_until_now(std::string_view name, std::uint64_t process, std::uint64_t track,
+                      raft::Duration since) {
+    span(name, process, track, since, now_ - std::max(since, from_));
   }
   void span(std::string_view name, std::uint64_t process, std::uint64_t track, raft::Duration since,
             raft::Duration length) {
@@ -96,7 +121,8 @@ class Perfetto final : public Export {
     json.field("s", "t").field("cat", name_of(line.topic));
     finish(json);
   }
-  void counter(const char* name, raft::NodeId node, std::uint64_t value) {
+  void counter(std::string_view name, raft::NodeId node, std::uint64_t value) {
+    counters_[{name, node}] = value;
     proxy::JsonLine json = begin("C", name, node.value, 0, now_);
     json.begin_object("args").field("value", value).end_object();
     finish(json);
@@ -127,7 +153,7 @@ class Perfetto final : public Export {
   void end_role(raft::NodeId node) {
     const auto role = roles_.find(node);
     if (role == roles_.end()) return;
-    span(role->second.name, node.value, kRole, role->second.since, now_ - role->second.since);
+    span_until_now(role->second.name, node.value, kRole, role->second.since);
     roles_.erase(role);
   }
 
@@ -136,7 +162,8 @@ class Perfetto final : public Export {
     name_track(kFaults, kEvents, "events");
     if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
       const std::string text = fmt::format("{}: {}", started->fault, fault_text(*started));
-      if (!started->rule && !started->machine) return;
+      const bool lasts = started->rule || started->machine || started->fault == "pause";
+      if (!lasts) return instant(line, kFaults, kEvents);
       faults_[started->id] = text;
       return fault("b", started->id, text);
     }
@@ -172,8 +199,8 @@ class Perfetto final : public Export {
     }
     const auto operation = open_.find(event.client);
     if (operation == open_.end()) return;
-    span(fmt::format("{}: {}", operation->second.name, evidence::name_of(event.phase)), kClients,
-         track, operation->second.since, now_ - operation->second.since);
+    span_until_now(fmt::format("{}: {}", operation->second.name, evidence::name_of(event.phase)),
+                   kClients, track, operation->second.since);
     open_.erase(operation);
   }
 
@@ -183,7 +210,7 @@ class Perfetto final : public Export {
     using Fate = MessageEvent::Fate;
     if (message->fate == Fate::corrupted) return instant(line, kFaults, kEvents);
     const Message id{message->src, message->incarnation, message->number, message->copy};
-    const raft::Duration sent = held_.try_emplace(id, now_).first->second;
+    const raft::Duration sent = held_.try_emplace(id, Lasting{line.text, now_}).first->second.since;
     if (message->fate != Fate::forwarded && message->fate != Fate::dropped) return;
     held_.erase(id);
     at_node(message->src, line.text, sent);
@@ -208,14 +235,16 @@ class Perfetto final : public Export {
   }
 
   std::string* out_ = nullptr;
+  raft::Duration from_{};  // the trace shows earlier things as if they began then
   raft::Duration now_{};
   bool first_ = true;
-  std::set<std::pair<std::uint64_t, std::uint64_t>> named_;  // processes and their tracks
-  std::map<raft::NodeId, Role> roles_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> names_;  // by process and track
+  std::map<std::pair<std::string_view, raft::NodeId>, std::uint64_t> counters_;
+  std::map<raft::NodeId, Lasting> roles_;
   std::map<std::string, std::string> faults_;  // that last, by id
   std::map<std::string, std::uint64_t> clients_;
-  std::map<std::string, Operation> open_;   // by client
-  std::map<Message, raft::Duration> held_;  // since when
+  std::map<std::string, Lasting> open_;  // by client
+  std::map<Message, Lasting> held_;
   std::uint64_t flows_ = 0;
 };
 

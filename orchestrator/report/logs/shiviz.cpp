@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -21,27 +22,28 @@ std::string process_name(raft::NodeId node, std::uint32_t incarnation) {
 
 class ShiViz final : public Export {
  public:
-  // ShiViz reads the first two lines of a file as the patterns of an event and of a delimiter.
-  void begin(std::string& out) override {
-    out += "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
+  void add_earlier(const LogEvent& event, const LogLine& /*line*/) override {
+    if (const auto* node = std::get_if<const evidence::NodeEvent*>(&event)) note(**node);
+  }
+
+  // ShiViz reads the first two lines of a file as the patterns of an event and of a delimiter. If
+  // an event could be empty, a text such as `sends {"term":1}` would match as a host and its clock.
+  void begin(raft::Duration /*from*/, std::string& out) override {
+    out += "(?<event>.+)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
   }
 
   void add(const LogEvent& event, const LogLine& line, std::string& out) override {
     if (const auto* node = std::get_if<const evidence::NodeEvent*>(&event)) {
-      const auto* cause = std::get_if<evidence::MessageCause>(&(*node)->cause);
-      if (cause) receive((*node)->node, (*node)->incarnation, *cause);
-      return write(process_name((*node)->node, (*node)->incarnation), line.text, out);
+      note(**node);
+      const std::string process = process_name((*node)->node, (*node)->incarnation);
+      // The first event that a message causes is its receipt.
+      if (const auto* cause = std::get_if<evidence::MessageCause>(&(*node)->cause))
+        receive(process, {cause->src, cause->incarnation, cause->number});
+      return write(process, line.text, out);
     }
     if (const auto* network = std::get_if<const evidence::NetworkEvent*>(&event)) {
       const auto* message = std::get_if<MessageEvent>(&(*network)->detail);
-      // The later of the two lines of a delayed message is its arrival.
-      const bool arrives = message && message->dst == line.node;
-      if (!message || arrives) return;
-      const std::string process = process_name(message->src, message->incarnation);
-      write(process, line.text, out);
-      if (message->fate != MessageEvent::Fate::dropped) {
-        sent_.try_emplace({message->src, message->incarnation, message->number}, clocks_[process]);
-      }
+      if (message) add_message(*message, line, out);
       return;
     }
     // Clients exchange no logged messages with the nodes, so their clocks would say nothing.
@@ -49,11 +51,35 @@ class ShiViz final : public Export {
   }
 
  private:
-  // The first event that a message causes is its receipt.
-  void receive(raft::NodeId node, std::uint32_t incarnation, const evidence::MessageCause& cause) {
-    const auto sent = sent_.find({cause.src, cause.incarnation, cause.number});
+  void note(const evidence::NodeEvent& event) {
+    incarnations_[event.node] = event.incarnation;
+    if (std::holds_alternative<evidence::MessageCause>(event.cause))
+      name_causes_.insert(event.node);
+  }
+
+  void add_message(const MessageEvent& message, const LogLine& line, std::string& out) {
+    const Message id{message.src, message.incarnation, message.number};
+    // The later of the two lines of a delayed message is its arrival.
+    if (message.dst != line.node) {
+      const std::string sender = process_name(message.src, message.incarnation);
+      write(sender, line.text, out);
+      if (message.fate != MessageEvent::Fate::dropped) sent_.try_emplace(id, clocks_[sender]);
+    }
+    // If a node does not say which message it handles, the delivery stands for the receipt.
+    const auto incarnation = incarnations_.find(message.dst);
+    if (message.fate != MessageEvent::Fate::forwarded || incarnation == incarnations_.end() ||
+        name_causes_.contains(message.dst)) {
+      return;
+    }
+    const std::string receiver = process_name(message.dst, incarnation->second);
+    receive(receiver, id);
+    write(receiver, message.dst == line.node ? line.text : "gets " + line.text, out);
+  }
+
+  void receive(const std::string& receiver, const Message& message) {
+    const auto sent = sent_.find(message);
     if (sent == sent_.end()) return;
-    Clock& clock = clocks_[process_name(node, incarnation)];
+    Clock& clock = clocks_[receiver];
     for (const auto& [process, time] : sent->second) {
       std::uint64_t& known = clock[process];
       known = std::max(known, time);
@@ -64,7 +90,7 @@ class ShiViz final : public Export {
   void write(const std::string& process, const std::string& text, std::string& out) {
     Clock& clock = clocks_[process];
     ++clock[process];
-    out += text + '\n' + process + ' ';
+    out += (text.empty() ? "-" : text) + '\n' + process + ' ';
     proxy::JsonLine json(out);
     for (const auto& [name, time] : clock)
       json.field(name, time);
@@ -72,7 +98,9 @@ class ShiViz final : public Export {
   }
 
   std::map<std::string, Clock> clocks_;
-  std::map<Message, Clock> sent_;  // the sender's clock, of messages that caused no event yet
+  std::map<raft::NodeId, std::uint32_t> incarnations_;  // the latest of each node
+  std::set<raft::NodeId> name_causes_;  // nodes that logged a message as the cause of an event
+  std::map<Message, Clock> sent_;       // the sender's clock, of messages that caused no event yet
 };
 
 }  // namespace

@@ -38,6 +38,7 @@ class Row {
     if (text.empty()) return put("NULL");
     std::string quoted = "'";
     for (const char c : text) {
+      if (c == '[' && quoted.ends_with("##")) quoted += "'||'";  // see workflow_guard.h
       if (c == '\'') quoted += '\'';
       if (c != '\0') quoted += c;  // SQLite would end the statement there
     }
@@ -62,8 +63,13 @@ class Row {
 
 class SQLite final : public Export {
  public:
-  void begin(std::string& out) override { out += kTables; }
-  void end(std::string& out) override {
+  void add_earlier(const LogEvent& event, const LogLine& line) override {
+    std::string unused;
+    if (const auto* operation = std::get_if<const evidence::Operation*>(&event))
+      add_operation(**operation, line, unused);
+  }
+  void begin(raft::Duration /*from*/, std::string& out) override { out += kTables; }
+  void end(raft::Duration /*to*/, std::string& out) override {
     for (const auto& [client, operation] : open_)
       out += row_of(operation.invoked, operation.at, nullptr, {});
     out += kEnd;
