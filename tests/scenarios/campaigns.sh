@@ -14,9 +14,15 @@ cd "$folder"
 
 squall soak --simulate --seeds 6 --coverage whole.json
 "$recipes/parallel.sh" 3 parallel --simulate --seeds 6
-for task in 1 2 2; do  # the second task is requeued
-  SLURM_ARRAY_TASK_ID=$task SLURM_ARRAY_TASK_COUNT=2 "$recipes/slurm.sh" slurm --simulate --seeds 6
-done
+slurm_task() {  # OUT ID COUNT
+  SLURM_ARRAY_TASK_ID=$2 SLURM_ARRAY_TASK_COUNT=$3 "$recipes/slurm.sh" "$1" --simulate --seeds 6
+}
+slurm_task slurm 2 2
+slurm_task slurm 2 2  # requeued
+slurm_task slurm 1 1  # submitted again, alone
+slurm_task slurm 3 3 && exit 1
+slurm_task from_0 0 2
+slurm_task from_0 1 2
 python3 - "$recipes/kubernetes.yaml" <<'END'
 import os, subprocess, sys, yaml
 job = yaml.safe_load(open(sys.argv[1]))["spec"]
@@ -26,7 +32,7 @@ for index in range(job["completions"]):
     os.environ["JOB_COMPLETION_INDEX"] = str(index)
     subprocess.run(pod["command"], check=True)
 END
-for scheduler in parallel slurm kubernetes; do
+for scheduler in parallel slurm from_0 kubernetes; do
   squall merge $scheduler --coverage $scheduler.json
   cmp whole.json $scheduler.json
 done
