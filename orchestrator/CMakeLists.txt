@@ -59,8 +59,13 @@ set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUI
 
 squall_part(engine PUBLIC report search PRIVATE cluster)
 target_link_libraries(engine PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
+# The limits on requests need the library's stream interface, which later versions change.
+if(HTTPLIB_FOUND AND HTTPLIB_VERSION VERSION_LESS 0.15)
+  list(APPEND HTTPLIB_CFLAGS -DSQUALL_HTTPLIB_STREAMS)
+endif()
 # The flags must be those that the library was compiled with: they change its classes.
-set_source_files_properties(engine/web_server.cpp TARGET_DIRECTORY engine PROPERTIES
+set_source_files_properties(engine/web_server.cpp engine/limited_server.cpp
+  TARGET_DIRECTORY engine PROPERTIES
   COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
 
 squall_part(commands PUBLIC engine)

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <httplib.h>
 
+#include "orchestrator/engine/limited_server.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/run_folders.h"
 #include "orchestrator/report/html/page.h"
@@ -88,13 +89,20 @@ void protect(httplib::Server& server) {
   // On a connection that stays open, the unread body of a refused request would be the next
   // request.
   server.set_keep_alive_max_count(1);
-  server.set_payload_max_length(4096);
+  server.set_payload_max_length(kMostBodyBytes);
   server.set_default_headers({{"Cache-Control", "no-store"},
                               {"X-Content-Type-Options", "nosniff"},
                               {"X-Frame-Options", "DENY"}});
   server.set_pre_routing_handler([](const Request& request, Response& response) {
-    if (is_from_own_page(request)) return httplib::Server::HandlerResponse::Unhandled;
-    refuse(response, 403, "squall answers only its own pages, at 127.0.0.1 or localhost");
+    if (!is_from_own_page(request)) {
+      refuse(response, 403, "squall answers only its own pages, at 127.0.0.1 or localhost");
+    } else if (request.get_header_value<std::uint64_t>("Content-Length") > kMostBodyBytes) {
+      refuse(response, 413, kBodyTooLarge);
+    } else if (request.has_header("Content-Encoding")) {  // it could unpack to any size
+      refuse(response, 415, "the body of a request must not be compressed");
+    } else {
+      return httplib::Server::HandlerResponse::Unhandled;
+    }
     return httplib::Server::HandlerResponse::Handled;
   });
 }
@@ -110,6 +118,7 @@ std::string add_live_routes(httplib::Server& server, const LiveCluster& live) {
     if (!has_token(request, token)) {
       return refuse(response, 401, "wrong token: open the address that `squall play` printed");
     }
+    if (request.body.size() > kMostBodyBytes) return refuse(response, 413, kBodyTooLarge);
     const squall::Result<void> done = live.act(request.matches[1], request.body);
     answer(response, done ? "ok" : done.error(), "text/plain; charset=utf-8");
     response.status = done ? 200 : 422;
@@ -120,7 +129,7 @@ std::string add_live_routes(httplib::Server& server, const LiveCluster& live) {
 }  // namespace
 
 struct WebServer::Listener {
-  httplib::Server server;
+  LimitedServer server;
   std::future<bool> listening;
 };
 

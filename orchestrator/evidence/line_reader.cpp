@@ -28,7 +28,7 @@ std::optional<std::string_view> LineReader::next() {
 }
 
 bool LineReader::read_more() {
-  if (reads_ && ended_at_ == *reads_) return false;
+  if ((reads_ && ended_at_ == *reads_) || !problem().empty()) return false;
   std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
   end_ -= begin_;
   begin_ = 0;
@@ -36,6 +36,10 @@ bool LineReader::read_more() {
   if (buffer_.size() < size) buffer_.resize(size);
   const std::size_t count = bytes_.read(buffer_.data() + end_, kReadBytes);
   end_ += count;
+  if (!problem().empty()) {  // the unfinished line may be huge, and will never end
+    std::string().swap(buffer_);
+    end_ = 0;
+  }
   if (reads_ && count > 0) ++*reads_;
   if (reads_ && count == 0) ended_at_ = *reads_;
   return count > 0;

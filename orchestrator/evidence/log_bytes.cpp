@@ -27,6 +27,11 @@ class LogBytes::Decompressor {
         const std::size_t left = ZSTD_decompressStream(context_.get(), &out, &input_);
         if (ZSTD_isError(left) != 0) throw std::runtime_error(ZSTD_getErrorName(left));
         frame_is_open_ = left != 0;
+        unpacked_ += out.pos;
+        if (unpacked_ > kMostUnpackedBytes) {
+          throw std::runtime_error(
+              fmt::format("it unpacks to more than {} MiB", kMostUnpackedBytes >> 20));
+        }
         if (out.pos > 0) return out.pos;
       }
       if (input_.pos == input_.size && !read_more(in)) {
@@ -50,6 +55,7 @@ class LogBytes::Decompressor {
   std::unique_ptr<ZSTD_DCtx, Free> context_{ZSTD_createDCtx()};
   std::vector<char> bytes_ = std::vector<char>(kInputBytes);
   ZSTD_inBuffer input_{nullptr, 0, 0};
+  std::size_t unpacked_ = 0;
   bool frame_is_open_ = true;  // an empty file is damaged, too
 };
 
@@ -65,7 +71,8 @@ LogBytes::LogBytes(LogBytes&&) noexcept = default;
 std::size_t LogBytes::read(char* to, std::size_t size) {
   while (problem_.empty()) {
     if (!in_.is_open() && !open_part()) return 0;
-    if (const std::size_t count = read_part(to, size)) return count;
+    if (const std::size_t count = read_part(to, size))
+      return keeps_line_limit({to, count}) ? count : 0;
     if (finished_) {
       in_.close();
       ++part_;
@@ -76,6 +83,17 @@ std::size_t LogBytes::read(char* to, std::size_t size) {
     }
   }
   return 0;
+}
+
+bool LogBytes::keeps_line_limit(std::string_view bytes) {
+  const std::size_t newline = bytes.rfind('\n');
+  line_bytes_ = newline == bytes.npos ? line_bytes_ + bytes.size() : bytes.size() - newline - 1;
+  if (line_bytes_ <= kMostLineBytes) return true;
+  const std::string name = log_.filename().string();
+  problem_ = fmt::format("{}{} has a line of more than {} MiB",
+                         finished_ ? proxy::log_part(name, part_) : name,
+                         compressed_ ? proxy::kCompressed : "", kMostLineBytes >> 20);
+  return false;
 }
 
 // The part is first PATH, then PATH.0001, then PATH.0001.zst. So this order of attempts can't miss

@@ -7,8 +7,13 @@
 #include <fstream>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace evidence {
+
+// A small compressed part can unpack to any size. Both limits are far above what squall writes.
+inline constexpr std::size_t kMostLineBytes = std::size_t{64} << 20;
+inline constexpr std::size_t kMostUnpackedBytes = std::size_t{256} << 20;  // of one part
 
 // Whether the log has a file or a part.
 bool log_exists(const std::filesystem::path& log);
@@ -24,8 +29,8 @@ class LogBytes {
   // Reads at most `size` bytes and returns their number. Returns 0 at the end of the log; a later
   // call returns bytes that were appended since.
   std::size_t read(char* to, std::size_t size);
-  // Why a compressed part can't be read to its end; empty if there is no such part. Nothing after
-  // that point is read.
+  // Why the log can't be read to its end: a damaged part, or a limit. Otherwise empty. Nothing
+  // after that point is read.
   const std::string& problem() const { return problem_; }
 
  private:
@@ -33,6 +38,7 @@ class LogBytes {
 
   bool open_part();
   std::size_t read_part(char* to, std::size_t size);
+  bool keeps_line_limit(std::string_view bytes);
 
   std::filesystem::path log_;
   unsigned part_ = 1;  // the number of the part that is read; the current file gets this number
@@ -40,6 +46,7 @@ class LogBytes {
   std::ifstream in_;
   bool finished_ = false;                     // nobody writes to the part any more
   std::unique_ptr<Decompressor> compressed_;  // null if the part is plain
+  std::size_t line_bytes_ = 0;                // read since the last newline
   std::string problem_;
 };
 

@@ -2,14 +2,15 @@
 #include "orchestrator/report/result.h"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
-#include <sstream>
 #include <stdexcept>
 #include <system_error>
 
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/fields.h"
+#include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "proxy/wire/json.h"
 
@@ -55,9 +56,13 @@ const char* colour_of(Verdict verdict) {
 
 std::string text_of_result(const std::filesystem::path& folder) {
   std::ifstream in(evidence::RunFolder{folder}.result(), std::ios::binary);
-  std::stringstream text;
-  text << in.rdbuf();
-  return text.str();
+  std::string text;
+  std::array<char, 4096> piece{};
+  while (in && text.size() <= evidence::kMostLineBytes) {
+    in.read(piece.data(), piece.size());
+    text.append(piece.data(), static_cast<std::size_t>(in.gcount()));
+  }
+  return text;
 }
 
 std::string deciding_check(json::JsonValue list) {

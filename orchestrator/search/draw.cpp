@@ -41,10 +41,14 @@ void Drawer::let(const Tree& map) {
   draw_entries(map, variables_);
 }
 
+void Drawer::count(std::size_t values, scenario::Position at) {
+  drawn_ += values;
+  if (drawn_ > kMostValues)
+    throw GrammarError(at, "the rules and variables expand to more than 200,000 values");
+}
+
 Tree Drawer::draw(const Tree& pattern) {
-  constexpr std::size_t kMostValues = 200'000;
-  if (++drawn_ > kMostValues)
-    throw GrammarError(pattern.at, "the rules expand to more than 200,000 values");
+  count(values_in({.text = pattern.text, .key = pattern.key}), pattern.at);
   if (is_list(pattern)) return draw_list(pattern);
   if (!is_map(pattern)) return pattern.quoted ? pattern : draw_scalar(pattern);
   if (pattern.find("one_of")) return draw_choice(pattern);
@@ -111,7 +115,15 @@ Tree Drawer::draw_choice(const Tree& pattern) {
 
 Tree Drawer::draw_reference(const Tree& pattern) {
   const std::string name = pattern.text.substr(1);
-  if (const Tree* variable = variables_.find(name)) return *variable;
+  if (const Tree* variable = variables_.find(name)) {
+    count(values_in(*variable), pattern.at);
+    if (depth_of(*variable) > scenario::kMaxDepth) {
+      throw GrammarError(pattern.at,
+                         fmt::format("the variable '{}' is nested more than {} levels deep", name,
+                                     scenario::kMaxDepth));
+    }
+    return *variable;
+  }
   if (name == "node") return scalar(fmt::format("n{}", random_.between(1, nodes_)));
   const Tree* rule = rules_->find(name);
   if (!rule) {

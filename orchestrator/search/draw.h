@@ -16,6 +16,9 @@
 
 namespace search {
 
+// Of all that one drawer draws. See values_in().
+inline constexpr std::size_t kMostValues = 200'000;
+
 // All functions throw GrammarError.
 class Drawer {
  public:
@@ -33,6 +36,7 @@ class Drawer {
   std::size_t pick(const std::vector<std::uint64_t>& weights);
 
  private:
+  void count(std::size_t values, scenario::Position at);
   Tree draw_scalar(const Tree& pattern);
   Tree draw_reference(const Tree& pattern);
   Tree draw_choice(const Tree& pattern);

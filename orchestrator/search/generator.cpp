@@ -270,6 +270,9 @@ class Generator {
   }
 
   void add(Tree steps) {
+    values_ += values_in(steps);
+    if (values_ > 2 * kMostValues)
+      throw GrammarError({}, "the steps of a scenario expand to more than 400,000 values");
     Words few = small_targets();
     std::erase_if(steps.children, [&](const Tree& step) { return !is_within_limits(step, few); });
     if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
@@ -287,6 +290,7 @@ class Generator {
   Drawer drawer_;
   std::vector<std::uint64_t> weights_;
   Tree steps_{.kind = Tree::Kind::sequence};
+  std::size_t values_ = 0;
   std::size_t motifs_ = 0;
   Duration slept_{};
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/tree.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "orchestrator/scenario/reader.h"
@@ -42,6 +43,21 @@ void walk(Tree& tree, const std::function<void(Tree&)>& visit) {
   visit(tree);
   for (Tree& child : tree.children)
     walk(child, visit);
+}
+
+std::size_t values_in(const Tree& tree) {
+  constexpr std::size_t kBytesOfValue = 200;
+  std::size_t values = 1 + (tree.key.size() + tree.text.size()) / kBytesOfValue;
+  for (const Tree& child : tree.children)
+    values += values_in(child);
+  return values;
+}
+
+std::size_t depth_of(const Tree& tree) {
+  std::size_t depth = 0;
+  for (const Tree& child : tree.children)
+    depth = std::max(depth, 1 + depth_of(child));
+  return depth;
 }
 
 unsigned fault_steps(const Tree& tree) {

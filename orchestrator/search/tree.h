@@ -35,6 +35,10 @@ std::string text_at(const Tree& map, std::string_view key);
 
 // Calls `visit` for the tree and then for everything in it.
 void walk(Tree& tree, const std::function<void(Tree&)>& visit);
+// The number of values in the tree, as a measure of its memory: a long text counts as several.
+std::size_t values_in(const Tree& tree);
+// The levels of maps and lists in the tree.
+std::size_t depth_of(const Tree& tree);
 // The number of steps in the tree that start a fault.
 unsigned fault_steps(const Tree& tree);
 

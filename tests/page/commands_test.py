@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import sqlite3
 import subprocess
@@ -83,6 +84,50 @@ class Exports(InFolder):
             if "SQUALL_SHIVIZ" in os.environ:
                 subprocess.run(["node", HERE / "shiviz.mjs"], input=text, text=True, check=True)
 
+    def test_shiviz_has_edges_for_a_kind_that_names_no_causes(self):
+        pathlib.Path("kind.yaml").write_text("name: k\nspeaks: log\nlibrary: builtin\n")
+        pathlib.Path("s.yaml").write_text("version: 1\nname: s\nsteps: [{sleep: 1s}]\n")
+        self.squall("run", "--simulate", "--kind", "kind.yaml", "s.yaml")
+        lines = self.squall("logs", "--format", "shiviz").splitlines()
+        last = dict(line.split(" ") for line in lines[3::2])
+        for node in "n1#1", "n2#1", "n3#1":
+            self.assertEqual(set(json.loads(last[node])), {"n1#1", "n2#1", "n3#1"})
+
+    def test_a_span_of_time_has_what_began_before_it(self):
+        pathlib.Path("s.yaml").write_text(
+            "version: 1\nname: s\nworkload: {clients: 1}\nsteps: [{elect: n1}, {sleep: 100ms},"
+            " {fault: delay, latency: 5ms}, {sleep: 100ms}, {fault: pause, target: all},"
+            " {sleep: 3s}]\n")
+        self.squall("run", "--simulate", "s.yaml")
+        trace = self.squall("logs", "--format", "perfetto", "--from", "1", "--to", "1.001")
+        events = json.loads(trace)["traceEvents"]
+        spans = {x["name"]: (x["ts"], x["dur"]) for x in events if x["ph"] == "X"}
+        self.assertEqual(spans["leader, term 1"], (1_000_000, 1000))
+        self.assertTrue(any(name.endswith(": open") for name in spans))
+        for phase, time in ("b", 1_000_000), ("e", 1_001_000):
+            faults = {(x["name"][:5], x["ts"]) for x in events if x["ph"] == phase}
+            self.assertEqual(faults, {("delay", time), ("pause", time)})
+        self.assertEqual({x["name"] for x in events if x["ph"] == "C"}, {"term", "commit_index"})
+        self.assertIn({"name": "n1"}, [x["args"] for x in events if x["ph"] == "M"])
+        database = sqlite3.connect(":memory:")
+        database.executescript(self.squall("logs", "--format", "sqlite", "--from", "1"))
+        self.assertLess(database.execute("SELECT min(invoked) FROM operations").fetchone()[0], 1)
+
+    @unittest.skipUnless(shutil.which("lnav") and shutil.which("zstd"), "needs lnav and zstd")
+    def test_the_lnav_recipe_reads_compressed_parts(self):
+        nodes = pathlib.Path("runs/latest/nodes")
+        lines = sum(log.read_text().count("\n") for log in nodes.glob("*.jsonl"))
+        subprocess.run(["zstd", "-q", "--rm", "n1.jsonl", "-o", "n1.jsonl.0001.zst"],
+                       cwd=nodes, check=True)
+        root = HERE.parent.parent
+        logs = re.search(r"^\$ lnav -n .* (\S+)$", (root / "docs/logs.md").read_text(), re.M)[1]
+        env = {"HOME": os.getcwd(), "TMPDIR": os.getcwd(), "PATH": os.environ["PATH"]}
+        subprocess.run(["lnav", "-i", root / "orchestrator/report/logs/lnav.json"], env=env,
+                       capture_output=True, check=True)
+        count = f"lnav -n -c ';SELECT count(*) FROM squall_log' -c ':write-csv-to -' {logs}"
+        self.assertEqual(subprocess.check_output(count, shell=True, env=env).split()[-1],
+                         b"%d" % lines)
+
     def test_logs_says_how_late_held_messages_and_copies_arrive(self):
         text = self.squall("logs", "--messages", "--json")
         held = re.search(r"(\w+ n[\d.]+) to n\d: held", text)[1]
@@ -144,6 +189,20 @@ class Serve(InFolder):
         self.assertEqual(self.server.wait(30), 130)
         self.assertEqual(set(pathlib.Path().rglob("*")), files)
 
+    def test_a_request_has_limits(self):
+        os.mkdir("runs")
+        self.start("serve")
+        chunks = (b"x" * 1000 for _ in range(100))
+        for body in chunks, b"x" * 5000:
+            self.assertEqual(self.ask("/x", body),
+                             (413, "the body of a request may have at most 4096 bytes"))
+        self.assertEqual(self.ask("/x", b"x", **{"Content-Encoding": "br"})[0], 415)
+        many = {f"H{number}": "x" * 1000 for number in range(100)}
+        for headers in many, {"Long": "x" * 100_000}:
+            self.assertEqual(self.ask("/", **headers),
+                             (431, "the headers of a request may have at most 64 KiB"))
+        self.assertEqual(self.ask("/runs.json", Cookie="x" * 8000)[0], 200)
+
 
 class Play(InFolder):
     def act(self, verb, argument="", status=200, **headers):
@@ -194,6 +253,8 @@ class Play(InFolder):
         self.act("speed", "0")
         self.assertEqual(self.ask("/play/finish", "")[0], 401)
         self.assertEqual(self.ask("/play/finish", "", Authorization="Bearer " + "0" * 32)[0], 401)
+        self.act("do", iter([b"x" * 4097]), 413)
+        self.act("speed", iter([b"0"]))
         self.act("finish", status=403, Origin="http://evil.example")
         self.assertIn("kill", self.act("do", "{fault: kil, target: n1}", 422))
         for step in "", "sleep: 1s\nseed: 2", "restart: n9", "wait_for: {event: {type: applied}}":

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// An HTTP server that reads a limited number of bytes of each request. httplib 0.11 alone keeps any
+// number of headers in memory, and any body that is chunked or has no length.
+#pragma once
+
+#include <cstddef>
+
+#include <httplib.h>
+
+namespace commands {
+
+inline constexpr std::size_t kMostHeadBytes = std::size_t{64} << 10;  // request line and headers
+inline constexpr std::size_t kMostBodyBytes = 4096;
+inline constexpr const char* kBodyTooLarge = "the body of a request may have at most 4096 bytes";
+
+// Serves one request on each connection.
+class LimitedServer final : public httplib::Server {
+#ifdef SQUALL_HTTPLIB_STREAMS
+  bool process_and_close_socket(socket_t socket) override;
+#endif
+};
+
+}  // namespace commands
