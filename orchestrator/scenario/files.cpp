@@ -5,6 +5,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "orchestrator/scenario/yaml_tree.h"
+
 namespace scenario {
 namespace {
 
@@ -72,11 +74,12 @@ std::string or_shipped(const std::string& path) {
 bool is_grammar(const fs::path& file) {
   std::error_code ignored;
   if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once
-  std::ifstream in(file);
-  for (std::string line; std::getline(in, line);) {
-    if (line.starts_with("grammar:")) return true;
-  }
-  return false;
+  const Document document = parse_yaml_file(file.string());
+  if (document.complete) return document.root.find("grammar") != nullptr;
+  // A grammar with a syntax error is still no scenario.
+  std::string text(kMaxFileBytes, '\0');
+  std::ifstream(file).read(text.data(), static_cast<std::streamsize>(text.size()));
+  return text.starts_with("grammar:") || text.find("\ngrammar:") != text.npos;
 }
 
 }  // namespace scenario

@@ -15,6 +15,7 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include "orchestrator/scenario/encodings.h"
 #include "orchestrator/scenario/text_check.h"
 #include "proxy/wire/utf8.h"
 
@@ -93,6 +94,8 @@ class Builder : public YAML::EventHandler {
                        list ? "list" : "map", list ? ']' : '}')});
       return;
     }
+    if (source_.line(at(error.mark).line).starts_with("```"))
+      return fail(error.mark, "this line is a code fence of Markdown: remove it");
     if (name_missing_space(at(error.mark).line)) return;
     fail(error.mark, translated(detail));
   }
@@ -120,9 +123,13 @@ class Builder : public YAML::EventHandler {
       const std::size_t start = std::min(text.find_first_not_of(" -"), text.size());
       const std::string_view key = key_without_space(text.substr(start));
       if (key.empty()) continue;
+      const std::uint32_t next = squall::first_character(text.substr(start + key.size())).code;
+      const std::string instead = next >= 0x80 && squall::is_invisible(next)
+                                      ? fmt::format(": U+{:04X} only looks like one", next)
+                                      : "";
       document_.errors.push_back({std::string(file_),
                                   {number, static_cast<int>(start) + 1},
-                                  fmt::format("a space is missing after '{}'", key)});
+                                  fmt::format("a space is missing after '{}'{}", key, instead)});
       return true;
     }
     return false;
@@ -314,7 +321,7 @@ Document parse_yaml_file(const std::string& path) {
   if (std::ferror(file.get()) != 0) {
     return failed(path, fmt::format("cannot read the file: {}", std::strerror(errno)));
   }
-  return parse_yaml(text, path);
+  return parse_yaml(text.size() > kMaxFileBytes ? text : as_utf8_lines(text), path);
 }
 
 }  // namespace scenario
