@@ -33,6 +33,10 @@ scenario::Duration duration_from(const std::string& option, const std::string& t
 // `run` and `soak` share these options.
 template <class Options>
 CLI::Option* add_simulate(CLI::App& app, Options& options) {
+  app.footer(
+      "This command executes the program or library of each kind that its input names,\n"
+      "with your rights. Read a stranger's scenario and kind file first.\n\n" +
+      app.get_footer());
   CLI::Option* simulate =
       app.add_flag("--simulate", options.simulate,
                    "run all nodes in this process and in virtual time: the same seed gives the "

@@ -12,8 +12,10 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/failure.h"
 #include "orchestrator/search/shrinker.h"
@@ -39,6 +41,20 @@ std::string size_of_scenario(const search::Shrinker& shrinker) {
                      evidence::count(search::fault_steps(shrinker.tree()), "fault"),
                      evidence::count(best.cluster.nodes, "node"),
                      evidence::count(best.workload ? best.workload->clients : 0, "client"));
+}
+
+// The file may come from a stranger, so the user sees what it executes before that happens.
+void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& console) {
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+    if (*kind == scenario::default_kind() || kind->library == "builtin") continue;
+    std::string text = fmt::format("The kind {} ", shell_quoted(kind->source));
+    text += kind->library.empty() ? "executes:" : "loads: " + shell_quoted(kind->library);
+    for (const std::string& word : kind->command)
+      text += ' ' + shell_quoted(word);
+    console.prose(text + '\n');
+  }
+  report::standard_output().flush();
+  report::standard_error().flush();
 }
 
 class Investigation {
@@ -359,7 +375,10 @@ std::string run_command(const SearchOptions& options, const std::filesystem::pat
 std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
                                                   report::ConsoleLog& console) {
   const scenario::ReadResult read = scenario::read_scenario(file);
-  if (const auto* valid = std::get_if<scenario::Scenario>(&read)) return *valid;
+  if (const auto* valid = std::get_if<scenario::Scenario>(&read)) {
+    announce_kinds(*valid, console);
+    return *valid;
+  }
   for (const scenario::Error& error : std::get<scenario::Errors>(read))
     console.warn(error.text());
   return std::nullopt;

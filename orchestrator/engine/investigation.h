@@ -34,7 +34,7 @@ ScenarioRunOptions run_options(const SearchOptions& options, std::string run_aga
 // The command that runs this file with this seed.
 std::string run_command(const SearchOptions& options, const std::filesystem::path& file,
                         std::uint64_t seed);
-// Prints the errors of an invalid file.
+// Prints the errors of an invalid file, or else what its kinds will execute.
 std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
                                                   report::ConsoleLog& console);
 
