@@ -55,7 +55,7 @@ TEST_F(ManyRuns, get_a_line_each_and_the_first_failure_its_account) {
   EXPECT_EQ(squall("run --simulate vain.yaml bad.yaml good.yaml --repeat 2"), kFail);
   EXPECT_THAT(out_,
               ContainsRegex("Passed -- +20\\.[0-9] +3 +[0-9]+ +[0-9]+ +[0-9]+  good, seed 2\n"));
-  EXPECT_THAT(out_, HasSubstr("reproduce it: ./squall run --simulate bad.yaml --seed 1"));
+  EXPECT_THAT(out_, HasSubstr("squall run --simulate bad.yaml --seed 1"));
   EXPECT_EQ(out_.find("reproduce it"), out_.rfind("reproduce it"));
   EXPECT_THAT(out_, ContainsRegex("good +2/2 +20\\.[0-9] ± 0\\.[0-9]"));
   EXPECT_THAT(out_, ContainsRegex("2 of 6 passed\n.* 2  FAIL +expectations +bad\n"));

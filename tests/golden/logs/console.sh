@@ -24,7 +24,8 @@ unset COLUMNS
 
 without_time_and_commit() {
   sed -E 's/[0-9]{8}T[0-9]{6}Z(-[0-9]+)([-.][0-9]+)?/TIME\1/g; s/ +$//' |
-    sed -E 's/(commit:?) ([0-9a-f]{12}|unknown)\S*/\1 COMMIT/'
+    sed -E 's/(commit:?) ([0-9a-f]{12}|unknown)\S*/\1 COMMIT/' |
+    sed -E 's, \S*/mutants/(\w+/bin/squall), build/mutants/\1,'
 }
 
 has_tools() {  # all programs that the block of commands on stdin starts
