@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
+#include <new>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -34,6 +35,13 @@ constexpr const char* kExitCodes = R"(Exit codes:
   5  no match       no scenario matched
   130 and 143       interrupted by SIGINT or SIGTERM
   141               the reader of the output has gone)";
+
+// Commands print what() of an exception, and that of std::bad_alloc is only its name.
+struct OutOfMemory : std::bad_alloc {
+  const char* what() const noexcept override {
+    return "out of memory: the input needs more than the machine or 'ulimit -v' allows";
+  }
+};
 
 // Reports a first argument that is neither a command nor an option, and suggests a command.
 bool is_unknown_command(const CLI::App& app, const std::string& word) {
@@ -138,6 +146,8 @@ int parse_and_run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
+  std::set_new_handler([] { throw command_line::OutOfMemory(); });
+  if (report::is_on_github_actions()) report::guard_workflow();
   proxy::diagnostics::begin("squall");
   if (argc > 0) commands::set_program(argv[0]);
   try {

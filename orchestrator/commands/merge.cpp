@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/soak_text.h"
 #include "orchestrator/engine/trials.h"
 #include "orchestrator/report/wrap.h"
@@ -59,6 +60,10 @@ squall::Result<Shards> read_shards(const std::set<std::string>& files) {
 
 int merge(const MergeOptions& options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  if (const auto problem = output_problem(options.coverage)) {
+    console.warn("--coverage: " + problem->text);
+    return problem->exit_code;
+  }
   const auto shards = read_shards(campaign_files(options.paths));
   if (!shards) {
     console.warn("squall merge: " + shards.error());

@@ -4,9 +4,11 @@
 #include <exception>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
@@ -16,8 +18,19 @@ namespace commands {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+int report_error(std::string_view text, int exit_code) {
+  fmt::print(stderr, "squall report: {}\n", report::printable(text));
+  return exit_code;
+}
+
+}  // namespace
+
 int report(const ReportOptions& options) {
   const auto runs = options.runs.empty() ? std::vector<fs::path>{"runs/latest"} : options.runs;
+  if (const auto problem = output_problem(options.json ? "" : options.out.value_or("")))
+    return report_error(problem->text, problem->exit_code);
   int failure = kUsage;
   try {
     const auto data = page_data_of(runs, {.focus = options.around, .plain = options.json});
@@ -30,12 +43,17 @@ int report(const ReportOptions& options) {
     }
     const fs::path out =
         options.out.value_or(runs.front() / (runs.size() == 1 ? "report.html" : "comparison.html"));
-    evidence::write_file(out, report::html_page(data));
-    page.print(report::printable(out.string()) + '\n');
+    if (options.out) {
+      const squall::Result<void> written = write_output(out, report::html_page(data));
+      if (!written) return report_error(written.error(), kHarnessError);
+    } else {
+      // Follows no link: the folder may come from a stranger.
+      evidence::write_file(out, report::html_page(data));
+    }
+    if (!is_open_as(out, STDOUT_FILENO)) page.print(report::printable(out.string()) + '\n');
     return kPass;
   } catch (const std::exception& error) {
-    fmt::print(stderr, "squall report: {}\n", report::printable(error.what()));
-    return failure;
+    return report_error(error.what(), failure);
   }
 }
 

@@ -3,13 +3,14 @@
 
 #include <algorithm>
 #include <cctype>
-#include <fstream>
 #include <functional>
 #include <limits>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/suite.h"
 #include "orchestrator/report/console_log.h"
@@ -62,7 +63,8 @@ bool is_wanted(const scenario::Scenario& scenario, const std::string& path,
 
 // Reads all files and returns the scenarios that were chosen. The error has a line for each
 // mistake in any of the files.
-squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options) {
+squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
+                                                         std::vector<SkippedScenario>& skipped) {
   std::vector<ScenarioFile> files;
   std::string errors;
   const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
@@ -76,6 +78,7 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
           if (is_wanted(*valid, path.string(), options)) {
             report::standard_error().print(report::printable("skipped " + path.string()) + '\n' +
                                            report::indented(found->front().message, 2));
+            skipped.push_back({path.string(), valid->name, found->front().message});
           }
           continue;
         }
@@ -223,33 +226,45 @@ class Rounds {
   report::ConsoleStyle style_;
 };
 
+// Returns the exit code of the command.
+int write_junit(const fs::path& file, const SuiteResult& result,
+                const std::vector<SkippedScenario>& skipped, report::ConsoleLog& console) {
+  if (file.empty()) return result.exit_code;
+  const squall::Result<void> written = write_output(file, junit_xml(result.runs, skipped));
+  if (!written) console.warn("--junit: " + written.error());
+  return written || result.exit_code != kPass ? result.exit_code : kHarnessError;
+}
+
 }  // namespace
 
 int run(const RunOptions& options) {
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
-  const squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options);
+  if (const auto problem = output_problem(options.junit)) {
+    console.warn("--junit: " + problem->text);
+    return problem->exit_code;
+  }
+  std::vector<SkippedScenario> skipped;
+  const squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options, skipped);
   if (!files) {
     report::standard_error().print(files.error());
     return kUsage;
   }
   if (files->empty()) {
     console.warn("no scenario matched");
-    return kNothingMatched;
+    if (skipped.empty()) return kNothingMatched;
+    return write_junit(options.junit, {{}, kNothingMatched}, skipped, console);
   }
-  // The file is opened first: a wrong path must not cost the report of a long suite.
-  std::ofstream junit;
-  if (!options.junit.empty()) junit.open(options.junit);
-  SuiteResult result;
-  if (junit) result = Rounds(*files, options, style).run_all();
+  // If squall is killed, nobody may take an earlier report for that of this suite.
+  if (std::error_code none; fs::is_regular_file(options.junit, none))
+    std::ignore = write_output(options.junit, "");
+  const SuiteResult result = Rounds(*files, options, style).run_all();
   if (options.annotate) {
+    report::Stream& out = options.json ? report::standard_error() : report::standard_output();
     for (const RunRecord& record : result.runs)
-      console.prose(github_annotation(record));
+      out.print_workflow_command(github_annotation(record));
   }
-  if (options.junit.empty() || junit << junit_xml(result.runs) << std::flush)
-    return result.exit_code;
-  console.warn(fmt::format("--junit: cannot write {}", options.junit.string()));
-  return result.exit_code == kPass ? kHarnessError : result.exit_code;
+  return write_junit(options.junit, result, skipped, console);
 }
 
 }  // namespace commands

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The options of `squall run`.
-#include <cstdlib>
-
 #include <CLI/CLI.hpp>
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/run.h"
+#include "orchestrator/report/terminal.h"
 
 namespace command_line {
 
@@ -26,8 +25,7 @@ void add_suite_options(CLI::App& run, commands::RunOptions& options) {
          "log every message (all), or omit deliveries after 16 MiB of lines (capped)")
       ->check(CLI::IsMember({"all", "capped"}).description(""))
       ->type_name("WHICH");
-  const char* github = std::getenv("GITHUB_ACTIONS");
-  options.annotate = github != nullptr && std::string_view(github) == "true";
+  options.annotate = report::is_on_github_actions();
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/soak_text.h"
 #include "orchestrator/engine/trials.h"
@@ -63,12 +64,13 @@ class Soak {
   }
 
   int run_all() {
+    if (const auto problem = output_problem(options_.coverage)) {
+      console_.warn("--coverage: " + problem->text);
+      return problem->exit_code;
+    }
     if (options_.resume && !resume()) return kUsage;
     if (!options_.resume) set_failures_aside();
     campaign_.planned = options_.seeds.value_or(0);
-    // A wrong path must not cost the verdict of a long soak.
-    if (!options_.coverage.empty())
-      evidence::write_file(options_.coverage, search::coverage_json(campaign_));
     console_.prose(report::indented(
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
                     options_.simulate ? "simulated" : "on processes"),

@@ -57,8 +57,10 @@ std::string shell_quoted(const std::string& word) {
   });
   if (plain) return word;
   std::string out = "'";
-  for (const char c : word)
+  for (const char c : word) {
+    if (c == '[' && out.ends_with("##")) out += "''";  // see workflow_guard.h
     out += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  }
   return out + "'";
 }
 

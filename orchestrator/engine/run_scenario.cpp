@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
@@ -187,7 +188,7 @@ void keep_or_delete(FinishedRun& run, const ScenarioRunOptions& options,
   if (!kept) {
     std::error_code ignored;
     fs::remove_all(run.folder, ignored);
-    fs::remove(run.folder.parent_path(), ignored);  // only succeeds if it is empty
+    ::rmdir(run.folder.parent_path().c_str());  // only succeeds if it is empty, and no link
     run.folder.clear();
     return;
   }
@@ -246,6 +247,11 @@ void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions&
 }  // namespace
 
 void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleLog& console) {
+  std::error_code none;
+  if (const auto old = fs::symlink_status(out / "latest", none);
+      fs::exists(old) && !fs::is_symlink(old)) {
+    return console.warn("warning: the link 'latest' was not updated: something else has its name");
+  }
   try {
     evidence::point_latest_at(out, folder);
   } catch (const evidence::HarnessError& error) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
@@ -181,8 +182,11 @@ int summarize(const search::Campaign& campaign, const std::filesystem::path& cov
       .field("points", campaign.coverage.size())
       .end_line();
   console.json(json);
-  if (!coverage.empty()) evidence::write_file(coverage, search::coverage_json(campaign));
-  return failed > 0 ? kFail : unknown > 0 ? kUnknown : kPass;
+  const int verdict = failed > 0 ? kFail : unknown > 0 ? kUnknown : kPass;
+  if (coverage.empty()) return verdict;
+  const squall::Result<void> written = write_output(coverage, search::coverage_json(campaign));
+  if (!written) console.warn("--coverage: " + written.error());
+  return written || verdict != kPass ? verdict : kHarnessError;
 }
 
 }  // namespace commands

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <filesystem>
 #include <map>
 
 #include <fmt/format.h>
@@ -101,6 +102,50 @@ std::string headline_of(const RunRecord& run) {
   return word_for(run.figures.exit_code) + (run.check.empty() ? "" : " " + run.check);
 }
 
+// Jenkins reads a dotted name as package and class: "lab/rejoin.yaml" becomes "lab.rejoin".
+std::string junit_class(const std::string& path) {
+  std::string name;
+  std::filesystem::path file = std::filesystem::path(path).lexically_normal().relative_path();
+  file.replace_extension();
+  for (const std::filesystem::path& part : file) {
+    if (part == "..") continue;
+    std::string word = part.string();
+    std::ranges::replace(word, '.', '_');
+    name += (name.empty() ? "" : ".") + word;
+  }
+  return name;
+}
+
+struct JunitCase {
+  std::string path;
+  std::string name;
+  double seconds;
+  std::string_view element;  // empty after a pass
+  std::string message;
+  std::string details;
+};
+
+JunitCase junit_case(const RunRecord& run) {
+  const std::string_view element = junit_element(run);
+  // Of a skipped case, Jenkins shows only the message.
+  const bool adds_reason = element == "skipped" && !run.message.empty();
+  return {run.path,
+          fmt::format("{}, seed {}", run.scenario, run.seed),
+          run.figures.wall_seconds,
+          element,
+          headline_of(run) + (adds_reason ? ": " + run.message : ""),
+          details_of(run)};
+}
+
+std::string xml_of(const JunitCase& one) {
+  const std::string head = fmt::format(
+      R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
+      xml_text(junit_class(one.path)), xml_text(one.path), xml_text(one.name), one.seconds);
+  if (one.element.empty()) return head + "/>\n";
+  return fmt::format("{0}>\n      <{1} message=\"{2}\">{3}</{1}>\n    </testcase>\n", head,
+                     one.element, xml_text(one.message), xml_text(one.details));
+}
+
 // The exit codes 0 to 3 index these words; the last one is for all signals.
 const char* by_exit_code(int exit_code, const std::array<const char*, 5>& words) {
   return words[std::min(static_cast<std::size_t>(exit_code), words.size() - 1)];
@@ -194,22 +239,20 @@ std::string summary_json(const RunRecords& runs) {
   return text;
 }
 
-std::string junit_xml(const RunRecords& runs) {
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
+  std::vector<JunitCase> all;
+  for (const RunRecord& run : runs)
+    all.push_back(junit_case(run));
+  for (const SkippedScenario& one : skipped)
+    all.push_back({one.path, one.scenario, 0, "skipped", one.reason, one.reason});
   std::string cases;
   double seconds = 0;
-  for (const RunRecord& run : runs) {
-    seconds += run.figures.wall_seconds;
-    cases += fmt::format(
-        R"(    <testcase classname="{0}" file="{0}" name="{1}, seed {2}" time="{3:.3f}")",
-        xml_text(run.path), xml_text(run.scenario), run.seed, run.figures.wall_seconds);
-    cases += run.passed()
-                 ? "/>\n"
-                 : fmt::format(">\n      <{0} message=\"{1}\">{2}</{0}>\n    </testcase>\n",
-                               junit_element(run), xml_text(headline_of(run)),
-                               xml_text(details_of(run)));
+  for (const JunitCase& one : all) {
+    seconds += one.seconds;
+    cases += xml_of(one);
   }
-  const auto with = [&runs](std::string_view element) {
-    return std::ranges::count(runs, element, junit_element);
+  const auto with = [&all](std::string_view element) {
+    return std::ranges::count(all, element, &JunitCase::element);
   };
   return fmt::format(R"(<?xml version="1.0" encoding="UTF-8"?>
 <testsuites>
@@ -217,7 +260,7 @@ std::string junit_xml(const RunRecords& runs) {
 {}  </testsuite>
 </testsuites>
 )",
-                     runs.size(), with("failure"), with("error"), with("skipped"), seconds, cases);
+                     all.size(), with("failure"), with("error"), with("skipped"), seconds, cases);
 }
 
 std::string github_annotation(const RunRecord& run) {

@@ -31,6 +31,13 @@ struct RunRecord {
 };
 using RunRecords = std::vector<RunRecord>;
 
+// A scenario that was not run, because it needs something that the kind lacks.
+struct SkippedScenario {
+  std::string path;
+  std::string scenario;
+  std::string reason;
+};
+
 // "PASS", "FAIL", "UNKNOWN", "HARNESS ERROR" or "INTERRUPTED".
 const char* word_for(int exit_code);
 
@@ -44,8 +51,8 @@ std::string failures_table(const RunRecords& runs);
 // The contents of both tables as one line of JSON.
 std::string summary_json(const RunRecords& runs);
 // A test case for each run. `fail` is a failure, a harness error an error, and a run without a
-// decision is skipped.
-std::string junit_xml(const RunRecords& runs);
+// decision is skipped, as is each of `skipped`.
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {});
 // The workflow command that marks the scenario's file in a pull request. Empty after a pass.
 std::string github_annotation(const RunRecord& run);
 

@@ -3,7 +3,11 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <iostream>
 
+#include <ext/stdio_sync_filebuf.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -13,11 +17,37 @@ namespace {
 // A pipe that is ready for writing takes this much without waiting (PIPE_BUF).
 constexpr std::size_t kPiece = 4096;
 
+struct GuardedFile {
+  std::FILE* plain;
+  WorkflowGuard guard{};
+};
+
+// A FILE that passes its text through the guard. `file` must outlive it.
+std::FILE* open_guarded(GuardedFile& file) {
+  cookie_io_functions_t functions{};
+  functions.write = [](void* cookie, const char* bytes, std::size_t size) -> ssize_t {
+    auto& [plain, guard] = *static_cast<GuardedFile*>(cookie);
+    const std::string text = guard.guarded({bytes, size});
+    const bool written = std::fwrite(text.data(), 1, text.size(), plain) == text.size();
+    return written && std::fflush(plain) == 0 ? static_cast<ssize_t>(size) : 0;
+  };
+  std::FILE* guarded = ::fopencookie(&file, "w", functions);
+  if (guarded == nullptr) return file.plain;
+  std::setvbuf(guarded, nullptr, _IONBF, 0);
+  return guarded;
+}
+
 }  // namespace
 
 void Stream::print(std::string_view text) {
   if (error_ != 0) return;
-  kept_ += text;
+  kept_ += guard_ ? guard_->guarded(text) : text;
+  write_kept(false);
+}
+
+void Stream::print_workflow_command(std::string_view lines) {
+  if (error_ != 0) return;
+  kept_ += lines;
   write_kept(false);
 }
 
@@ -51,6 +81,23 @@ Stream& standard_output() {
 Stream& standard_error() {
   static Stream stream(STDERR_FILENO);
   return stream;
+}
+
+bool is_on_github_actions() {
+  const char* variable = std::getenv("GITHUB_ACTIONS");
+  return variable != nullptr && std::string_view(variable) == "true";
+}
+
+void guard_workflow() {
+  standard_output().guard_workflow();
+  standard_error().guard_workflow();
+  // Never destroyed: the streams are flushed after the destructors of static objects.
+  static auto* const kOut = new GuardedFile{stdout};
+  static auto* const kErrors = new GuardedFile{stderr};
+  stdout = open_guarded(*kOut);
+  stderr = open_guarded(*kErrors);
+  std::cout.rdbuf(new __gnu_cxx::stdio_sync_filebuf<char>(stdout));
+  std::cerr.rdbuf(new __gnu_cxx::stdio_sync_filebuf<char>(stderr));
 }
 
 }  // namespace report

@@ -3,8 +3,11 @@
 // lost must not look like success.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "orchestrator/text/workflow_guard.h"
 
 namespace report {
 
@@ -16,6 +19,10 @@ class Stream {
 
   // Writes as much as the reader takes without waiting, and keeps the rest for the next call.
   void print(std::string_view text);
+  // From now on, no printed text is a command of GitHub Actions.
+  void guard_workflow() { guard_.emplace(); }
+  // Prints whole lines that are meant as such commands.
+  void print_workflow_command(std::string_view lines);
   // Waits until the reader has taken everything, or has gone.
   void flush();
 
@@ -29,10 +36,16 @@ class Stream {
   int descriptor_;
   int error_ = 0;
   std::string kept_;
+  std::optional<WorkflowGuard> guard_;
 };
 
 // stdout for the account that a command was asked for; stderr for errors and progress.
 Stream& standard_output();
 Stream& standard_error();
+
+bool is_on_github_actions();
+// Guards both streams, and stdout and stderr of C and C++, on which libraries print. Call it first
+// in main().
+void guard_workflow();
 
 }  // namespace report

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the files that the user names with an option: --junit, --coverage, and --out of `report`.
+// As with a shell's `>`, a link, a FIFO or a device stays what it is and gets the text.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "proxy/wire/result.h"
+
+namespace commands {
+
+struct OutputProblem {
+  int exit_code;
+  std::string text;
+};
+
+// Why write_output() would fail; nullopt for an empty path. Changes nothing. Commands ask before
+// their work, because a wrong path must not cost the result of a long run.
+std::optional<OutputProblem> output_problem(const std::filesystem::path& path);
+
+// Refuses a file that squall reads, such as a scenario: after `--junit *.yaml` the first scenario
+// is the value of the option. If the disk has no room, an existing file keeps its content.
+squall::Result<void> write_output(const std::filesystem::path& path, std::string_view text);
+
+// Whether the path leads to this open file, as /dev/stdout does to descriptor 1.
+bool is_open_as(const std::filesystem::path& path, int descriptor);
+
+}  // namespace commands
