@@ -8,11 +8,13 @@
 
 namespace checks {
 
-void ForeignTrace::add(const TracedState& now) {
+void ForeignTrace::add(TracedState now) {
+  nodes_.insert(now.node);
   TracedState& before = latest_.try_emplace(now.node, now).first->second;
   if (now.started) before = now;
+  if (!now.voted_for && now.term == before.term) now.voted_for = before.voted_for;
   judge_election(before, now);
-  if (now.commit_index && now.last_index) judge_commit(before, now);
+  if (now.commit_index) judge_commit(before, now);
   before = now;
 }
 
@@ -25,11 +27,12 @@ void ForeignTrace::judge_election(const TracedState& before, const TracedState& 
                     before.term),
         now, before);
   }
-  if (now.term == before.term && !before.voted_for.empty() && now.voted_for != before.voted_for) {
+  if (now.term == before.term && !before.voted_for.value_or("").empty() &&
+      now.voted_for != before.voted_for) {
     violated(
         kCheck,
         fmt::format("takes back its vote for {}, but a server has one vote in a term (section 5.2)",
-                    before.voted_for),
+                    *before.voted_for),
         now, before);
   }
   judged_.try_emplace(kCheck);
@@ -51,27 +54,28 @@ void ForeignTrace::judge_commit(const TracedState& before, const TracedState& no
   const bool advances = index > before.commit_index;
   judged_[kCheck] += advances ? 1 : 0;
   if (now.leads && !before.leads)
-    inherited_[now.term] = std::min(before.last_index.value_or(0), *now.last_index);
+    inherited_[now.term] = std::min(before.last_index.value_or(0), now.last_index.value_or(0));
   if (index < before.commit_index) {
     violated(kCheck,
              fmt::format("lowers its commit index from {} to {} (Figure 2)", *before.commit_index,
                          index),
              now, before);
   }
-  if (index > now.last_index) {
+  if (now.last_index && index > *now.last_index) {
     violated(
         kCheck,
         fmt::format("commits entry {}, but its log ends at {} (Figure 2)", index, *now.last_index),
         now, before);
   }
-  if (advances && before.leads && now.leads && index <= inherited_[now.term]) {
+  if (advances && before.leads && now.leads && now.term == before.term &&
+      index <= inherited_[now.term]) {
     violated(kCheck,
              fmt::format("commits entry {} of an earlier term by counting its replicas (section "
                          "5.4.2, Figure 8)",
                          index),
              now, leaders_[now.term]);
   }
-  if (index > committed_[now.term].commit_index) committed_[now.term] = now;
+  if (now.last_index && index > committed_[now.term].commit_index) committed_[now.term] = now;
 }
 
 void ForeignTrace::judge_completeness() {
@@ -101,7 +105,7 @@ void ForeignTrace::violated(const char* check, const std::string& text, const Tr
 Result ForeignTrace::finish(const std::string& doubt) {
   judge_completeness();
   Result result;
-  result.numbers.peers = static_cast<unsigned>(latest_.size());
+  result.numbers.peers = static_cast<unsigned>(nodes_.size());
   for (const std::string& name : scenario::check_names()) {
     CheckResult& check =
         result.checks.emplace_back(CheckResult{name, Verdict::not_applicable, {}, {}, {}});

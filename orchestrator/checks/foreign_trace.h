@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "orchestrator/checks/judge.h"
 
@@ -16,14 +17,17 @@ struct TracedState {
   bool started = false;  // the first line after a start, which may have lost unsynced state
   std::uint64_t term = 0;
   bool leads = false;
-  std::string voted_for{};  // empty: nobody, or not traced
+  std::optional<std::string> voted_for{};  // empty: nobody; nothing: the line does not say
   std::optional<std::uint64_t> commit_index{};
   std::optional<std::uint64_t> last_index{};
 };
 
 class ForeignTrace {
  public:
-  void add(const TracedState& now);
+  void add(TracedState now);
+  // A line that cannot be read may be the start of any node, so no later line is compared with the
+  // node's line before.
+  void lose_line() { latest_.clear(); }
   // Has a result for every check. `doubt` says why lines may be missing; it prevents a pass.
   Result finish(const std::string& doubt);
 
@@ -34,6 +38,7 @@ class ForeignTrace {
   void violated(const char* check, const std::string& text, const TracedState& now,
                 const TracedState& other);
 
+  std::set<std::string> nodes_;
   std::map<std::string, TracedState> latest_;         // by node
   std::map<std::uint64_t, TracedState> leaders_;      // by term: the first line of its leader
   std::map<std::uint64_t, TracedState> committed_;    // by term: the highest commit index

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
+#include <new>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "orchestrator/checks/foreign_trace.h"
 #include "orchestrator/commands/kinds.h"
 #include "orchestrator/commands/page.h"
+#include "orchestrator/commands/trace_lines.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/json/json_record.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/scenario/kinds.h"
@@ -17,8 +20,7 @@
 namespace commands {
 namespace {
 
-// From squall's name of a field to its path in the trace, and of a word to the trace's word.
-using TraceMapping = std::map<std::string, std::string>;
+constexpr std::size_t kLongestTraceLine = std::size_t{16} << 20;
 
 scenario::Errors read_mapping(const std::string& source, TraceMapping& mapping) {
   const bool is_name = source.find_first_of("/.") == source.npos;
@@ -26,17 +28,21 @@ scenario::Errors read_mapping(const std::string& source, TraceMapping& mapping) 
       is_name ? (scenario::shipped_folder() / "traces" / source).string() + ".yaml" : source;
   scenario::Document document = scenario::parse_yaml_file(path);
   scenario::Reading reading{.file = path, .errors = std::move(document.errors)};
-  const auto value = [&](const char* key) { return scenario::text(mapping[key], 200); };
+  const auto value = [](std::string& field) { return scenario::text(field, 200); };
   const auto fields = [&](scenario::Form& f) {
-    for (const char* key : {"node", "term", "role"})
-      f.required(key, value(key));
-    for (const char* key : {"event", "voted_for", "commit_index", "last_index"})
-      f.optional(key, value(key));
+    f.required("node", value(mapping.node));
+    f.required("term", value(mapping.term));
+    f.required("role", value(mapping.role));
+    f.optional("event", value(mapping.event));
+    f.optional("voted_for", value(mapping.voted_for));
+    f.optional("commit_index", value(mapping.commit_index));
+    f.optional("last_index", value(mapping.last_index));
   };
   const auto words = [&](scenario::Form& f) {
-    f.required("leader", value("leader"));
-    f.optional("started", value("started"));
-    f.optional("nobody", value("nobody"));
+    f.required("leader", value(mapping.leader));
+    f.optional("other_roles", scenario::list<std::string>(mapping.other_roles, "roles", value));
+    f.optional("started", value(mapping.started));
+    f.optional("nobody", value(mapping.nobody));
   };
   const auto whole = [&](scenario::Form& f) {
     f.required("fields", scenario::map("fields", fields));
@@ -46,55 +52,60 @@ scenario::Errors read_mapping(const std::string& source, TraceMapping& mapping) 
   return reading.errors;
 }
 
-json::JsonValue at_path(json::JsonValue value, std::string_view path) {
-  if (!value.is_object() || path.empty()) return {};
-  const std::size_t dot = path.find('.');
-  value = value.field(path.substr(0, dot));
-  return dot == path.npos ? value : at_path(value, path.substr(dot + 1));
-}
+// What the checks did not see of a trace.
+struct Unjudged {
+  std::string doubt;          // about the first line that may be an event
+  std::uint64_t doubts = 0;   // such lines
+  std::uint64_t skipped = 0;  // lines about other things
 
-// The state has no node if the line is no event of the trace.
-squall::Result<checks::TracedState> traced_state(json::JsonValue line,
-                                                 const TraceMapping& mapping) {
-  const auto number = [&](const char* field) { return at_path(line, mapping.at(field)).number(); };
-  const auto word = [&](const char* field) {
-    const json::JsonValue value = at_path(line, mapping.at(field));
-    return value.integer() ? std::to_string(*value.integer())
-                           : std::string(value.text().value_or(""));
-  };
-  if (word("node").empty()) return checks::TracedState{};
-  for (const char* field : {"term", "commit_index", "last_index"}) {
-    if (!mapping.at(field).empty() && !number(field))
-      return squall::Error{"has no number " + mapping.at(field)};
+  void add_doubt(std::string text) {
+    if (doubts++ == 0) doubt = std::move(text);
   }
-  return checks::TracedState{
-      .node = word("node"),
-      .started = !word("event").empty() && word("event") == mapping.at("started"),
-      .term = *number("term"),
-      .leads = word("role") == mapping.at("leader"),
-      .voted_for = word("voted_for") == mapping.at("nobody") ? "" : word("voted_for"),
-      .commit_index = number("commit_index"),
-      .last_index = number("last_index")};
-}
+};
 
-// Stops at a damaged line, since it may hide a restart. Returns what is wrong with the file.
-std::string read_trace(std::istream& file, const TraceMapping& mapping,
-                       checks::ForeignTrace& trace) {
-  json::JsonRecord record;
-  std::uint64_t number = 0;
+Unjudged read_trace(std::istream& file, const TraceMapping& mapping, checks::ForeignTrace& trace) {
+  TraceLines lines(mapping);
+  Unjudged unjudged;
+  std::vector<char> buffer(kLongestTraceLine + 1);
+  std::uint64_t number = 1;
   bool has_events = false;
-  for (std::string line; std::getline(file, line);) {
-    ++number;
-    if (line.empty()) continue;
-    if (!record.parse(line)) return fmt::format("line {} is not a JSON object", number);
-    auto state = traced_state(record.root(), mapping);
-    if (!state) return fmt::format("line {} {}", number, state.error());
-    if (state->node.empty()) continue;
-    state->line = number;
-    trace.add(*state);
-    has_events = true;
+  for (; file.getline(buffer.data(), static_cast<std::streamsize>(buffer.size())); ++number) {
+    const auto size = static_cast<std::size_t>(file.gcount()) - (file.eof() ? 0 : 1);
+    const std::string_view line(buffer.data(), size);
+    auto state = lines.read(line);
+    if (!state) {
+      unjudged.add_doubt(fmt::format("line {} {}", number, state.error()));
+      trace.lose_line();
+    } else if (*state) {
+      (*state)->line = number;
+      trace.add(**state);
+      has_events = true;
+    } else if (line.find_first_not_of(" \t\r") != line.npos) {
+      ++unjudged.skipped;
+    }
   }
-  return has_events ? "" : "no line has the field " + mapping.at("node");
+  if (unjudged.doubts > 1)
+    unjudged.doubt += fmt::format("; {} lines are not judged", unjudged.doubts);
+  if (!file.eof()) {
+    unjudged.doubt = fmt::format(
+        "line {} {}; the rest of the trace is not judged", number,
+        file.bad() ? "cannot be read"
+                   : fmt::format("is longer than the limit of {} MiB", kLongestTraceLine >> 20));
+  }
+  const std::string unseen = has_events ? lines.unseen_field() : mapping.node;
+  if (unjudged.doubt.empty() && !unseen.empty()) unjudged.doubt = "no line has the field " + unseen;
+  return unjudged;
+}
+
+checks::Result judge_trace(std::istream& file, const TraceMapping& mapping) {
+  checks::ForeignTrace trace;
+  const Unjudged unjudged = read_trace(file, mapping, trace);
+  checks::Result result = trace.finish(unjudged.doubt);
+  if (unjudged.doubt.empty() && unjudged.skipped > 0) {
+    const std::string saw = evidence::count(unjudged.skipped, "line") + " without an event";
+    result.checks.push_back({"evidence", checks::Verdict::pass, saw, {}, {}});
+  }
+  return result;
 }
 
 }  // namespace
@@ -111,8 +122,13 @@ int check_trace(const std::string& mapping, const CheckOptions& options) {
     fmt::print(stderr, "squall check: cannot read the trace {}\n", name);
     return kUsage;
   }
-  checks::ForeignTrace trace;
-  const checks::Result result = trace.finish(read_trace(file, fields, trace));
+  checks::Result result;
+  try {
+    result = judge_trace(file, fields);
+  } catch (const std::bad_alloc&) {
+    fmt::print(stderr, "squall check: the nodes and terms of {} do not fit into memory\n", name);
+    return kUsage;
+  }
   Page page(options.no_color);
   page.print(options.json
                  ? report::result_json(result)

@@ -10,4 +10,5 @@ fields:
 words:
   started: InitState
   leader: StateLeader
+  other_roles: [StateFollower, StateCandidate, StatePreCandidate]
   nobody: "0"
