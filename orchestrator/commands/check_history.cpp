@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <new>
 #include <optional>
 #include <utility>
 
@@ -11,7 +12,7 @@
 #include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/evidence/line_reader.h"
+#include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
 #include "orchestrator/report/history_result.h"
@@ -35,12 +36,17 @@ std::chrono::microseconds timed(Act&& act) {
 
 // The history of a long run consists of parts, most of them compressed.
 squall::Result<std::vector<linearizability::HistoryFile>> open_parts(
-    const std::filesystem::path& log) {
+    const std::filesystem::path& log, std::uint64_t most) {
   std::vector<linearizability::HistoryFile> files{{log.string(), {}}};
-  evidence::LineReader lines(log);
-  while (const auto line = lines.next())
-    files.front().text.append(*line) += '\n';
-  if (!lines.problem().empty()) return squall::Error{lines.problem()};
+  std::string& text = files.front().text;
+  evidence::LogBytes bytes(log);
+  std::string block(std::size_t{1} << 17, '\0');
+  while (const std::size_t count = bytes.read(block.data(), block.size())) {
+    if (text.size() + count > most) return linearizability::too_large(log.string(), most);
+    text.append(block, 0, count);
+  }
+  if (!bytes.problem().empty()) return squall::Error{bytes.problem()};
+  text.resize(text.rfind('\n') + 1);  // the run may still write its last line
   return files;
 }
 
@@ -62,15 +68,19 @@ std::optional<std::string> damage_in(std::string_view text) {
 }
 
 squall::Result<ReadHistory> read(const std::filesystem::path& path,
-                                 const linearizability::ReadOptions& options) {
+                                 const CheckHistoryOptions& options) {
+  const std::uint64_t most = std::max(linearizability::kMostHistoryBytes, options.check.bytes / 2);
   std::error_code none;
   const auto log =
       std::filesystem::is_directory(path, none) ? evidence::RunFolder{path}.history_log() : path;
   const auto files = proxy::is_log_part_finished(log.string(), 1)
-                         ? open_parts(log)
-                         : linearizability::open_history(path);
+                         ? open_parts(log, most)
+                         : linearizability::open_history(path, most);
   if (!files) return squall::Error{files.error()};
-  auto history = linearizability::read_history(*files, options);
+  linearizability::ReadOptions meaning = options.read;
+  // A step of the replay takes about as long as five configurations of the search.
+  meaning.replay_budget = options.check.configurations / 5;
+  auto history = linearizability::read_history(*files, meaning);
   const auto damage = damage_in(files->front().text);
   if (history && damage) history->notes.push_back(*damage);
   return history;
@@ -89,9 +99,11 @@ std::string initial_hint(ReadHistory& read, const linearizability::HistoryResult
   const std::string text(*value == linearizability::kNil ? "nil" : history.values.at(*value));
   return fmt::format(
       "The first reads returned {}, which no operation wrote. If that was the value before the "
-      "history began, add --initial {}; the history is then {}linearizable.",
+      "history began, add --initial {}; the history is then {}.",
       report::brief(text), shell_quoted(text),
-      verdict == linearizability::Verdict::linearizable ? "" : "still not ");
+      verdict == linearizability::Verdict::linearizable ? "linearizable"
+      : verdict == linearizability::Verdict::unknown    ? "undecided"
+                                                        : "still not linearizable");
 }
 
 struct Checked {
@@ -102,7 +114,7 @@ struct Checked {
 Checked check_one(const std::filesystem::path& path, const CheckHistoryOptions& options,
                   bool colour) {
   std::optional<squall::Result<ReadHistory>> read_result;
-  const auto reading = timed([&] { read_result = read(path, options.read); });
+  const auto reading = timed([&] { read_result = read(path, options); });
   if (!*read_result) return {{}, {.file = path.string(), .error = read_result->error()}};
   ReadHistory& history = **read_result;
   linearizability::HistoryResult checked;
@@ -110,7 +122,8 @@ Checked check_one(const std::filesystem::path& path, const CheckHistoryOptions& 
     if (!history.judgement) checked = linearizability::check(history.history, options.check);
   });
   std::string hint;
-  if (!options.read.initial) hint = initial_hint(history, checked, options.check);
+  if (!options.read.initial && !history.anomaly)
+    hint = initial_hint(history, checked, options.check);
   const report::HistoryResult result{.file = path.string(),
                                      .read = history,
                                      .checked = checked,
@@ -119,6 +132,19 @@ Checked check_one(const std::filesystem::path& path, const CheckHistoryOptions& 
                                      .checking = checking};
   return {options.json ? report::history_json(result) : report::history_text(result, colour),
           report::history_row(result)};
+}
+
+Checked check_within_memory(const std::filesystem::path& path, const CheckHistoryOptions& options,
+                            bool colour) {
+  try {
+    return check_one(path, options, colour);
+  } catch (const std::bad_alloc&) {
+    const std::string error = fmt::format(
+        "{}: the history and its search do not fit into the memory of this process; give it more, "
+        "or lower --memory",
+        path.string());
+    return {{}, {.file = path.string(), .error = error}};
+  }
 }
 
 int exit_code_for(const std::vector<report::HistoryRow>& rows) {
@@ -141,7 +167,7 @@ int check_history(const CheckHistoryOptions& options) {
   const bool table = options.files.size() > 1 && !options.json;
   std::vector<report::HistoryRow> rows;
   for (const std::filesystem::path& path : options.files) {
-    Checked checked = check_one(path, options, page.colour());
+    Checked checked = check_within_memory(path, options, page.colour());
     if (!checked.row.error.empty() && !table) {
       fmt::print(stderr, "squall check-history: {}\n", report::printable(checked.row.error));
     }

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/linearizability/counter.h"
 #include "orchestrator/linearizability/counterexample.h"
 #include "orchestrator/linearizability/log_order.h"
 #include "orchestrator/linearizability/prefix_search.h"
@@ -48,7 +49,9 @@ void verify(const History& history, std::span<const OpIndex> operations,
 
 void add_counterexample(KeyResult& key_result, const History& history,
                         std::span<const OpIndex> operations, const CheckerResult& result) {
-  Counterexample explanation = minimize_counterexample(history, operations, result);
+  Counterexample explanation = history.counts
+                                   ? explain_counter(history, operations, result.end)
+                                   : minimize_counterexample(history, operations, result);
   key_result.rule = std::move(explanation.rule);
   key_result.counterexample = std::move(explanation.operations);
 }
@@ -67,6 +70,12 @@ void reject_versions(KeyResult& key_result) {
 // Tiers 0 and 1. False if they cannot decide the key.
 bool check_without_search(const History& history, std::span<const OpIndex> operations,
                           bool log_is_complete, KeyResult& key_result) {
+  if (auto beyond = history.counts ? read_out_of_bounds(history, operations) : std::nullopt) {
+    key_result.verdict = Verdict::not_linearizable;
+    key_result.rule = std::move(beyond->rule);
+    key_result.counterexample = std::move(beyond->operations);
+    return true;
+  }
   LogOrderResult log_order =
       check_log_order(history, operations, log_is_complete || history.versioned);
   if (log_order.verdict == LogOrderResult::Verdict::proven) {

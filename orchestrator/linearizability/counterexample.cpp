@@ -36,7 +36,6 @@ class Reducer {
       whole_.push_back(operation);
     }
     candidate_.initial = candidate_.values.intern(history.values.at(history.initial));
-    candidate_.counts = history.counts;
     candidate_.keys.emplace_back();
     candidate_.clients = history.clients;
   }

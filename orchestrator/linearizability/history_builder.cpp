@@ -146,18 +146,25 @@ Result<HistoryBuilder::Parts> HistoryBuilder::unwrap(const Event& event, Kind ki
     return parts;
   }
   const Wrapping wrapping = wrapping_.value_or(Wrapping{});
+  const bool completes = event.type == "fail" || event.type == "info";
   if (wrapping.key) {  // a failed operation may have only the cause as its value
-    parts.key = is_pair(value) ? value.first().scalar() : Scalar{};
-    value = value.first().next();
+    const bool keyed = is_pair(value) && value.first().is_scalar();
+    if (!keyed && !completes && !(value.is_scalar() && value.scalar().is_empty()))
+      return Error{"the value must be [key value], as in earlier operations"};
+    parts.key = keyed ? value.first().scalar() : Scalar{};
+    value = keyed ? value.first().next() : Form{};
   }
+  Form version;
   if (value.is_map()) {
-    parts.version = number_from(value.field("version").scalar()).value_or(0);
+    version = value.field("version");
     value = value.field("value");
   } else if (wrapping.version && is_pair(value)) {
-    parts.version = number_from(value.first().scalar()).value_or(0);
-    value = value.first().next();
+    version = value.first();
+    value = version.next();
   }
-  const bool completes = event.type == "fail" || event.type == "info";
+  parts.version = number_from(version.scalar()).value_or(0);
+  if (!completes && !version.is_absent() && !is_nil(version) && !number_from(version.scalar()))
+    return Error{"the version must be a whole number"};
   if (take_value(value, kind, parts) || completes) return parts;
   return Error{"the value must be a scalar, [key value], or the [expected new] of a cas"};
 }
@@ -173,6 +180,7 @@ Result<void> HistoryBuilder::invoke(const Event& event, Kind kind) {
   operation.line = event.line;
   if (kind != Kind::read) {
     if (parts.argument.kind == Scalar::Kind::absent) return Error{"the operation has no value"};
+    if (history_.counts && parts.argument.is_empty()) return Error{"the add has no number"};
     const Result<Value> argument = store(parts.argument);
     if (!argument) return Error{argument.error()};
     operation.argument = *argument;
@@ -293,7 +301,10 @@ HistoryBuilder::Built HistoryBuilder::finish() {
   built.found_another = found_another_;
   history_.keys = keys_.release();
   history_.clients = pairing_.release_names();
-  if (history_.versioned) attribute_versions(history_, sightings_);
+  if (history_.versioned) {
+    built.stale_version = falling_version(history_);
+    built.unordered_keys = attribute_versions(history_, sightings_);
+  }
   built.history = std::move(history_);
   return built;
 }

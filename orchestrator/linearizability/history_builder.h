@@ -44,6 +44,8 @@ class HistoryBuilder {
     // without a result.
     std::uint64_t left_out = 0;
     std::uint64_t found_another = 0;  // failed compare-and-sets read as FailedCas::found_another
+    std::vector<std::uint32_t> unordered_keys;  // their versions are not judged, see versions.h
+    std::optional<Anomaly> stale_version;
   };
   // Operations that are still pending get an unknown outcome. The builder is empty afterwards.
   Built finish();

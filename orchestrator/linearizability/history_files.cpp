@@ -6,11 +6,12 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 #include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include "orchestrator/linearizability/formats/foreign.h"
 
 namespace linearizability {
 namespace {
@@ -21,22 +22,33 @@ using squall::Result;
 
 constexpr const char* kOfEtcdClient = "operations.json";
 
-Result<HistoryFile> read_file(const fs::path& path) {
-  const auto unreadable = [&](const char* why) {
-    return Error{fmt::format("{}: {}", path.string(), why)};
-  };
+// `left` is what remains of the limit `most`.
+Result<HistoryFile> read_stream(std::istream& in, HistoryFile file, std::uint64_t left,
+                                std::uint64_t most) {
+  std::string block(std::size_t{1} << 16, '\0');
+  while (in) {
+    in.read(block.data(), static_cast<std::streamsize>(block.size()));
+    const std::string_view bytes(block.data(), static_cast<std::size_t>(in.gcount()));
+    if (file.text.size() + bytes.size() > left) return too_large(file.name, most);
+    const bool is_first = file.text.empty();
+    file.text += bytes;
+    if (const std::string reason = is_first ? foreign_file(bytes) : ""; !reason.empty())
+      return Error{fmt::format("{}: {}", file.name, reason)};
+  }
+  if (in.bad()) return Error{file.name + ": cannot read the whole file"};
+  return file;
+}
+
+Result<HistoryFile> read_file(const fs::path& path, std::uint64_t left, std::uint64_t most) {
   std::ifstream in(path, std::ios::binary);
-  if (!in) return unreadable(std::strerror(errno));
+  if (!in) return Error{fmt::format("{}: {}", path.string(), std::strerror(errno))};
   HistoryFile file{path.string(), {}};
   std::error_code none;
-  if (fs::is_regular_file(path, none)) {
-    file.text.resize(fs::file_size(path, none));
-    in.read(file.text.data(), static_cast<std::streamsize>(file.text.size()));
-    if (!in) return unreadable("cannot read the whole file");
-  } else {  // a pipe
-    file.text.assign(std::istreambuf_iterator<char>(in), {});
+  if (const std::uintmax_t size = fs::file_size(path, none); !none) {
+    if (size > left) return too_large(file.name, most);
+    file.text.reserve(size);
   }
-  return file;
+  return read_stream(in, std::move(file), left, most);
 }
 
 // The files client-N/operations.json in the folder of a robustness test of etcd.
@@ -63,9 +75,20 @@ std::vector<fs::path> histories_in(const fs::path& folder) {
 
 }  // namespace
 
-Result<std::vector<HistoryFile>> open_history(const fs::path& path) {
+Error too_large(const std::string& name, std::uint64_t most) {
+  return Error{
+      fmt::format("{}: the history is larger than the limit of {} MiB; a --memory of "
+                  "twice its size raises the limit",
+                  name, most >> 20)};
+}
+
+Result<std::vector<HistoryFile>> open_history(const fs::path& path, std::uint64_t most) {
+  std::vector<HistoryFile> files;
   if (path == "-") {
-    return std::vector{HistoryFile{"stdin", {std::istreambuf_iterator<char>(std::cin), {}}}};
+    Result<HistoryFile> read = read_stream(std::cin, {"stdin", {}}, most, most);
+    if (!read) return Error{read.error()};
+    files.push_back(std::move(*read));
+    return files;
   }
   std::vector<fs::path> paths = {path};
   if (std::error_code none; fs::is_directory(path, none)) paths = histories_in(path);
@@ -84,10 +107,11 @@ Result<std::vector<HistoryFile>> open_history(const fs::path& path) {
                       path.string(), clients, test.string())};
     }
   }
-  std::vector<HistoryFile> files;
+  std::uint64_t left = most;
   for (const fs::path& file : paths) {
-    Result<HistoryFile> read = read_file(file);
+    Result<HistoryFile> read = read_file(file, left, most);
     if (!read) return Error{read.error()};
+    left -= read->text.size();
     files.push_back(std::move(*read));
   }
   return files;

@@ -11,9 +11,12 @@
 #include "orchestrator/linearizability/formats/etcd.h"
 #include "orchestrator/linearizability/formats/event_order.h"
 #include "orchestrator/linearizability/formats/foreign.h"
+#include "orchestrator/linearizability/formats/prefixes.h"
 #include "orchestrator/linearizability/formats/survey.h"
+#include "orchestrator/linearizability/models/etcd_replay.h"
 #include "orchestrator/linearizability/models/set.h"
 #include "orchestrator/linearizability/models/unique_ids.h"
+#include "orchestrator/text/printable.h"
 
 namespace linearizability {
 namespace {
@@ -44,21 +47,31 @@ Value value_from(const std::string& argument, History& history) {
   return history.values.intern(history.verbatim ? literal_of(scalar, scratch) : scalar.text);
 }
 
-Result<ReadHistory> read_etcd(std::span<const HistoryFile> files) {
-  EtcdHistory history;
+Result<ReadHistory> read_etcd(std::span<const HistoryFile> files, const ReadOptions& options) {
+  etcd::Report requests;
   for (const HistoryFile& file : files) {
     const std::string folder = std::filesystem::path(file.name).parent_path().filename().string();
     const Result<void> added =
-        history.add(without_mark(file.text), folder.empty() ? "client" : folder);
+        requests.add(without_mark(file.text), folder.empty() ? "client" : folder);
     if (!added) return Error{fmt::format("{}:{}", file.name, added.error())};
   }
   ReadHistory read;
   read.model = Model::cas_register;
-  read.left_out = history.left_out();
-  read.history = history.finish();
+  etcd::KeyHistory by_key = etcd::history_by_key(requests);
+  read.left_out = by_key.left_out;
+  read.history = std::move(by_key.history);
   read.notes.emplace_back(
-      "of etcd's requests, gets, puts, deletions and transactions are judged, "
-      "and each key on its own");
+      "etcd's requests are judged key by key, and then all together in the order of their "
+      "revisions; watches are not read");
+  if (options.initial.value_or("nil") != "nil") {
+    read.doubts.emplace_back(
+        "with --initial the first revisions are not known, so only the values of single keys are "
+        "judged");
+    return read;
+  }
+  etcd::ReplayResult replayed = etcd::replay(requests, options.replay_budget);
+  read.anomaly = std::move(replayed.anomaly);
+  if (!replayed.doubt.empty()) read.doubts.push_back(std::move(replayed.doubt));
   return read;
 }
 
@@ -98,6 +111,16 @@ Result<void> read_register(std::string_view text, const ReadOptions& options, Re
   HistoryBuilder::Built built = builder->finish();
   read.history = std::move(built.history);
   read.left_out = built.left_out;
+  read.anomaly = std::move(built.stale_version);
+  if (!built.unordered_keys.empty()) {
+    read.doubts.push_back(fmt::format(
+        "the versions of key {}{} are not judged, only the values: squall cannot tell which "
+        "operations made them",
+        report::brief(read.history.keys[built.unordered_keys.front()]),
+        built.unordered_keys.size() == 1
+            ? ""
+            : fmt::format(" and {} more", built.unordered_keys.size() - 1)));
+  }
   if (built.found_another == 0) return {};
   read.notes.push_back(fmt::format(
       "{} failed cas read as: the register held another value than expected{}", built.found_another,
@@ -121,6 +144,12 @@ Result<void> read_model(std::string_view text, const ReadOptions& options, ReadH
 
 Result<ReadHistory> read_events(std::string_view text, const ReadOptions& options) {
   ReadHistory read;
+  const std::optional<Unprefixed> plain = without_prefixes(text);
+  if (plain) {
+    text = plain->text;
+    read.notes.push_back(fmt::format("the events follow a logger's prefix; other lines skipped: {}",
+                                     plain->skipped));
+  }
   if (options.model) {
     read.model = *options.model;
   } else {
@@ -141,13 +170,19 @@ Result<ReadHistory> read_history(std::span<const HistoryFile> files, const ReadO
   if (const std::string reason = foreign_file(text); !reason.empty()) {
     return Error{fmt::format("{}: {}", first.name, reason)};
   }
-  const bool etcd = is_etcd(text);
-  Result<ReadHistory> read = etcd ? read_etcd(files) : read_events(text, options);
-  if (!read && !etcd) return Error{fmt::format("{}:{}", first.name, read.error())};
+  const bool of_etcd = files.size() > 1 || etcd::is_report(text);
+  Result<ReadHistory> read = of_etcd ? read_etcd(files, options) : read_events(text, options);
+  if (!read && !of_etcd) return Error{fmt::format("{}:{}", first.name, read.error())};
   if (!read) return read;
   if (options.initial) {
     History& history = read->history;
     history.initial = value_from(*options.initial, history);
+    const std::string_view initial = history.values.at(history.initial);
+    const bool is_number = std::to_string(static_cast<std::int64_t>(number_in(initial))) == initial;
+    if (!initial.empty() && (read->judgement || (history.counts && !is_number))) {
+      return Error{fmt::format("{}: the model {} cannot begin with --initial {}", first.name,
+                               name_of(read->model), report::brief(*options.initial))};
+    }
   }
   return read;
 }

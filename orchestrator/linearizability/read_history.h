@@ -26,6 +26,7 @@ struct ReadOptions {
       initial{};  // the value of every key before its first write: 0, "a", nil
   std::optional<FailedCas> failed_cas{};  // by default the format of the history decides
   Consistency consistency = Consistency::strict_serializable;  // of the model list-append
+  std::uint64_t replay_budget = 20'000'000;  // of an etcd report, see etcd_replay.h
 };
 
 struct ReadHistory {
@@ -37,6 +38,9 @@ struct ReadHistory {
   // effect, and reads without a result.
   std::uint64_t left_out = 0;
   std::vector<std::string> notes;  // how squall read the file, where another reading is possible
+  // A violation that the history of no single key needs to show.
+  std::optional<Anomaly> anomaly{};
+  std::vector<std::string> doubts;  // parts that are not judged and could hide a violation
 };
 
 // Reads one history. Only a test of etcd has several files. An error begins with the name of its

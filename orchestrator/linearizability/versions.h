@@ -5,9 +5,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "orchestrator/linearizability/history.h"
+#include "orchestrator/linearizability/models/model_result.h"
 
 namespace linearizability {
 
@@ -19,8 +21,13 @@ struct Sighting {
 };
 
 // The log indexes of the operations are versions. Gives each mutation of unknown outcome the
-// version at which clients saw its value. Where several mutations may have produced a version, and
-// the choice matters, the key loses all its log indexes, so that only its values are judged.
-void attribute_versions(History& history, std::vector<Sighting> sightings);
+// version at which clients saw its value. Where several mutations may have produced a version, it
+// guesses. If the guess is no linearization, or a completed mutation has no version, the key loses
+// all its log indexes, so that only its values are judged. Returns these keys.
+std::vector<std::uint32_t> attribute_versions(History& history, std::vector<Sighting> sightings);
+
+// Finds an operation with a lower version than one that had returned before its call. Skips keys
+// that are deleted, because their versions begin again.
+std::optional<Anomaly> falling_version(const History& history);
 
 }  // namespace linearizability

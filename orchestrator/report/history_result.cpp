@@ -26,6 +26,7 @@ using linearizability::Tier;
 using KeyVerdict = linearizability::Verdict;
 
 constexpr std::size_t kMaxDrawings = 3;
+constexpr std::size_t kMaxOperationsDrawn = 20;
 constexpr std::size_t kMaxKeysListed = 10;
 constexpr std::array kTiers = {Tier::witness, Tier::zones, Tier::search};
 constexpr std::array kVerdicts = {KeyVerdict::linearizable, KeyVerdict::not_linearizable,
@@ -90,7 +91,9 @@ linearizability::ModelResult size_of(const HistoryResult& result) {
           .clients = history.clients.size(),
           .keys = result.checked.keys.size(),
           .unknown_outcomes = unknown_outcomes(history),
-          .left_out = result.read.left_out};
+          .left_out = result.read.left_out,
+          .anomalies = result.read.anomaly ? std::vector{*result.read.anomaly}
+                                           : std::vector<linearizability::Anomaly>()};
 }
 
 std::string head(const HistoryResult& result) {
@@ -138,9 +141,15 @@ std::string tier_table(const HistoryResult& result) {
 std::string failure_text(const HistoryResult& result, const KeyResult& key, bool picture) {
   std::string text = fmt::format("\nkey {} is not linearizable\n", key_name(result, key));
   text += indented(key.rule, 2);
-  if (picture)
-    text += '\n' + linearizability::draw(result.read.history, key.counterexample, kPageWidth);
-  return text;
+  if (!picture) return text;
+  std::span<const linearizability::OpIndex> drawn = key.counterexample;
+  if (drawn.size() > kMaxOperationsDrawn) {
+    text += indented(fmt::format("the last {} of its {} operations; --json lists all",
+                                 kMaxOperationsDrawn, drawn.size()),
+                     2);
+    drawn = drawn.last(kMaxOperationsDrawn);
+  }
+  return text + '\n' + linearizability::draw(result.read.history, drawn, kPageWidth);
 }
 
 // The undecided keys, grouped by reason.
@@ -189,11 +198,12 @@ void add_key(proxy::JsonLine& line, const HistoryResult& result, const KeyResult
 
 Verdict verdict_of(const HistoryResult& result) {
   if (result.read.judgement && !result.read.judgement->anomalies.empty()) return Verdict::fail;
+  if (result.read.anomaly) return Verdict::fail;
   if (no_known_outcome(result)) return Verdict::unknown;
   if (result.read.judgement) return Verdict::pass;
   switch (result.checked.verdict) {
     case KeyVerdict::linearizable:
-      return Verdict::pass;
+      return result.read.doubts.empty() ? Verdict::pass : Verdict::unknown;
     case KeyVerdict::not_linearizable:
       return Verdict::fail;
     case KeyVerdict::unknown:
@@ -218,7 +228,9 @@ std::string history_text(const HistoryResult& result, bool colour) {
                         0);
   }
   text += unknown_text(result);
-  if (result.read.judgement) text += anomalies_text(*result.read.judgement);
+  text += anomalies_text(size_of(result));
+  for (const std::string& doubt : result.read.doubts)
+    text += '\n' + indented(doubt, 0);
   if (!result.hint.empty()) text += '\n' + indented(result.hint, 0);
   if (size_of(result).operations == 0) {
     text += "\nthe history has no operations\n";
@@ -248,6 +260,9 @@ std::string history_json(const HistoryResult& result) {
       .begin_array("notes");
   for (const std::string& note : result.read.notes)
     line.element(note);
+  line.end_array().begin_array("doubts");
+  for (const std::string& doubt : result.read.doubts)
+    line.element(doubt);
   line.end_array().begin_array("tiers");
   for (const Share& share : shares(result.checked)) {
     line.begin_object()

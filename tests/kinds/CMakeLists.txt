@@ -18,6 +18,7 @@ endfunction()
 
 kinds_test(files_test quick)
 kinds_test(traces_test quick)
+kinds_test(histories_test quick)
 kinds_test(libraries_test.WrongServers quick)
 if(NOT SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
   kinds_test(libraries_test.Simulated quick)

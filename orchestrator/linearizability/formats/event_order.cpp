@@ -57,12 +57,13 @@ Result<bool> read_in_order(std::string_view text, const EventSink& sink) {
     return Error{fmt::format("{}: {}", event.line, added.error())};
   };
   sink.clear();
+  Result<void> added_all;  // a rejection counts only if the later lines are in order, too
   while (in_order && reader.next(event)) {
     in_order = !event.index || !last || *event.index > *last;
     if (event.index) last = event.index;
-    if (!in_order) break;
-    if (const Result<void> added = add(); !added) return Error{added.error()};
+    if (in_order && added_all) added_all = add();
   }
+  if (in_order && !added_all) return Error{added_all.error()};
   if (!reader.error().empty()) return Error{reader.error()};
   if (in_order) return false;
 

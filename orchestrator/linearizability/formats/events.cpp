@@ -53,6 +53,7 @@ bool is_operation(std::string_view line) {
 
 // A log line begins with its level or its date.
 bool begins_log(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   const std::string_view word = first_word(text.substr(0, text.find('\n')));
   for (const std::string_view level : {"INFO", "WARN", "ERROR", "DEBUG", "TRACE", "FATAL"}) {
     if (word == level) return true;
@@ -89,6 +90,28 @@ std::optional<LogMessage> operation_in(std::string_view line) {
   return std::nullopt;
 }
 
+// The output of a test may have other lines before the log.
+bool is_log(std::string_view text) {
+  constexpr std::size_t kSearched = std::size_t{1} << 20;
+  if (begins_log(text)) return true;
+  for (text = text.substr(0, kSearched); !text.empty();) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::string_view bare =
+        line.substr(std::min(line.find_first_not_of(" \t[("), line.size()));
+    if (bare.starts_with('{') || bare.starts_with(';') || is_operation(bare)) return false;
+    if (operation_in(line)) return true;
+  }
+  return false;
+}
+
+// What follows the value of a successful operation can be an error, but no further value.
+bool begins_error(std::string_view text) {
+  return text.starts_with(':') || text.starts_with("[:") || text.starts_with('{');
+}
+
+constexpr const char* kTwoValues = "the operation has more values than its invocation";
+
 }  // namespace
 
 // The process, type, function and value of an operation, with a key before the value if there are
@@ -100,7 +123,7 @@ struct EventReader::Columns {
   bool invokes() const { return word(forms[1]) == "invoke"; }
 };
 
-EventReader::EventReader(std::string_view text) : reader_(text), log_(begins_log(text)) {}
+EventReader::EventReader(std::string_view text) : reader_(text), log_(is_log(text)) {}
 
 std::string EventReader::error() const {
   if (reader_.error().empty()) return {};
@@ -206,6 +229,8 @@ EventReader::Found EventReader::read_columns(Event& event) {
   if (in_error_ && columns.invokes()) {
     return fail("more columns than process, type, function, key and value");
   }
+  if (in_error_ && word(columns.forms[1]) == "ok" && !begins_error(reader_.rest_of_line()))
+    return fail(kTwoValues);
   event.error = in_error_;
   reader_.skip_line();
   return set_columns(event, columns);
@@ -219,7 +244,11 @@ EventReader::Found EventReader::set_columns(Event& event, Columns& columns) {
   event.function = word(columns.forms[2]);
   if (has_key_) event.key = columns.forms[3];
   event.value = columns.forms[has_key_ ? 4 : 3];
-  event.error = event.error || (!has_key_ && columns.count == 5);
+  if (has_key_ || columns.count < 5) return Found::event;
+  event.error = true;
+  const Form& last = columns.forms[4];
+  const Scalar cause = (last.is_list() ? last.first() : last).scalar();
+  if (event.type == "ok" && !last.is_map() && !cause.text.starts_with(':')) return fail(kTwoValues);
   return Found::event;
 }
 
@@ -234,6 +263,12 @@ EventReader::Found EventReader::read_map(Event& event) {
     const bool fine = event.of_squall ? set_own_field(event, word(name), value)
                                       : set_field(event, word(name), value);
     if (!fine) return Found::end;
+  }
+  // Elle knows a transaction by its value. A failed one may have none.
+  if (event.function.empty() && !event.of_squall &&
+      (bare_transactions_ || (event.value.is_list() && event.value.first().is_list()))) {
+    bare_transactions_ = true;
+    event.function = "txn";
   }
   if (event.type.empty() || event.function.empty()) return fail(foreign_record(map));
   return Found::event;
@@ -281,7 +316,7 @@ bool EventReader::set_own_field(Event& event, std::string_view name, const Form&
     return once(kExpected);
   }
   if (name == "swapped") {
-    event.swapped = value.scalar().text == "true";
+    if (word(value) == "true" || word(value) == "false") event.swapped = word(value) == "true";
     return once(kSwapped);
   }
   if (name == "request") {

@@ -70,11 +70,12 @@ class EventReader {
 
   FormReader reader_;
   FormReader::Place place_;
-  bool log_ = false;       // the file is a log, see read_log_line()
-  bool in_list_ = false;   // within a list of all operations
-  bool in_error_ = false;  // the last line ends with an error, which may have more lines
-  bool has_key_ = false;   // lines have a column for the key
-  unsigned seen_ = 0;      // bit set of the map's fields
+  bool log_ = false;                // the file is a log, see read_log_line()
+  bool in_list_ = false;            // within a list of all operations
+  bool in_error_ = false;           // the last line ends with an error, which may have more lines
+  bool has_key_ = false;            // lines have a column for the key
+  bool bare_transactions_ = false;  // an earlier transaction had no function
+  unsigned seen_ = 0;               // bit set of the map's fields
 };
 
 }  // namespace linearizability

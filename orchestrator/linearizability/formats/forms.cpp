@@ -187,7 +187,7 @@ char FormReader::peek() {
       ++at_;
     } else if (*at_ == ';') {
       skip_line();
-    } else if (*at_ == '#' && end_ - at_ > 1 && !is_delimiter(at_[1])) {
+    } else if (*at_ == '#' && end_ - at_ > 1 && !is_delimiter(at_[1]) && at_[1] != '#') {
       if (at_[1] == '_') {
         discard();
       } else {
@@ -241,7 +241,7 @@ bool FormReader::read(Form& form) {
   do {
     char c = peek();
     if (c == '\0') return fail("the file ends in the middle of an operation");
-    const bool set = c == '#';
+    const bool set = c == '#' && (end_ - at_ < 2 || at_[1] != '#');  // ##NaN is an atom
     if (set) {
       next();
       if (at_ == end_ || *at_ != '{') return fail("'#' without a tag or a set");

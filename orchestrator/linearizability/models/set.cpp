@@ -35,6 +35,9 @@ class SetChecker {
     std::stable_sort(reads_.begin(), reads_.end(), [](const auto* a, const auto* b) {
       return a->found.size() < b->found.size();
     });
+    for (const SetOperation* read : reads_) {
+      if (auto anomaly = duplicate_in(*read)) return anomaly;
+    }
     for (std::size_t i = 1; i < reads_.size(); ++i) {
       if (const auto lost = missing(*reads_[i - 1], *reads_[i])) {
         return incomparable(*reads_[i - 1], *reads_[i], *lost);
@@ -55,6 +58,23 @@ class SetChecker {
 
   std::string name(std::uint32_t element) const {
     return report::brief(history_.elements[element]);
+  }
+
+  // A store that keeps the set as a list may have a copy for each add.
+  std::optional<Anomaly> duplicate_in(const SetOperation& read) const {
+    for (auto copy = read.repeated.begin(); copy != read.repeated.end();) {
+      const auto end = std::upper_bound(copy, read.repeated.end(), *copy);
+      const auto copies = static_cast<std::size_t>(end - copy) + 1;
+      const auto adds = adds_.find(*copy);
+      if (adds != adds_.end() && copies > adds->second.size()) {
+        return Anomaly{"duplicate element",
+                       fmt::format("the read of line {} has {} more often than it was added",
+                                   read.line, name(*copy)),
+                       {read.line}};
+      }
+      copy = end;
+    }
+    return std::nullopt;
   }
 
   // An element of `smaller` that `larger` lacks.
@@ -236,18 +256,41 @@ Result<void> SetBuilder::complete(const Event& event) {
   if (event.type != "ok") return {};
   operation.completed = true;
   operation.ret = now_;
-  if (!operation.reads) return {};
-  const Form found = wrapped_.value_or(false) ? event.value.first().next() : event.value;
+  Form key = event.key;
+  Form value = event.value;
+  const bool has_value = !value.is_scalar() || !value.scalar().is_empty();
+  if (wrapped_.value_or(false) && (has_value || operation.reads)) {
+    if (!value.is_list() || value.size() != 2)
+      return Error{"the value must be [key value], as in earlier operations"};
+    key = value.first();
+    value = key.next();
+  }
+  const auto differs = [](const Names& names, std::uint32_t number, const Form& form) {
+    return !form.is_scalar() || (!form.scalar().is_empty() && !names.is(number, form.scalar()));
+  };
+  if (differs(keys_, operation.key, key) ||
+      (!operation.reads && differs(elements_, operation.element, value))) {
+    return Error{
+        fmt::format("the invocation in line {} has another key or element", operation.line)};
+  }
+  return operation.reads ? take_result(value, operation) : Result<void>();
+}
+
+Result<void> SetBuilder::take_result(const Form& found, SetOperation& read) {
+  if (found.is_absent()) return Error{"the completed read has no value"};
+  if (found.is_map()) return Error{"a read of a set returns a list, not a map"};
   if (found.is_scalar() && !found.scalar().is_empty()) {
     return Error{"a read of a set returns a list; for numbers use --model counter"};
   }
   for (Form item = found.first(); !item.is_absent(); item = item.next()) {
     if (item.scalar().kind == Scalar::Kind::absent) return Error{"the element must be a scalar"};
-    operation.found.push_back(elements_.number_of(item.scalar()));
+    read.found.push_back(elements_.number_of(item.scalar()));
   }
-  std::sort(operation.found.begin(), operation.found.end());
-  operation.found.erase(std::unique(operation.found.begin(), operation.found.end()),
-                        operation.found.end());
+  std::sort(read.found.begin(), read.found.end());
+  for (std::size_t i = 1; i < read.found.size(); ++i) {
+    if (read.found[i] == read.found[i - 1]) read.repeated.push_back(read.found[i]);
+  }
+  read.found.erase(std::unique(read.found.begin(), read.found.end()), read.found.end());
   return {};
 }
 

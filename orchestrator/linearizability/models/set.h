@@ -29,8 +29,9 @@ struct SetOperation {
   std::uint32_t line = 0;
   Timestamp call = 0;
   Timestamp ret = kNever;
-  std::uint32_t element = 0;           // of an add
-  std::vector<std::uint32_t> found{};  // of a read, sorted
+  std::uint32_t element = 0;              // of an add
+  std::vector<std::uint32_t> found{};     // of a read, sorted
+  std::vector<std::uint32_t> repeated{};  // of a read, sorted: each further copy of an element
 };
 
 struct SetHistory {
@@ -51,6 +52,7 @@ class SetBuilder {
  private:
   squall::Result<void> invoke(const Event& event);
   squall::Result<void> complete(const Event& event);
+  squall::Result<void> take_result(const Form& found, SetOperation& read);
 
   SetHistory history_;
   std::optional<bool> wrapped_;  // values are [key value], as for independent keys

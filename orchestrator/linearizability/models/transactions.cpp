@@ -25,6 +25,7 @@ Result<void> TransactionBuilder::add(const Event& event) {
 }
 
 Result<std::vector<Transaction::Step>> TransactionBuilder::steps_of(const Event& event) {
+  if (!event.value.is_list()) return Error{"the value of a transaction is a list of steps"};
   std::vector<Transaction::Step> steps;
   for (Form item = event.value.first(); !item.is_absent(); item = item.next()) {
     const Form key = item.first().next();
@@ -44,8 +45,15 @@ Result<std::vector<Transaction::Step>> TransactionBuilder::steps_of(const Event&
     step.key = keys_.number_of(key.scalar());
     if (step.appends) step.element = elements_.number_of(value.scalar());
     step.answered = !step.appends && event.type == "ok";
-    for (Form element = value.first(); !element.is_absent(); element = element.next())
+    if (!item.is_list() || !value.next().is_absent() || (step.answered && value.is_absent()))
+      return Error{"a step has three items: its function, its key and its value"};
+    if (step.answered && !value.is_list() && value.scalar().kind != Scalar::Kind::nil)
+      return Error{
+          "a read returns a list or nil; squall has no model for registers in transactions"};
+    for (Form element = value.first(); !element.is_absent(); element = element.next()) {
+      if (!element.is_scalar()) return Error{"the elements of a list must be scalars"};
       step.list.push_back(elements_.number_of(element.scalar()));
+    }
     steps.push_back(std::move(step));
   }
   return steps;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 squall_test_objects(random_histories OPTIMIZED LIBRARIES linearizability
-  SOURCES brute_force.cpp fuzz.cpp histories.cpp random_history.cpp reading.cpp)
+  SOURCES brute_force.cpp fuzz.cpp histories.cpp random_etcd_report.cpp random_history.cpp
+    reading.cpp)
 file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
 list(FILTER sources EXCLUDE REGEX "/long_fuzz_test\\.cpp$")
 squall_test(unit_linearizability LABEL quick

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""squall check-history judges all of another tool's file, or says what it does not judge."""
+import json
+import resource
+import subprocess
+
+from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE, Case
+
+
+def put(key, value, revision, conditions=(), failed=False, **answer):
+    step = {"Type": "put-operation", "Put": {"Key": key, "Value": {"Value": value, "Hash": 0}}}
+    return ({"Type": "txn", "Txn": {"Conditions": list(conditions), "OperationsOnSuccess": [step]}},
+            {"Txn": {"Failure": failed, "Results": [] if failed else [{}]}, "Revision": revision,
+             **answer})
+
+
+def get(start, found, revision, **options):
+    items = [{"Key": key, "Value": value, "ModRevision": at} for key, value, at in found]
+    return ({"Type": "range", "Range": {"Start": start, **options}},
+            {"Range": {"KVs": items, "Count": len(items)}, "Revision": revision})
+
+
+def compact(revision, error=""):
+    return {"Type": "compact", "Compact": {"Revision": revision}}, {"ClientError": error}
+
+
+ONE = {"Value": "1", "Hash": 0}
+
+
+class Etcd(Case):
+    def judge(self, exit_code, *requests, says=""):
+        lines = [json.dumps({"Input": asked, "Call": 10 * i, "Output": got, "Return": 10 * i + 5})
+                 for i, (asked, got) in enumerate([put("a", "1", 2), *requests])]
+        self.squall(exit_code, "check-history", self.write("h", "\n".join(lines)), says=says)
+
+    def test_a_hash_of_zero_is_no_value(self):
+        self.judge(PASS, get("a", [("a", ONE, 2)], 2))
+        self.judge(FAIL, get("a", [("a", {"Value": "never", "Hash": 0}, 2)], 2), says="never")
+
+    def test_a_long_value_equals_its_hash(self):
+        long = put("a", "x" * 20, 3)
+        self.judge(PASS, long, get("a", [("a", {"Hash": 1525680021}, 3)], 3))
+        self.judge(FAIL, long, get("a", [("a", {"Hash": 1}, 3)], 3))
+
+    def test_a_list_of_keys_has_no_values(self):
+        self.judge(PASS, get("a", [("a", {}, 2)], 2, End="b", KeysOnly=True))
+        self.judge(FAIL, get("a", [("a", {}, 2), ("aa", {}, 2)], 2, End="b", KeysOnly=True))
+
+    def test_many_lists_of_many_keys_show_a_lost_key(self):
+        puts = [put(f"k{i}", "1", 3 + i) for i in range(60)]
+        self.judge(FAIL, *puts, *[get("k0", [], 62, End="k1")] * 60, says="key k0 as absent")
+
+    def test_a_refusal_needs_a_false_comparison(self):
+        def refused(expected):
+            return put("a", "2", 2, [{"Key": "a", "ExpectedRevision": expected}], failed=True)
+        self.judge(PASS, refused(1))
+        self.judge(FAIL, refused(2), says="line 2 was refused, although its comparisons held")
+
+    def test_each_revision_is_made_once(self):
+        self.judge(FAIL, put("b", "1", 2), says="stale revision")
+        self.judge(FAIL, put("b", "1", 10 ** 18), says="unexplained revision")
+        self.judge(PASS, put("c", "1", 0, Error="timeout"), put("b", "1", 4))
+        self.judge(FAIL, put("c", "1", 0, Persisted=True, PersistedRevision=3), get("c", [], 3))
+
+    def test_compactions_are_judged(self):
+        later = put("b", "1", 3)
+        old = get("a", [("a", ONE, 2)], 3, Revision=2)
+        self.judge(PASS, later, compact(2), old, compact(2, "compacted"), compact(4, "future"))
+        self.judge(FAIL, later, compact(3), old, says="compacted revision")
+        for wrong in compact(2, "compacted"), compact(2, "future"), compact(3):
+            self.judge(FAIL, wrong)
+
+    def test_what_is_not_judged_is_named(self):
+        self.judge(USAGE, get("a", [], 2, CountOnly=True), says="h:2: .* field CountOnly")
+        self.judge(USAGE, get("a", [], "soon"), says="Revision is not a whole number")
+        self.judge(UNKNOWN, get("b", [], 0), says="line 2 has no Revision")
+
+
+class Events(Case):
+    def judge(self, exit_code, text, *options, says=""):
+        return self.squall(exit_code, "check-history", self.write("h", text), *options, says=says)
+
+    def test_no_value_is_cut(self):
+        for asked, got in [("read [0 nil]", "read [0 nil 7 9]"), ("read nil", "read nil 7"),
+                           ("write [0 1]", "write 2"), ("write [nil 1]", "write [x 1]"),
+                           ("read [0 nil]", "read [0 nil ##NaN]"), ("txn nil", "txn nil"),
+                           ("txn [[:r 1 nil]]", "txn [[:r 1 5]]"),
+                           ("txn [[:r 1 nil]]", "txn [[:r 1 [] [5]]]")]:
+            self.judge(USAGE, f"[0 :invoke :{asked}]\n[0 :ok :{got}]\n", says="h:[12]: ")
+            self.judge(USAGE, f"0 :invoke :{asked}\n0 :ok :{got}\n", says="h:[12]: ")
+
+    def test_all_of_a_set_is_judged(self):
+        start = "[0 :invoke :add [7 1]] [0 :ok :add [7 1]] [0 :invoke :read [7 nil]] [0 :ok :read "
+        for exit_code, value in [(PASS, "[7 [1]]"), (FAIL, "[7 [1 1]]"), (USAGE, "[7 [1] [2]]"),
+                                 (USAGE, "[8 [1]]"), (USAGE, "[7 {1 1}]")]:
+            self.judge(exit_code, f"{start}{value}]", "--model", "set")
+        self.judge(USAGE, start + "[7 [1]]]", "--initial", "2", says="cannot begin with")
+
+    def test_versions_are_judged_or_named(self):
+        def history(*versions):
+            return "[0 :invoke :write [nil 3]] [0 :ok :write [%s 3]]\n" % versions[0] + "".join(
+                f"[0 :invoke :read [nil nil]] [0 :ok :read [{n} 3]]\n" for n in versions[1:])
+        self.judge(PASS, history(1, 1, 1))
+        self.judge(FAIL, history(1, 2, 1), says="line 3 received version 1")
+        self.judge(UNKNOWN, history("nil", 1), says="versions of key register are not judged")
+
+    def test_a_transaction_needs_no_function(self):
+        steps = [("invoke", "[:append 1 5]"), ("ok", "[:append 1 5]"), ("invoke", "[:r 1 nil]")]
+        for exit_code, found in (PASS, "5"), (FAIL, "5 5"):
+            self.judge(exit_code, "".join(f"{{:process 0 :type :{kind} :value [{step}]}}\n"
+                                          for kind, step in steps + [("ok", f"[:r 1 [{found}]]")]))
+
+    def test_a_completion_may_stand_before_its_invocation(self):
+        self.judge(PASS, "{:index 1 :process 0 :type :ok :f :write :value 1}\n"
+                         "{:index 0 :process 0 :type :invoke :f :write :value 1}\n")
+
+    def test_a_wrong_counter_fits_a_screen(self):
+        adds = "[0 :invoke :add 1] [0 :ok :add 1]\n" * 20000
+        reads = "".join(f"[1 :invoke :read nil] [1 :ok :read {n}]\n" for n in (20001, 20000))
+        for tail, says in [("[1 :invoke :read nil] [1 :ok :read 19999]", "counter was 20000"),
+                           ("[0 :invoke :add 1]\n" + reads, "up to that of line 20003")]:
+            self.assertLess(len(self.judge(FAIL, adds + tail, says=says)), 1200)
+
+    def test_a_huge_history_is_refused_at_once(self):
+        with open(self.folder / "huge", "wb") as file:
+            file.truncate(2 ** 30 + 1)
+        self.squall(USAGE, "check-history", "huge", says="limit of 1024 MiB")
+        self.squall(USAGE, "check-history", "/dev/zero", says="binary data")
+
+    def test_a_lack_of_memory_is_named(self):
+        def within_limit(*arguments):
+            return subprocess.run(
+                [SQUALL, *arguments], cwd=self.folder, text=True, capture_output=True,
+                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (2 ** 29, 2 ** 29)))
+        if within_limit("--help").returncode != 0:
+            self.skipTest("a sanitizer needs more address space")
+        with open(self.folder / "large", "wb") as file:
+            file.truncate(2 ** 30)
+        done = within_limit("check-history", "large")
+        self.assertEqual(done.returncode, USAGE)
+        self.assertIn("do not fit into the memory", done.stderr)
