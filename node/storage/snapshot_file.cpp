@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::string_view kSnapshotFileName = "snapshot";
 constexpr std::string_view kSnapshotMagic = "squallsn";
-constexpr std::uint32_t kSnapshotVersion = 2;
 
 }  // namespace
 
@@ -25,7 +24,7 @@ void write_snapshot(Directory& directory, const Owner& owner, const raft::Snapsh
   body += configuration;
   body += *snapshot.data;
   std::string header(kSnapshotMagic);
-  append_u32(header, kSnapshotVersion);
+  append_u32(header, kFileVersion);
   append_u32(header, proxy::crc32c(body));
 
   if (directory.exists(kNewSnapshotFileName)) directory.remove(kNewSnapshotFileName);
@@ -42,22 +41,25 @@ std::optional<raft::Snapshot> read_snapshot(Directory& directory, const Owner& o
   const auto file = directory.open(kSnapshotFileName);
   const std::string bytes = file->read_all();
   ByteReader in(bytes);
-  if (in.bytes(kSnapshotMagic.size()) != kSnapshotMagic || in.u32() != kSnapshotVersion) {
-    throw CorruptLog(file->name(), 0, "it has no snapshot header");
-  }
+  const std::uint32_t version = in.bytes(kSnapshotMagic.size()) == kSnapshotMagic ? in.u32() : 0;
+  if (version == 0) throw CorruptLog(file->name(), 0, "it has no snapshot header");
+  if (version > kFileVersion) throw NewerVersion(file->name(), version);
   const std::uint32_t checksum = in.u32();
   if (!in.ok() ||
       checksum != proxy::crc32c(std::string_view(bytes).substr(bytes.size() - in.remaining()))) {
     throw CorruptLog(file->name(), 0, "its checksum does not match");
   }
-  const Owner found{{in.u64()}, in.u64()};
-  if (in.ok() && found != owner) throw ForeignState(file->name(), found);
+  if (version != kOwnerlessVersion) {
+    const Owner found{{in.u64()}, in.u64()};
+    if (in.ok() && found != owner) throw ForeignState(file->name(), found);
+  }
+  const std::size_t content = bytes.size() - in.remaining();
   raft::Snapshot snapshot;
   snapshot.index = raft::Index{in.u64()};
   snapshot.term = raft::Term{in.u64()};
   const auto configuration = raft::decode_configuration(in.bytes(in.u32()));
   if (!in.ok() || !configuration) {
-    throw CorruptLog(file->name(), 32, "its configuration is invalid");
+    throw CorruptLog(file->name(), content, "its configuration is invalid");
   }
   snapshot.configuration = *configuration;
   snapshot.data = std::make_shared<const std::string>(in.bytes(in.remaining()));

@@ -15,6 +15,8 @@
 //       48    4 length    of the configuration in bytes
 //       52      configuration  as raft::encode() writes it
 //               state          of the application, up to the end of the file
+//
+// Version 1 has no owner: `index` follows the checksum.
 #pragma once
 
 #include <optional>
@@ -32,8 +34,8 @@ inline constexpr std::string_view kNewSnapshotFileName = "snapshot.new";
 // Returns once the snapshot is durable and has replaced the previous one. Throws DiskError.
 void write_snapshot(Directory& directory, const Owner& owner, const raft::Snapshot& snapshot);
 
-// Nothing if the folder has no snapshot. Throws DiskError, CorruptLog if the file is invalid, or
-// ForeignState if it has another owner.
+// Nothing if the folder has no snapshot. Throws DiskError, CorruptLog if the file is invalid,
+// NewerVersion, or ForeignState if it has another owner.
 std::optional<raft::Snapshot> read_snapshot(Directory& directory, const Owner& owner);
 
 }  // namespace node

@@ -21,7 +21,6 @@ namespace {
 constexpr std::string_view kFileName = "wal";
 constexpr std::string_view kNewFileName = "wal.new";
 constexpr std::string_view kMagic = "squallwl";
-constexpr std::uint32_t kVersion = 2;
 constexpr std::size_t kFileHeader = 32;
 constexpr std::size_t kRecordHeader = 24;
 constexpr std::size_t kAlignment = 8;
@@ -41,12 +40,19 @@ std::uint64_t round_up(std::uint64_t value, std::uint64_t step) {
 
 std::string file_header(const Owner& owner) {
   std::string header(kMagic);
-  append_u32(header, kVersion);
+  append_u32(header, kFileVersion);
   std::string rest;
   append_u64(rest, owner.node.value);
   append_u64(rest, owner.cluster);
   append_u32(header, proxy::crc32c(rest, proxy::crc32c(header)));
   return header + rest;
+}
+
+std::string ownerless_header() {
+  std::string header(kMagic);
+  append_u32(header, kOwnerlessVersion);
+  append_u32(header, proxy::crc32c(header));
+  return header;
 }
 
 void append_body(std::string& out, const raft::Write& write) {
@@ -187,24 +193,28 @@ std::optional<std::uint64_t> find_later_record(std::string_view file, std::uint6
   return std::nullopt;
 }
 
-// Returns false if a crash cut short the creation of the file. Throws CorruptLog if the file is not
-// a log of this version, and ForeignState if it has another owner.
-bool has_header(const std::string& name, std::string_view file, const Owner& owner) {
-  const std::string expected = file_header(owner);
+// Whether `found` is `header` with some bytes unwritten, followed by zeros.
+bool is_cut_short(std::string_view found, std::string_view header) {
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    if (found[i] != '\0' && (i >= header.size() || found[i] != header[i])) return false;
+  }
+  return true;
+}
+
+// Returns 0 if a crash cut short the creation of the file. Throws CorruptLog if the file is not a
+// log, NewerVersion, and ForeignState if it has another owner.
+std::size_t header_size(const std::string& name, std::string_view file, const Owner& owner) {
   const std::string_view found = file.substr(0, kFileHeader);
-  if (found == expected) return true;
-  bool cut_short = true;
-  for (std::size_t i = 0; i < found.size(); ++i)
-    cut_short = cut_short && (found[i] == expected[i] || found[i] == '\0');
-  if (cut_short) return false;
+  for (const std::string& header : {file_header(owner), ownerless_header()}) {
+    if (found.starts_with(header)) return header.size();
+    if (is_cut_short(found, header)) return 0;
+  }
   ByteReader in(found);
   if (in.bytes(kMagic.size()) != kMagic) {
     throw CorruptLog(name, 0, "it has no write-ahead log header");
   }
   const std::uint32_t version = in.u32();
-  if (version != kVersion) {
-    throw CorruptLog(name, 0, fmt::format("its format has version {}, not {}", version, kVersion));
-  }
+  if (version > kFileVersion) throw NewerVersion(name, version);
   in.u32();  // the checksum
   const Owner other{{in.u64()}, in.u64()};
   if (found == file_header(other)) throw ForeignState(name, other);
@@ -226,8 +236,8 @@ Recovered recover_log(Directory& directory, const Owner& owner) {
   if (!directory.exists(kFileName)) return recovered;
   const auto opened = directory.open(kFileName);
   const std::string file = opened->read_all();
-  if (has_header(opened->name(), file, owner)) {
-    recovered.wal_bytes = kFileHeader;
+  recovered.wal_bytes = header_size(opened->name(), file, owner);
+  if (recovered.wal_bytes > 0) {
     while (const auto record = record_at(file, recovered.wal_bytes)) {
       const auto replayed = replay(record->body, recovered.restored);
       if (!replayed) throw CorruptLog(opened->name(), recovered.wal_bytes, replayed.error());

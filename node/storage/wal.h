@@ -13,6 +13,9 @@
 //       24    8 cluster
 //       32      records, each at a multiple of 8, then zeros to the end of the file
 //
+// In version 1 the records begin at offset 16: there is no owner, and the checksum covers the 12
+// bytes before it. A node appends to such a file as it is, until it rewrites the file.
+//
 // A record takes effect completely or not at all. So term and vote change together, and one step of
 // Raft is one atomic step on disk:
 //
@@ -66,6 +69,7 @@
 
 #include "node/storage/file.h"
 #include "node/storage/owner.h"
+#include "node/storage/versions.h"
 #include "raft/raft.h"
 
 namespace node {
@@ -88,8 +92,8 @@ struct Recovered {
   std::uint64_t records = 0;     // number of valid records
 };
 
-// Reads log and snapshot without changing them. Throws DiskError, CorruptLog, or ForeignState if
-// they have another owner.
+// Reads log and snapshot without changing them. Throws DiskError, CorruptLog, NewerVersion, or
+// ForeignState if they have another owner.
 Recovered recover(Directory& directory, const Owner& owner = {});
 
 class Wal {

@@ -20,6 +20,8 @@ void read(std::string_view bytes) {
   } catch (const node::CorruptLog&) {
     fuzz::must_allocate_little(meter, bytes.size());
     return;
+  } catch (const node::NewerVersion&) {
+    return;
   } catch (const node::ForeignState&) {
     return;
   }

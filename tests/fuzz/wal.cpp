@@ -86,6 +86,8 @@ bool recover(node::Directory& directory, std::string_view file, node::Recovered&
   } catch (const node::CorruptLog&) {
     fuzz::must_allocate_little(meter, file.size());
     return false;
+  } catch (const node::NewerVersion&) {
+    return false;
   } catch (const node::ForeignState&) {
     return false;
   }

@@ -6,8 +6,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "node/encoding/little_endian.h"
 #include "node/storage/memory_file.h"
 #include "node/storage/posix_file.h"
+#include "proxy/wire/crc32c.h"
 #include "tests/unit/node/temporary_folder.h"
 #include "tests/unit/node/wal_writes.h"
 
@@ -211,6 +213,8 @@ TEST(Wal, a_flipped_bit_is_a_torn_write_in_the_last_record_and_corruption_before
     } catch (const CorruptLog& error) {
       ASSERT_LT(record, random.writes().size()) << bit;
       ASSERT_EQ(error.offset(), record == 0 ? 0 : ends[record - 1]) << bit;
+    } catch (const NewerVersion&) {
+      ASSERT_THAT(bit / 8, testing::AllOf(testing::Ge(8u), testing::Lt(12u)));
     }
   }
 }
@@ -281,15 +285,50 @@ TEST(Wal, ignores_a_record_copied_to_another_offset) {
   EXPECT_GT(recovered.torn_bytes, 0u);
 }
 
-TEST(Wal, refuses_another_format_version) {
+TEST(Wal, refuses_a_newer_version_with_both_numbers) {
   MemoryDirectory disk;
-  replace_bytes(disk, std::string("squallwl\1\0\0\0", 12) + "\x89\xd8\x80\x7d");
+  replace_bytes(disk, std::string("squallwl\3\0\0\0", 12) + "another header");
   try {
     recover(disk);
     FAIL();
-  } catch (const CorruptLog& error) {
-    EXPECT_STREQ(error.what(), "wal is corrupt at byte 0: its format has version 1, not 2");
+  } catch (const NewerVersion& error) {
+    EXPECT_THAT(error.what(),
+                testing::StartsWith("wal has version 3, but this squall reads versions up to 2"));
   }
+}
+
+std::string header_of_version_1() {
+  std::string header("squallwl\1\0\0\0", 12);
+  append_u32(header, proxy::crc32c(header));
+  return header;
+}
+
+TEST(Wal, continues_a_log_of_version_1_and_names_its_owner_when_it_rewrites_it) {
+  const Owner owner{{3}, 9};
+  const RandomWrites random(12, 40, RandomWrites::Snapshots::some);
+  for (const bool rewrites : {false, true}) {
+    MemoryDirectory disk;
+    replace_bytes(disk, header_of_version_1());
+    for (std::size_t done = 0; done < random.writes().size(); ++done) {
+      const Recovered recovered = recover(disk, owner);
+      ASSERT_EQ(text_of(recovered.restored), random.state_after(done));
+      Wal wal(disk, recovered, rewrites ? 0 : UINT64_MAX);
+      wal.append(random.writes()[done]);
+      wal.sync();
+    }
+    EXPECT_EQ(bytes_of(disk)[8], rewrites ? 2 : 1);
+  }
+}
+
+TEST(Wal, a_header_of_version_1_may_be_cut_short_but_not_changed) {
+  const std::string header = header_of_version_1();
+  MemoryDirectory disk;
+  for (std::size_t size = 0; size < header.size(); ++size) {
+    replace_bytes(disk, header.substr(0, size) + std::string(100, '\0'));
+    EXPECT_EQ(recover(disk).wal_bytes, 0u) << size;
+  }
+  replace_bytes(disk, header.substr(0, 12) + "else");
+  EXPECT_THROW(recover(disk), CorruptLog);
 }
 
 TEST(Wal, refuses_the_state_of_another_node_or_cluster) {
