@@ -75,6 +75,7 @@ class Investigation {
   }
 
   void run(scenario::Scenario scenario) {
+    seed_ = scenario.seed;
     console_.prose("\n");
     say(fmt::format("With other seeds the scenario of seed {} {}.", scenario.seed,
                     search::rate_text(measure(scenario))));
@@ -331,6 +332,7 @@ class Investigation {
     std::string json;
     proxy::JsonLine(json)
         .field("event", "confirmed")
+        .field("seed", seed_)
         .field("file", file.string())
         .field("confirmed", rate.failed)
         .field("runs", rate.runs)
@@ -352,6 +354,7 @@ class Investigation {
   StatusLines status_{options_.json};
   raft::Time deadline_{};
   std::uint64_t runs_ = 0;
+  std::uint64_t seed_ = 0;  // of the run that failed
 };
 
 }  // namespace

@@ -58,11 +58,12 @@ class Watcher final : public run::RunObserver {
 
   void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
                 raft::Time at) override {
-    console_.event(event, since_start, wall_offset, at);
+    console_.event(event, since_start, wall_offset, at, history_lines_);
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;
     if (progress_) show(event);
   }
+  void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_look_) return;
@@ -125,6 +126,7 @@ class Watcher final : public run::RunObserver {
   const run::ClusterView* view_ = nullptr;
   raft::Duration next_look_{};
   int unmet_line_ = 0;
+  std::uint64_t history_lines_ = 0;
   evidence::Observer* guest_;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> affordable_until_;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
@@ -138,7 +139,12 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   line.field("verdict", trial.verdict).field("check", trial.check).begin_array("signatures");
   for (const std::string& signature : trial.signatures)
     line.element(signature);
-  line.end_array().field("seconds", trial.seconds).field("folder", trial.folder).end_line();
+  line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
+  const auto verdict = checks::verdict_from(trial.verdict);
+  const int exit_code = verdict             ? exit_code_of(*verdict)
+                        : trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal)
+                                            : kHarnessError;
+  line.field("exit_code", exit_code).end_line();
   return text;
 }
 

@@ -106,6 +106,7 @@ search::Trial trial_of(const FinishedRun& run) {
   if (run.exit_code >= kSignalled || !run.error.empty()) {
     trial.verdict = run.error.empty() ? "interrupted" : "harness error";
     trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
+    trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));
     return trial;
   }
   trial.verdict = checks::name_of(run.result.verdict);

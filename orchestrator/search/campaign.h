@@ -26,6 +26,7 @@ struct Trial {
   double seconds = 0;  // by the run's clock
   Activity activity;
   std::vector<std::string> points;
+  std::uint64_t signal = 0;  // that interrupted it
 
   bool fails_with(const std::string& signature) const;
 };

@@ -13,7 +13,7 @@ template <class Io>
 void list_fields(Io& io, Trial& t) {
   io("verdict", t.verdict)("check", t.check)("reason", t.reason)("where", t.where);
   io("account", t.account)("folder", t.folder)("signatures", t.signatures)("nodes", t.nodes);
-  io("seconds", t.seconds)("activity", t.activity)("points", t.points);
+  io("seconds", t.seconds)("activity", t.activity)("points", t.points)("signal", t.signal);
 }
 
 template <class Io>
