@@ -20,6 +20,7 @@ struct Maker {
   std::unique_ptr<Check> (*make)() = nullptr;
   unsigned needs = 0;
   bool rests_on_absence = false;
+  std::optional<evidence::Fact> relies_on{};
 };
 
 class DoesNotApply final : public Check {
@@ -44,7 +45,7 @@ constexpr Maker kChecks[] = {
     {"no_stale_read", no_stale_read, offer::kStore},
     {"monotonic_sessions", monotonic_sessions, offer::kApplied},
     {"linearizable", linearizable, kAnyKind},
-    {"liveness", liveness, offer::kCauses, true},
+    {"liveness", liveness, offer::kCauses, true, evidence::Fact::end_of_slowness},
     {"convergence", convergence, offer::kStore, true},
     {"no_crash", no_crash, kAnyKind},
     {"within_limits", within_limits, offer::kCauses, true},
@@ -108,7 +109,8 @@ squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::strin
                          [&](const Maker& m) { return m.name == name && run.offers(m.needs); });
     const bool applies = maker != std::end(kChecks);
     checks.push_back({name, applies ? maker->make() : std::make_unique<DoesNotApply>(),
-                      applies && maker->rests_on_absence});
+                      applies && maker->rests_on_absence,
+                      applies ? maker->relies_on : std::nullopt});
     checks.back().check->attach(run);
   }
   return checks;
@@ -117,7 +119,7 @@ squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::strin
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run) {
   std::vector<NamedCheck> checks;
   for (const Maker& maker : kMandatory) {
-    checks.push_back({maker.name, maker.make(), maker.rests_on_absence});
+    checks.push_back({maker.name, maker.make(), maker.rests_on_absence, maker.relies_on});
     checks.back().check->attach(run);
   }
   return checks;

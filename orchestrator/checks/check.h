@@ -13,6 +13,7 @@
 
 #include "orchestrator/checks/verdict.h"
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/evidence/format.h"
 #include "orchestrator/replay/replay.h"
 #include "proxy/wire/result.h"
 
@@ -79,6 +80,8 @@ struct NamedCheck {
   // A violation may consist in the absence of lines: n1 led, and nothing disturbed it, but nothing
   // was committed. If evidence is missing, such a check can't fail.
   bool rests_on_absence = false;
+  // The check is not applicable to a run whose format does not record this.
+  std::optional<evidence::Fact> relies_on{};
 };
 // Fails if a name is not in scenario::check_names(). A check is not applicable unless `run` offers
 // the evidence that it needs.

@@ -80,6 +80,9 @@ class Judge::Impl final : public evidence::Observer {
     if (gap.empty() && contradiction.empty()) contradiction = first_of(of_harness_);
     const std::string unsound = gap.empty() ? contradiction : gap;
     const auto conclude = [&](const NamedCheck& c) {
+      if (c.relies_on && !reader_.records(*c.relies_on)) {
+        return CheckResult{c.name, Verdict::not_applicable, {}, {}, {}};
+      }
       return excuse_amnesia(
           c.check->finish(c.name, {unsound.empty(), c.rests_on_absence ? unsound : contradiction}));
     };
@@ -146,7 +149,7 @@ class Judge::Impl final : public evidence::Observer {
     if (!started || started->kind.empty()) return;
     of_harness_.push_back(compare_course());
     of_harness_.push_back(compare_processes());
-    of_harness_.push_back(compare_rules());
+    if (reader_.records(evidence::Fact::confirmed_faults)) of_harness_.push_back(compare_rules());
     of_nodes_.push_back(compare_receipts());
     if (!started->is_squall_node()) return;
     of_nodes_.push_back(compare_answers(replay_));

@@ -35,7 +35,8 @@ std::string field_around(const std::string& object, std::size_t at) {
 
 // Later incarnations may have other settings, if a step changes them.
 std::string contradiction_in_settings(const scenario::Scenario& scenario,
-                                      const std::filesystem::path& folder) {
+                                      const std::filesystem::path& folder,
+                                      evidence::Format format) {
   for (raft::NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
     evidence::EventReader<evidence::NodeEvent> log(folder, evidence::file_of(id));
     const evidence::NodeEvent* first = log.next();
@@ -43,7 +44,7 @@ std::string contradiction_in_settings(const scenario::Scenario& scenario,
     if (!started || first->incarnation != 1) continue;
     const node::ServerSettings settings = cluster::server_settings(scenario, id, 1);
     const std::string name = node::node_name(id);
-    if (started->cluster != settings.cluster)
+    if (format.records(evidence::Fact::cluster_number) && started->cluster != settings.cluster)
       return fmt::format("the log of {} belongs to another run", name);
     const std::string wanted = node::settings_text(settings);
     const std::string& logged = started->settings;
@@ -81,7 +82,8 @@ bool has_effect_of(const scenario::FaultStep& step, const evidence::FaultStarted
 // Each logged step is one of the scenario. If the run reached its finish, it took each outermost
 // step once, and each expectation among them has its outcome, and each fault its start.
 std::string contradiction_in_steps(const scenario::Scenario& scenario,
-                                   evidence::EventReader<evidence::FaultEvent>& faults) {
+                                   evidence::EventReader<evidence::FaultEvent>& faults,
+                                   evidence::Format format) {
   const std::vector<const scenario::Step*> steps = scenario::all_steps(scenario.steps);
   const auto step_of = [&](int number) {
     return number >= 1 && number <= std::ssize(steps) ? steps[static_cast<std::size_t>(number - 1)]
@@ -95,7 +97,8 @@ std::string contradiction_in_steps(const scenario::Scenario& scenario,
        event = faults.next()) {
     if (const auto* fired = std::get_if<evidence::StepFired>(&event->detail)) {
       const scenario::Step* step = step_of(fired->number);
-      if (!step || run::describe(*step) != fired->text) {
+      const bool same_words = format.records(evidence::Fact::step_words);
+      if (!step || (same_words && run::describe(*step) != fired->text)) {
         return fmt::format("faults.jsonl:{}: this is not step {} of scenario.yaml",
                            event->where.line, fired->number);
       }
@@ -141,9 +144,10 @@ std::string contradiction_in_scenario(const std::filesystem::path& folder) {
   if (const char* field = field_that_differs(scenario, started)) {
     return fmt::format("faults.jsonl:1 and scenario.yaml differ in their {}", field);
   }
+  const evidence::Format format = evidence::format_of(folder);
   const std::string settings =
-      started.is_squall_node() ? contradiction_in_settings(scenario, folder) : "";
-  return settings.empty() ? contradiction_in_steps(scenario, faults) : settings;
+      started.is_squall_node() ? contradiction_in_settings(scenario, folder, format) : "";
+  return settings.empty() ? contradiction_in_steps(scenario, faults, format) : settings;
 }
 
 }  // namespace commands

@@ -12,6 +12,7 @@
 #include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
@@ -70,6 +71,9 @@ std::optional<std::string> damage_in(std::string_view text) {
 squall::Result<ReadHistory> read(const std::filesystem::path& path,
                                  const CheckHistoryOptions& options) {
   const std::uint64_t most = std::max(linearizability::kMostHistoryBytes, options.check.bytes / 2);
+  if (const auto readable = evidence::format_of(path).readable(); !readable) {
+    return squall::Error{fmt::format("{}: {}", path.string(), readable.error())};
+  }
   std::error_code none;
   const auto log =
       std::filesystem::is_directory(path, none) ? evidence::RunFolder{path}.history_log() : path;

@@ -163,13 +163,17 @@ void write_export(report::Export& format, const report::LogRequest& request, rep
   page.print(out);
 }
 
+bool has_result(const evidence::RunFolder& run) {
+  std::error_code none;
+  return fs::exists(run.result(), none);
+}
+
 // Prints the events of a running cluster as they happen, and returns when the run has its result.
 void follow(const evidence::RunFolder& run, Timeline& timeline, report::Merge& merge, Page& page) {
   bool goes_on = true;
   bool ended = false;
   while (goes_on && !ended) {
-    std::error_code none;
-    ended = fs::exists(run.result(), none);  // before the last lines are read
+    ended = has_result(run);  // before the last lines are read
     merge.look_again();
     goes_on =
         timeline.print_until(ended ? raft::Time::max() : proxy::monotonic_now() - kLatestWrite);
@@ -207,8 +211,13 @@ int logs(const LogsOptions& options) {
     }
   }
   const report::Layout layout(how);
-  if (!options.why.empty()) return explain(folder, options.why, layout, page);
   report::Merge merge(folder, {.nodes = all});
+  // A run that is being followed may not have written a line yet.
+  const bool may_grow = options.follow && merge.damage().empty() && !has_result(run);
+  if (const std::string why = merge.why_unreadable(); !why.empty() && !may_grow) {
+    return usage_error(fmt::format("cannot read {}: {}", folder.string(), why));
+  }
+  if (!options.why.empty()) return explain(folder, options.why, layout, page);
   if (const auto format = report::export_from(options.format)) {
     request->filter.messages = true;
     write_export(*format, *request, merge, page);

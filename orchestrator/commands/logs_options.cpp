@@ -62,7 +62,9 @@ void add_logs(CLI::App& app, Command& chosen) {
       ->excludes(json);
   logs->add_flag("--color", options->color, "use colours even if stdout is not a terminal");
   add_no_color(*logs, options->no_color);
-  logs->footer("Exit codes: 0, or 4 if there is no such run, node, event or topic.");
+  logs->footer(
+      "Exit codes: 0, or 4 if there is no such run, node, event or topic, or if\n"
+      "nothing of the run can be read.");
   logs->callback([options, &chosen] { chosen = [options] { return commands::logs(*options); }; });
 }
 

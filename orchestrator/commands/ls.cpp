@@ -11,6 +11,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/format.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
@@ -47,10 +48,17 @@ Row row_of(const fs::path& folder) {
   return row;
 }
 
-std::vector<Row> rows_in(const fs::path& runs) {
+// Names the runs of a newer format on stderr.
+std::vector<Row> rows_of(const std::vector<fs::path>& runs) {
   std::vector<Row> rows;
-  for (const fs::path& folder : run_folders(runs))
-    rows.push_back(row_of(folder));
+  for (const fs::path& folder : runs) {
+    if (const auto readable = evidence::format_of(folder).readable(); !readable) {
+      fmt::print(stderr, "squall ls: {}: {}\n", report::printable(folder.string()),
+                 readable.error());
+    } else {
+      rows.push_back(row_of(folder));
+    }
+  }
   std::sort(rows.begin(), rows.end(), [](const Row& a, const Row& b) {
     return a.time != b.time ? a.time > b.time : a.scenario < b.scenario;
   });
@@ -151,7 +159,9 @@ int ls(const LsOptions& options) {
     return kUsage;
   }
   Page page(options.no_color);
-  const std::vector<Row> runs = rows_in(folder);
+  const std::vector<fs::path> folders = run_folders(folder);
+  const std::vector<Row> runs = rows_of(folders);
+  if (runs.empty() && !folders.empty()) return kUsage;
   const std::string text =
       runs.empty() ? scenario_table(folder, options.tags) : table(runs, page.colour());
   if (text.empty())

@@ -19,7 +19,7 @@ void add_ls(CLI::App& app, Command& chosen) {
       ->allow_extra_args(false)
       ->type_name("TAGS");
   add_no_color(*ls, options->no_color);
-  ls->footer("Exit codes: 0, or 4 if there is no such folder.");
+  ls->footer("Exit codes: 0, or 4 if there is no such folder or all its runs are too new.");
   ls->callback([options, &chosen] { chosen = [options] { return commands::ls(*options); }; });
 }
 

@@ -7,6 +7,7 @@
 
 #include "orchestrator/engine/soak_text.h"
 #include "orchestrator/engine/trials.h"
+#include "orchestrator/evidence/format.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/search/failure.h"
 
@@ -15,6 +16,10 @@ namespace commands {
 int shrink(ShrinkOptions options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
   std::filesystem::path file = options.path;
+  if (const auto readable = evidence::format_of(file).readable(); !readable) {
+    console.warn(fmt::format("{}: {}", file.string(), readable.error()));
+    return kUsage;
+  }
   if (const auto result = report::read_result(file)) options.simulate |= result->simulated;
   // The new run moves the link `latest`.
   if (std::filesystem::is_directory(file))

@@ -36,8 +36,11 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
       throw std::runtime_error(
           fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
     }
-    report::PageData data(result_line_of(folder), options);
     report::Merge merge(folder, {.nodes = run.logged_nodes()});
+    if (const std::string why = merge.why_unreadable(); !why.empty()) {
+      throw std::runtime_error(fmt::format("cannot read {}: {}", folder.string(), why));
+    }
+    report::PageData data(result_line_of(folder), options);
     while (const auto event = merge.next())
       data.add(*event);
     all.push_back(data.json(merge.damage()));

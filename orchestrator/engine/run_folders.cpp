@@ -59,7 +59,9 @@ std::string runs_json(const std::filesystem::path& runs) {
       json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
       json.field("cluster", run->cluster).field("commit", run->commit);
     }
-    if (const auto result = report::read_result(folder)) {
+    if (const auto readable = evidence::format_of(folder).readable(); !readable) {
+      json.field("verdict", "error").field("check", readable.error());
+    } else if (const auto result = report::read_result(folder)) {
       json.field("verdict", result->harness_error ? "error" : checks::name_of(result->verdict));
       json.field("check", result->check).field("seconds", result->seconds);
     } else {

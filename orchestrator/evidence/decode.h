@@ -12,6 +12,9 @@
 
 namespace evidence {
 
+// Every line starts with this. It can't occur inside a line, where quotes are escaped.
+inline constexpr std::string_view kLineStart = "{\"time\"";
+
 squall::Result<void> decode(const json::JsonRecord& line, NodeEvent& event);
 squall::Result<void> decode(const json::JsonRecord& line, Operation& event);
 squall::Result<void> decode(const json::JsonRecord& line, FaultEvent& event);

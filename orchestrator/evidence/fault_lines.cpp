@@ -11,6 +11,7 @@
 
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
+#include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/run_lines.h"
 #include "proxy/wire/json.h"
 
@@ -94,7 +95,8 @@ proxy::Match read_match(Fields& f) {
 // ---- Events ----
 
 void write(JsonLine& line, const RunStarted& e) {
-  line.field("scenario", e.scenario)
+  line.field("format", kFormatVersion)
+      .field("scenario", e.scenario)
       .field("seed", e.seed)
       .field("cluster", e.cluster)
       .field("nodes", e.nodes)

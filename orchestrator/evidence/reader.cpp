@@ -14,9 +14,6 @@
 namespace evidence {
 namespace {
 
-// Every line starts with this. It can't occur inside a line, where quotes are escaped.
-constexpr std::string_view kLineStart = "{\"time\"";
-
 // RunReader::read() passes events of at most this time together. Whoever receives them can forget
 // what all files have passed, so a short time needs little memory.
 constexpr Time kTogether{100'000};
@@ -25,8 +22,10 @@ constexpr Time kTogether{100'000};
 
 template <class Event>
 EventReader<Event>::EventReader(const std::filesystem::path& folder, std::uint32_t file,
-                                ReadCounter reads)
-    : lines_(folder / file_name(file), std::move(reads)), file_(file) {}
+                                ReadCounter reads, Format format)
+    : lines_(folder / file_name(file), std::move(reads)), file_(file), result_(format.readable()) {
+  if (format.version == 1) format_1_ = std::make_unique<Format1Decoder>(RunFolder{folder});
+}
 
 template <class Event>
 bool EventReader<Event>::read_line() {
@@ -111,8 +110,9 @@ template <class Event>
 const Event* EventReader<Event>::peek() {
   if (peeked_) return &event_;
   if (!result_ || !read_line()) return nullptr;
-  squall::Result<void> checked = check_line();
-  if (checked) checked = decode_line();
+  squall::Result<void> checked =
+      format_1_ ? format_1_->decode_line(text_, skipped_, event_) : check_line();
+  if (checked && !format_1_) checked = decode_line();
   if (checked) checked = check_sequence();
   if (!checked) {
     reject(checked.error());
@@ -140,15 +140,22 @@ template class EventReader<NetworkEvent>;
 
 RunReader::RunReader(std::filesystem::path folder)
     : folder_{std::move(folder)},
-      faults_(folder_.root, Where::kFaults, reads_),
-      history_(folder_.root, Where::kHistory, reads_),
-      network_(folder_.root, Where::kNetwork, reads_) {
+      format_(readable_format_of(folder_.root)),
+      faults_(folder_.root, Where::kFaults, reads_, format_),
+      history_(folder_.root, Where::kHistory, reads_, format_),
+      network_(folder_.root, Where::kNetwork, reads_, format_) {
   if (!log_exists(folder_.faults_log())) {
     throw std::runtime_error(fmt::format("{} is not the folder of a run: it has no {}",
                                          folder_.root.string(), file_name(Where::kFaults)));
   }
   for (const NodeId node : folder_.logged_nodes())
-    nodes_.try_emplace(node, folder_.root, file_of(node), reads_);
+    nodes_.try_emplace(node, folder_.root, file_of(node), reads_, format_);
+  if (faults_.format_1()) format_1_run_.emplace();
+}
+
+bool RunReader::records(Fact fact) const {
+  if (fact == Fact::end_of_slowness && format_1_run_) return !format_1_run_->had_slow_node();
+  return format_.records(fact);
 }
 
 void RunReader::read_before(Time written, Observer& observer) {
@@ -158,6 +165,16 @@ void RunReader::read_before(Time written, Observer& observer) {
     pass_until(*next + kTogether, observer);
     observer.on_caught_up();
   }
+  if (written == Time::max()) close_format_1(observer);
+}
+
+// Passes the event logs_closed, for which format 1 has no line.
+void RunReader::close_format_1(Observer& observer) {
+  if (closed_ || !faults_.format_1() || !faults_.result()) return;
+  closed_ = faults_.format_1()->closed();
+  if (!closed_) return;
+  const Where last{Where::kFaults, static_cast<std::uint32_t>(faults_.lines())};
+  observer.on_fault({last, last_fault_at_, std::string(LogsClosed::kName), *closed_});
 }
 
 std::optional<Time> RunReader::next_time() {
@@ -209,6 +226,7 @@ void RunReader::pass_until(Time limit, Observer& observer) {
 
 // The orchestrator records a wipe before it starts the node again, so the wipe is known here.
 void RunReader::pass(const NodeEvent& event, Observer& observer) {
+  if (format_1_run_) format_1_run_->on_node(event);
   const auto precedes = [&event](const NodeKilled& wipe) {
     return wipe.node == event.node && wipe.incarnation < event.incarnation;
   };
@@ -221,8 +239,10 @@ void RunReader::pass(const NodeEvent& event, Observer& observer) {
 }
 
 void RunReader::on_fault(const FaultEvent& event) {
+  last_fault_at_ = event.at;
+  if (format_1_run_) format_1_run_->on_fault(event);
   if (const auto* started = std::get_if<NodeStarted>(&event.detail)) {
-    nodes_.try_emplace(started->node, folder_.root, file_of(started->node), reads_);
+    nodes_.try_emplace(started->node, folder_.root, file_of(started->node), reads_, format_);
   } else if (const auto* killed = std::get_if<NodeKilled>(&event.detail)) {
     if (killed->how == node::ProcessEnd::wiped) wipes_.push_back(*killed);
   } else if (const auto* closed = std::get_if<LogsClosed>(&event.detail)) {
@@ -253,6 +273,11 @@ Damage RunReader::damage() const {
   add_required(network_, Where::kNetwork);
   for (const auto& [node, reader] : nodes_)
     add(reader, file_of(node));
+  if (format_1_run_ && damage.found.empty()) {
+    if (std::string missing = format_1_run_->missing(); !missing.empty()) {
+      damage.found.push_back(std::move(missing));
+    }
+  }
   return damage;
 }
 

@@ -4,17 +4,21 @@
 // next incarnation follows it directly. Any other line that docs/evidence.md doesn't allow is
 // damage, for example one with a wrong number or checksum. The reader then returns no more events
 // of that file. So the events that it does return are a prefix of those that were written, and no
-// check sees a node that looks faulty because a line is missing.
+// check sees a node that looks faulty because a line is missing. Folders of earlier releases give
+// the same events (format.h).
 #pragma once
 
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/evidence/format.h"
+#include "orchestrator/evidence/format_1.h"
 #include "orchestrator/evidence/history_order.h"
 #include "orchestrator/evidence/line_reader.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -28,7 +32,11 @@ template <class Event>
 class EventReader {
  public:
   // `folder` is the run's folder and `file` a number as in Where. A missing file has no events.
-  EventReader(const std::filesystem::path& folder, std::uint32_t file, ReadCounter reads = nullptr);
+  // Neither has one of a newer format, and result() says so.
+  EventReader(const std::filesystem::path& folder, std::uint32_t file, ReadCounter reads = nullptr)
+      : EventReader(folder, file, std::move(reads), format_of(folder)) {}
+  EventReader(const std::filesystem::path& folder, std::uint32_t file, ReadCounter reads,
+              Format format);
 
   // The next event, valid until the next call. Null at the end of the file and at damage.
   const Event* next();
@@ -44,6 +52,8 @@ class EventReader {
   std::uint64_t lines() const { return line_; }
   // The line of the event that next() returned last, without its newline.
   std::string_view text() const { return text_; }
+  // Null unless the file has format 1.
+  const Format1Decoder* format_1() const { return format_1_.get(); }
 
  private:
   bool read_line();
@@ -56,6 +66,7 @@ class EventReader {
   std::uint32_t file_;
   std::uint32_t line_ = 0;
   json::JsonRecord record_;
+  std::unique_ptr<Format1Decoder> format_1_;
   Event event_;
   bool peeked_ = false;   // `event_` was not returned yet
   bool skipped_ = false;  // the lines before the next one are unknown
@@ -74,8 +85,11 @@ struct Damage {
 // Reads all events of a run.
 class RunReader {
  public:
-  // Throws std::runtime_error if the folder is not the folder of a run.
+  // Throws std::runtime_error if the folder is not the folder of a run, or has a newer format.
   explicit RunReader(std::filesystem::path folder);
+
+  // Whether the events so far have this fact wherever it matters.
+  bool records(Fact fact) const;
 
   // Passes the events written since the last call to `observer`, a short time of the run after the
   // other: of each time first the orchestrator's files, then one node after the other, then
@@ -97,8 +111,10 @@ class RunReader {
   void pass_until(Time limit, Observer& observer);
   void pass(const NodeEvent& event, Observer& observer);
   void on_fault(const FaultEvent& event);
+  void close_format_1(Observer& observer);
 
   RunFolder folder_;
+  Format format_;
   ReadCounter reads_ = std::make_shared<std::uint64_t>();
   EventReader<FaultEvent> faults_;
   EventReader<Operation> history_;
@@ -107,6 +123,8 @@ class RunReader {
   HistoryOrder order_;
   std::vector<NodeKilled> wipes_;  // of nodes that have not started since
   std::optional<LogsClosed> closed_;
+  Time last_fault_at_{};
+  std::optional<Format1Run> format_1_run_;
 };
 
 }  // namespace evidence

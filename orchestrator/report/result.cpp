@@ -76,6 +76,14 @@ std::string deciding_check(json::JsonValue list) {
   return unknown;
 }
 
+// Releases differ in when a check applies. If it finds nothing either way, that changes no verdict.
+bool is_same_finding(Verdict a, Verdict b) {
+  const auto is_clear = [](Verdict v) {
+    return v == Verdict::pass || v == Verdict::not_applicable;
+  };
+  return a == b || (is_clear(a) && is_clear(b));
+}
+
 bool is_of_same_run(json::JsonValue written, const checks::Result& result) {
   evidence::Fields f(written);
   evidence::Fields numbers = f.nested("numbers");
@@ -179,7 +187,7 @@ std::string contradiction_in_result(const std::filesystem::path& folder,
     written.push_back({name, *verdict, {}, {}, {}});
     const auto now = std::find_if(result.checks.begin(), result.checks.end(),
                                   [&](const CheckResult& one) { return one.name == name; });
-    if (now != result.checks.end() && now->verdict != *verdict) {
+    if (now != result.checks.end() && !is_same_finding(now->verdict, *verdict)) {
       return fmt::format("result.json has the verdict {} for {}, but the evidence gives {}",
                          checks::name_of(*verdict), name, checks::name_of(now->verdict));
     }

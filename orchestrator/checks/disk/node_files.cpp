@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "node/encoding/little_endian.h"
+#include "node/protocol/protocol.h"
 #include "proxy/wire/crc32c.h"
 
 namespace checks {
@@ -16,6 +17,7 @@ using squall::Error;
 
 constexpr std::uint32_t kFormatVersion = 2;
 constexpr std::uint64_t kLogHeader = 32;
+constexpr std::uint64_t kBeforeOwner = 16;  // bytes; the whole header of a log of version 1
 constexpr std::uint64_t kRecordHeader = 24;
 constexpr std::uint64_t kAlignment = 8;
 enum Contents : std::uint8_t { hard_state = 1, truncation = 2, entries = 4, base = 8 };
@@ -130,21 +132,45 @@ bool was_durable(std::string_view file, std::uint64_t at) {
   return false;
 }
 
+// The beginning that both files have.
+struct FileHeader {
+  std::uint32_t version = 0;  // 0: the file has no header
+  std::uint32_t checksum = 0;
+  FileOwner owner;
+  std::uint64_t size = 0;
+};
+
+// A file of version 1 names no owner. It counts as that of `node` in the cluster 0.
+FileHeader header_of(std::string_view file, std::string_view magic, raft::NodeId node) {
+  node::ByteReader in(file);
+  if (in.bytes(magic.size()) != magic) return {};
+  FileHeader header{in.u32(), in.u32(), {node, 0}};
+  if (header.version == kFormatVersion) header.owner = {{in.u64()}, in.u64()};
+  header.size = file.size() - in.remaining();
+  return in.ok() ? header : FileHeader{};
+}
+
+bool refuse_newer(std::string_view name, const FileHeader& header, NodeFiles& files) {
+  if (header.version <= kFormatVersion) return false;
+  files.damage = fmt::format("{} has version {}, but this squall reads versions up to {}", name,
+                             header.version, kFormatVersion);
+  return true;
+}
+
 // The log ends before the first invalid record.
-squall::Result<void> read_log(std::string_view file, NodeFiles& files) {
-  node::ByteReader header(file);
-  const bool is_log = header.bytes(8) == "squallwl" && header.u32() == kFormatVersion;
-  const std::uint32_t checksum = header.u32();
-  const FileOwner owner{{header.u64()}, header.u64()};
-  if (!is_log || !header.ok() ||
-      checksum != proxy::crc32c(file.substr(16, 16), proxy::crc32c(file.substr(0, 12)))) {
+squall::Result<void> read_log(std::string_view file, raft::NodeId node, NodeFiles& files) {
+  const FileHeader header = header_of(file, "squallwl", node);
+  if (refuse_newer("wal", header, files)) return {};
+  if (header.version == 0 ||
+      header.checksum != proxy::crc32c(file.substr(kBeforeOwner, header.size - kBeforeOwner),
+                                       proxy::crc32c(file.substr(0, 12)))) {
     // If nothing follows the header, a crash cut short the creation of the file.
     if (end_of_content(file) > kLogHeader) files.damage = "the header of wal is damaged";
     return {};
   }
-  files.owners.push_back(owner);
+  files.owners.push_back(header.owner);
   Replay replay(files);
-  std::uint64_t at = kLogHeader;
+  std::uint64_t at = header.size;
   while (const auto record = record_at(file, at)) {
     const squall::Result<void> applied = replay.apply(record->body);
     if (!applied) {
@@ -160,15 +186,15 @@ squall::Result<void> read_log(std::string_view file, NodeFiles& files) {
   return {};
 }
 
-squall::Result<void> read_snapshot(std::string_view file, NodeFiles& files) {
-  node::ByteReader in(file);
-  const bool is_snapshot = in.bytes(8) == "squallsn" && in.u32() == kFormatVersion;
-  const std::uint32_t checksum = in.u32();
-  if (!is_snapshot || !in.ok() || checksum != proxy::crc32c(file.substr(16))) {
+squall::Result<void> read_snapshot(std::string_view file, raft::NodeId node, NodeFiles& files) {
+  const FileHeader header = header_of(file, "squallsn", node);
+  if (refuse_newer("snapshot", header, files)) return {};
+  if (header.version == 0 || header.checksum != proxy::crc32c(file.substr(kBeforeOwner))) {
     files.damage = "snapshot is damaged";
     return {};
   }
-  files.owners.push_back({{in.u64()}, in.u64()});
+  files.owners.push_back(header.owner);
+  node::ByteReader in(file.substr(header.size));
   StoredSnapshot snapshot;
   snapshot.index = {in.u64()};
   snapshot.term = {in.u64()};
@@ -201,12 +227,13 @@ void reconcile(NodeFiles& files) {
 
 squall::Result<NodeFiles> read_node_files(const std::filesystem::path& folder) {
   NodeFiles files;
+  const auto node = node::node_from_name(folder.filename().string()).value_or(raft::NodeId{});
   if (const auto log = bytes_of_file(folder / "wal")) {
-    const squall::Result<void> read = read_log(*log, files);
+    const squall::Result<void> read = read_log(*log, node, files);
     if (!read) return Error{"wal: " + read.error()};
   }
   if (const auto snapshot = bytes_of_file(folder / "snapshot")) {
-    const squall::Result<void> read = read_snapshot(*snapshot, files);
+    const squall::Result<void> read = read_snapshot(*snapshot, node, files);
     if (!read) return Error{"snapshot: " + read.error()};
   }
   reconcile(files);

@@ -52,6 +52,14 @@ void Merge::look_again() {
   }
 }
 
+std::string Merge::why_unreadable() const {
+  for (const AnySource& any : sources_) {
+    if (std::visit([](const auto& source) { return source.event != nullptr; }, any)) return {};
+  }
+  const std::vector<std::string> found = damage();
+  return found.empty() ? "its logs have no lines" : found.front();
+}
+
 std::string_view Merge::line() const {
   if (!returned_) return {};
   return std::visit([](const auto& source) { return source.reader.text(); }, *returned_);

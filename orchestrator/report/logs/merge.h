@@ -31,6 +31,8 @@ class Merge {
   // Looks for lines that were appended to files that were at their end.
   void look_again();
 
+  // Why no file has a line that can be read; empty if one has. Call it before next().
+  std::string why_unreadable() const;
   // The line of the event that next() returned last, as it is in its file.
   std::string_view line() const;
   // For each file that could not be read to its end: where and why.

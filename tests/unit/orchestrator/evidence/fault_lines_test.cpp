@@ -35,10 +35,11 @@ TEST(FaultLines, name_the_run) {
   EXPECT_EQ(
       line(RunStarted{
           "first light", 42, "processes", 5, "./squall run a.yaml", "0a1b", {}, "squall-node"}),
-      R"("event":"run_started","scenario":"first light","seed":42,"cluster":"processes",)"
-      R"("nodes":5,"kind":"squall-node","run_again":"./squall run a.yaml","commit":"0a1b")");
+      R"("event":"run_started","format":2,"scenario":"first light","seed":42,)"
+      R"("cluster":"processes","nodes":5,)"
+      R"("kind":"squall-node","run_again":"./squall run a.yaml","commit":"0a1b")");
   EXPECT_EQ(line(RunStarted{"a", 1, "simulated", 3, "", "", {{"no_crash"}}, ""}),
-            R"("event":"run_started","scenario":"a","seed":1,"cluster":"simulated",)"
+            R"("event":"run_started","format":2,"scenario":"a","seed":1,"cluster":"simulated",)"
             R"("nodes":3,"kind":"","run_again":"","commit":"","checks":["no_crash"])");
   EXPECT_EQ(line(RunEnded{RunEnded::Reason::time_limit}),
             R"("event":"run_ended","reason":"time_limit")");
