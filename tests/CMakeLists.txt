@@ -93,6 +93,7 @@ endif()
 add_library(allocation_meter OBJECT unit/node/allocation_meter.cpp)
 target_link_libraries(allocation_meter PRIVATE squall_options)
 
+add_subdirectory(compatibility)
 add_subdirectory(faults)
 add_subdirectory(fuzz)
 add_subdirectory(golden)

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Asks a squall for its flags and for the fields of its JSON.
+
+record.py asks a release, and the tests ask today's program in the same way.
+"""
+import json
+import pathlib
+import re
+import subprocess
+from collections.abc import Iterator
+
+PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE = range(5)
+
+# Commands with the exit code that they must have. They run in a folder with the scenarios of the
+# fixtures, in this order.
+FIRST_COMMANDS = [
+    ("run --simulate --json --out failed stale_read.yaml", FAIL),
+    ("check --json failed/latest", FAIL),
+    ("check-history --json --model kv failed/latest/history.jsonl", FAIL),
+    ("run --simulate --json --out passed faults.yaml", PASS),
+    ("check --deep --json passed/latest", PASS),
+    ("check-history --json --model kv passed/latest/history.jsonl", PASS),
+    ("soak --simulate --json --seeds 1 --length 2s --out soaked", PASS),
+]
+COMMANDS = {
+    "352fe76": FIRST_COMMANDS,
+    "158627f": FIRST_COMMANDS + [
+        ("logs --json passed/latest", PASS),
+        ("report --json passed/latest", PASS),
+        ("soak --simulate --json --seeds 2 --length 2s --shard 1/2 --out shards", PASS),
+        ("merge --json shards", UNKNOWN),
+        ("validate --json faults.yaml", PASS),
+    ],
+}
+
+
+def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":
+    return subprocess.run([squall, *words.split()], cwd=folder, text=True, check=False,
+                          capture_output=True)
+
+
+def output_of(squall: str, folder: pathlib.Path, words: str, exit_code: int = PASS) -> str:
+    done = call(squall, folder, words)
+    if done.returncode != exit_code:
+        raise AssertionError(f"'{words}' exits with {done.returncode}, not {exit_code}:\n"
+                             f"{done.stdout[-2000:]}{done.stderr}")
+    return done.stdout
+
+
+def flags_of(squall: str, folder: pathlib.Path, command: str) -> set[str]:
+    """Lines such as 'run --seed'."""
+    text = output_of(squall, folder, f"{command} --help")
+    names = re.findall(r"^ {2,6}(-[^ ]+(?: -[^ ]+)*)", text, re.MULTILINE)
+    return {f"{command} {flag}" for flag in re.findall(r"--?[a-zA-Z][\w-]*", " ".join(names))}
+
+
+def paths_in(value: object, path: str) -> Iterator[str]:
+    if isinstance(value, dict):
+        for name, inner in value.items():
+            yield from paths_in(inner, f"{path}.{re.sub(r'^n[0-9]+$', 'NODE', name)}")
+    elif isinstance(value, list):
+        for inner in value:
+            yield from paths_in(inner, f"{path}[]")
+    elif isinstance(value, bool):
+        yield f"{path} flag"
+    elif value is not None:
+        yield f"{path} {'text' if isinstance(value, str) else 'number'}"
+
+
+def fields_of(squall: str, folder: pathlib.Path, release: str) -> set[str]:
+    """Lines such as 'check .checks[].name text'. The path begins with the line's event, if any."""
+    fields: set[str] = set()
+    for words, exit_code in COMMANDS[release]:
+        for line in output_of(squall, folder, words, exit_code).splitlines():
+            value = json.loads(line)
+            fields.update(paths_in(value, f"{words.split()[0]} {value.get('event', '')}"))
+    return fields

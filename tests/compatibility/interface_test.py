@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What was written against a release works with today's squall."""
+import json
+import os
+import re
+import shutil
+import subprocess
+
+import interface
+from interface import FAIL, PASS
+from stored import HERE, RELEASES, ROOT, SECOND, SQUALL, Case
+
+COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
+CRASH = """version: 1
+name: crash
+workload: {rate: 100}
+steps: [sleep: 200ms, {fault: kill, target: n1}, restart: n1, sleep: 200ms]
+"""
+
+
+def recorded(release, name):
+    return set((HERE / release / name).read_text().splitlines())
+
+
+def event_in(text, name):
+    (event,) = [line for line in map(json.loads, text.splitlines()) if line["event"] == name]
+    return event
+
+
+def layout_program(header):
+    """A C program that prints the constants of the header, and the layout of its structs."""
+    code = re.sub("//.*", "", header)
+    values = sorted(set(re.findall(r"\bSQUALL_[A-Z_]+", code)) - {"SQUALL_KIND_H"})
+    for struct, body in re.findall(r"struct (\w+) \{(.*?)\}", code, re.DOTALL):
+        members = re.sub(r"\(\*(\w+)\)\(.*?\)", r"\1", body, flags=re.DOTALL)
+        values.append(f"sizeof({struct})")
+        values += [f"offsetof({struct}, {name})" for name in re.findall(r"(\w+)[,;]", members)]
+    prints = "".join(f'printf("{value} %d\\n", (int){value});\n' for value in values)
+    return f'#include <stdio.h>\n#include <squall_kind.h>\nint main(void) {{\n{prints}}}\n'
+
+
+class CommandLine(Case):
+    def test_every_flag_is_still_there(self):
+        for release in RELEASES:
+            flags = recorded(release, "flags.txt")
+            self.assertIn("run --seed", flags)
+            for command in {flag.split()[0] for flag in flags}:
+                flags -= interface.flags_of(SQUALL, self.folder, command)
+            self.assertEqual(flags, set(), release)
+
+    def test_every_field_of_json_is_still_there(self):
+        shutil.copytree(HERE / "scenarios", self.folder, dirs_exist_ok=True)
+        today = interface.fields_of(SQUALL, self.folder, RELEASES[-1])
+        for release in RELEASES:
+            fields = recorded(release, "fields.txt")
+            self.assertIn("check .verdict text", fields)
+            self.assertEqual(fields - today, set(), release)
+
+    def test_json_counts_the_history_and_gives_the_exit_code_of_each_seed(self):
+        shutil.copytree(HERE / "scenarios", self.folder, dirs_exist_ok=True)
+        for name, exit_code in [("faults", PASS), ("stale_read", FAIL)]:
+            ended = event_in(self.squall(exit_code, f"run --simulate --json {name}.yaml"),
+                             "run_ended")
+            history = (self.folder / "runs/latest/history.jsonl").read_text()
+            self.assertEqual(ended["history_lines"], history.count("\n"))
+        soaked = event_in(self.squall(PASS, "soak --simulate --json --seeds 1"), "soaked")
+        self.assertEqual(soaked["exit_code"], PASS)
+
+    def test_the_shipped_scenarios_and_grammars_are_valid(self):
+        for release in RELEASES:
+            self.squall(PASS, f"validate {release}/scenarios")
+        self.squall(PASS, f"soak --simulate --seeds 1 --length 2s "
+                          f"{SECOND}/scenarios/soak/default.yaml")
+
+    def test_a_campaign_is_merged(self):
+        lines = self.squall(PASS, f"merge --json {SECOND}/campaign").splitlines()
+        self.assertEqual(json.loads(lines[-1])["seeds"], 4)
+
+
+class Kinds(Case):
+    def test_a_kind_that_was_compiled_against_the_old_header_runs(self):
+        kind = self.folder / SECOND / "kind"
+        subprocess.run([*COMPILE_C, "-shared", "-fPIC", "single.c", "-o", "single.so"], cwd=kind,
+                       check=True)
+        (self.folder / "crash.yaml").write_text(CRASH)
+        self.squall(PASS, f"run --simulate --kind {SECOND}/kind/single.yaml crash.yaml")
+
+    def test_the_kind_file_of_a_program_is_valid(self):
+        (self.folder / "crash.yaml").write_text(
+            f"{CRASH}cluster: {{nodes: 3, kind: {SECOND}/kind/raft.yaml}}\n")
+        self.squall(PASS, "validate crash.yaml")
+
+    def test_the_header_keeps_its_constants_and_its_layout(self):
+        old = self.folder / SECOND / "kind"
+        (self.folder / "layout.c").write_text(layout_program((old / "squall_kind.h").read_text()))
+        layouts = []
+        for include in (old, ROOT / "node/kind"):
+            subprocess.run([*COMPILE_C, "-I", include, "layout.c", "-o", "layout"],
+                           cwd=self.folder, check=True)
+            layouts.append(subprocess.check_output(self.folder / "layout", text=True))
+        self.assertIn("offsetof(squall_host, allow_read)", layouts[0])
+        self.assertEqual(*layouts)

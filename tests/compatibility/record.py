@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""usage: record.py COMMIT CHECKOUT
+
+Records the fixtures of a release with its own programs, which are in CHECKOUT/build/bin.
+"""
+import lzma
+import os
+import pathlib
+import re
+import shutil
+import sys
+import tarfile
+import tempfile
+
+import interface
+from interface import FAIL, PASS
+
+HERE = pathlib.Path(__file__).resolve().parent
+SQUALL = "./bin/squall"  # relative, because a run stores the command that repeats it
+
+RUNS = [
+    ("passing", "--simulate faults.yaml", PASS),
+    ("failing", "--simulate stale_read.yaml", FAIL),
+    ("backlog", "--simulate backlog.yaml", PASS),
+    ("on_processes", "faults.yaml", PASS),
+]
+KIND = """name: single
+speaks: server
+library: single.so
+operations: [read, put, append]
+"""
+
+
+def record_runs(work: pathlib.Path, stored: pathlib.Path) -> None:
+    for name, words, exit_code in RUNS:
+        interface.output_of(SQUALL, work, f"run --keep always {words}", exit_code)
+        run = (work / "runs/latest").resolve()
+        shutil.copytree(run, stored / "runs" / name / run.name,
+                        ignore=shutil.ignore_patterns("report.html"))
+
+
+def record_kind_and_campaign(work: pathlib.Path, checkout: pathlib.Path,
+                             stored: pathlib.Path) -> None:
+    kind = stored / "kind"
+    kind.mkdir()
+    (kind / "single.yaml").write_text(KIND)
+    for source in ("node/kind/squall_kind.h", "tests/kinds/single.c", "tests/kinds/raft.yaml",
+                   "tests/kinds/raft.py"):
+        shutil.copy(checkout / source, kind)
+    (stored / "campaign").mkdir()
+    for shard in (1, 2):
+        interface.output_of(SQUALL, work, f"soak --simulate --seeds 4 --length 2s "
+                                          f"--shard {shard}/2 --out campaign")
+    for file in work.glob("campaign/campaign-*.json"):
+        shutil.copy(file, stored / "campaign")
+
+
+def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    member.uid = member.gid = member.mtime = 0
+    member.uname = member.gname = ""
+    return member
+
+
+def pack(stored: pathlib.Path, archive: pathlib.Path, local_paths: list[pathlib.Path]) -> None:
+    for file in filter(pathlib.Path.is_file, stored.rglob("*")):
+        if any(os.fsencode(path) in file.read_bytes() for path in local_paths):
+            sys.exit(f"{file.relative_to(stored)} has a path of this machine")
+    with lzma.open(archive, "wb", preset=9 | lzma.PRESET_EXTREME) as packed:
+        with tarfile.open(fileobj=packed, mode="w") as tar:
+            for entry in sorted(stored.iterdir()):
+                tar.add(entry, entry.name, filter=without_owner)
+
+
+def write_lines(file: pathlib.Path, lines: set[str]) -> None:
+    file.write_text("".join(f"{line}\n" for line in sorted(lines)))
+
+
+def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
+    shutil.copytree(HERE / "scenarios", work, dirs_exist_ok=True)
+    (work / "bin").symlink_to(checkout / "build/bin")
+    if release not in interface.output_of(SQUALL, work, "--version"):
+        sys.exit(f"{checkout} was not built from {release}")
+    out = HERE / release
+    out.mkdir(exist_ok=True)
+    stored = work / "stored"
+    shutil.copytree(checkout / "scenarios", stored / "scenarios")
+    record_runs(work, stored)
+    if (checkout / "node/kind").is_dir():
+        record_kind_and_campaign(work, checkout, stored)
+    pack(stored, out / "stored.tar.xz", [work, checkout])
+
+    commands = re.findall(r"^  ([a-z][a-z-]*)  ", interface.output_of(SQUALL, work, "--help"),
+                          re.MULTILINE)
+    write_lines(out / "flags.txt", {flag for command in commands
+                                    for flag in interface.flags_of(SQUALL, work, command)})
+    write_lines(out / "fields.txt", interface.fields_of(SQUALL, work, release))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    with tempfile.TemporaryDirectory() as temporary:
+        record(sys.argv[1], pathlib.Path(sys.argv[2]).resolve(), pathlib.Path(temporary))

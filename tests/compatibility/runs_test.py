@@ -1,0 +1,226 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Today's squall reads the run folders of each release."""
+import contextlib
+import json
+import re
+import shutil
+import subprocess
+import urllib.error
+import urllib.request
+
+from interface import FAIL, PASS, UNKNOWN, USAGE
+from stored import FIRST, HERE, RELEASES, SECOND, SQUALL, Case
+
+EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
+
+
+def contents(folder):
+    return {file: file.read_bytes() for file in folder.rglob("*") if file.is_file()}
+
+
+def verdicts(result):
+    """The releases differ in when `liveness` has something to judge."""
+    found = {check["name"]: check["verdict"] for check in result["checks"]}
+    return {**found, "liveness": found["liveness"].replace("not_applicable", "pass")}
+
+
+def result_of(run):
+    return json.loads((run / "result.json").read_text())
+
+
+def replace(file, pattern, text, count=0):
+    changed, found = re.subn(pattern, text, file.read_text(), count=count)
+    assert found, f"{file} has no {pattern}"
+    file.write_text(changed)
+
+
+@contextlib.contextmanager
+def served(runs):
+    """Yields a function that returns the status and the body of a path."""
+    def get(path):
+        try:
+            with opener.open(url + path) as response:
+                return response.status, response.read().decode()
+        except urllib.error.HTTPError as error:
+            return error.code, error.read().decode()
+
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with subprocess.Popen([SQUALL, "serve", "--port", "0", runs], text=True,
+                          stdout=subprocess.PIPE) as server:
+        try:
+            url = server.stdout.readline().split()[0]
+            yield get
+        finally:
+            server.terminate()
+
+
+class Whole(Case):
+    def setUp(self):
+        super().setUp()
+        self.runs = [self.run_of(release, name) for release in RELEASES for name in EXIT_CODES]
+        self.before = [contents(run) for run in self.runs]
+
+    def tearDown(self):
+        for run, before in zip(self.runs, self.before):
+            self.assertTrue(contents(run) == before, f"{run} was changed")
+
+    def test_check_gives_the_stored_verdicts(self):
+        for run in self.runs:
+            stored = result_of(run)
+            for deep in ("", "--deep"):
+                with self.subTest(run=self.name_of(run), deep=deep):
+                    now = json.loads(self.squall(EXIT_CODES[run.parent.name],
+                                                 f"check --json {deep} {self.name_of(run)}"))
+                    expected = {"conservation": "pass", **verdicts(stored)}
+                    expected.pop("files", None)
+                    if deep:
+                        expected["files"] = "pass"
+                    self.assertEqual(verdicts(now), expected)
+                    self.assertEqual(now["numbers"], stored["numbers"])
+
+    def test_liveness_does_not_judge_slow_nodes_of_format_1(self):
+        for release, verdict in [(FIRST, "not_applicable"), (SECOND, "pass")]:
+            run = self.name_of(self.run_of(release, "backlog"))
+            checks = json.loads(self.squall(PASS, f"check --json {run}"))["checks"]
+            self.assertIn(("liveness", verdict), [(c["name"], c["verdict"]) for c in checks])
+
+    def test_logs_prints_every_event_as_it_is_stored(self):
+        for run in self.runs:
+            text = self.squall(PASS, f"logs --json --messages {self.name_of(run)}")
+            printed = {(line["file"], line["line"]): line["evidence"]
+                       for line in map(json.loads, text.splitlines())}
+            for file in run.rglob("*.jsonl"):
+                for number, line in enumerate(file.read_text().splitlines(), 1):
+                    place, event = (str(file.relative_to(run)), number), json.loads(line)
+                    if file.name != "network.jsonl" or "msg_id" in event:
+                        self.assertEqual(printed.get(place), event, place)
+
+    def test_logs_explains_and_exports(self):
+        for release in RELEASES:
+            run = self.name_of(self.run_of(release, "passing"))
+            for words, expected in [("--why term=1", "votes"), ("--why n1:3", "commit"),
+                                    ("--why c1/1", "c1"), ("--format perfetto", "traceEvents"),
+                                    ("--format shiviz", 'n3#1 {'), ("--format sqlite", "INSERT")]:
+                self.assertIn(expected, self.squall(PASS, f"logs {words} {run}"))
+
+    def test_report_has_the_verdict_and_no_damage(self):
+        for run in self.runs:
+            data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
+            self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
+            self.assertEqual(set(data["terms"]), {"n1", "n2", "n3"})
+        both = " ".join(str(self.name_of(self.run_of(one, "failing"))) for one in (FIRST, SECOND))
+        self.squall(PASS, f"report --out both.html {both}")
+        self.assertIn("no_stale_read", (self.folder / "both.html").read_text())
+
+    def test_ls_and_serve_list_the_verdicts(self):
+        for release in RELEASES:
+            rows = self.squall(PASS, f"ls {release}/runs").splitlines()[1:]
+            self.assertEqual(sorted(re.search("pass|fail", row)[0] for row in rows),
+                             ["fail", "pass", "pass", "pass"])
+            with served(self.folder / release / "runs") as get:
+                listed = json.loads(get("runs.json")[1])["runs"]
+                self.assertEqual(len(listed), len(EXIT_CODES))
+                for row in listed:
+                    stored = result_of(self.folder / release / "runs" / row["run"])
+                    self.assertEqual((row["verdict"], row["commit"]),
+                                     (stored["verdict"], stored["commit"]))
+                    status, page = get("report?run=" + row["run"])
+                    self.assertEqual(status, 200)
+                    self.assertIn('"damage":[]', page)
+
+    def test_shrink_repeats_the_failure(self):
+        for release in RELEASES:
+            run = self.name_of(self.run_of(release, "failing"))
+            self.squall(FAIL, f"shrink --shrink-for 1s --confirm 0 --out {release}/new {run}")
+            (shrunk,) = self.folder.glob(f"{release}/new/stale*/*/shrunk.yaml")
+            self.assertIn("fault: clock", shrunk.read_text())
+
+
+class Damaged(Case):
+    def today(self):
+        shutil.copy(HERE / "scenarios/faults.yaml", self.folder)
+        self.squall(PASS, "run --simulate faults.yaml")
+        return (self.folder / "runs/latest").resolve()
+
+    def copy_of(self, run):
+        shutil.rmtree(self.folder / "copy", ignore_errors=True)
+        return shutil.copytree(run, self.folder / "copy/run")
+
+    def test_a_folder_without_its_checksums_is_not_an_old_one(self):
+        for run in (self.run_of(SECOND, "passing"), self.today()):
+            for pattern in (r',"crc":"\w+"', r',"seq":\d+,"crc":"\w+"',
+                            r',"seq":\d+,"crc":"\w+"|"format":2,|.*logs_closed.*\n'):
+                for file in self.copy_of(run).rglob("*.jsonl"):
+                    replace(file, pattern, "")
+                for words, exit_code in [("check", UNKNOWN), ("logs", USAGE), ("report", USAGE),
+                                         ("logs --why term=1", USAGE), ("logs --follow", USAGE),
+                                         ("logs --format sqlite", USAGE)]:
+                    self.assertIn("does not end with its number and checksum",
+                                  self.complaint(exit_code, f"{words} copy/run"))
+                self.assertFalse((self.folder / "copy/run/report.html").exists())
+
+    def test_empty_logs_are_an_error(self):
+        for file in self.copy_of(self.run_of(FIRST, "passing")).rglob("*.jsonl"):
+            file.write_text("")
+        self.squall(UNKNOWN, "check copy/run")
+        for command in ("logs", "report"):
+            self.assertIn("no lines", self.complaint(USAGE, f"{command} copy/run"))
+
+    def test_a_newer_format_is_refused_with_both_numbers(self):
+        run = self.today()
+        replace(run / "faults.jsonl", '"format":2', '"format":3')
+        for words in ("check", "logs", "report", "shrink", "check-history --model kv"):
+            self.assertRegex(self.complaint(USAGE, f"{words} runs/latest"), "format 3, .* up to 2")
+        self.assertRegex(self.complaint(USAGE, "ls runs"), "format 3, .* up to 2")
+        shutil.copytree(self.run_of(FIRST, "passing"), self.folder / "runs/old/run")
+        self.assertRegex(self.complaint(PASS, "ls runs"), "pass .*format 3")
+        with served(self.folder / "runs") as get:
+            listed = json.loads(get("runs.json")[1])["runs"]
+            self.assertEqual(sorted(row["verdict"] for row in listed), ["error", "pass"])
+            status, text = get(f"report?run={run.parent.name}/{run.name}")
+            self.assertEqual(status, 500)
+            self.assertRegex(text, "format 3, .* up to 2")
+
+    def test_lost_lines_of_format_1_prevent_a_pass(self):
+        last_line = r"[^\n]*\n\Z"
+        for file, pattern, reason in [
+                ("nodes/n2.jsonl", r'.*"event":"persisted".*\n', r"n2.jsonl:\d+: seq is"),
+                ("nodes/n2.jsonl", last_line, "no stopped line"),
+                ("history.jsonl", last_line, r"but [\d,]+ were written"),
+                ("network.jsonl", last_line, "no network_total line"),
+                ("faults.jsonl", last_line, "no node_exited line"),
+                ("faults.jsonl", r'.*"run_ended".*\n', "no run_ended line"),
+                ("faults.jsonl", r',"history_lines":\d+', "history_lines")]:
+            replace(self.copy_of(self.run_of(FIRST, "passing")) / file, pattern, "", count=1)
+            self.assertRegex(self.complaint(UNKNOWN, "check copy/run"), reason)
+
+    def test_a_node_of_format_1_that_did_not_stop_fails_the_run(self):
+        run = self.copy_of(self.run_of(FIRST, "passing"))
+        replace(run / "faults.jsonl", '"expected":true,"exit_code":0,"signal":0',
+                '"expected":false,"exit_code":-1,"signal":9', count=1)
+        self.assertIn("did not stop when asked to", self.complaint(FAIL, "check copy/run"))
+
+    def test_liveness_judges_format_1_unless_a_node_was_slow(self):
+        run = self.copy_of(self.run_of(FIRST, "backlog"))
+        replace(run / "faults.jsonl", '"fault":"slow"', '"fault":"clock"')
+        self.assertIn("fail liveness", self.complaint(FAIL, "check copy/run"))
+
+    def test_a_kill_may_tear_a_line_of_format_1(self):
+        run = self.copy_of(self.run_of(FIRST, "passing"))
+        (log,) = [file for file in run.glob("nodes/*.jsonl") if '"inc":2' in file.read_text()]
+        replace(log, r'(?m)^(?=.*"inc":2,"seq":1,)', '{"time":"2000-01-')
+        self.squall(PASS, "check copy/run")
+        replace(log, r'(?m)^(?=.*"inc":2,"seq":2,)', '{"time":"2000-01-')
+        self.assertIn("the line is torn", self.complaint(UNKNOWN, "check copy/run"))
+
+    def test_deep_accuses_nobody_of_files_of_another_version(self):
+        today = self.today()
+        for name in ("wal", "snapshot"):
+            with open(self.copy_of(today) / "nodes/n1" / name, "r+b") as file:
+                file.seek(8)
+                file.write(b"\3")
+            self.assertRegex(self.complaint(UNKNOWN, "check --deep copy/run"),
+                             f"{name} has version 3, .* up to 2")
+        shutil.copytree(self.run_of(FIRST, "passing") / "nodes/n1",
+                        self.copy_of(today) / "nodes/n1", dirs_exist_ok=True)
+        self.assertIn("files of another run", self.complaint(UNKNOWN, "check --deep copy/run"))
