@@ -19,14 +19,15 @@ extern "C" {  // missing in the header of glibc 2.36
 
 #include <fmt/format.h>
 
+#include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
 
 namespace cluster {
 namespace {
 
-constexpr int kExecFailed = 127;              // as in a shell
-constexpr std::streamoff kOutputTail = 4096;  // last_output_line() searches this many bytes
+constexpr int kExecFailed = 127;  // as in a shell
+constexpr auto kOutputTail = static_cast<std::streamoff>(node::kCrashTailBytes);
 
 using proxy::Descriptor;
 
@@ -185,11 +186,7 @@ std::string ChildProcess::last_output_line() const {
   std::string tail(static_cast<std::size_t>(end - start), '\0');
   file.seekg(start);
   file.read(tail.data(), end - start);
-  const std::size_t last = tail.find_last_not_of(" \t\r\n");
-  if (last == tail.npos) return {};
-  tail.resize(last + 1);
-  const std::size_t newline = tail.rfind('\n');
-  return newline == tail.npos ? tail : tail.substr(newline + 1);
+  return node::cause_of_crash(tail);
 }
 
 }  // namespace cluster

@@ -52,7 +52,7 @@ class ChildProcess {
   // The same, but waits for the end.
   ProcessExit wait();
 
-  // The last line of the process's output that is not empty, or "".
+  // The last line of the process's output that is not empty and no part of a stack, or "".
   std::string last_output_line() const;
 
  private:

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/protocol/crash_cause.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "proxy/wire/utf8.h"
+
+namespace node {
+namespace {
+
+using Lines = std::vector<std::string_view>;
+
+constexpr std::size_t kLongestCause = 1000;    // bytes
+constexpr std::size_t kLongestMessage = 10;    // lines of a panic
+constexpr std::size_t kLongestMemoryMap = 60;  // lines after the summary of a sanitizer
+
+Lines lines_with_text(std::string_view text) {
+  Lines lines;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::size_t last = line.find_last_not_of(" \t\r");
+    if (last != std::string_view::npos) lines.push_back(line.substr(0, last + 1));
+  }
+  return lines;
+}
+
+bool begins_with_any(std::string_view line, std::initializer_list<std::string_view> starts) {
+  return std::ranges::any_of(starts, [&](std::string_view one) { return line.starts_with(one); });
+}
+
+bool has_part(std::string_view line, std::string_view part) {
+  return line.find(part) != std::string_view::npos;
+}
+
+// "rax    0x0"
+bool is_register(std::string_view line) {
+  const std::size_t value = line.find(" 0x");
+  return value <= 7 && line.find_first_not_of("0123456789abcdef", value + 3) == std::string::npos;
+}
+
+// Go prints a function, and its file indented on the next line.
+bool is_go_frame(const Lines& lines, std::size_t at) {
+  if (at + 1 == lines.size() || !lines[at].ends_with(')') || has_part(lines[at], ": "))
+    return false;
+  const std::string_view next = lines[at + 1];
+  return next.starts_with('\t') && (has_part(next, ".go:") || has_part(next, ".s:"));
+}
+
+bool is_part_of_stack(const Lines& lines, std::size_t at) {
+  const std::string_view line = lines[at];
+  return begins_with_any(line, {" ", "\t", "goroutine ", "created by ", "[signal ",
+                                "runtime stack:", "exit status ", "...",
+                                "Caused by: ", "stack backtrace:", "note: ", "Node.js v"}) ||
+         line == "}" || is_register(line) || is_go_frame(lines, at);
+}
+
+// The last of the `most` lines before `end` that begins with one of these words; else `end`.
+std::size_t line_before(const Lines& lines, std::size_t end, std::size_t most,
+                        std::initializer_list<std::string_view> starts) {
+  for (std::size_t at = end; at > end - std::min(end, most); --at) {
+    if (begins_with_any(lines[at - 1], starts)) return at - 1;
+  }
+  return end;
+}
+
+std::string cause_above_stack(const Lines& lines) {
+  std::size_t end = lines.size();  // of the lines above the stack
+  std::string_view detail;         // the innermost exception of Java, or the text of one of C++
+  bool is_go = false;
+  for (; end > 0 && is_part_of_stack(lines, end - 1); --end) {
+    const std::string_view line = lines[end - 1];
+    if (detail.empty() && begins_with_any(line, {"Caused by: ", "  what():"})) detail = line;
+    is_go = is_go || line.starts_with("goroutine ");
+  }
+  if (end == 0) return std::string(lines.back());
+  const std::size_t panic =
+      line_before(lines, end, kLongestMessage, {"panic: ", "fatal error: ", "SIG"});
+  if (is_go && panic < end) return std::string(lines[panic]);
+  std::string cause(lines[end - 1]);
+  // Rust prints the place on one line and the message on the next.
+  if (end > 1 && lines[end - 2].starts_with("thread '") && has_part(lines[end - 2], "panicked at"))
+    cause.insert(0, std::string(lines[end - 2]) + ' ');
+  if (!detail.empty()) (cause += "; ") += detail.substr(detail.find_first_not_of(' '));
+  return cause;
+}
+
+}  // namespace
+
+std::string cause_of_crash(std::string_view tail) {
+  const Lines lines = lines_with_text(tail);
+  if (lines.empty()) return {};
+  const std::size_t summary = line_before(lines, lines.size(), kLongestMemoryMap, {"SUMMARY: "});
+  const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
+  const std::string cause = by_sanitizer ? std::string(lines[summary]) : cause_above_stack(lines);
+  return std::string(squall::first_bytes(cause, kLongestCause));
+}
+
+}  // namespace node

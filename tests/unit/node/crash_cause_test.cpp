@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/protocol/crash_cause.h"
+
+#include <gtest/gtest.h>
+
+namespace node {
+namespace {
+
+TEST(CrashCause, is_the_last_line_if_there_is_no_stack) {
+  EXPECT_EQ(cause_of_crash("starting\nout of luck\r\n\n"), "out of luck");
+  EXPECT_EQ(cause_of_crash("  indented\n"), "  indented");
+  EXPECT_EQ(cause_of_crash(" \n"), "");
+}
+
+TEST(CrashCause, is_no_exception_that_the_program_survived) {
+  EXPECT_EQ(cause_of_crash("panic: recovered\n\tmain.go:1\ngoing on\ncannot open wal\n"),
+            "cannot open wal");
+}
+
+TEST(CrashCause, of_go_is_the_panic) {
+  EXPECT_EQ(cause_of_crash("log\npanic: runtime error: nil\n[signal SIGSEGV: code=0x1]\n\n"
+                           "goroutine 1 [running]:\nmain.(*Raft).apply(0xc0, {0x1})\n"
+                           "\t/src/raft.go:9 +0x1\ncreated by main.main\n\t/src/main.go:3 +0x2\n"
+                           "exit status 2\n"),
+            "panic: runtime error: nil");
+  EXPECT_EQ(cause_of_crash("fatal error: concurrent map writes\nsecond line\n\ngoroutine 7:\n"
+                           "main.f()\n\tmain.go:1\nrax    0x0\n"),
+            "fatal error: concurrent map writes");
+}
+
+TEST(CrashCause, of_python_ruby_and_javascript_is_the_exception) {
+  EXPECT_EQ(cause_of_crash("Traceback (most recent call last):\n  File \"n.py\", line 1\n"
+                           "    m[\"term\"]\nKeyError: 'term'\n"),
+            "KeyError: 'term'");
+  EXPECT_EQ(cause_of_crash("n.rb:1:in `f': no log (RuntimeError)\n\tfrom n.rb:2:in `<main>'\n"),
+            "n.rb:1:in `f': no log (RuntimeError)");
+  EXPECT_EQ(cause_of_crash("n.js:1\nthrow e\n^\n\nError: no log\n    at f (n.js:1:7) {\n"
+                           "  code: 1\n}\n\nNode.js v20.1.0\n"),
+            "Error: no log");
+}
+
+TEST(CrashCause, of_java_has_the_outer_and_the_innermost_exception) {
+  EXPECT_EQ(cause_of_crash("Exception in thread \"main\" a.Outer: x\n\tat A.f(A.java:1)\n"
+                           "Caused by: a.Middle\n\tat A.g(A.java:2)\nCaused by: a.Inner: y\n"
+                           "\t... 3 more\n"),
+            "Exception in thread \"main\" a.Outer: x; Caused by: a.Inner: y");
+}
+
+TEST(CrashCause, of_rust_and_cpp_joins_two_lines) {
+  EXPECT_EQ(cause_of_crash("thread 'main' panicked at src/main.rs:2:5:\nno log\n"
+                           "note: run with `RUST_BACKTRACE=1`\n"),
+            "thread 'main' panicked at src/main.rs:2:5: no log");
+  EXPECT_EQ(cause_of_crash("terminate called after throwing an instance of 'E'\n  what():  x\n"),
+            "terminate called after throwing an instance of 'E'; what():  x");
+  EXPECT_EQ(cause_of_crash("SUMMARY: AddressSanitizer: heap-use-after-free a.c:3\nShadow bytes\n"
+                           "==1==ABORTING\n"),
+            "SUMMARY: AddressSanitizer: heap-use-after-free a.c:3");
+}
+
+}  // namespace
+}  // namespace node
