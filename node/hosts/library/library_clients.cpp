@@ -89,6 +89,7 @@ bool LibraryHost::is_next_in_log(raft::Index index, const squall_entry& entry) c
 
 void LibraryHost::apply(std::uint64_t index, const squall_entry* entry) {
   if (index == 0) broke_contract("it applies index 0, but the log begins at 1");
+  step_down_if_deposed();
   AppliedEntry& applied =
       is_next_in_log({index}, *entry)
           ? note_applied(position({index}), static_cast<raft::EntryKind>(entry->type))

@@ -92,6 +92,7 @@ std::uint64_t LibraryHost::save_term(std::uint64_t term, std::uint64_t voted_for
   if (!store_) return note_write();
   if (term != from.value) {
     log_applied();
+    deposed_ = deposed_ || (status_.role == raft::Role::leader && term > status_.term.value);
     status_.term = {term};
     voted_for_ = {};
     auto text = line("term_advanced", "moves from term ", from.value, " to term ", term);
@@ -109,6 +110,7 @@ std::uint64_t LibraryHost::save_term(std::uint64_t term, std::uint64_t voted_for
 
 std::uint64_t LibraryHost::append(const squall_entry* entries, std::size_t count) {
   if (count == 0) broke_contract("append() has no entries");
+  step_down_if_deposed();
   raft::Write& write = open_write(false);
   const raft::Index first = log_.last_index().next();
   if (write.entries.empty()) write.first_index = first;
@@ -135,6 +137,7 @@ std::uint64_t LibraryHost::truncate(std::uint64_t first_index) {
   if (snapshot_ && first <= snapshot_->index) {
     fail(fmt::format("it deletes entry {}, which its snapshot covers", first_index).c_str());
   }
+  step_down_if_deposed();
   open_write(true).truncate_from = first;
   log_.truncate_from(first);
   if (!store_) return note_write();
@@ -148,6 +151,7 @@ std::uint64_t LibraryHost::truncate(std::uint64_t first_index) {
 std::uint64_t LibraryHost::save_snapshot(const squall_snapshot* snapshot, std::uint64_t leader,
                                          std::uint64_t trailing) {
   const std::string_view bytes(snapshot->state.data, snapshot->state.size);
+  step_down_if_deposed();
   raft::Write& write = open_write(true);
   write.snapshot = snapshot_ = raft::Snapshot{{snapshot->index},
                                               {snapshot->term},

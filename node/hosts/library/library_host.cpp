@@ -232,11 +232,19 @@ void LibraryHost::role(std::uint32_t number, std::uint64_t term, std::uint64_t l
                        const char* details) {
   if (number > SQUALL_LEADER) broke_contract("it reports an unknown role");
   status_.leader = leader == 0 ? raft::NodeId{} : checked_node(leader, "it follows");
+  deposed_ = false;
   log_role(static_cast<raft::Role>(number), {term}, position(log_.last_index()), details);
+}
+
+// A kind may report its role at the end of a step. A leader that has saved a later term leads no
+// more, so the lines of its deeds until then must not say so.
+void LibraryHost::step_down_if_deposed() {
+  if (deposed_) role(SQUALL_FOLLOWER, status_.term.value, 0, nullptr);
 }
 
 void LibraryHost::commit(std::uint64_t index, const squall_match* match, std::size_t count) {
   if (!store_) broke_contract("only a log kind reports commits");
+  step_down_if_deposed();
   if (index != status_.commit_index.value) log_commit(position({index}), {match, count});
 }
 

@@ -71,6 +71,7 @@ class LibraryHost final : public Host {
   void send(const squall_message* message);
   void fail(const char* reason);
   void role(std::uint32_t number, std::uint64_t term, std::uint64_t leader, const char* details);
+  void step_down_if_deposed();
   void commit(std::uint64_t index, const squall_match* match, std::size_t count);
   void members(std::uint64_t index, const char* text);
   void cause(const char* fields);
@@ -118,6 +119,7 @@ class LibraryHost final : public Host {
   std::exception_ptr error_;
   const std::string settings_text_;
   const RecoveryNotes notes_;
+  bool deposed_ = false;  // the leader has saved a later term, and has not reported its role since
 
   // The disk as it is once all writes are durable.
   raft::HardState hard_state_;
