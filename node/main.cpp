@@ -29,6 +29,13 @@ auto store_way_in(node::WayIn& way) {
   };
 }
 
+auto store_flag(bool& flag) {
+  return [&flag](const std::string&) -> squall::Result<void> {
+    flag = true;
+    return {};
+  };
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -62,7 +69,11 @@ int main(int argc, char** argv) {
       {"--speaks", "host a log, server or maelstrom kind; its library or command follows '--'",
        store_way_in(settings.kind.speaks), proxy::Option::Kind::optional},
       {"--nodes", "with --speaks: the size of the cluster",
-       proxy::store_number(settings.kind.nodes), proxy::Option::Kind::optional}};
+       proxy::store_number(settings.kind.nodes), proxy::Option::Kind::optional},
+      {"--names-from", "with --speaks: the number in the program's name for the first node",
+       proxy::store_number(settings.kind.names_from, 0, 1), proxy::Option::Kind::optional},
+      {"--plain", "with --speaks: leave the settings out of the program's init",
+       store_flag(settings.kind.plain), proxy::Option::Kind::flag}};
   char** const dashes = std::find(argv + 1, argv + argc, std::string_view("--"));
   if (dashes != argv + argc) settings.kind.words.assign(dashes + 1, argv + argc);
   const std::vector<std::string> arguments(argv + 1, dashes);

@@ -16,6 +16,8 @@ struct Launch {
   std::vector<std::string> words{};  // the path of the library, or the command of the program
   std::uint64_t nodes = 0;           // of the cluster
   std::string folder{};              // the working directory of a program
+  std::uint64_t names_from = 1;      // a program calls the first node n1, or n0
+  bool plain = false;                // a program gets Maelstrom's `init`, without the settings
 };
 
 // Throws std::runtime_error if the kind cannot be started, and KindCrashed if it crashes.

@@ -20,10 +20,11 @@ enum class HostType : std::uint8_t {
 struct WayIn {
   std::string_view name;
   HostType host = HostType::none;
-  bool has_store = false;       // squall's key-value store runs on top of the kind's log
-  bool takes_time = false;      // from squall, which can therefore change or stop its clock
-  bool has_texts = false;       // values are texts, and a failed cas returns the one that it found
-  bool takes_controls = false;  // squall can ask it to change members or to transfer leadership
+  bool has_store = false;        // squall's key-value store runs on top of the kind's log
+  bool takes_time = false;       // from squall, which can therefore change or stop its clock
+  bool has_texts = false;        // values are texts, and a failed cas returns the one that it found
+  bool takes_controls = false;   // squall can ask it to change members or to transfer leadership
+  bool has_message_ids = false;  // the number of a request is the unique id of its message
 
   bool is_hosted() const { return host != HostType::none; }
   bool is_library() const { return host == HostType::library; }
@@ -48,7 +49,7 @@ constexpr std::array kWaysIn{
           .takes_time = true,
           .has_texts = true,
           .takes_controls = true},
-    WayIn{.name = "maelstrom", .host = HostType::program},
+    WayIn{.name = "maelstrom", .host = HostType::program, .has_message_ids = true},
     kNative,
 };
 

@@ -41,6 +41,9 @@ class NoCrash final : public Check {
     const std::string how =
         fmt::format("{}{}{}", evidence::how_ended(exited.exit_code, exited.signal),
                     exited.reason.empty() ? "" : ": ", exited.reason);
+    // The last lines of a foreign node are its stderr.
+    std::vector<Involved> involved;
+    if (!run().offers(evidence::offer::kCauses)) involved.push_back({exited.node, event.at});
     if (exited.hung) {
       violated(fmt::format("No crash: {} did not stop when asked to, and was killed.", name),
                {event.where});
@@ -49,7 +52,7 @@ class NoCrash final : public Check {
     } else {
       violated(fmt::format("No crash: {} ended {} with {}.", name,
                            exited.expected ? "while it was being stopped," : "unexpectedly,", how),
-               {event.where});
+               {event.where}, std::move(involved));
     }
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/node_kind.h"
 
+#include <algorithm>
+
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "orchestrator/scenario/kinds.h"
@@ -52,18 +54,25 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
   if (kind.speaks.is_hosted()) {
     const node::Launch how = launch_of(cluster, self);
     argv = scenario::default_kind().command;
-    argv.insert(argv.end(), {"--speaks", std::string(how.speaks.name), "--nodes",
-                             std::to_string(how.nodes), "--"});
+    std::ranges::replace(argv, std::string("{name}"), node::node_name(self));  // as squall calls it
+    argv.insert(argv.end(),
+                {"--speaks", std::string(how.speaks.name), "--nodes", std::to_string(how.nodes)});
+    if (kind.names_from == 0) argv.insert(argv.end(), {"--names-from", "0"});
+    if (kind.evidence.empty() && kind.settings.empty()) argv.emplace_back("--plain");
+    argv.emplace_back("--");
     argv.insert(argv.end(), how.words.begin(), how.words.end());
   }
+  const auto name_of = [&kind](NodeId id) {
+    return 'n' + std::to_string(id.value - 1 + kind.names_from);
+  };
   std::string peers;
   for (NodeId peer{1}; peer.value <= cluster.nodes; ++peer) {
-    if (peer != self) peers += (peers.empty() ? "" : ",") + node::node_name(peer);
+    if (peer != self) peers += (peers.empty() ? "" : ",") + name_of(peer);
   }
   const std::pair<std::string_view, std::string> placeholders[] = {
       {"{bin}", binaries},
       {"{here}", kind.folder},
-      {"{name}", node::node_name(self)},
+      {"{name}", name_of(self)},
       {"{peers}", peers},
       {"{incarnation}", std::to_string(settings.incarnation)},
       {"{network}", endpoints.network},

@@ -55,6 +55,8 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("operations", kind.operations);
   row("serves", kind.serves);
   row("evidence", kind.evidence);
+  if (!kind.persists) row("persists", {"nothing"});
+  if (kind.time_scale) row("time_scale", {std::to_string(*kind.time_scale)});
   return text;
 }
 

@@ -5,11 +5,13 @@
 #include <cctype>
 #include <functional>
 #include <limits>
+#include <map>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/calibration.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/suite.h"
@@ -20,6 +22,7 @@
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
@@ -102,6 +105,26 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
   }
   if (!errors.empty()) return squall::Error{std::move(errors)};
   return files;
+}
+
+// Measures the kinds of the scenarios that say `needs: [time_scale]`. Returns the signal that
+// interrupted it, or 0.
+int fit_to_time_scales(std::vector<ScenarioFile>& files, bool simulate,
+                       report::ConsoleLog& console) {
+  std::map<std::string, unsigned> scales;  // by the kind's source
+  for (ScenarioFile& file : files) {
+    scenario::Scenario& scenario = file.scenario;
+    if (std::ranges::count(scenario.needs, "time_scale") == 0) continue;
+    if (!scenario::has_unknown_time_scale(scenario)) continue;
+    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+    if (!scales.contains(kind.source)) {
+      const Calibration measured = calibrate(kind, scenario.cluster.nodes, simulate, console);
+      if (measured.signal != 0) return measured.signal;
+      scales[kind.source] = measured.time_scale;
+    }
+    scenario = scenario::fitted_to_time_scale(scenario, scales[kind.source]);
+  }
+  return 0;
 }
 
 std::string command_for(const RunOptions& options, const std::string& path, std::uint64_t seed) {
@@ -245,7 +268,7 @@ int run(const RunOptions& options) {
     return problem->exit_code;
   }
   std::vector<SkippedScenario> skipped;
-  const squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options, skipped);
+  squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options, skipped);
   if (!files) {
     report::standard_error().print(files.error());
     return kUsage;
@@ -258,6 +281,8 @@ int run(const RunOptions& options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = write_output(options.junit, "");
+  if (const int signal = fit_to_time_scales(*files, options.simulate, console))
+    return kSignalled + signal;
   const SuiteResult result = Rounds(*files, options, style).run_all();
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();

@@ -8,13 +8,16 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/calibration.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/soak_text.h"
 #include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/failure.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
@@ -36,6 +39,7 @@ std::string drawing_flags(const SoakOptions& options) {
   if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
   if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
+  if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
   if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
   return flags;
 }
@@ -75,6 +79,7 @@ class Soak {
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
                     options_.simulate ? "simulated" : "on processes"),
         0));
+    if (const int signal = fit_to_time_scale()) return kSignalled + signal;
     const std::uint64_t first = campaign_.seeds;
     TrialSeries series{.jobs = jobs_};
     if (options_.guided) series.window = search::Campaign::kLag;
@@ -100,6 +105,21 @@ class Soak {
   }
 
  private:
+  // A measured scale is no part of the campaign's id: each shard measures another. Returns the
+  // signal that interrupted the measurement, or 0.
+  int fit_to_time_scale() {
+    const scenario::Scenario sample = scenario_of({options_.seed});
+    if (scenario::has_unknown_time_scale(sample)) {
+      const Calibration measured = calibrate(scenario::kind_of(sample.cluster.settings),
+                                             sample.cluster.nodes, options_.simulate, console_);
+      if (measured.signal != 0) return measured.signal;
+      options_.limits.time_scale = measured.time_scale;
+    }
+    if (!options_.jobs && !options_.simulate)
+      options_.jobs = jobs_ = jobs_for_stretched(scenario_of({options_.seed}));
+    return 0;
+  }
+
   std::filesystem::path file() const {
     const search::Shard& shard = options_.shard;
     const std::string part =
@@ -266,10 +286,10 @@ class Soak {
       console_.prose("With --keep never, squall does not shrink.\n");
   }
 
-  const SoakOptions& options_;
+  SoakOptions options_;
   const search::Grammar& grammar_;
   report::ConsoleLog& console_;
-  const unsigned jobs_ = jobs_for(options_.jobs, options_.simulate);
+  unsigned jobs_ = jobs_for(options_.jobs, options_.simulate);
   std::optional<scenario::Duration> time_ = options_.for_duration;
   cluster::Interrupts interrupts_;  // between two series of trials, too
   StatusLines status_{options_.json};
@@ -298,6 +318,19 @@ void check_fault_words(const search::Grammar& grammar, const std::vector<std::st
   }
 }
 
+// Most motifs of the default grammar wait for a leader. It has more kinds of faults, though.
+const search::Grammar& built_in_grammar(const search::Limits& limits) {
+  const auto found = scenario::find_kind(limits.kind.empty() ? "squall-node" : limits.kind);
+  const auto* kind = std::get_if<scenario::NodeKind>(&found);
+  if (kind == nullptr || std::ranges::count(kind->evidence, "roles") > 0)
+    return search::default_grammar();
+  const std::vector<std::string> known = search::fault_words(search::blackbox_grammar());
+  const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
+    return std::ranges::count(known, fault) > 0;
+  });
+  return has_faults ? search::blackbox_grammar() : search::default_grammar();
+}
+
 }  // namespace
 
 int soak(const SoakOptions& options) {
@@ -305,7 +338,7 @@ int soak(const SoakOptions& options) {
   const bool built_in = options.grammar.empty();
   try {
     const search::Grammar grammar =
-        built_in ? search::default_grammar()
+        built_in ? built_in_grammar(options.limits)
                  : search::read_grammar(scenario::parse_yaml_file(options.grammar));
     if (!built_in) search::check_grammar(grammar, 4);
     check_fault_words(grammar, options.limits.faults);

@@ -4,6 +4,7 @@
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/soak.h"
+#include "orchestrator/scenario/time_scale.h"
 
 namespace command_line {
 
@@ -22,7 +23,8 @@ void add_soak(CLI::App& app, Command& chosen) {
     throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
   };
   search::Limits& only = o->limits;
-  add("GRAMMAR", o->grammar, "", "the scenarios to draw (default: scenarios/soak/default.yaml)")
+  add("GRAMMAR", o->grammar, "",
+      "the scenarios to draw (default: soak/default, or soak/blackbox for a kind without roles)")
       ->transform(or_shipped());
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
@@ -37,6 +39,9 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--rate", only.rate, "N", "operations per second")->check(whole_number(0, 1'000'000));
   add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
   add("--kind", only.kind, "KIND", "the implementation to test: a name or a file");
+  add("--time-scale", only.time_scale, "N",
+      "the time scale of a kind that states none (default: measure it)")
+      ->check(whole_number(1, scenario::kMostTimeScale));
   add_duration(*soak, "--length", only.length, "let each scenario run for at least this time");
   add("--vary", o->vary, "SEEDS", "vary the scenario of this seed")
       ->delimiter(',')

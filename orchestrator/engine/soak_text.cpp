@@ -39,14 +39,38 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
     const std::uint64_t number = activity[noun + 's'];
     return evidence::grouped(number) + ' ' + evidence::plural(number, noun);
   };
+  // A kind may not report these, so 0 is no fact.
+  std::string reported;
+  for (const std::string noun : {"election", "term", "commit"}) {
+    if (activity[noun + 's'] > 0) reported += of(noun) + ", ";
+  }
   return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
-          fmt::format("{}, {}, {}, {} checked", of("election"), of("term"), of("commit"),
-                      of("operation"))};
+          fmt::format("{}{} checked", reported, of("operation"))};
+}
+
+std::string under_faults_text(search::Activity activity) {
+  constexpr std::uint64_t kFewPercent = 5;
+  // The campaigns of 158627f lack the counts.
+  if (activity["faults"] == 0 || !activity.contains("ended_under_faults")) return {};
+  const std::uint64_t ended = activity["ended_under_faults"];
+  const std::uint64_t succeeded = activity["succeeded_under_faults"];
+  const std::string text = report::indented(
+      fmt::format("{} of {} succeeded while faults were in force", evidence::grouped(succeeded),
+                  evidence::count(ended, "operation")),
+      2);
+  if (100 * succeeded > kFewPercent * ended) return text;
+  return text + report::indented(
+                    "warning: hardly any did, so these runs show little. If the kind needs longer "
+                    "than the faults last, give it a larger time_scale.",
+                    2);
 }
 
 std::string coverage_table(const search::Campaign& campaign) {
   constexpr std::size_t kShown = 6;
-  std::string text = "\ncoverage      reached  never reached\n";
+  // Every cluster times out. If no seed shows that, the kind does not report all transitions.
+  const bool reports_all = campaign.coverage.contains("transition: timed_out");
+  std::string text = fmt::format("\ncoverage      reached  never reached{}\n",
+                                 reports_all ? "" : ", or not reported by the kind");
   for (const std::string_view family : search::kFamilies) {
     const auto reached =
         std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
@@ -176,6 +200,7 @@ int summarize(const search::Campaign& campaign, const std::filesystem::path& cov
   if (campaign.seeds > 0) {
     for (const std::string& line : activity_lines(campaign.activity))
       console.prose(report::indented(line, 2));
+    console.prose(under_faults_text(campaign.activity));
     console.prose(coverage_table(campaign) + groups_table(campaign.groups, console));
   }
   std::string json;

@@ -264,6 +264,12 @@ Discarded discarded(Fields& f) {
 Stalled stalled(Fields& f) {
   return {f.integer("late_us")};
 }
+Printed printed(Fields& f) {
+  return {f.text("text")};
+}
+MessageSent message_sent(Fields& f) {
+  return {f.text("to"), f.number("number"), f.text("type"), f.text("body")};
+}
 Stopped stopped(Fields& f) {
   return {f.index("log_index"), f.index("commit_index"), f.index("applied_index"),
           f.digest("digest"), f.digest("state_digest")};
@@ -323,6 +329,8 @@ const std::unordered_map<std::string_view, Reader>& events() {
       {"discarded", read_into<discarded>},
       {"stalled", read_into<stalled>},
       {"stopped", read_into<stopped>},
+      {"printed", read_into<printed>},
+      {"sent", read_into<message_sent>},
   };
   return all;
 }

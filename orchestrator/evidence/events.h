@@ -202,6 +202,15 @@ struct Discarded {  // bytes from the network that are no message
   std::string reason;
   std::uint64_t bytes = 0;
 };
+struct Printed {  // a line of a program's stderr
+  std::string text;
+};
+struct MessageSent {         // by a program
+  std::string to;            // a node or a client
+  std::uint64_t number = 0;  // as in network.jsonl; 0: it does not pass the network
+  std::string type;          // empty: its body has none
+  std::string body;
+};
 struct Stopped {
   Index log_index;
   Index commit_index;
@@ -231,8 +240,14 @@ struct NodeEvent {
   std::variant<Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted,
                VoteDenied, EntriesAppended, LogTruncated, AppendRejected, ProgressChanged,
                ConfigChanged, Transfer, CommitAdvanced, Applied, ReadServed, SnapshotTaken,
-               SnapshotInstalled, Restored, Refused, Discarded, Stalled, Stopped>
+               SnapshotInstalled, Restored, Refused, Discarded, Stalled, Stopped, Printed,
+               MessageSent>
       detail;
+
+  // It repeats the output of a program, and no check relies on that.
+  bool is_transcript() const {
+    return std::holds_alternative<Printed>(detail) || std::holds_alternative<MessageSent>(detail);
+  }
 };
 
 // ---- network.jsonl ----

@@ -290,6 +290,14 @@ void read(Fields& f, Stalled& e) {
   if (f.has("span_us")) e.span_us = f.integer("span_us");
 }
 
+void write(JsonLine& line, const AnsweredLate& e) {
+  line.field("node", node::node_name(e.node)).field("client", e.client);
+}
+void read(Fields& f, AnsweredLate& e) {
+  e.node = f.node("node");
+  e.client = f.text("client");
+}
+
 void write(JsonLine& line, const RunEnded& e) {
   line.field("reason", name_of(e.reason));
 }

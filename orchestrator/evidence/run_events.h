@@ -149,6 +149,13 @@ struct NotConverged {
   std::string observed;
   bool catching_up = false;  // the members still came closer when the time was over
 };
+// No operation has succeeded for a second, but a node has just served one that its client had
+// given up. So the clients are too impatient for this kind.
+struct AnsweredLate {
+  static constexpr std::string_view kName = "answered_late";
+  raft::NodeId node;
+  std::string client;
+};
 struct RunEnded {
   static constexpr std::string_view kName = "run_ended";
   enum class Reason : std::uint8_t {
@@ -172,7 +179,7 @@ struct FaultEvent {
   using Detail =
       std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
                    TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
-                   Converged, NotConverged, Stalled, RunEnded, LogsClosed>;
+                   Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed>;
   Where where;
   raft::Time at{};
   std::string name;

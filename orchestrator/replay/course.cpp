@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 namespace replay {
 namespace {
@@ -20,6 +21,8 @@ void include(ElectionSettings& all, const evidence::Started& node) {
 }  // namespace
 
 void Course::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+    complete_ = started->offers_traces();
   const bool matters = std::holds_alternative<evidence::NodeStarted>(event.detail) ||
                        std::holds_alternative<evidence::NodeReady>(event.detail) ||
                        std::holds_alternative<evidence::NodeKilled>(event.detail) ||
@@ -37,6 +40,7 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
   if (std::holds_alternative<evidence::Persisted>(event.detail)) return;
   if (server.leads != leads) add(event, Leads{event.node, event.term, leads});
   server.leads = leads;
+  if (!complete_) note_candidacy(event, server);
   if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
     include(settings_, *started);
     server.commit = {};
@@ -46,7 +50,7 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
     server.commit = advanced->commit_index;
   } else if (const auto* installed = std::get_if<evidence::SnapshotInstalled>(&event.detail)) {
     server.commit = installed->last.index;
-  } else if (std::holds_alternative<evidence::TimedOut>(event.detail)) {
+  } else if (std::holds_alternative<evidence::TimedOut>(event.detail) && complete_) {
     return add(event, Asks{event.node});
   } else if (const auto* granted = std::get_if<evidence::VoteGranted>(&event.detail)) {
     if (granted->candidate == event.node) return;
@@ -58,6 +62,16 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
     return;
   }
   on_configuration(event, configuration, server);
+}
+
+// Without its timeouts, a node shows by its role or by its own vote that it asks for votes.
+void Course::note_candidacy(const evidence::NodeEvent& event, Server& server) {
+  const auto* granted = std::get_if<evidence::VoteGranted>(&event.detail);
+  const bool changed = std::holds_alternative<evidence::RoleChanged>(event.detail);
+  const bool is_candidate = (changed && event.role == raft::Role::candidate) ||
+                            (granted && !granted->pre_vote && granted->candidate == event.node);
+  const bool is_new = is_candidate && std::exchange(server.stood_in, event.term) != event.term;
+  if (is_new || (changed && event.role == raft::Role::pre_candidate)) add(event, Asks{event.node});
 }
 
 void Course::on_configuration(const evidence::NodeEvent& event,

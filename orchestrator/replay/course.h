@@ -75,6 +75,8 @@ class Course {
   void on_node(const evidence::NodeEvent& event, const NodeConfiguration& configuration);
 
   const ElectionSettings& settings() const { return settings_; }
+  // Whether the nodes log each timeout and each denied vote.
+  bool is_complete() const { return complete_; }
   // In the order of their times. Valid until the next event.
   std::vector<const Change*> changes() const;
 
@@ -85,6 +87,7 @@ class Course {
     Uses uses;
     raft::Index committed;  // index of the latest configuration that it knows to be committed
     bool knows_committed = false;
+    raft::Term stood_in;  // the latest term in which it was a candidate
   };
   void add(const evidence::NodeEvent& event, decltype(Change::detail) detail) {
     changes_.push_back({event.at, event.where, std::move(detail)});
@@ -92,6 +95,9 @@ class Course {
   void on_configuration(const evidence::NodeEvent& event, const NodeConfiguration& configuration,
                         Server& server);
 
+  void note_candidacy(const evidence::NodeEvent& event, Server& server);
+
+  bool complete_ = true;
   ElectionSettings settings_;
   std::deque<evidence::FaultEvent> faults_;
   std::deque<Change> changes_;

@@ -104,6 +104,7 @@ class ConsoleLog {
   Line line_for(const run::Converged& converged);
   Line line_for(const run::NotConverged& not_converged);
   Line line_for(const run::Stalled& stalled);
+  Line line_for(const evidence::AnsweredLate&) { return {}; }
   Line line_for(const run::RunEnded& ended);
   Line line_for(const evidence::LogsClosed&) { return {}; }
   Line line_for(const run::LeaderSeen& leader);

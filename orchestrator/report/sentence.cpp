@@ -172,6 +172,10 @@ struct NodeSentence {
   std::string operator()(const evidence::Stalled& e) const {
     return fmt::format("woke up {} ms late", e.late_us / 1000);
   }
+  std::string operator()(const evidence::Printed& e) const { return "prints: " + e.text; }
+  std::string operator()(const evidence::MessageSent& e) const {
+    return fmt::format("sends to {}: {}", e.to, e.body);
+  }
   std::string operator()(const evidence::Stopped& e) const {
     if (e.applied_index == raft::Index{}) return "stops";
     return fmt::format("stops, applied up to {}", e.applied_index.value);
@@ -194,7 +198,9 @@ std::string end_of(const std::string& value) {
 
 struct FaultSentence {
   std::string operator()(const evidence::RunStarted& e) const {
-    return fmt::format("{} starts: {} nodes ({}), seed {}", e.scenario, e.nodes, e.cluster, e.seed);
+    const bool has_roles = (e.offers() & evidence::offer::kRoles) != 0;
+    return fmt::format("{} starts: {} nodes ({}), seed {}{}", e.scenario, e.nodes, e.cluster,
+                       e.seed, has_roles ? "" : "; the kind reports no roles, terms or entries");
   }
   std::string operator()(const evidence::NodeStarted& e) const {
     return fmt::format("{} started, incarnation {}", node::node_name(e.node), e.incarnation);
@@ -245,6 +251,9 @@ struct FaultSentence {
   std::string operator()(const evidence::Stalled& e) const {
     return fmt::format("the orchestrator ran {} ms late{}", e.late_us / 1000,
                        e.span_us != 0 ? ", in many short delays" : "");
+  }
+  std::string operator()(const evidence::AnsweredLate& e) const {
+    return fmt::format("{} served {} after it had given up", node::node_name(e.node), e.client);
   }
   std::string operator()(const evidence::RunEnded& e) const {
     return fmt::format("end of the run: {}", evidence::words(name_of(e.reason)));

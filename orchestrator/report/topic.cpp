@@ -19,7 +19,7 @@ constexpr Look kLooks[] = {
     {Topic::commit, "commit", "\x1b[35m"},   {Topic::disk, "disk", "\x1b[37m"},
     {Topic::error, "error", "\x1b[31m"},     {Topic::fault, "fault", "\x1b[91m"},
     {Topic::step, "step", "\x1b[2m"},        {Topic::client, "client", "\x1b[92m"},
-    {Topic::net, "net", "\x1b[94m"},
+    {Topic::net, "net", "\x1b[94m"},         {Topic::output, "stderr", "\x1b[33m"},
 };
 
 struct TopicOf {
@@ -49,6 +49,8 @@ struct TopicOf {
   Topic operator()(const evidence::Restored&) const { return Topic::commit; }
   Topic operator()(const evidence::SnapshotTaken&) const { return Topic::disk; }
   Topic operator()(const evidence::Refused&) const { return Topic::error; }
+  Topic operator()(const evidence::Printed&) const { return Topic::output; }
+  Topic operator()(const evidence::MessageSent&) const { return Topic::net; }
   Topic operator()(const evidence::Discarded&) const { return Topic::error; }
   Topic operator()(const evidence::Stalled&) const { return Topic::error; }
 };

@@ -25,6 +25,7 @@ enum class Topic : std::uint8_t {
   step,    // the scenario's steps and the outcomes of its expectations
   client,  // an operation begins or ends
   net,     // a message between nodes
+  output,  // a line of a program's stderr
 };
 
 Topic topic_of(const evidence::NodeEvent& event);

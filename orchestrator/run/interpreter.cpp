@@ -18,11 +18,13 @@ constexpr scenario::Duration kReadyTimeout{30'000'000};
 // the cluster goes on, signals are served, and the time limit is reached.
 constexpr unsigned kTurnsAtOnce = 500;
 constexpr scenario::Duration kBreather{10'000};
+constexpr scenario::Duration kQuietBeforeLateAnswer{1'000'000};
 
 }  // namespace
 
 Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     : scenario_(scenario), origin_(std::move(origin)), context_(scenario) {
+  reports_causes_ = scenario::offers(scenario, "causes");
   add_steps(scenario.steps);
 }
 
@@ -133,10 +135,22 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   }
   context_.with_clients([&](ClientOutput& out) {
     if (context_.workload()) context_.workload()->on_reply(node, reply, context_.now(), out);
+    if (!reports_causes_) note_late_answer(node, reply, !out.history.empty());
     context_.clerks().on_reply(node, reply, context_.now(), out);
     context_.submissions().on_reply(node, reply, context_.now(), out);
   });
   if (running_) running_->on_reply(node, reply, context_);
+}
+
+// Such a kind is judged by its answers alone, so an impatient client must not make it look dead.
+void Interpreter::note_late_answer(raft::NodeId node, const node::ClientReply& reply,
+                                   bool ended_operation) {
+  const auto* error = std::get_if<node::ClientError>(&reply.outcome);
+  if (error != nullptr && *error != node::ClientError::mismatch) return;
+  if (!context_.workload() || !context_.workload()->has_client(reply.client)) return;
+  if (!ended_operation && context_.now() < served_at_ + kQuietBeforeLateAnswer) return;
+  served_at_ = context_.now();
+  if (!ended_operation) context_.record(evidence::AnsweredLate{node, reply.client});
 }
 
 void Interpreter::on_node_exited(const cluster::NodeExited& event) {
@@ -153,7 +167,7 @@ void Interpreter::on_network_report(const cluster::NetworkReport& event) {
     context_.on_in_effect(done->id);
     context_.faults().on_confirmed(done->id);
   } else if (const auto* totals = std::get_if<proxy::Totals>(&event.report)) {
-    context_.view().set_network_totals(totals->sums);
+    context_.on_network_totals(*totals);
   } else if (const auto* seen = std::get_if<proxy::Seen>(&event.report)) {
     context_.view().on_seen(seen->watch);
   } else if (const auto* refused = std::get_if<proxy::Refused>(&event.report)) {

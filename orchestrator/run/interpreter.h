@@ -52,6 +52,7 @@ class Interpreter {
   enum class Phase : std::uint8_t { booting, stepping, finishing, over };
 
   void on_node_message(const cluster::NodeMessage& event);
+  void note_late_answer(raft::NodeId node, const node::ClientReply& reply, bool ended_operation);
   void on_node_exited(const cluster::NodeExited& event);
   void on_network_report(const cluster::NetworkReport& event);
   void on_ready(raft::NodeId node, const node::Ready& ready);
@@ -70,6 +71,8 @@ class Interpreter {
   const scenario::Scenario& scenario_;
   Origin origin_;
   RunContext context_;
+  bool reports_causes_ = true;
+  raft::Time served_at_{};  // when the history or an AnsweredLate last showed a served operation
   Phase phase_ = Phase::booting;
   bool open_ = false;
   std::optional<raft::Time> idle_since_;

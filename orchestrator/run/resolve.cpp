@@ -20,7 +20,7 @@ Nodes after(Nodes nodes, unsigned number, const Nodes& voters) {
 }
 
 Nodes followers(const ClusterView& view) {
-  const std::optional<raft::NodeId> leader = view.leader();
+  const std::optional<raft::NodeId> leader = view.presumed_leader();
   if (!leader) return {};
   Nodes nodes = view.connected(view.configuration().voters);
   std::erase(nodes, *leader);
@@ -50,11 +50,11 @@ Nodes resolve_unordered(const scenario::Target& target, const ClusterView& view,
     case scenario::Target::Kind::nodes:
       return target.nodes;
     case scenario::Target::Kind::leader: {
-      const auto leader = view.leader();
+      const auto leader = view.presumed_leader();
       return leader ? Nodes{*leader} : Nodes{};
     }
     case scenario::Target::Kind::leader_plus: {
-      const auto leader = view.leader();
+      const auto leader = view.presumed_leader();
       return leader ? after({*leader}, target.number, voters) : Nodes{};
     }
     case scenario::Target::Kind::follower:

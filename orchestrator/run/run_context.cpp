@@ -29,7 +29,11 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (scenario.workload) {
     workload_.emplace(*scenario.workload, scenario.cluster.nodes,
                       seed_of(Stream::clients, scenario.seed),
-                      scenario::offers(scenario, "sessions"));
+                      scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario));
+  }
+  if (!scenario::offers(scenario, "roles")) {
+    guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
+    view_.set_suspects(view_.all());
   }
 }
 
@@ -98,6 +102,7 @@ void RunContext::on_exited(raft::NodeId node) {
 
 void RunContext::run_due() {
   faults_.run_due();
+  if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
     const auto restart = restart_at_.find(node);
     if (restart != restart_at_.end() && restart->second <= now_) start(node);
@@ -106,6 +111,7 @@ void RunContext::run_due() {
 
 std::optional<raft::Time> RunContext::wake_at() const {
   std::optional<raft::Time> next = faults_.wake_at();
+  if (guess_) next = earlier(next, guess_->wake_at());
   for (const auto& [node, at] : restart_at_)
     next = std::min(next.value_or(at), at);
   return next;
@@ -121,6 +127,11 @@ std::uint64_t RunContext::command(proxy::Request request) {
 void RunContext::request_network_totals() {
   view_.set_network_totals(std::nullopt);
   command(proxy::AskTotals{});
+}
+
+void RunContext::on_network_totals(const proxy::Totals& totals) {
+  if (guess_commands_.erase(totals.id) == 0) return view_.set_network_totals(totals.sums);
+  view_.set_suspects(guess_->rank(totals.sums, view_.all()));
 }
 
 std::uint64_t RunContext::request_status(const std::string& key) {
@@ -145,7 +156,8 @@ std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, in
   std::vector<raft::NodeId> nodes = run::resolve(target, view_, remembered_, random_);
   if (target.kind != scenario::Target::Kind::nodes &&
       target.kind != scenario::Target::Kind::clients)
-    record(TargetResolved{step, describe(target), nodes});
+    record(TargetResolved{
+        step, describe(target) + (guess_ && needs_leader(target) ? " (guessed)" : ""), nodes});
   return nodes;
 }
 

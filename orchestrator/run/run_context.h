@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -13,7 +14,9 @@
 #include "orchestrator/run/conditions/measurements.h"
 #include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
+#include "orchestrator/run/leader_guess.h"
 #include "orchestrator/run/resolve.h"
+#include "orchestrator/scenario/time_scale.h"
 
 namespace run {
 
@@ -44,7 +47,9 @@ class RunContext {
   void set_now(raft::Time now) { now_ = now; }
 
   // A time limit of the interpreter itself, stretched like those of the scenario.
-  raft::Duration scaled(raft::Duration limit) const { return limit * scenario_.time_scale; }
+  raft::Duration scaled(raft::Duration limit) const {
+    return limit * scenario::factor_of_limits(scenario_);
+  }
 
   // Gives the next numbers to these steps and to all inside them.
   void number_steps(const std::vector<scenario::Step>& steps);
@@ -97,6 +102,8 @@ class RunContext {
   // Asks the proxy for its message counts. The view has them once it has answered.
   void request_network_totals();
 
+  void on_network_totals(const proxy::Totals& totals);
+
   // Asks every node that is ready and not paused for its status. The returned id marks the answers.
   std::uint64_t request_status(const std::string& key = {});
   // True once every node that was asked, and is still up, has answered.
@@ -144,6 +151,8 @@ class RunContext {
       restart_after_;                              // its exit; of nodes that are about to exit
   std::map<raft::NodeId, raft::Time> restart_at_;  // of nodes that are down
   Faults faults_{*this};
+  std::optional<LeaderGuess> guess_;        // if the kinds report no roles
+  std::set<std::uint64_t> guess_commands_;  // that ask for its totals
   std::uint64_t last_status_request_ = 0;
   std::vector<raft::NodeId> asked_;  // the receivers of the last status request
   std::uint64_t last_id_ = 0;

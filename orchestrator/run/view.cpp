@@ -124,6 +124,11 @@ std::optional<raft::NodeId> ClusterView::leader() const {
   return found;
 }
 
+std::optional<raft::NodeId> ClusterView::presumed_leader() const {
+  const std::vector<raft::NodeId> likely = connected(suspects_);
+  return likely.empty() ? leader() : likely.front();
+}
+
 std::vector<raft::NodeId> ClusterView::leading() const {
   std::vector<raft::NodeId> nodes;
   for (const raft::NodeId node : all_) {

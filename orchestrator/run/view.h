@@ -84,6 +84,10 @@ class ClusterView {
 
   // The leader of the highest term among the connected nodes.
   std::optional<raft::NodeId> leader() const;
+  // The node at which to aim a fault for the leader: leader(), or the first connected suspect.
+  std::optional<raft::NodeId> presumed_leader() const;
+  // For kinds that report no roles: all nodes, the most likely leader first.
+  void set_suspects(std::vector<raft::NodeId> nodes) { suspects_ = std::move(nodes); }
   // All running nodes that report to lead. One may be isolated and not know of its successor.
   std::vector<raft::NodeId> leading() const;
   // The first node that reported to be a candidate of this term, or its leader.
@@ -113,6 +117,7 @@ class ClusterView {
 
   std::vector<NodeView> nodes_;  // n1 first
   std::vector<raft::NodeId> all_;
+  std::vector<raft::NodeId> suspects_;
   raft::Configuration configuration_;
   raft::Index configuration_index_;
   std::map<std::string, std::vector<raft::NodeId>> isolated_;  // by fault id

@@ -3,6 +3,7 @@
 // docs/bring-your-own-raft.md explains the keys.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ struct NodeKind {
   Words serves{};
   Words evidence{};
   bool sessions = false;
+  bool persists = true;                  // false: a restarted node has forgotten everything
+  unsigned names_from = 1;               // a program calls the first node n1, or n0
+  std::optional<unsigned> time_scale{};  // see time_scale.h
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }

@@ -7,6 +7,7 @@
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/edge/diagnostics.h"
 
@@ -43,16 +44,17 @@ void start_fields(Form& f, NodeKind& k) {
 }
 
 void evidence_fields(Form& f, NodeKind& k) {
-  if (k.has_store()) k.evidence = {"applied"};
+  if (k.has_store()) k.evidence = {"roles", "applied"};
   f.optional("evidence", some_of(k.evidence, {"roles", "applied", "commits", "causes"}));
   const auto has = [&](const char* one) {
     return std::count(k.evidence.begin(), k.evidence.end(), one) > 0;
   };
+  // The header demands the reports, and the host sees terms and votes in the writes.
+  if (k.has_store() && !has("roles")) k.evidence.insert(k.evidence.begin(), "roles");
   f.check(!k.has_store() || has("applied"), {"evidence"}, "a log kind always offers 'applied'");
   f.check(k.has_store() || !has("commits"), {"evidence"}, "only a log kind can offer 'commits'");
   f.check(has("roles") || !has("commits"), {"evidence"}, "'commits' needs 'roles'");
-  f.check(has("roles") || !has("applied") || k.has_store(), {"evidence"},
-          "'applied' needs 'roles'");
+  f.check(has("roles") || !has("applied"), {"evidence"}, "'applied' needs 'roles'");
   f.check(has("commits") || !has("causes"), {"evidence"}, "'causes' needs 'commits'");
 }
 
@@ -77,6 +79,13 @@ void kind_fields(Form& f, NodeKind& k) {
   }
   k.sessions = k.has_store();
   f.optional("sessions", flag(k.sessions));
+  f.optional("persists", flag(k.persists));
+  f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
+               return number(scale, 1, kMostTimeScale);
+             }));
+  f.optional("names_from", number(k.names_from, 0, 1));
+  f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
+          "only the nodes of a program can have other names");
   std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
                                          "duplicates"};
   if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});

@@ -23,14 +23,24 @@ struct KindNeed {
   bool (*met)(const NodeKind&);
   std::string_view lack;  // completes "the kind libraft ..."
   std::vector<std::string_view> words;
+  bool guess_suffices = false;  // where the word aims a fault
 };
+
+bool reports_roles(const NodeKind& kind) {
+  return lists(kind.evidence, "roles");
+}
 
 const std::vector<KindNeed>& kind_needs() {
   static const std::vector<KindNeed> all = {
-      {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "roles"); },
+      {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
+      {reports_roles,
        "reports no roles",
-       {"=leader", "=follower", "=followers", "=old_leader", "shape=primaries", "leader", "terms",
-        "role", "term_changed", "term_unchanged", "election_duration", "transfer"}},
+       {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
+        "term_unchanged", "election_duration", "transfer"}},
+      {[](const NodeKind& k) { return k.persists; },
+       "persists nothing",
+       {"fault=kill", "fault=terminate", "fault=wipe", "fault=blackout", "fault=restart_all",
+        "fault=rolling_restart"}},
       {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
        "reports no applied entries",
        {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
@@ -103,10 +113,17 @@ bool is_word_at(std::string_view word, const YamlNode& node, const std::string& 
   return word == value || word == node.key + value;
 }
 
-void refuse_needs(const YamlNode& node, const std::string& above, const NodeKind& kind,
+// Whether this key of the map says whom a fault hits. No verdict depends on that.
+bool aims_a_fault(const YamlNode& map, const YamlNode& entry) {
+  if (map.find("mark") != nullptr) return entry.key == "nodes";
+  if (map.find("fault") == nullptr) return entry.key == "disconnect";
+  return lists({"target", "isolate", "groups", "links", "src", "dst"}, entry.key);
+}
+
+void refuse_needs(const YamlNode& node, const std::string& above, bool aims, const NodeKind& kind,
                   Reading& reading) {
   for (const KindNeed& need : kind_needs()) {
-    if (need.met(kind)) continue;
+    if (need.met(kind) || (aims && need.guess_suffices)) continue;
     for (const std::string_view word : need.words) {
       if (!is_word_at(word, node, above)) continue;
       const std::string shown = word.find('=') == word.npos ? node.key
@@ -116,8 +133,27 @@ void refuse_needs(const YamlNode& node, const std::string& above, const NodeKind
                           fmt::format("'{}' {} {} {}", shown, kNotForKind, kind.name, need.lack));
     }
   }
-  for (const YamlNode& child : node.children)
-    refuse_needs(child, node.key.empty() ? above : node.key, kind, reading);
+  for (const YamlNode& child : node.children) {
+    refuse_needs(child, node.key.empty() ? above : node.key, aims || aims_a_fault(node, child),
+                 kind, reading);
+  }
+}
+
+// The C header has no such call for a kind that answers clients itself.
+bool reports_acceptance(const NodeKind& kind) {
+  return kind.has_store() || (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
+}
+
+// Any kind can have a time scale: squall measures it.
+void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& reading) {
+  for (const YamlNode& need : needs.children) {
+    const bool is_accepted = need.text == "accepted";
+    if (need.text == "time_scale") continue;
+    if (is_accepted ? reports_acceptance(kind) : understands(kind, need.text)) continue;
+    reading.fail(need.at, fmt::format("'needs: {}' {} {} {}", need.text, kNotForKind, kind.name,
+                                      is_accepted ? "does not say when it accepts a command"
+                                                  : "does not list it in its settings"));
+  }
 }
 
 // A kind without a feature behaves as if it were off.
@@ -187,6 +223,16 @@ bool offers(const Scenario& scenario, std::string_view word) {
   });
 }
 
+bool understands(const NodeKind& kind, std::string_view setting) {
+  return lists(kind.settings, setting);
+}
+
+bool numbers_attempts(const Scenario& scenario) {
+  return std::ranges::all_of(kinds_of(scenario), [](const NodeKind* kind) {
+    return kind->speaks.has_message_ids && !kind->sessions;
+  });
+}
+
 std::vector<std::string> offered_by(const Scenario& scenario) {
   std::vector<std::string> words{"roles", "applied", "commits", "causes", "store", "sessions"};
   std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
@@ -234,8 +280,9 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
                                kinds[0]->name, kind->name));
     }
     for (const char* key : {"workload", "steps", "thresholds"}) {
-      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", *kind, reading);
+      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", false, *kind, reading);
     }
+    if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
     if (!scenario.workload) continue;
     Mix& mix = scenario.workload->mix;
     if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);

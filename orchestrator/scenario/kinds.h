@@ -30,6 +30,10 @@ std::vector<std::string> kind_settings();
 // The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
 std::vector<std::string> offered_by(const Scenario& scenario);
 bool offers(const Scenario& scenario, std::string_view word);
+// Whether this key of `cluster` has an effect on the kind.
+bool understands(const NodeKind& kind, std::string_view setting);
+// Whether each attempt of a client needs a number of its own. With sessions, a retry must keep it.
+bool numbers_attempts(const Scenario& scenario);
 // The settings that the scenario's kinds ignore and that differ from the profile's.
 std::vector<std::string> ignored_settings(const Scenario& scenario);
 

@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/check_names.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -105,6 +107,13 @@ Value check_name(std::string& field) {
   return word(field, names);
 }
 
+Value needed_setting(std::string& field) {
+  static const std::vector<std::string> kSettings = kind_settings();
+  std::vector<std::string_view> words(kSettings.begin(), kSettings.end());
+  words.insert(words.end(), {"accepted", "time_scale"});
+  return word(field, words);
+}
+
 // `all`, which leaves the list empty, or a list of names.
 Value checks_value(std::vector<std::string>& checks) {
   const auto names =
@@ -148,6 +157,7 @@ Value scenario_value(Scenario& s) {
     f.optional("description", text(s.description, kLongestDescription));
     f.optional("tags", list<std::string>(s.tags, "texts",
                                          [](std::string& tag) { return text(tag, kLongestName); }));
+    f.optional("needs", list<std::string>(s.needs, "settings", needed_setting));
     f.optional("include", expanded("a path", R"({"type": "string"})"));
     f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
     f.optional("seed", number(s.seed, 0, std::numeric_limits<std::uint64_t>::max()));
@@ -164,7 +174,10 @@ Value scenario_value(Scenario& s) {
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));
-    f.optional("time_scale", number(s.time_scale, 1, 100));
+    f.optional("time_scale", number(s.time_scale, 1, kMostTimeScale));
+    f.optional("scaled_by", maybe<unsigned>(s.scaled_by, [](unsigned& factor) {
+                 return number(factor, 1, kMostTimeScale);
+               }));
     f.optional("deliver_stale", flag(s.deliver_stale));
     static const std::vector<Name<Scenario::LogNetwork>> kLogs = {
         {"capped", Scenario::LogNetwork::capped}, {"all", Scenario::LogNetwork::all}};
@@ -172,12 +185,15 @@ Value scenario_value(Scenario& s) {
   });
 }
 
-// The writer fills in every default, so the reader meets every duration.
 Scenario in_real_time(const Scenario& scenario) {
+  return scenario.time_scale == 1 ? scenario : stretched(scenario, scenario.time_scale);
+}
+
+// The writer fills in every default, so the reader meets every duration.
+Scenario stretched(const Scenario& scenario, unsigned factor) {
   Scenario given = scenario;
-  if (scenario.time_scale == 1) return given;
   Scenario real;
-  Reading reading{.file = scenario.name, .time_scale = scenario.time_scale};
+  Reading reading{.file = scenario.name, .time_scale = factor};
   scenario_value(real).read(*scenario_value(given).write(), reading);
   copy_lines(scenario.steps, real.steps);
   return real;

@@ -8,6 +8,9 @@
 
 namespace scenario {
 
+// Every duration is multiplied by the factor, up to its limit, and every rate divided by it.
+Scenario stretched(const Scenario& scenario, unsigned factor);
+
 Value scenario_value(Scenario& field);  // a whole file
 Value cluster_value(ClusterSpec& field);
 Value step_value(Step& field);

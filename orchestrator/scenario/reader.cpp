@@ -7,6 +7,7 @@
 
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/time_scale.h"
 
 namespace scenario {
 namespace {
@@ -39,7 +40,7 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
   // missing.
   if (document.complete) scenario_value(scenario).read(document.root, reading);
   if (reading.errors.empty()) fit_to_kinds(document.root, scenario, reading);
-  if (reading.errors.empty()) return scenario;
+  if (reading.errors.empty()) return fitted_to_stated_time_scale(std::move(scenario));
   for (Error& error : reading.errors) {
     if (error.at.source != 0) error.file = whole.sources[static_cast<std::size_t>(error.at.source)];
   }

@@ -371,6 +371,8 @@ struct Scenario {
   std::string name{};
   std::string description{};
   std::vector<std::string> tags{};
+  // Settings that the kinds must understand, not only ignore, or `time_scale`.
+  std::vector<std::string> needs{};
   std::uint64_t seed = 1;
   ClusterSpec cluster{};
   std::optional<WorkloadSpec> workload{};
@@ -385,6 +387,8 @@ struct Scenario {
   LogNetwork log_network = LogNetwork::capped;
   Thresholds thresholds{};
   unsigned time_scale = 1;  // see in_real_time()
+  // If set, the durations suit the kinds, since they were multiplied by this (time_scale.h).
+  std::optional<unsigned> scaled_by{};
   friend bool operator==(const Scenario&, const Scenario&) = default;
 };
 

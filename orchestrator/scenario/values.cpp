@@ -287,7 +287,7 @@ Value duration(Duration& field, Duration least, Duration most) {
     if (node.kind != YamlNode::Kind::scalar) return reading.refuse(node, expected);
     const squall::Result<Duration> duration = parse_duration(node.text, least, most);
     if (!duration) return reading.fail(node.at, duration.error());
-    field = *duration * reading.time_scale;
+    field = std::clamp(*duration * reading.time_scale, least, most);
   };
   value.write = [&field] { return plain(duration_text(field)); };
   value.sample = [least, most](Sampler& s) { return s.duration(least, most); };

@@ -127,7 +127,7 @@ void Coverage::on_node(const evidence::NodeEvent& event) {
   const auto& detail = event.detail;
   Node& node = grown_to(nodes_, event.node);
   if (std::holds_alternative<evidence::Started>(detail) ||
-      std::holds_alternative<evidence::Stalled>(detail))
+      std::holds_alternative<evidence::Stalled>(detail) || event.is_transcript())
     return;
   if (std::holds_alternative<evidence::Recovered>(detail)) return note_crash(event);
   node.stopped = std::holds_alternative<evidence::Stopped>(detail);
@@ -184,9 +184,11 @@ void Coverage::note_crash(const evidence::NodeEvent& event) {
 
 void Coverage::on_operation(const evidence::Operation& operation) {
   if (operation.phase != evidence::Operation::Phase::invoke) ++operations_;
+  under_faults_.on_operation(operation);
 }
 
 void Coverage::on_fault(const evidence::FaultEvent& event) {
+  under_faults_.on_fault(event);
   const auto end = [&](const std::string& id) {
     for (Fault& fault : faults_) {
       if (fault.id == id) fault.until = std::min(fault.until, event.at);
@@ -228,6 +230,7 @@ void Coverage::on_network(const evidence::NetworkEvent& event) {
 }
 
 void Coverage::on_caught_up() {
+  under_faults_.on_caught_up();
   std::erase_if(faults_, [this](const Fault& fault) { return fault.until < now_ - kAftermath; });
 }
 
@@ -237,6 +240,9 @@ Activity Coverage::activity() const {
     all.try_emplace(name, 0);
   all["commits"] = commits_;
   all["operations"] = operations_;
+  const UnderFaults::Counts under_faults = under_faults_.counts();
+  all["ended_under_faults"] = under_faults.ended;
+  all["succeeded_under_faults"] = under_faults.succeeded;
   return all;
 }
 

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/search/under_faults.h"
 
 namespace search {
 
@@ -29,7 +30,8 @@ inline constexpr std::array<std::string_view, 5> kFamilies = {"transition", "cra
 const std::vector<std::string>& expected_points();
 
 // How much happened in one run or in many, by name: faults, kills, restarts, partitions, elections
-// (candidacies), terms (with a leader), commits and operations.
+// (candidacies), terms (with a leader), commits, operations, ended_under_faults and
+// succeeded_under_faults.
 using Activity = std::map<std::string, std::uint64_t>;
 
 class Coverage : public evidence::Observer {
@@ -70,6 +72,7 @@ class Coverage : public evidence::Observer {
   std::vector<std::vector<std::uint8_t>> last_on_link_;  // by sender and receiver
   raft::Time now_{};
   Activity activity_;
+  UnderFaults under_faults_;
   std::uint64_t commits_ = 0;
   std::uint64_t operations_ = 0;
 };

@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/draw.h"
 
 namespace search {
@@ -315,7 +316,9 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     throw GrammarError(errors->front().at, errors->front().message);
   }
-  return std::get<scenario::Scenario>(std::move(read));
+  auto& drawn = std::get<scenario::Scenario>(read);
+  if (limits.time_scale) return scenario::fitted_to_time_scale(drawn, *limits.time_scale);
+  return std::move(drawn);
 }
 
 scenario::Scenario generate_scenario(std::uint64_t seed) {

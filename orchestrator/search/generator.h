@@ -20,6 +20,7 @@ struct Limits {
   std::optional<Duration> length{};  // motifs are added until the steps sleep so long
   std::vector<std::string> checks{};
   std::string kind{};  // of the nodes; settings and steps that it refuses are left out
+  std::optional<unsigned> time_scale{};  // of a kind that states none
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,

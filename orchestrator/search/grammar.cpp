@@ -115,6 +115,12 @@ Grammar read_grammar(const scenario::Document& document) {
   return grammar;
 }
 
+const Grammar& blackbox_grammar() {
+  static const Grammar grammar =
+      read_grammar(scenario::parse_yaml(blackbox_grammar_text(), "blackbox"));
+  return grammar;
+}
+
 const Grammar& default_grammar() {
   static const Grammar grammar =
       read_grammar(scenario::parse_yaml(default_grammar_text(), "default"));

@@ -51,5 +51,8 @@ Grammar read_grammar(const scenario::Document& document);
 // scenarios/soak/default.yaml, which is built into the program.
 std::string_view default_grammar_text();
 const Grammar& default_grammar();
+// scenarios/soak/blackbox.yaml, the default for kinds that report no roles. It is built in, too.
+std::string_view blackbox_grammar_text();
+const Grammar& blackbox_grammar();
 
 }  // namespace search

@@ -10,10 +10,10 @@ namespace {
 // These say how the run is judged. A correct system could fail with other values.
 bool is_criterion(const Tree& tree) {
   static const std::set<std::string> kKeys = {
-      "version",         "name",       "seed",          "finish",  "checks",
-      "thresholds",      "time_limit", "time_scale",    "timeout", "kind",
-      "max_clock_drift", "may_fail",   "may_not_match", "expect",  "wait_for",
-      "agree",           "put",        "get",           "append",  "cas"};
+      "version",       "name",       "seed",     "finish", "checks",          "thresholds",
+      "time_limit",    "time_scale", "timeout",  "kind",   "max_clock_drift", "may_fail",
+      "may_not_match", "expect",     "wait_for", "needs",  "scaled_by",       "agree",
+      "put",           "get",        "append",   "cas"};
   return kKeys.contains(tree.key);
 }
 

@@ -19,11 +19,11 @@ class Files(Case):
         self.squall(USAGE, "kinds", self.kind(speaks="log"), says="needs 'library'")
 
     def test_whatever_a_kind_lacks_is_refused_at_its_place(self):
-        file = self.scenario(self.plain(), "{fault: kill, target: leader}, remove: n3",
+        file = self.scenario(self.plain(), "{fault: kill, target: old_leader}, remove: n3",
                              "workload: {mix: {append: 1}}", "pre_vote: false")
         self.squall(USAGE, "validate", file,
-                    says="3:28: 'pre_vote'.*4:23: 'target: leader'.* reports no roles.*"
-                         "4:40: 'remove'.*5:18: 'append'")
+                    says="3:28: 'pre_vote'.*4:23: 'target: old_leader'.* reports no roles.*"
+                         "4:44: 'remove'.*5:18: 'append'")
 
     def test_an_ignored_setting_is_named(self):
         kind = self.kind(speaks="log", library="builtin", ignores=["max_in_flight"])

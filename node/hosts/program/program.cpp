@@ -17,6 +17,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/protocol/crash_cause.h"
+
 namespace node {
 namespace {
 
@@ -115,23 +117,21 @@ int await_program(pid_t program, const sigset_t& signals) {
   ::_exit(WEXITSTATUS(status));
 }
 
-std::string last_error_line(off_t from) {
-  constexpr off_t kTail = 1000;
-  if (from < 0) return {};  // stderr is no file
-  std::ifstream file("/proc/self/fd/2");
-  file.seekg(std::max(from, ::lseek(STDERR_FILENO, 0, SEEK_END) - kTail));
-  std::string last;
-  for (std::string line; std::getline(file, line);) {
-    if (!line.empty()) last = line;
-  }
-  return last;
+std::string bytes_at(int file, off_t from, std::size_t most) {
+  std::string bytes(most, '\0');
+  const ssize_t size = ::pread(file, bytes.data(), most, from);
+  bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
+  return bytes;
 }
 
 }  // namespace
 
 Program::Program(const std::vector<std::string>& command, const std::string& folder)
     : events_(::epoll_create1(EPOLL_CLOEXEC), "epoll_create1"),
-      errors_from_(::lseek(STDERR_FILENO, 0, SEEK_END)) {
+      errors_from_(::lseek(STDERR_FILENO, 0, SEEK_END)),
+      errors_read_(errors_from_) {
+  const int errors = errors_from_ < 0 ? -1 : ::open("/proc/self/fd/2", O_RDONLY | O_CLOEXEC);
+  if (errors >= 0) errors_ = proxy::Descriptor(errors, "stderr");
   std::filesystem::create_directories(folder);
   Pipe in;
   Pipe out;
@@ -184,7 +184,21 @@ void Program::exchange(std::string& output) {
   int status = 0;
   ::waitpid(keeper_, &status, 0);
   end_ = WIFSIGNALED(status) ? End{-1, WTERMSIG(status)} : End{WEXITSTATUS(status), 0};
-  end_->last_line = last_error_line(errors_from_);
+  const off_t tail = ::lseek(errors_.get(), 0, SEEK_END) - static_cast<off_t>(kCrashTailBytes);
+  end_->cause =
+      cause_of_crash(bytes_at(errors_.get(), std::max(errors_from_, tail), kCrashTailBytes));
+}
+
+// The program writes to the file itself, so a kill loses none of its lines.
+bool Program::read_errors(std::string& errors) {
+  constexpr off_t kPart = 1 << 20;
+  const off_t unread = ::lseek(errors_.get(), 0, SEEK_END) - errors_read_;
+  if (errors_read_ < 0 || unread <= 0) return false;
+  const std::string bytes =
+      bytes_at(errors_.get(), errors_read_, static_cast<std::size_t>(std::min(unread, kPart)));
+  errors_read_ += std::ssize(bytes);
+  errors += bytes;
+  return !bytes.empty();
 }
 
 }  // namespace node

@@ -29,11 +29,14 @@ class Program {
   void send(std::string_view line);
   // Writes waiting input, and appends a part of the program's output to `output`.
   void exchange(std::string& output);
+  // Appends a part of the bytes that stderr has got since the last call, if it is a file. Returns
+  // false if there are none.
+  bool read_errors(std::string& errors);
 
   struct End {
     int exit_code = -1;  // -1: by a signal
     int signal = 0;
-    std::string last_line{};  // of its stderr
+    std::string cause{};  // as its stderr gives it
   };
   // Set once exchange() has read all output of a program that has ended.
   const std::optional<End>& end() const { return end_; }
@@ -46,6 +49,8 @@ class Program {
   proxy::Descriptor output_;
   proxy::Descriptor events_;
   off_t errors_from_ = 0;  // the size of stderr at the start
+  off_t errors_read_ = 0;
+  proxy::Descriptor errors_;  // stderr, open for reading
   std::string unsent_;
   std::optional<End> end_;
 };

@@ -9,8 +9,10 @@
 #include "node/hosts/host.h"
 #include "node/hosts/program/numbering.h"
 #include "node/hosts/program/program.h"
+#include "node/hosts/program/transcript.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
+#include "proxy/wire/utf8.h"
 
 namespace node {
 namespace {
@@ -23,6 +25,8 @@ constexpr int kDeepestJson = 200;
 constexpr std::chrono::seconds kInitPatience{10};
 // The host wakes up regularly, so that its `stalled` lines show a starved machine.
 constexpr std::chrono::milliseconds kPulse{50};
+
+constexpr std::array<std::string_view, 4> kServices{"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
 // A msg_id holds the number of the request and its operation: any node may send the reply.
 constexpr std::array<std::string_view, 4> kOperations{"read", "write", "append", "cas"};
@@ -62,6 +66,12 @@ std::uint64_t number_in(const Json& body, const char* name) {
   return found != body.end() && found->is_number_unsigned() ? found->get<std::uint64_t>() : 0;
 }
 
+// Empty if the body has none: bodies between nodes are free.
+std::string type_in(const Json& body) {
+  const auto found = body.find("type");
+  return found != body.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
 std::variant<OpResult, ClientError> outcome_of_error(int code, OpKind op) {
   if (code == kKeyDoesNotExist && op == OpKind::get) return OpResult{};
   if (code == kKeyDoesNotExist || code == kPreconditionFailed) return ClientError::mismatch;
@@ -74,16 +84,33 @@ std::variant<OpResult, ClientError> outcome_of_error(int code, OpKind op) {
 class ProgramHost final : public Host {
  public:
   ProgramHost(const Launch& how, const ServerSettings& settings)
-      : Host(settings, how.nodes), program_(how.words, how.folder) {}
+      : Host(settings, how.nodes),
+        names_from_(how.names_from),
+        plain_(how.plain),
+        program_(how.words, how.folder) {}
 
   int descriptor() const override { return program_.descriptor(); }
 
  private:
+  std::string name_for_program(raft::NodeId node) const {
+    return fmt::format("n{}", node.value - 1 + names_from_);
+  }
+
+  std::optional<raft::NodeId> node_from_program(const std::string& name) const {
+    for (raft::NodeId node{1}; node.value <= nodes_; ++node) {
+      if (name == name_for_program(node)) return node;
+    }
+    return std::nullopt;
+  }
+
+  // No two nodes give a message the same id.
+  std::uint64_t next_id() { return sent_++ * nodes_ + status_.node.value; }
+
   void on_start() override {
-    Json body{{"type", "init"}, {"msg_id", 1}, {"node_id", node_name(status_.node)}};
+    Json body{{"type", "init"}, {"msg_id", 1}, {"node_id", name_for_program(status_.node)}};
     for (raft::NodeId node{1}; node.value <= nodes_; ++node)
-      body["node_ids"].push_back(node_name(node));
-    body["squall"] = Json::parse(settings_text(settings_));
+      body["node_ids"].push_back(name_for_program(node));
+    if (!plain_) body["squall"] = Json::parse(settings_text(settings_));
     send_body("c0", body);
     kind_wake_at_ = now_.mono + kPulse;
   }
@@ -113,14 +140,23 @@ class ProgramHost final : public Host {
   }
 
   void send_body(const std::string& src, const Json& body) {
-    program_.send(
-        Json{{"id", ++sent_}, {"src", src}, {"dest", node_name(status_.node)}, {"body", body}}
-            .dump());
+    program_.send(Json{
+        {"id", next_id()}, {"src", src}, {"dest", name_for_program(status_.node)}, {"body", body}}
+                      .dump());
   }
 
   void on_wake() override {
+    if (has_ended_) on_end(*program_.end());
+    log_errors();
     read_output();
-    if (program_.end()) on_end(*program_.end());
+    // The end throws, and takes the lines of its step with it. So it gets a step of its own.
+    has_ended_ = program_.end().has_value();
+    if (has_ended_) {
+      while (log_errors()) {
+      }
+      kind_wake_at_ = now_.mono;
+      return;
+    }
     if (now_.mono < *kind_wake_at_) return;
     kind_wake_at_ = now_.mono + kPulse;
     // Counts pulses, since the time of a pause is not the program's.
@@ -130,6 +166,29 @@ class ProgramHost final : public Host {
                       "stdout after each line?",
                       kInitPatience.count()));
     }
+  }
+
+  // Returns false if stderr has no more bytes for the log.
+  bool log_errors() {
+    std::string bytes;
+    if (transcript_.is_full() || !program_.read_errors(bytes)) return false;
+    for (const std::string& text : transcript_.lines_in(bytes)) {
+      if (const auto shown = transcript_.admit(text))
+        line("printed", "prints a line").field("text", *shown).end_line();
+    }
+    return true;
+  }
+
+  // `id` is 0 for a message that does not pass the network.
+  void log_sent(const std::string& dest, proxy::MessageId id, const Json& body) {
+    if (transcript_.is_full()) return;
+    const std::string type = type_in(body);
+    line("sent", "sends a message")
+        .field("to", dest)
+        .field("number", id)
+        .field("type", squall::first_bytes(type, kQuoted))
+        .field("body", transcript_.admit(body.dump()).value_or(""))
+        .end_line();
   }
 
   void read_output() {
@@ -154,7 +213,7 @@ class ProgramHost final : public Host {
         "the program ended {}with {}{}{}", ready_ ? "" : "before init_ok ",
         end.signal != 0 ? fmt::format("signal {} ({})", end.signal, ::strsignal(end.signal))
                         : fmt::format("exit code {}", end.exit_code),
-        end.last_line.empty() ? "" : ": ", end.last_line);
+        end.cause.empty() ? "" : ": ", end.cause);
     if (has_run && (end.signal == 0 || !ended_by_environment(-1, end.signal)))
       throw KindCrashed(text);
     throw std::runtime_error(text);
@@ -174,32 +233,47 @@ class ProgramHost final : public Host {
     if (!message.is_object()) refuse_line("is not a JSON object; logs belong on stderr");
     try {
       const Json& body = message.at("body");
-      route(message.at("dest").get<std::string>(), body.at("type").get<std::string>(), body);
+      route(message.at("dest").get<std::string>(), body, message.contains("id"));
     } catch (const Json::exception& error) {
       const std::string_view what = error.what();
       refuse_line(fmt::format("is not a valid message ({})", what.substr(what.find(' ') + 1)));
     }
   }
 
-  void route(const std::string& dest, const std::string& type, const Json& body) {
-    if (dest == "squall") return on_report(type, body);
+  void route(const std::string& dest, const Json& body, bool has_id) {
+    if (const auto peer = node_from_program(dest)) return to_peer(*peer, body, has_id);
+    if (dest == "squall") return on_report(body.at("type").get<std::string>(), body);
     if (dest == "c0") {
-      if (type != "init_ok") refuse_line("answers init, but not with init_ok");
+      if (body.at("type") != "init_ok") refuse_line("answers init, but not with init_ok");
       if (!std::exchange(ready_, true)) report_ready();
       return;
     }
-    if (const auto client = client_from_program(dest)) return on_reply(*client, type, body);
-    const auto peer = node_from_name(dest);
-    if (!peer || peer->value > nodes_) refuse_line("is for no node or client of this cluster");
-    to_peer(*peer, type, body);
+    const auto client = client_from_program(dest);
+    if (!client) refuse_receiver(dest);
+    on_reply(*client, body.at("type").get<std::string>(), body);
+    log_sent(*client, 0, body);
+  }
+
+  [[noreturn]] void refuse_receiver(const std::string& dest) const {
+    if (std::ranges::count(kServices, dest) > 0)
+      refuse_line(fmt::format("is for Maelstrom's service {}, which squall does not have", dest));
+    refuse_line(dest == "n0" ? "is for n0; with `names_from: 0` in the kind's file, that exists"
+                             : "is for no node or client of this cluster");
   }
 
   // Faults can select a message whose type begins with one of Raft's: "append_entries_res".
-  void to_peer(raft::NodeId peer, const std::string& type, const Json& body) {
-    if (peer == status_.node) return program_.send(line_);
+  void to_peer(raft::NodeId peer, const Json& body, bool has_id) {
+    // The id goes into the text, because parsing and printing may change numbers.
+    std::string text(line_);
+    if (!has_id) text.insert(text.find('{') + 1, fmt::format("\"id\":{},", next_id()));
+    if (peer == status_.node) {
+      log_sent(node_name(peer), 0, body);
+      return program_.send(text);
+    }
+    const std::string type = type_in(body);
     squall_message message{};
     message.peer = peer.value;
-    message.bytes = {line_.data(), line_.size()};
+    message.bytes = {text.data(), text.size()};
     message.is_reply = body.contains("in_reply_to");
     message.term = number_in(body, "term");
     for (std::uint32_t known = SQUALL_REQUEST_VOTE; known <= SQUALL_READ_INDEX; ++known) {
@@ -211,6 +285,7 @@ class ProgramHost final : public Host {
     if (body.contains("entries"))
       message.entries = static_cast<std::uint32_t>(body["entries"].size());
     out_.frames.push_back(addressed(message));
+    log_sent(node_name(peer), out_.frames.back().envelope.id, body);
   }
 
   void on_reply(const std::string& client, const std::string& type, const Json& body) {
@@ -250,7 +325,7 @@ class ProgramHost final : public Host {
     const Json leader = body.value("leader", Json());
     status_.leader = {};
     if (!leader.is_null()) {
-      const auto named = node_from_name(leader.get<std::string>());
+      const auto named = node_from_program(leader.get<std::string>());
       status_.leader = checked_node(named ? named->value : 0, "it follows");
     }
     for (int number = SQUALL_FOLLOWER; number <= SQUALL_LEADER; ++number) {
@@ -260,7 +335,11 @@ class ProgramHost final : public Host {
     refuse_line("reports an unknown role");
   }
 
+  const std::uint64_t names_from_;
+  const bool plain_;
   Program program_;
+  Transcript transcript_;
+  bool has_ended_ = false;
   bool ready_ = false;
   std::int64_t pulses_ = 0;  // before init_ok
   std::uint64_t sent_ = 0;

@@ -20,6 +20,8 @@ class AnswersCome final : public Check {
     const bool was_calm = disturbances_.empty();
     std::visit([this](const auto& detail) { note(detail); }, event.detail);
     if (was_calm != disturbances_.empty()) changes_.push_back({event.at, was_calm ? 1 : -1});
+    if (std::holds_alternative<evidence::AnsweredLate>(event.detail))
+      changes_.push_back({event.at, 0, 0, true, event.where});
   }
 
   void on_node(const evidence::NodeEvent& event) override {

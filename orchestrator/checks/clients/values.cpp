@@ -180,6 +180,10 @@ class SameEverywhere final : public ByValues {
     }
     if (!end.not_converged()) return cannot_tell("the run ended before the nodes converged");
     const std::string message = fmt::format("{} But {}.", kRule, end.not_converged()->observed);
+    if (end.not_converged()->catching_up) {
+      return cannot_tell(
+          message + " The nodes did answer late: `finish: {timeout: ...}` gives them more time.");
+    }
     const std::string late = run().lateness().worst_stall_at(end.at());
     if (!late.empty())
       return cannot_tell(fmt::format("{} The reason may be that {}.", message, late));

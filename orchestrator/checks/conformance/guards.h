@@ -108,6 +108,8 @@ inline void guard(Rules&, const State&, const evidence::NodeEvent&, const eviden
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Persisted&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Discarded&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Stalled&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Printed&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::MessageSent&) {}
 // steps.cpp
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Refused& e);

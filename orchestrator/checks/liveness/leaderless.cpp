@@ -26,6 +26,7 @@ std::string answer(const std::string& denied) {
 
 Leaderless Leaderless::at(const replay::Course& course, raft::Time time) {
   Leaderless leaderless;
+  leaderless.complete_ = course.is_complete();
   replay::Surroundings now(course);
   while (const replay::Change* change = now.next()) {
     if (change->at > time) break;
@@ -70,6 +71,7 @@ std::string Leaderless::why(const std::vector<raft::NodeId>& nodes) const {
     for (const raft::NodeId voter : nodes) {
       if (voter == node) continue;
       const auto answered = campaign.answers.find(voter);
+      if (answered == campaign.answers.end() && !complete_) continue;
       text += fmt::format(
           "{}{} {}", separator, node::node_name(voter),
           answered == campaign.answers.end() ? "did not answer" : answer(answered->second));
@@ -77,8 +79,11 @@ std::string Leaderless::why(const std::vector<raft::NodeId>& nodes) const {
     }
     text += '.';
   }
-  if (!silent.empty()) text += fmt::format(" {} never asked.", evidence::names_of_nodes(silent));
-  return text;
+  if (!silent.empty()) {
+    text += fmt::format(" {} {}.", evidence::names_of_nodes(silent),
+                        complete_ ? "never asked" : "reported no candidacy");
+  }
+  return complete_ ? text : text + " The kind does not report all timeouts and denied votes.";
 }
 
 }  // namespace checks

@@ -35,6 +35,7 @@ class Leaderless {
   std::vector<evidence::Where> lines() const { return {lost_, denied_}; }
 
  private:
+  bool complete_ = true;  // see Course::is_complete()
   struct Campaign {
     std::uint64_t times = 0;
     std::map<raft::NodeId, std::string> answers;  // by voter: the reason to deny; empty: granted

@@ -20,13 +20,12 @@ std::uint32_t MessageTable::number_of(const Fate& fate) {
   return static_cast<std::uint32_t>(fates_.size() - 1);
 }
 
-void MessageTable::on_network(std::int64_t at, const std::string& event,
+void MessageTable::on_network(std::int64_t at, const std::string& event, const std::string& type,
                               const evidence::MessageEvent& message) {
   using Kind = evidence::MessageEvent::Fate;
   const Id id{message.src.value, message.incarnation, message.number, message.copy};
   Row& its = row(serial_of(id, at, message.dst));
-  its.type = types_.number(std::string(proxy::message_type_name(message.type)) +
-                           (message.reply ? "_reply" : ""));
+  its.type = types_.number(type);
   if (!its.received) {
     its.took = message.fate == Kind::held ? -1 : at - its.at + message.latency.count();
   }

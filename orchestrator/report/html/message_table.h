@@ -18,7 +18,8 @@ namespace report {
 class MessageTable {
  public:
   // Times are microseconds since the run began, and never decrease.
-  void on_network(std::int64_t at, const std::string& event, const evidence::MessageEvent& message);
+  void on_network(std::int64_t at, const std::string& event, const std::string& type,
+                  const evidence::MessageEvent& message);
   // Returns the message's serial number. Adds the message if the proxy has not logged it.
   std::int64_t on_received(std::int64_t at, raft::NodeId node, const evidence::MessageCause& cause);
   void forget_before(std::int64_t at);

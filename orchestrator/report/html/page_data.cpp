@@ -82,9 +82,10 @@ void PageData::on(const evidence::NodeEvent& event) {
   NodePicture& picture = pictures_[event.node];
   const std::optional<raft::Duration> waited = picture.on_event(event);
   EventRow row;
-  row.is_detail = has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed,
-                             AppendRejected, ProgressChanged, Discarded>(event) &&
-                  !proof_.contains(event.where);
+  row.is_detail =
+      has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed, AppendRejected,
+                 ProgressChanged, Discarded, Printed, MessageSent>(event) &&
+      !proof_.contains(event.where);
   if (row.is_detail && details_to_) return;
   const auto* cause = std::get_if<MessageCause>(&event.cause);
   if (cause && !details_to_) row.message = messages_.on_received(now_, event.node, *cause);
@@ -137,7 +138,7 @@ void PageData::on(const evidence::Operation& event) {
 void PageData::on(const evidence::NetworkEvent& event) {
   const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
   if (message && !details_to_ && message->src != raft::NodeId{} && message->dst != raft::NodeId{}) {
-    messages_.on_network(now_, event.name, *message);
+    messages_.on_network(now_, event.name, printable(narrator_.type_of(*message)), *message);
   }
   if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
     begin_mark(&event).field("late_us", stalled->late_us).end_line();

@@ -12,6 +12,8 @@ namespace {
 
 using evidence::MessageEvent;
 
+constexpr std::size_t kMostTypes = 100'000;
+
 // An end of a link.
 std::string end_name(raft::NodeId node) {
   return node == raft::NodeId{} ? "clients" : node::node_name(node);
@@ -21,17 +23,24 @@ std::string incarnation_name(raft::NodeId node, std::uint32_t incarnation) {
   return incarnation > 1 ? fmt::format("{}.{}", end_name(node), incarnation) : end_name(node);
 }
 
-std::string name_of(const MessageEvent& message) {
+}  // namespace
+
+std::string Narrator::type_of(const MessageEvent& message) const {
+  const auto own = types_.find({message.src, message.incarnation, message.number, 0});
+  if (own != types_.end()) return own->second;
+  const bool labelled = message.type != proxy::MessageType::absent;
+  return fmt::format("{}{}", labelled ? proxy::message_type_name(message.type) : "message",
+                     message.reply ? "_reply" : "");
+}
+
+std::string Narrator::name_of(const MessageEvent& message) const {
   if (message.type == proxy::MessageType::client) {  // no other log knows its id
     return std::string(message.copy > 0 ? "copy of " : "") +
            (message.reply ? "an answer" : "a request");
   }
-  return fmt::format("{}{}{} {}.{}.{}", message.copy > 0 ? "copy of " : "",
-                     proxy::message_type_name(message.type), message.reply ? "_reply" : "",
+  return fmt::format("{}{} {}.{}.{}", message.copy > 0 ? "copy of " : "", type_of(message),
                      end_name(message.src), message.incarnation, message.number);
 }
-
-}  // namespace
 
 LogLine Narrator::describe(const LogEvent& event) const {
   LogLine line;
@@ -133,6 +142,12 @@ void Narrator::note(const evidence::NodeEvent& event) {
   if (!std::holds_alternative<evidence::Persisted>(event.detail)) node.term = event.term;
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
   if (changed) node.configuration = changed->log_index;
+  const auto* sent = std::get_if<evidence::MessageSent>(&event.detail);
+  if (!sent || sent->number == 0 || sent->type.empty()) return;
+  types_[typed_.emplace_back(event.node, event.incarnation, sent->number, 0)] = sent->type;
+  if (typed_.size() <= kMostTypes) return;
+  types_.erase(typed_.front());
+  typed_.pop_front();
 }
 
 void Narrator::note(const evidence::NetworkEvent& event) {

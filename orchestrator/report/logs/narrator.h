@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <string>
 #include <tuple>
@@ -35,6 +36,8 @@ class Narrator {
   }
   // The term that the node is in; 0 if it has not logged any.
   raft::Term term_of(raft::NodeId node) const;
+  // "append_entries_reply", or the type in the body of a program's message.
+  std::string type_of(const evidence::MessageEvent& message) const;
 
  private:
   struct Node {
@@ -49,6 +52,7 @@ class Narrator {
   void fill(const evidence::FaultEvent& event, LogLine& line) const;
   void fill(const evidence::Operation& event, LogLine& line) const;
   void fill(const evidence::NetworkEvent& event, LogLine& line) const;
+  std::string name_of(const evidence::MessageEvent& message) const;
   std::string fate_of(const evidence::MessageEvent& message) const;
 
   void note(const evidence::NodeEvent& event);
@@ -59,8 +63,10 @@ class Narrator {
   std::optional<raft::Time> start_;
   std::map<raft::NodeId, Node> nodes_;
   Silence silence_;
-  std::map<Message, raft::Time> held_;  // messages that the network holds, and since when
-  bool capped_ = false;                 // the proxy logs no more arrivals
+  std::map<Message, raft::Time> held_;    // messages that the network holds, and since when
+  std::map<Message, std::string> types_;  // of the latest messages of programs
+  std::deque<Message> typed_;             // their order
+  bool capped_ = false;                   // the proxy logs no more arrivals
 };
 
 }  // namespace report

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/text/printable.h"
 
 namespace report {
 namespace {
@@ -94,6 +95,10 @@ struct ShortWords {
   std::string operator()(const evidence::Stalled& e) const {
     return fmt::format("{} ms late", e.late_us / 1000);
   }
+  std::string operator()(const evidence::Printed& e) const { return e.text; }
+  std::string operator()(const evidence::MessageSent& e) const {
+    return fmt::format(">{} {}", e.to, e.type);
+  }
   std::string operator()(const evidence::Stopped&) const { return "stops"; }
 };
 
@@ -120,7 +125,7 @@ const char* short_name(proxy::MessageType type) {
 }
 
 std::string words_of(const NodeEvent& event, raft::NodeId) {
-  return std::visit(ShortWords{event}, event.detail);
+  return printable(std::visit(ShortWords{event}, event.detail));
 }
 std::string words_of(const evidence::FaultEvent&, raft::NodeId) {
   return {};

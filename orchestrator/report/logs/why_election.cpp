@@ -24,7 +24,8 @@ std::string clock_text(raft::Duration time) {
 
 class Election {
  public:
-  Election(raft::Term term, const Layout& layout) : term_(term), story_(layout) {}
+  Election(raft::Term term, bool has_votes, const Layout& layout)
+      : term_(term), has_votes_(has_votes), story_(layout) {}
 
   void on_event(const LogEvent& event) {
     if (const auto* node = std::get_if<const NodeEvent*>(&event)) {
@@ -90,7 +91,8 @@ class Election {
         changed->from_role == raft::Role::leader) {
       before_->end =
           fmt::format("It stepped down at {}: {}.", clock_text(narrator_.since_start(event)),
-                      reason_of(node_event, *changed));
+                      changed->reason == "unreported" ? "the kind does not report why"
+                                                      : reason_of(node_event, *changed));
       before_->step_down = narrator_.describe(event);
       return;
     }
@@ -141,7 +143,8 @@ class Election {
         text += fmt::format(" {} had the votes of {}.", node::node_name(candidate),
                             evidence::names_of_nodes(voters));
       }
-      if (votes_.empty()) text += " No node became a candidate in it.";
+      if (!has_votes_) text += " The kind does not report votes.";
+      if (has_votes_ && votes_.empty()) text += " No node became a candidate in it.";
     }
     if (!before_) return text + " No node had led before.";
     return text + fmt::format(" Before, {} led term {} from {} on. {}",
@@ -151,6 +154,7 @@ class Election {
   }
 
   raft::Term term_;
+  bool has_votes_;
   Story story_;
   Narrator narrator_;
   raft::Term last_term_;
@@ -168,7 +172,9 @@ class Election {
 
 squall::Result<std::string> election_of(const std::filesystem::path& run, const WhyTerm& question,
                                         const Layout& layout) {
-  Election election(question.term, layout);
+  if (!run_offers(run, evidence::offer::kRoles))
+    return squall::Error{"the kind does not report terms and roles"};
+  Election election(question.term, run_offers(run, evidence::offer::kStore), layout);
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes(), .history = false});
   while (const auto event = merge.next())
     election.on_event(*event);

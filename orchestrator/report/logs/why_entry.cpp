@@ -24,8 +24,10 @@ struct Subject {
   std::optional<LogEntry> entry;
   std::string client;  // empty: no client's command, or not known
   std::uint64_t request = 0;
-  std::string kind;          // of an entry that is no command: noop, configuration
-  std::uint64_t others = 0;  // entries that the node had at this index before
+  std::string kind;             // of an entry that is no command: noop, configuration
+  std::uint64_t others = 0;     // entries that the node had at this index before
+  bool reports_entries = true;  // the kind says which operation an entry holds
+  bool reports_commits = true;
 };
 
 const LogEntry* entry_at(const evidence::EntriesAppended& appended, raft::Index index) {
@@ -51,6 +53,8 @@ void each_node_event(const std::filesystem::path& run, const Visit& visit) {
 }
 
 squall::Result<Subject> find(const std::filesystem::path& run, const WhyEntry& question) {
+  if (!run_offers(run, evidence::offer::kStore))
+    return squall::Error{"the kind does not report the entries of its log"};
   Subject subject;
   raft::Index last;                                         // that the node ever had
   std::map<std::uint64_t, evidence::AppliedEntry> applied;  // at this index, by digest
@@ -137,6 +141,7 @@ class Life {
     LogLine line;
   };
   static constexpr std::size_t kMostSent = 10'000;  // the latest messages, to find the entry's
+  static constexpr std::size_t kMostOutputLines = 40;
 
   void visit(const LogEvent& event, const evidence::FaultEvent& fault) {
     if (topic_of(fault) == Topic::fault) story_.add_context(event, narrator_);
@@ -177,6 +182,10 @@ class Life {
       if (same && !subject_.client.empty()) story_.add(event, narrator_);
       return;
     }
+    // Without entries, the output of the programs during the operation is all there is to show.
+    const bool is_open = invoked_ && !ended_;
+    if (is_open && node_event.is_transcript() && ++output_lines_ <= kMostOutputLines)
+      story_.add(event, narrator_);
     if (!subject_.entry) return;
     if (const auto* applied = std::get_if<evidence::Applied>(&node_event.detail)) {
       for (const evidence::AppliedEntry& one : applied->entries) {
@@ -253,7 +262,8 @@ class Life {
       text += fmt::format(" {} committed it when {} had it on disk.",
                           node::node_name(*committed_by_), evidence::names_of_nodes(quorum_));
     } else if (subject_.entry) {
-      text += " No leader committed it.";
+      text += subject_.reports_commits ? " No leader committed it."
+                                       : " The kind does not report its commits.";
     }
     if (!applied_.empty()) {
       text += fmt::format(" {} applied it.",
@@ -275,6 +285,10 @@ class Life {
   std::string about() const {
     const std::string request =
         subject_.client.empty() ? "" : evidence::request_name(subject_.client, subject_.request);
+    if (!subject_.reports_entries) {
+      return fmt::format("{} is a {}. The kind does not report its way through the logs.", request,
+                         operation_);
+    }
     if (!subject_.entry) return fmt::format("{}, {}, is in no node's log.", request, operation_);
     std::string text = fmt::format("Entry {} of term {} is ", subject_.entry->index.value,
                                    subject_.entry->term.value);
@@ -315,6 +329,7 @@ class Life {
   std::string operation_;
   std::set<std::uint64_t> retries_;  // other indexes with the same request
   std::uint64_t lost_of_clients_ = 0;
+  std::size_t output_lines_ = 0;
   std::optional<raft::Duration> invoked_;
   std::optional<raft::Duration> ended_;
   evidence::Operation::Phase outcome_{};
@@ -326,9 +341,12 @@ class Life {
 template <class Asked>
 squall::Result<std::string> explain(const std::filesystem::path& run, const Asked& question,
                                     const Layout& layout) {
-  const squall::Result<Subject> subject = find(run, question);
-  if (!subject) return squall::Error{subject.error()};
-  Life life(*subject, layout);
+  const squall::Result<Subject> found = find(run, question);
+  if (!found) return squall::Error{found.error()};
+  Subject subject = *found;
+  subject.reports_entries = run_offers(run, evidence::offer::kStore);
+  subject.reports_commits = run_offers(run, evidence::offer::kCommits);
+  Life life(subject, layout);
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes()});
   while (const auto event = merge.next())
     life.on_event(*event);

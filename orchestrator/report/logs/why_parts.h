@@ -6,6 +6,9 @@
 
 namespace report {
 
+// Whether the kinds of the run offer all of this evidence (evidence::offer).
+bool run_offers(const std::filesystem::path& run, unsigned bits);
+
 // why_entry.cpp: the client that proposed it, where it was appended, sent and made durable, the
 // quorum that committed it, the nodes that applied it, and the answer.
 squall::Result<std::string> life_of(const std::filesystem::path& run, const WhyEntry& question,

@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
+
 namespace run {
 
 std::string value_text(const std::string& value) {
@@ -29,7 +32,8 @@ std::string Clerk::state() const {
 
 Clerks::Clerks(const scenario::Scenario& scenario) {
   settings_.nodes = scenario.cluster.nodes;
-  settings_.request_timeout *= scenario.time_scale;
+  settings_.request_timeout *= scenario::factor_of_limits(scenario);
+  settings_.numbers_attempts = scenario::numbers_attempts(scenario);
   if (scenario.workload) settings_.request_timeout = scenario.workload->request_timeout;
   settings_.through_proxy = scenario::has_remote_clients(scenario);
   settings_.seed = scenario.seed;

@@ -27,6 +27,7 @@ std::optional<raft::Time> Client::wake_at() const {
 void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct) {
   RAFT_ASSERT(idle());
   ++request_;
+  first_number_ = last_number_ + 1;
   operation_ = std::move(operation);
   conduct_ = std::move(conduct);
   target_first_node();
@@ -66,8 +67,13 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
   deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
   ++attempts_;
   ++pending_attempts_;
+  last_number_ = settings_.numbers_attempts ? last_number_ + 1 : request_;
   out.requests.push_back(
-      {target_, {settings_.name, request_, operation_, since_}, settings_.through_proxy});
+      {target_, {settings_.name, last_number_, operation_, since_}, settings_.through_proxy});
+}
+
+void Client::double_timeout() {
+  settings_.request_timeout = std::min(2 * settings_.request_timeout, settings_.give_up_after);
 }
 
 void Client::back_off(raft::Time now) {
@@ -81,7 +87,7 @@ void Client::back_off(raft::Time now) {
 void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
                       ClientOutput& out) {
   known_ = std::max(known_, reply.log_index);
-  if (idle() || reply.request != request_) return;
+  if (idle() || is_outdated(reply) || reply.request > last_number_) return;
   const auto* result = std::get_if<node::OpResult>(&reply.outcome);
   if (!result) {
     on_error(from, reply, now, out);

@@ -23,6 +23,8 @@ struct ClientSettings {
   std::uint64_t seed = 0;
   // False: the nodes would execute a retry again, so a write that may have arrived is not repeated.
   bool sessions = true;
+  // True: the nodes see the number of the attempt in place of that of the request.
+  bool numbers_attempts = false;
 };
 
 // How a client treats one operation, if not as usual.
@@ -50,6 +52,10 @@ class Client {
 
   // The next operation goes to this node first.
   void prefer(raft::NodeId node) { leader_ = node; }
+  // Whether the reply is to an operation before the latest one.
+  bool is_outdated(const node::ClientReply& reply) const { return reply.request < first_number_; }
+  // Later attempts wait twice as long for their reply.
+  void double_timeout();
   // Precondition: idle().
   void invoke(node::Operation operation, raft::Time now, ClientOutput& out, Conduct conduct = {});
   // Repeats the open request now, and asks only these nodes from now on. Precondition: !idle().
@@ -92,6 +98,8 @@ class Client {
   raft::Index since_;         // known_ when the operation was first sent, see node::ClientRequest
   bool renewed_ = false;      // since_ was raised after the session had expired
   std::uint64_t request_ = 0;
+  std::uint64_t first_number_ = 0;  // of the operation's first and last attempt, as nodes see them
+  std::uint64_t last_number_ = 0;
   node::Operation operation_;
   std::uint64_t attempts_ = 0;
   unsigned pending_attempts_ = 0;  // attempts that may take effect, or already did

@@ -21,7 +21,7 @@ std::string padded(std::string id, std::size_t size) {
 }  // namespace
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-                   bool sessions)
+                   bool sessions, bool numbers_attempts)
     : spec_(spec), random_(seed), appended_(spec.keys) {
   for (std::size_t i = 0; i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
@@ -35,7 +35,8 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                        .give_up_after = spec.give_up_after,
                        .through_proxy = spec.through_proxy,
                        .seed = random_.next(),
-                       .sessions = sessions});
+                       .sessions = sessions,
+                       .numbers_attempts = numbers_attempts});
   }
 }
 
@@ -58,6 +59,11 @@ void Workload::set_rate(double rate, raft::Time now) {
 
 bool Workload::has_work(const ClientState& state) const {
   return running_ && (spec_.operations == 0 || state.client.request() < spec_.operations);
+}
+
+bool Workload::has_client(const std::string& name) const {
+  return std::ranges::any_of(clients_,
+                             [&](const ClientState& state) { return state.client.name() == name; });
 }
 
 bool Workload::is_finished() const {

@@ -31,7 +31,7 @@ struct Counts {
 class Workload {
  public:
   Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-           bool sessions = true);
+           bool sessions = true, bool numbers_attempts = false);
 
   // Clients start new operations from now on, until pause().
   void run(raft::Time now);
@@ -44,6 +44,7 @@ class Workload {
   // Ends every open operation, as Client::give_up() does.
   void give_up(raft::Time now, ClientOutput& out);
 
+  bool has_client(const std::string& name) const;
   // Ignores replies to clients that are not part of the workload.
   void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
                 ClientOutput& out);

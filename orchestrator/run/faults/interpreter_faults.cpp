@@ -163,7 +163,7 @@ class RunningFault final : public RunningStep {
         std::any_of(targets.begin(), targets.end(),
                     [](const scenario::Target* target) { return needs_leader(*target); });
     const bool may_wait = !step_.may_not_match && context.now() < leader_deadline_;
-    return needs_one && !context.view().leader() && may_wait;
+    return needs_one && !context.view().presumed_leader() && may_wait;
   }
 
   void fire(RunContext& context) {

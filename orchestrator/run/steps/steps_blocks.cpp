@@ -249,7 +249,7 @@ class UntilLeader final : public RunningStep {
  public:
   explicit UntilLeader(raft::Time deadline) : deadline_(deadline) {}
   bool advance(RunContext& context) override {
-    return context.view().leader() || context.now() >= deadline_;
+    return context.view().presumed_leader() || context.now() >= deadline_;
   }
   std::optional<raft::Time> wake_at() const override { return deadline_; }
 
@@ -266,7 +266,7 @@ class WithNodes final : public Chain {
  private:
   Running next(const Ended& last, RunContext& context) override {
     if (!then_) return end(last);
-    if (!needs_leader(target_) || context.view().leader()) {
+    if (!needs_leader(target_) || context.view().presumed_leader()) {
       return std::exchange(then_, nullptr)(context.resolve(target_, number_), context);
     }
     if (!std::exchange(has_waited_, true)) {

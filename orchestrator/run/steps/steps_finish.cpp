@@ -29,12 +29,17 @@ class Caller {
                      context.scenario().workload.value_or(scenario::WorkloadSpec{}).request_timeout,
                  .give_up_after = context.scenario().finish.timeout,
                  .seed = context.scenario().seed,
-                 .sessions = scenario::offers(context.scenario(), "sessions")}) {}
+                 .sessions = scenario::offers(context.scenario(), "sessions"),
+                 .numbers_attempts = scenario::numbers_attempts(context.scenario())}),
+        sessions_(scenario::offers(context.scenario(), "sessions")) {}
 
   bool idle() const { return client_.idle(); }
   raft::Time wake_at() const { return client_.wake_at().value_or(raft::Time::max()); }
   // The outcome of the latest operation, if it is over and took effect.
   const std::optional<evidence::Operation>& ok() const { return ok_; }
+
+  // A node has served an operation after this client had given it up.
+  bool was_answered_late() const { return answered_late_; }
 
   void invoke(const node::Operation& operation, RunContext& context) {
     act(context, [&](ClientOutput& out) { client_.invoke(operation, context.now(), out); });
@@ -46,6 +51,12 @@ class Caller {
   }
   void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) {
     if (reply.client != client_.name()) return;
+    // Without sessions a write gets one attempt, so that must last long enough for this kind.
+    const bool served = std::holds_alternative<node::OpResult>(reply.outcome);
+    if (!sessions_ && served && !ok_ && client_.is_outdated(reply)) {
+      answered_late_ = true;
+      client_.double_timeout();
+    }
     act(context, [&](ClientOutput& out) { client_.on_reply(from, reply, context.now(), out); });
   }
   void give_up(RunContext& context) {
@@ -64,6 +75,8 @@ class Caller {
   }
 
   Client client_;
+  bool sessions_;
+  bool answered_late_ = false;
   std::optional<evidence::Operation> ok_;
 };
 
@@ -247,6 +260,7 @@ class RunningFinish final : public RunningStep {
                      : phase_ == Phase::reading ? "not every key could be read"
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
+    end.catching_up = end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late());
     outcome = StepResult{false,
                          fmt::format("all members have the same state within {}",
                                      scenario::duration_text(context.scenario().finish.timeout)),

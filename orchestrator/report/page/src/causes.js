@@ -95,7 +95,7 @@ function causeOfEvent(run, row) {
   const inStep = (one) => one && run.timeOf(one) === at ? one : null;
   switch (run.kindOf(row)) {
     case "started": case "recovered": return item("marks", run.lives[node].findLast(({from}) => from <= at)?.row);
-    case "stalled": case "stopped": return null;
+    case "stalled": case "stopped": case "printed": case "sent": return null;
     case "timed_out": return silence(run, row);
     case "persisted": return earlier(["entries_appended", "vote_granted", "term_advanced", "snapshot_taken", "snapshot_installed"], at - Math.max(0, took));
     case "applied": return earlier(["commit_advanced"]);

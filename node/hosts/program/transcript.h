@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a program's stderr and messages that the node's log repeats. For a program that
+// reports nothing, they are the only account of its work.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace node {
+
+class Transcript {
+ public:
+  // The lines of stderr that these bytes complete, without the blank ones.
+  std::vector<std::string> lines_in(std::string_view bytes);
+  // The text, cut to a length that people read. Nullopt once the transcript is full.
+  std::optional<std::string> admit(std::string_view text);
+  // A program that floods must not fill the disk twice, or starve the judge.
+  bool is_full() const { return bytes_ >= kMostBytes; }
+
+ private:
+  static constexpr std::size_t kMostBytes = 32 << 20;
+
+  std::string unfinished_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace node

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/calibration.h"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "orchestrator/engine/trials.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
+
+namespace commands {
+namespace {
+
+using Seconds = std::chrono::duration<double>;
+
+// With timeouts of 150 to 300 ms, the first follower notices after about this time.
+constexpr Seconds kUsualFailover{0.2};
+// Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
+constexpr Seconds kLongestUsualAnswer{0.1};
+
+// The clients wait long, so that they also hear a slow node. There are many, because a node that is
+// cut off, or passes requests on to one, keeps its clients waiting.
+constexpr std::string_view kCalmRun = R"(
+version: 1
+name: calibration
+workload: {clients: 200, rate: 40, keys: 8, mix: {put: 1}, request_timeout: 3s, give_up_after: 3s}
+checks: [no_crash]
+finish: {converge: false}
+steps:
+  - mark: begun
+  - repeat:
+      duration: 20s
+      until: {acknowledged: {by: all, since: begun, at_least: 20}}
+      steps: [sleep: 50ms]
+  - {name: the traffic shows the leader, sleep: 500ms}
+  - {fault: partition, id: cut, isolate: leader, may_not_match: true}
+  - repeat:
+      duration: 15s
+      until: {acknowledged: {by: all, since: cut, at_least: 5}}
+      steps: [sleep: 50ms]
+)";
+
+struct Timing {
+  std::optional<Seconds> answer;  // the median before the cut
+  std::optional<Seconds> failover;
+};
+
+Timing timing_of(const std::filesystem::path& folder) {
+  raft::Time cut = raft::Time::max();
+  evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
+  while (const evidence::FaultEvent* event = faults.next()) {
+    if (std::holds_alternative<evidence::FaultStarted>(event->detail)) cut = event->at;
+  }
+  Timing timing;
+  std::map<std::string, raft::Time> invoked;
+  std::vector<raft::Duration> answers;
+  evidence::EventReader<evidence::Operation> history(folder, evidence::Where::kHistory);
+  while (const evidence::Operation* operation = history.next()) {
+    using Phase = evidence::Operation::Phase;
+    if (operation->phase == Phase::invoke) invoked[operation->client] = operation->at;
+    if (operation->phase != Phase::ok) continue;
+    const raft::Time began = invoked[operation->client];
+    if (operation->at < cut && operation->attempts == 1) answers.push_back(operation->at - began);
+    if (began > cut && !timing.failover) timing.failover = operation->at - cut;
+  }
+  std::ranges::sort(answers);
+  if (!answers.empty()) timing.answer = answers[answers.size() / 2];
+  return timing;
+}
+
+unsigned scale_of(const Timing& timing) {
+  const double scale = std::max(std::round(timing.failover.value_or(Seconds{}) / kUsualFailover),
+                                std::ceil(timing.answer.value_or(Seconds{}) / kLongestUsualAnswer));
+  return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMostTimeScale));
+}
+
+std::string text_of_timing(const Timing& timing, unsigned scale) {
+  const std::string answer =
+      timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
+                    : "No request was served at once";
+  const std::string failover = timing.failover
+                                   ? fmt::format("a failover {:.2f} s", timing.failover->count())
+                                   : "no failover was seen";
+  return fmt::format(
+      "{0}, and {1}. So the time scale is {2}; `time_scale: {2}` in the kind's file "
+      "saves this measurement.",
+      answer, failover, scale);
+}
+
+}  // namespace
+
+Calibration calibrate(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
+                      report::ConsoleLog& console) {
+  auto calm = std::get<scenario::Scenario>(scenario::read_scenario(kCalmRun, "calibration"));
+  calm.cluster.settings.kind = kind;
+  calm.cluster.nodes = std::min(nodes, 3U);
+  if (nodes < 3) calm.steps.resize(3);  // no majority would remain
+  std::string out = std::filesystem::temp_directory_path() / "squall-calibration-XXXXXX";
+  if (::mkdtemp(out.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), out);
+  console.prose(report::indented(
+      fmt::format("The kind {} states no time_scale; measuring it.", kind.name), 0));
+
+  // A trial has a process of its own, which a simulated library may end.
+  Timing timing;
+  TrialSeries series;
+  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+    if (place > 0) return std::nullopt;
+    return TrialRequest{calm, {.simulate = simulate, .out = out, .run_again = ""}};
+  };
+  series.report = [&](std::uint64_t, const search::Trial& trial) {
+    if (!trial.folder.empty()) timing = timing_of(trial.folder);
+    return true;
+  };
+  const int signal = run_trials(series);
+  std::error_code ignored;
+  std::filesystem::remove_all(out, ignored);
+  const unsigned scale = scale_of(timing);
+  if (signal == 0) console.prose(report::indented(text_of_timing(timing, scale), 0));
+  return {scale, signal};
+}
+
+unsigned jobs_for_stretched(const scenario::Scenario& scenario) {
+  constexpr long kBytesPerCluster = 1L << 30;  // five virtual machines of Java
+  const long memory = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
+  const auto fitting = static_cast<unsigned>(std::max(1L, memory / 2 / kBytesPerCluster));
+  return std::min({scenario.scaled_by.value_or(1), 4 * jobs_for({}, true), fitting});
+}
+
+}  // namespace commands

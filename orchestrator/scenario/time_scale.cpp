@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/time_scale.h"
+
+#include <algorithm>
+
+#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/language.h"
+
+namespace scenario {
+namespace {
+
+// A kind that ignores `election_timeout` has its own, whatever the scenario assumes. The scenario
+// is stretched until the two agree.
+unsigned factor_for(const Scenario& scenario, unsigned time_scale) {
+  const auto takes_timeout = [](const NodeKind* kind) {
+    return understands(*kind, "election_timeout");
+  };
+  if (time_scale == 1 || std::ranges::all_of(kinds_of(scenario), takes_timeout)) return time_scale;
+  const Duration assumed = scenario.cluster.settings.raft.election_timeout_max;
+  const Duration real = kUsualElectionTimeout * time_scale;
+  return static_cast<unsigned>(
+      std::min<Duration::rep>((real + assumed - Duration(1)) / assumed, kMostTimeScale));
+}
+
+}  // namespace
+
+bool has_unknown_time_scale(const Scenario& scenario) {
+  return !scenario.scaled_by && std::ranges::any_of(kinds_of(scenario), [](const NodeKind* kind) {
+    return !kind->time_scale && !understands(*kind, "election_timeout");
+  });
+}
+
+Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale) {
+  if (scenario.scaled_by) return scenario;
+  const unsigned factor = factor_for(scenario, time_scale);
+  Scenario fitted = factor == 1 ? scenario : stretched(scenario, factor);
+  fitted.scaled_by = factor;
+  return fitted;
+}
+
+Scenario fitted_to_stated_time_scale(Scenario scenario) {
+  std::optional<unsigned> largest;
+  for (const NodeKind* kind : kinds_of(scenario))
+    largest = std::max(largest, kind->time_scale);
+  if (largest) return fitted_to_time_scale(scenario, *largest);
+  return scenario;
+}
+
+unsigned factor_of_limits(const Scenario& scenario) {
+  return scenario.time_scale * scenario.scaled_by.value_or(1);
+}
+
+}  // namespace scenario

@@ -1,0 +1,133 @@
+# The grammar that `squall soak` uses for a kind that reports no roles. It needs only clients: squall
+# guesses the leader from the traffic. docs/grammars.md explains the keys.
+grammar: blackbox
+description: Faults whose damage a client can see, for a kind that reports nothing.
+most_down: all
+
+let: {T: 300ms}
+
+scenario:
+  cluster: {nodes: {one_of: [3, 3, 3, 5]}, election_timeout: {min: 0.5T, max: 1T}}
+  workload:
+    # A lost write shows only if a read comes before the next write of its key.
+    mix: {one_of: [{read: 50, put: 30, cas: 20}, {read: 50, put: 50}, {read: 80, put: 20}]}
+    keys: 2..8
+    clients: 6..16
+    rate: 100..300
+    request_timeout: {one_of: [0.5T, 1T]}
+    give_up_after: 3T
+  finish: {timeout: 10s}
+
+rules:
+  victim: {one_of: [leader, leader, follower, minority]}
+  a_while: 1.5T..3T
+  downtime: {one_of: [0ms, 0.5T..2T]}
+  # Gives the cluster time to elect a leader, and squall time to see which one.
+  settle: {sleep: 1.5T..2T}
+  cut_the_leader: {fault: partition, isolate: old, in_flight: deliver, duration: 2T..3T}
+  depose:
+    one_of:
+      - {weight: 3, value: $cut_the_leader}
+      - {fault: pause, target: old, duration: 2T..3T}
+      - {fault: kill, target: old, restart_after: 2T..3T}
+  lateness:
+    one_of:
+      - {weight: 3, value: {fault: reorder, percent: 20..60, latency: 0.1T..0.6T}}
+      - {fault: delay, latency: 0.05T..0.3T, distribution: exponential}
+
+motif_count: 2..4
+first:
+  - mark: begun
+  - repeat: {duration: 10T, until: {acknowledged: {by: all, since: begun, at_least: 20}}, steps: [{sleep: 0.2T}]}
+between: {one_of: [{sleep: 0.5T..1T}, $settle]}
+last: [{sleep: 1T}]
+
+motifs:
+  # Old requests of the leader arrive after newer ones, the last of them when it can repair nothing.
+  reorder_then_depose:
+    weight: 6
+    steps:
+      - {mark: old, nodes: leader}
+      - {with: $lateness, src: old, duration: 1.5T}
+      - sleep: 0.7T..1.4T
+      - $depose
+      - sleep: 3T
+
+  # Replies of one term arrive in a later one.
+  late_replies:
+    weight: 2
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: delay, dst: old, latency: 2T..4T, duration: 0.3T}
+      - sleep: 0.3T
+      - $depose
+      - sleep: 4T
+
+  depose_the_leader:
+    weight: 3
+    steps: [{mark: old, nodes: leader}, $depose, {sleep: 3T}]
+
+  # A follower misses entries, and then the leader is gone. It must not win the election.
+  backward_follower:
+    weight: 3
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, id: behind, isolate: old+1, duration: 1T}
+      - sleep: 1T
+      - $depose
+      - sleep: 3T
+
+  # Each of two leaders in a row keeps entries that nobody else has.
+  rival_tails:
+    weight: 2
+    steps:
+      - repeat:
+          times: 2
+          steps:
+            - {mark: old, nodes: leader}
+            - {fault: partition, isolate: old, direction: from, duration: 2T}
+            - sleep: 2T..2.5T
+
+  # The leader wakes up and answers its waiting clients before it hears of its successor.
+  pause_behind_a_partition:
+    weight: 2
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, isolate: old, duration: 4T}
+      - {fault: pause, target: old, duration: 3T}
+      - sleep: 4T
+
+  contested_election:
+    weight: 2
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: delay, latency: 0.2T..0.5T, distribution: exponential, duration: 4T}
+      - $depose
+      - sleep: 4T
+
+  split:
+    weight: 2
+    steps:
+      - one_of:
+          - {weight: 3, value: {fault: partition, shape: {one_of: [halves, bridge, majorities_ring]}, duration: 3T}}
+          - {fault: partition, isolate: $victim, direction: {one_of: [both, to, from]}, duration: 3T}
+      - sleep: 3T
+
+  bad_links:
+    weight: 2
+    steps:
+      - with:
+          one_of:
+            - $lateness
+            - {fault: loss, percent: 5..40}
+            - {fault: duplicate, percent: 30..100, latency: 0.05T..2T}
+        duration: 3T..6T
+      - sleep: 1T
+
+  crash:
+    weight: 3
+    steps:
+      - one_of:
+          - {fault: kill, target: $victim, restart_after: $downtime}
+          - {fault: kill, target: {one_of: [majority, all]}, restart_after: $downtime}
+      - sleep: $a_while
