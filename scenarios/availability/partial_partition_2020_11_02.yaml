@@ -6,6 +6,7 @@ version: 1
 name: partial partition of 2020-11-02
 description: n1 leads the same term throughout, and clients are served all the time.
 tags: [availability, partition]
+needs: [pre_vote]
 cluster: {nodes: 3}
 workload: {clients: 4, rate: 100}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: sticky majority
 description: No node votes for n5, n1 leads on, and clients are served all the time.
 tags: [availability, partition]
+needs: [leader_stickiness]
 cluster: {nodes: 5, node_settings: {n5: {pre_vote: false}}}
 workload: {clients: 4, rate: 100}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: replace a disk
 description: A node that returns with an empty disk gets a snapshot and becomes a voter again.
 tags: [faults, wipe, membership]
+needs: [noop_on_election]
 cluster: {nodes: 3, snapshot_threshold: 20, trailing_entries: 10}
 steps:
   - agree: {nodes: 3, times: 25}

@@ -6,6 +6,7 @@ version: 1
 name: four way deadlock
 description: Under load every node goes on applying entries and answering clients.
 tags: [guide, sessions]
+needs: [reads]
 cluster: {nodes: 3}
 workload: {clients: 32, rate: 1000, reads_from: any, mix: {read: 60, put: 40}}
 steps:

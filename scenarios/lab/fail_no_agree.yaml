@@ -4,6 +4,7 @@
 version: 1
 name: fail no agree
 tags: [lab, raft, replication, partition]
+needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -5,6 +5,7 @@
 version: 1
 name: figure8 unreliable
 tags: [lab, raft, partition, unreliable]
+needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -4,6 +4,7 @@
 version: 1
 name: follower failure
 tags: [lab, raft, replication, partition]
+needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -6,6 +6,7 @@
 version: 1
 name: kv snapshot recover many clients
 tags: [lab, kv, kill, snapshots]
+needs: [snapshot_threshold]
 include: parts/kv.yml
 cluster: {nodes: 5, snapshot_threshold: 14}
 workload: {clients: 20, rate: 600}

@@ -5,6 +5,7 @@
 version: 1
 name: kv snapshot rpc
 tags: [lab, kv, snapshots, partition]
+needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 14}
 steps:

@@ -4,6 +4,7 @@
 version: 1
 name: kv snapshot speed
 tags: [lab, kv, snapshots]
+needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 14}
 steps:

@@ -5,6 +5,7 @@
 version: 1
 name: kv snapshot unreliable
 tags: [lab, kv, unreliable, snapshots]
+needs: [snapshot_threshold]
 include: parts/kv.yml
 cluster: {nodes: 5, snapshot_threshold: 14}
 workload: {clients: 5, rate: 150}

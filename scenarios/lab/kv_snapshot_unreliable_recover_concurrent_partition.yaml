@@ -6,6 +6,7 @@
 version: 1
 name: kv snapshot unreliable recover concurrent partition
 tags: [lab, kv, unreliable, kill, partition, snapshots]
+needs: [snapshot_threshold]
 include: parts/kv.yml
 cluster: {nodes: 5, snapshot_threshold: 14}
 workload: {clients: 5, rate: 150}

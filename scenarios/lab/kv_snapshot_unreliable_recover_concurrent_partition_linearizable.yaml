@@ -6,6 +6,7 @@
 version: 1
 name: kv snapshot unreliable recover concurrent partition linearizable
 tags: [lab, kv, unreliable, kill, partition, snapshots]
+needs: [snapshot_threshold]
 include: parts/kv.yml
 cluster: {nodes: 7, snapshot_threshold: 14}
 workload:

@@ -4,6 +4,7 @@
 version: 1
 name: snapshot basic
 tags: [lab, raft, snapshots]
+needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:

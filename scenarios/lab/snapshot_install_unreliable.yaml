@@ -5,6 +5,7 @@
 version: 1
 name: snapshot install unreliable
 tags: [lab, raft, snapshots, partition, unreliable]
+needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:

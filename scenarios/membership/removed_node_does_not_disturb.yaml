@@ -6,6 +6,7 @@ version: 1
 name: removed node does not disturb
 description: n1, which removed n4, leads on, and clients are served all the time.
 tags: [membership, election, partition]
+needs: [leader_stickiness]
 cluster: {nodes: 4, node_settings: {n4: {pre_vote: false}}}
 workload: {clients: 4, rate: 100}
 steps:

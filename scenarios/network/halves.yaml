@@ -5,6 +5,7 @@ version: 1
 name: halves
 description: Nobody acknowledges anything while the cluster is split in two halves. Afterwards it goes on.
 tags: [network, partition]
+needs: [check_quorum]
 cluster: {nodes: 4}
 workload: {clients: 4, rate: 100}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: majorities ring
 description: Exactly the leader and its neighbours apply a new entry, and the leader stays.
 tags: [network, partition]
+needs: [pre_vote]
 cluster: {nodes: 5, noop_on_election: false, reads: log}
 steps:
   - agree: {nodes: 5, log_index: 1}

@@ -5,6 +5,7 @@ version: 1
 name: one-way links
 description: n1 leads on with n4 and n5. Without n4 it steps down.
 tags: [network, partition]
+needs: [pre_vote]
 cluster: {nodes: 5, noop_on_election: false, reads: log}
 steps:
   - agree: {nodes: 5, log_index: 1}

@@ -6,6 +6,7 @@ version: 1
 name: deaf leader
 description: n1 steps down, and the other four nodes serve clients.
 tags: [production, partition]
+needs: [check_quorum]
 cluster: {nodes: 5}
 steps:
   - elect: n1

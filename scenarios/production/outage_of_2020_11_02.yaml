@@ -7,6 +7,7 @@ version: 1
 name: outage of 2020 11 02
 description: n1 leads the same term throughout, and clients are served all the time.
 tags: [production, partition]
+needs: [pre_vote]
 cluster:
   nodes: 3
   node_settings:

@@ -6,6 +6,7 @@ version: 1
 name: snapshot over a conflicting log
 description: n1 installs the snapshot, and none of its old entries takes effect.
 tags: [production, snapshot, partition]
+needs: [snapshot_threshold, reads]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 steps:
   - elect: {node: n1, keep: true}

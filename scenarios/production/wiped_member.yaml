@@ -6,6 +6,7 @@ version: 1
 name: wiped member
 description: n3 copies the whole log before it votes again, and the write survives the next crash.
 tags: [production, membership, crash]
+needs: [reads]
 cluster: {nodes: 3}
 steps:
   - elect: n1

@@ -5,6 +5,7 @@ version: 1
 name: lease
 description: Clients get ten times as many reads as round trips would allow, and none after the lease expired.
 tags: [reads, partition]
+needs: [reads]
 cluster: {nodes: 3, reads: lease, max_clock_drift: 10, election_timeout: {min: 500ms, max: 1s}, heartbeat_interval: 50ms}
 workload: {clients: 4, rate: 400, mix: {read: 95, append: 5}}
 steps:

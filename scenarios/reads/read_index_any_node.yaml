@@ -5,6 +5,7 @@ version: 1
 name: read index from any node
 description: Followers answer reads, also during a change of leader, and no read is stale.
 tags: [reads]
+needs: [reads]
 cluster: {nodes: 3, reads: read_index}
 workload: {clients: 6, rate: 200, reads_from: any, mix: {read: 70, append: 20, cas: 10}}
 steps:

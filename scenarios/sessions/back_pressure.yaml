@@ -5,6 +5,7 @@ version: 1
 name: back pressure
 description: The leader refuses commands while it cannot commit, and accepts them again once it can.
 tags: [sessions, partition]
+needs: [max_uncommitted_bytes]
 cluster: {nodes: 3, check_quorum: false, max_uncommitted_bytes: 2000}
 steps:
   - wait_for: {leader: stable, as: first}

@@ -5,6 +5,7 @@ version: 1
 name: retry after expiry
 description: The store refuses the retry, and the append takes effect once.
 tags: [sessions, crash]
+needs: [noop_on_election]
 cluster: {nodes: 3, max_sessions: 1}
 steps:
   - elect: {node: n1, keep: true}

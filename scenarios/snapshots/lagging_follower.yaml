@@ -5,6 +5,7 @@ version: 1
 name: lagging follower
 description: The follower installs the snapshot and agrees with the others.
 tags: [snapshot, crash]
+needs: [snapshot_threshold]
 cluster: {nodes: 3, snapshot_threshold: 50, trailing_entries: 0, snapshot_chunk_bytes: 64}
 workload: {clients: 6, rate: 300, value_size: 40, mix: {append: 80, put: 10, read: 10}}
 steps:

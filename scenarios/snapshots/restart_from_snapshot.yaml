@@ -5,6 +5,7 @@ version: 1
 name: restart from snapshot
 description: All nodes have the acknowledged state after the restart, and continue from there.
 tags: [snapshot, crash]
+needs: [snapshot_threshold]
 cluster: {nodes: 3, snapshot_threshold: 50, trailing_entries: 10}
 workload: {clients: 6, rate: 300, mix: {append: 60, read: 20, cas: 20}}
 steps:

@@ -5,6 +5,7 @@ version: 1
 name: trailing zero
 description: Nodes take, send, install and restart from snapshots all the time, and agree at the end.
 tags: [snapshot, crash, partition]
+needs: [snapshot_threshold]
 cluster: {nodes: 3, snapshot_threshold: 5, trailing_entries: 0}
 workload: {clients: 4, rate: 150, mix: {append: 60, read: 20, cas: 20}}
 steps:

@@ -3,7 +3,7 @@
 # unknown verdict, of a machine too busy to judge times on, is tried again; simulated it is a
 # failure. The long suites take minutes of real time, so only the tier `all` runs them on processes,
 # several scenarios at a time.
-set(long_suites guide lab production)
+set(long_suites blackbox guide lab production)
 
 function(scenario_test name label)
   cmake_parse_arguments(PARSE_ARGV 2 arg "PROCESSES" "" "COMMAND")

@@ -1,0 +1,15 @@
+# The leader is killed and comes back, three times.
+# Fails with: log_not_persisted
+version: 1
+name: blackbox leader crashes
+description: A restarted leader rejoins with all its entries.
+tags: [blackbox, crash]
+include: parts/cluster.yml
+steps:
+  - include: parts/served.yml
+  - repeat:
+      times: 3
+      steps:
+        - {fault: kill, target: leader, restart_after: 200ms}
+        - include: parts/served.yml
+        - sleep: 300ms
