@@ -44,6 +44,10 @@ class Case(unittest.TestCase):
             self.assertRegex(output, says)
         return output
 
+    def lines(self, *arguments):
+        return subprocess.run([SQUALL, *arguments], cwd=self.folder, text=True, check=True,
+                              stdout=subprocess.PIPE).stdout
+
     def checks(self, verdict):
         """The checks of the latest run with this verdict, and their messages."""
         result = json.loads((self.folder / "runs/latest/result.json").read_text())

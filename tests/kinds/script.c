@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// A log kind for one node that plays the script SCRIPT, and serves no client.
+#include <stdlib.h>
+
+#include "squall_kind.h"
+
+enum { kCampaignsForEver = 1, kTermFalls };
+#ifndef SCRIPT
+#define SCRIPT kCampaignsForEver
+#endif
+
+typedef struct {
+  squall_host* host;
+  uint64_t step;
+} Node;
+
+static void* create(squall_host* host, const squall_start* start) {
+  Node* node = calloc(1, sizeof *node);
+  node->host = host;
+  return node;
+}
+
+static void tick(void* self) {
+  Node* node = self;
+  squall_host* host = node->host;
+  host->wake_at(host, host->now + 200000);
+  host->save_term(host, ++node->step, 1);
+  host->role(host, SQUALL_CANDIDATE, node->step, 0, NULL);
+  if (SCRIPT == kTermFalls && node->step == 3) host->role(host, SQUALL_FOLLOWER, 1, 0, NULL);
+}
+
+static void durable(void* self, uint64_t write) {}
+
+static void propose(void* self, const squall_bytes* commands, size_t count) {
+  squall_host* host = ((Node*)self)->host;
+  host->answer(host, SQUALL_NOT_LEADER, 0);
+}
+
+const squall_kind squall_kind_table = {.version = SQUALL_KIND_VERSION,
+                                       .create = create,
+                                       .destroy = free,
+                                       .tick = tick,
+                                       .durable = durable,
+                                       .propose = propose};
