@@ -14,7 +14,7 @@ namespace {
 
 using evidence::MessageEvent;
 using Clock = std::map<std::string, std::uint64_t>;  // by process
-using Message = std::tuple<raft::NodeId, std::uint32_t, std::uint64_t>;
+using Sending = std::tuple<raft::NodeId, std::uint32_t, std::uint64_t>;
 
 std::string process_name(raft::NodeId node, std::uint32_t incarnation) {
   return fmt::format("{}#{}", node::node_name(node), incarnation);
@@ -58,7 +58,7 @@ class ShiViz final : public Export {
   }
 
   void add_message(const MessageEvent& message, const LogLine& line, std::string& out) {
-    const Message id{message.src, message.incarnation, message.number};
+    const Sending id{message.src, message.incarnation, message.number};
     // The later of the two lines of a delayed message is its arrival.
     if (message.dst != line.node) {
       const std::string sender = process_name(message.src, message.incarnation);
@@ -76,7 +76,7 @@ class ShiViz final : public Export {
     write(receiver, message.dst == line.node ? line.text : "gets " + line.text, out);
   }
 
-  void receive(const std::string& receiver, const Message& message) {
+  void receive(const std::string& receiver, const Sending& message) {
     const auto sent = sent_.find(message);
     if (sent == sent_.end()) return;
     Clock& clock = clocks_[receiver];
@@ -100,7 +100,7 @@ class ShiViz final : public Export {
   std::map<std::string, Clock> clocks_;
   std::map<raft::NodeId, std::uint32_t> incarnations_;  // the latest of each node
   std::set<raft::NodeId> name_causes_;  // nodes that logged a message as the cause of an event
-  std::map<Message, Clock> sent_;       // the sender's clock, of messages that caused no event yet
+  std::map<Sending, Clock> sent_;       // the sender's clock, of messages that caused no event yet
 };
 
 }  // namespace
