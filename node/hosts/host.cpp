@@ -131,6 +131,7 @@ void Host::on_transfer(const TransferLeadership& transfer) {
 }
 
 void Host::stop() {
+  on_stop();
   line("stopped", "stops as requested")
       .field("log_index", status_.log_index.value)
       .field("commit_index", status_.commit_index.value)

@@ -41,6 +41,7 @@ class Host : public Node {
   virtual void on_transfer(const TransferLeadership& transfer);
   virtual void add_contents(Status& /*answer*/, const std::string& /*key*/) const {}
   virtual void on_step_end() {}
+  virtual void on_stop() {}
   virtual const Store* store() const { return nullptr; }  // null if the kind has its own
 
   // Throws the error that ends the run with exit code 3.

@@ -107,22 +107,33 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
   return files;
 }
 
-// Measures the kinds of the scenarios that say `needs: [time_scale]`. Returns the signal that
-// interrupted it, or 0.
-int fit_to_time_scales(std::vector<ScenarioFile>& files, bool simulate,
+// A scenario that waits for leaders was written for its own kind, and may not suit that of --kind.
+bool needs_time_scale(const scenario::Scenario& scenario, const RunOptions& options) {
+  const bool has_other_kind = std::ranges::any_of(
+      options.overrides, [](const std::string& one) { return one.starts_with("cluster.kind="); });
+  return std::ranges::count(scenario.needs, "time_scale") > 0 ||
+         (has_other_kind && scenario::offers(scenario, "roles"));
+}
+
+// Measures each kind once. Returns the signal that interrupted that, or 0.
+int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& options,
                        report::ConsoleLog& console) {
+  unsigned nodes = 0;
+  for (const ScenarioFile& file : files)
+    nodes = std::max(nodes, file.scenario.cluster.nodes);
   std::map<std::string, unsigned> scales;  // by the kind's source
   for (ScenarioFile& file : files) {
-    scenario::Scenario& scenario = file.scenario;
-    if (std::ranges::count(scenario.needs, "time_scale") == 0) continue;
-    if (!scenario::has_unknown_time_scale(scenario)) continue;
-    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (!scales.contains(kind.source)) {
-      const Calibration measured = calibrate(kind, scenario.cluster.nodes, simulate, console);
-      if (measured.signal != 0) return measured.signal;
-      scales[kind.source] = measured.time_scale;
+    if (!needs_time_scale(file.scenario, options)) continue;
+    unsigned largest = 0;
+    for (const scenario::NodeKind* kind : scenario::kinds_of_unknown_time_scale(file.scenario)) {
+      if (!scales.contains(kind->source)) {
+        const Calibration measured = calibrate({kind}, nodes, options.simulate, console);
+        if (measured.signal != 0) return measured.signal;
+        scales[kind->source] = measured.time_scale;
+      }
+      largest = std::max(largest, scales[kind->source]);
     }
-    scenario = scenario::fitted_to_time_scale(scenario, scales[kind.source]);
+    if (largest > 0) file.scenario = scenario::fitted_to_time_scale(file.scenario, largest);
   }
   return 0;
 }
@@ -281,8 +292,7 @@ int run(const RunOptions& options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = write_output(options.junit, "");
-  if (const int signal = fit_to_time_scales(*files, options.simulate, console))
-    return kSignalled + signal;
+  if (const int signal = fit_to_time_scales(*files, options, console)) return kSignalled + signal;
   const SuiteResult result = Rounds(*files, options, style).run_all();
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();

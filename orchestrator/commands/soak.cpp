@@ -109,9 +109,10 @@ class Soak {
   // signal that interrupted the measurement, or 0.
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
-    if (scenario::has_unknown_time_scale(sample)) {
-      const Calibration measured = calibrate(scenario::kind_of(sample.cluster.settings),
-                                             sample.cluster.nodes, options_.simulate, console_);
+    if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
+      const std::vector<unsigned>& sizes = options_.limits.nodes;
+      const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);
+      const Calibration measured = calibrate(kinds, nodes, options_.simulate, console_);
       if (measured.signal != 0) return measured.signal;
       options_.limits.time_scale = measured.time_scale;
     }

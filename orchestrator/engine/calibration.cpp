@@ -29,7 +29,7 @@ constexpr Seconds kLongestUsualAnswer{0.1};
 constexpr std::string_view kCalmRun = R"(
 version: 1
 name: calibration
-workload: {clients: 200, rate: 40, keys: 8, mix: {put: 1}, request_timeout: 3s, give_up_after: 3s}
+workload: {clients: 400, rate: 40, keys: 8, mix: {put: 1}, request_timeout: 3s, give_up_after: 3s}
 checks: [no_crash]
 finish: {converge: false}
 steps:
@@ -38,39 +38,65 @@ steps:
       duration: 20s
       until: {acknowledged: {by: all, since: begun, at_least: 20}}
       steps: [sleep: 50ms]
-  - {name: the traffic shows the leader, sleep: 500ms}
-  - {fault: partition, id: cut, isolate: leader, may_not_match: true}
-  - repeat:
-      duration: 15s
-      until: {acknowledged: {by: all, since: cut, at_least: 5}}
-      steps: [sleep: 50ms]
+  - for_each: all
+    steps:
+      - {fault: partition, id: cut, isolate: node, may_not_match: true}
+      - repeat:
+          duration: 15s
+          until: {acknowledged: {by: all, since: cut, at_least: 5}}
+          steps: [sleep: 50ms]
+      - heal: cut
 )";
 
 struct Timing {
-  std::optional<Seconds> answer;  // the median before the cut
-  std::optional<Seconds> failover;
+  std::optional<Seconds> answer;    // the median before the first cut
+  std::optional<Seconds> failover;  // the longest one
+  bool stood_still = false;         // during a whole cut
 };
 
-Timing timing_of(const std::filesystem::path& folder) {
-  raft::Time cut = raft::Time::max();
+struct Cut {
+  raft::Time from{};
+  raft::Time until = raft::Time::max();
+  std::optional<Seconds> served_after{};
+};
+
+std::vector<Cut> cuts_of(const std::filesystem::path& folder) {
+  std::vector<Cut> cuts;
   evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
   while (const evidence::FaultEvent* event = faults.next()) {
-    if (std::holds_alternative<evidence::FaultStarted>(event->detail)) cut = event->at;
+    if (std::holds_alternative<evidence::FaultStarted>(event->detail)) cuts.push_back({event->at});
+    if (std::holds_alternative<evidence::FaultEnded>(event->detail) && !cuts.empty())
+      cuts.back().until = event->at;
   }
-  Timing timing;
+  return cuts;
+}
+
+Timing timing_of(const std::filesystem::path& folder) {
+  std::vector<Cut> cuts = cuts_of(folder);
   std::map<std::string, raft::Time> invoked;
   std::vector<raft::Duration> answers;
   evidence::EventReader<evidence::Operation> history(folder, evidence::Where::kHistory);
   while (const evidence::Operation* operation = history.next()) {
     using Phase = evidence::Operation::Phase;
-    if (operation->phase == Phase::invoke) invoked[operation->client] = operation->at;
+    const raft::Time now = operation->at;
+    if (operation->phase == Phase::invoke) invoked[operation->client] = now;
     if (operation->phase != Phase::ok) continue;
     const raft::Time began = invoked[operation->client];
-    if (operation->at < cut && operation->attempts == 1) answers.push_back(operation->at - began);
-    if (began > cut && !timing.failover) timing.failover = operation->at - cut;
+    const bool is_calm = cuts.empty() || now < cuts.front().from;
+    if (is_calm && operation->attempts == 1) answers.push_back(now - began);
+    for (Cut& cut : cuts) {
+      if (began > cut.from && now < cut.until && !cut.served_after)
+        cut.served_after = now - cut.from;
+    }
   }
+  Timing timing;
   std::ranges::sort(answers);
   if (!answers.empty()) timing.answer = answers[answers.size() / 2];
+  for (const Cut& cut : cuts) {
+    timing.failover = std::max(timing.failover, cut.served_after);
+    timing.stood_still = timing.stood_still || !cut.served_after;
+  }
+  if (timing.stood_still) timing.failover.reset();  // the other cuts have hit no leader
   return timing;
 }
 
@@ -84,23 +110,24 @@ std::string text_of_timing(const Timing& timing, unsigned scale) {
   const std::string answer =
       timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
                     : "No request was served at once";
-  const std::string failover = timing.failover
-                                   ? fmt::format("a failover {:.2f} s", timing.failover->count())
-                                   : "no failover was seen";
+  if (!timing.failover) {
+    return fmt::format(
+        "{}, and no failover was seen{}. squall assumes the time scale {}. If the kind has slow "
+        "elections, state `time_scale` in its file.",
+        answer, timing.stood_still ? " within 15 s" : "", scale);
+  }
   return fmt::format(
-      "{0}, and {1}. So the time scale is {2}; `time_scale: {2}` in the kind's file "
-      "saves this measurement.",
-      answer, failover, scale);
+      "{0}, and a failover {1:.2f} s. So the time scale is {2}; `time_scale: {2}` in the kind's "
+      "file saves this measurement.",
+      answer, timing.failover->count(), scale);
 }
 
-}  // namespace
-
-Calibration calibrate(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
-                      report::ConsoleLog& console) {
+Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
+                          report::ConsoleLog& console) {
   auto calm = std::get<scenario::Scenario>(scenario::read_scenario(kCalmRun, "calibration"));
   calm.cluster.settings.kind = kind;
   calm.cluster.nodes = std::min(nodes, 3U);
-  if (nodes < 3) calm.steps.resize(3);  // no majority would remain
+  if (nodes < 3) calm.steps.resize(2);  // no majority would remain
   std::string out = std::filesystem::temp_directory_path() / "squall-calibration-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);
@@ -124,6 +151,19 @@ Calibration calibrate(const scenario::NodeKind& kind, unsigned nodes, bool simul
   const unsigned scale = scale_of(timing);
   if (signal == 0) console.prose(report::indented(text_of_timing(timing, scale), 0));
   return {scale, signal};
+}
+
+}  // namespace
+
+Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
+                      bool simulate, report::ConsoleLog& console) {
+  Calibration slowest;
+  for (const scenario::NodeKind* kind : kinds) {
+    const Calibration one = calibrate_one(*kind, nodes, simulate, console);
+    if (one.signal != 0) return one;
+    slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
+  }
+  return slowest;
 }
 
 unsigned jobs_for_stretched(const scenario::Scenario& scenario) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the time scale of a kind that does not state it (scenario/time_scale.h). A short run
-// cuts the presumed leader off, and the clients see how long the others take to serve them.
+// cuts one node after the other off, and the clients see how long the rest takes to serve them.
 #pragma once
 
 #include "orchestrator/engine/run_scenario.h"
@@ -12,9 +12,10 @@ struct Calibration {
   int signal = 0;  // that interrupted the run
 };
 
-// Prints the result. A kind that fails here gets the scale 1: the runs that follow say why.
-Calibration calibrate(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
-                      report::ConsoleLog& console);
+// Prints the scale of each kind, and returns the largest. A kind that fails here gets the scale 1:
+// the runs that follow say why. `nodes` is the size of the largest cluster that will run.
+Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
+                      bool simulate, report::ConsoleLog& console);
 
 // The clusters of a stretched scenario are idle most of the time, so several can run at once.
 unsigned jobs_for_stretched(const scenario::Scenario& scenario);

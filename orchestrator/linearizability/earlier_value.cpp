@@ -7,13 +7,13 @@
 namespace linearizability {
 namespace {
 
-struct Key {
+struct KeyValues {
   const Operation* first = nullptr;  // the first to return a value
   Value value = kNil;
   std::set<Value> written;
 };
 
-void add(Key& key, const Operation& operation) {
+void add(KeyValues& key, const Operation& operation) {
   if (operation.kind != Kind::read && operation.mutates()) key.written.insert(operation.argument);
   const bool reads = operation.kind == Kind::read || operation.outcome == Outcome::cas_failed;
   const bool compares = operation.kind == Kind::cas && operation.outcome == Outcome::ok;
@@ -26,7 +26,7 @@ void add(Key& key, const Operation& operation) {
 }  // namespace
 
 std::optional<Value> earlier_value(const History& history, const HistoryResult& result) {
-  std::unordered_map<std::uint32_t, Key> failed;
+  std::unordered_map<std::uint32_t, KeyValues> failed;
   for (const KeyResult& key : result.keys) {
     if (key.verdict == Verdict::not_linearizable) failed.try_emplace(key.key);
   }

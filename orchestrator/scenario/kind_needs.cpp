@@ -113,17 +113,28 @@ bool is_word_at(std::string_view word, const YamlNode& node, const std::string& 
   return word == value || word == node.key + value;
 }
 
-// Whether this key of the map says whom a fault hits. No verdict depends on that.
+// Whether a step or a threshold can fail the run. It might do so because of a wrong guess.
+bool expects_something(const YamlNode& node) {
+  const YamlNode* may_fail = node.find("may_fail");
+  const bool must_hold = may_fail == nullptr || may_fail->text != "true";
+  if (lists({"expect", "wait_for", "when", "get", "thresholds"}, node.key) && must_hold)
+    return true;
+  return std::ranges::any_of(node.children, expects_something);
+}
+
+// Whether this key of the map says whom a fault hits.
 bool aims_a_fault(const YamlNode& map, const YamlNode& entry) {
   if (map.find("mark") != nullptr) return entry.key == "nodes";
   if (map.find("fault") == nullptr) return entry.key == "disconnect";
   return lists({"target", "isolate", "groups", "links", "src", "dst"}, entry.key);
 }
 
-void refuse_needs(const YamlNode& node, const std::string& above, bool aims, const NodeKind& kind,
+enum class Guess : std::uint8_t { nowhere, in_aims, here };
+
+void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, const NodeKind& kind,
                   Reading& reading) {
   for (const KindNeed& need : kind_needs()) {
-    if (need.met(kind) || (aims && need.guess_suffices)) continue;
+    if (need.met(kind) || (guess == Guess::here && need.guess_suffices)) continue;
     for (const std::string_view word : need.words) {
       if (!is_word_at(word, node, above)) continue;
       const std::string shown = word.find('=') == word.npos ? node.key
@@ -134,8 +145,9 @@ void refuse_needs(const YamlNode& node, const std::string& above, bool aims, con
     }
   }
   for (const YamlNode& child : node.children) {
-    refuse_needs(child, node.key.empty() ? above : node.key, aims || aims_a_fault(node, child),
-                 kind, reading);
+    const bool aims = guess == Guess::in_aims && aims_a_fault(node, child);
+    refuse_needs(child, node.key.empty() ? above : node.key, aims ? Guess::here : guess, kind,
+                 reading);
   }
 }
 
@@ -271,6 +283,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
                                              kNotForKind, kind.name));
     }
   });
+  const Guess guess = expects_something(file) ? Guess::nowhere : Guess::in_aims;
   for (const NodeKind* kind : kinds) {
     if (kind->messages != kinds[0]->messages) {
       const YamlNode* cluster = file.find("cluster");
@@ -280,7 +293,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
                                kinds[0]->name, kind->name));
     }
     for (const char* key : {"workload", "steps", "thresholds"}) {
-      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", false, *kind, reading);
+      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
     }
     if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
     if (!scenario.workload) continue;

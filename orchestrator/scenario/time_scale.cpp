@@ -22,18 +22,32 @@ unsigned factor_for(const Scenario& scenario, unsigned time_scale) {
       std::min<Duration::rep>((real + assumed - Duration(1)) / assumed, kMostTimeScale));
 }
 
+// A thin line must carry as few operations in the longer time.
+void divide_bandwidths(std::vector<Step>& steps, unsigned factor) {
+  for (Step& step : steps) {
+    if (std::vector<Step>* inner = inner_steps(step)) divide_bandwidths(*inner, factor);
+    auto* fault = std::get_if<FaultStep>(&step.action);
+    auto* link = fault != nullptr ? std::get_if<LinkFault>(&fault->fault) : nullptr;
+    if (auto* line = link != nullptr ? std::get_if<proxy::Bandwidth>(&link->effect) : nullptr)
+      line->bytes_per_second = std::max<std::uint64_t>(line->bytes_per_second / factor, 1);
+  }
+}
+
 }  // namespace
 
-bool has_unknown_time_scale(const Scenario& scenario) {
-  return !scenario.scaled_by && std::ranges::any_of(kinds_of(scenario), [](const NodeKind* kind) {
-    return !kind->time_scale && !understands(*kind, "election_timeout");
+std::vector<const NodeKind*> kinds_of_unknown_time_scale(const Scenario& scenario) {
+  std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  std::erase_if(kinds, [&](const NodeKind* kind) {
+    return scenario.scaled_by || kind->time_scale || understands(*kind, "election_timeout");
   });
+  return kinds;
 }
 
 Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale) {
   if (scenario.scaled_by) return scenario;
   const unsigned factor = factor_for(scenario, time_scale);
   Scenario fitted = factor == 1 ? scenario : stretched(scenario, factor);
+  divide_bandwidths(fitted.steps, factor);
   fitted.scaled_by = factor;
   return fitted;
 }

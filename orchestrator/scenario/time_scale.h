@@ -12,8 +12,8 @@ inline constexpr unsigned kMostTimeScale = 100;
 // The longest election timeout of a kind with the time scale 1.
 inline constexpr Duration kUsualElectionTimeout{300'000};
 
-// Whether a kind of the scenario keeps its own time and does not say how fast that is.
-bool has_unknown_time_scale(const Scenario& scenario);
+// The kinds that keep their own time and do not say how fast that is; none with `scaled_by`.
+std::vector<const NodeKind*> kinds_of_unknown_time_scale(const Scenario& scenario);
 
 // The scenario for kinds with this time scale. One with `scaled_by` is returned as it is.
 Scenario fitted_to_time_scale(const Scenario& scenario, unsigned time_scale);

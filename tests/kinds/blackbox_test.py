@@ -61,7 +61,7 @@ class Simulated(Case):
         self.assertEqual(guesses, [True] * 8)
 
     def test_no_verdict_rests_on_a_guess(self):
-        steps = "mark: m, expect: {acknowledged: {by: leader, since: m, at_least: 1}}"
+        steps = "{mark: m, nodes: leader}, expect: {acknowledged: {by: m, since: m, at_least: 1}}"
         self.squall(USAGE, "validate", self.scenario(self.server(), steps), says="reports no roles")
 
     def test_a_kind_that_persists_nothing_is_not_killed(self):

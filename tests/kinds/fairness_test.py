@@ -64,11 +64,11 @@ class Habits(Case):
 
 
 class Scripts(Case):
-    def play(self, script):
+    def play(self, script, **keys):
         subprocess.run([os.environ.get("CXX", "c++"), "-x", "c", "-shared", "-fPIC",
                         f"-DSCRIPT={script}", "-I", ROOT / "node/kind", HERE / "script.c", "-o",
                         self.folder / "script.so"], check=True)
-        kind = self.kind(speaks="log", library="script.so", ignores=["all"])
+        kind = self.kind(speaks="log", library="script.so", ignores=["all"], **keys)
         self.squall(FAIL, "run", "--simulate", self.scenario(kind, "sleep: 1s", "", "nodes: 1"))
         return self.checks("fail")
 
@@ -78,6 +78,11 @@ class Scripts(Case):
 
     def test_every_log_kind_is_judged_by_its_roles(self):
         self.assertIn("from term 3 back to term 1", self.play("kTermFalls")["election_safety"])
+
+    def test_a_deposed_leader_may_truncate_before_it_saves_its_term(self):
+        self.play("kTruncatesBeforeItsTerm", evidence=["roles", "applied", "commits"])
+        self.assertIn("log_matching", self.checks("pass"))
+        self.assertIn("Leader Append-Only", self.play("kTruncatesAsLeader")["no_crash"])
 
 
 class Figure2(Case):
@@ -101,7 +106,12 @@ class Figure2Libraries(Figure2):
         self.run_all(self.library("log", "roles", "applied", "commits"), 100, "--simulate")
 
     def test_a_server_kind(self):
-        self.run_all(self.library("server", "roles", "applied"), 60, "--simulate")
+        self.run_all(self.library("server", "roles", "applied"), 55, "--simulate")
+
+    def test_a_kind_with_slow_elections_that_states_no_scale(self):
+        kind = self.kind(speaks="server", library=str(BUILD / "tests/kinds/figure2_slow.so"),
+                         ignores=["all"], evidence=["roles", "applied"])
+        self.run_all(kind, 30, "--simulate")
 
     def test_a_scenario_that_needs_check_quorum_says_so(self):
         self.squall(USAGE, "run", "--simulate", "--kind", self.library("log", "applied"),

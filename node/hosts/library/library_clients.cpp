@@ -177,6 +177,9 @@ void LibraryHost::add_contents(Status& answer, const std::string& key) const {
 }
 
 void LibraryHost::on_step_end() {
+  if (std::exchange(truncated_in_, std::nullopt) == status_.term) {
+    fail("it deletes entries of its own log while it leads (Leader Append-Only, Figure 3)");
+  }
   const raft::Index applied = status_.applied_index;
   std::erase_if(reads_, [&](const auto& open) {
     const Reads& reads = open.second;

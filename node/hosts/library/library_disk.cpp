@@ -138,6 +138,11 @@ std::uint64_t LibraryHost::truncate(std::uint64_t first_index) {
     fail(fmt::format("it deletes entry {}, which its snapshot covers", first_index).c_str());
   }
   step_down_if_deposed();
+  // The kind may save its new term after its entries. The end of the step shows whether it has.
+  if (store_ && status_.role == raft::Role::leader && message_fields_.empty()) {
+    role(SQUALL_FOLLOWER, status_.term.value, 0, nullptr);
+    truncated_in_ = status_.term;
+  }
   open_write(true).truncate_from = first;
   log_.truncate_from(first);
   if (!store_) return note_write();

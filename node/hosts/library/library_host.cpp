@@ -233,6 +233,7 @@ void LibraryHost::role(std::uint32_t number, std::uint64_t term, std::uint64_t l
   if (number > SQUALL_LEADER) broke_contract("it reports an unknown role");
   status_.leader = leader == 0 ? raft::NodeId{} : checked_node(leader, "it follows");
   deposed_ = false;
+  if (number != SQUALL_LEADER || truncated_in_ != raft::Term{term}) truncated_in_.reset();
   log_role(static_cast<raft::Role>(number), {term}, position(log_.last_index()), details);
 }
 

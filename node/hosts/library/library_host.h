@@ -120,6 +120,8 @@ class LibraryHost final : public Host {
   const std::string settings_text_;
   const RecoveryNotes notes_;
   bool deposed_ = false;  // the leader has saved a later term, and has not reported its role since
+  // The term that the node seemed to lead when it truncated its log in this step.
+  std::optional<raft::Term> truncated_in_;
 
   // The disk as it is once all writes are durable.
   raft::HardState hard_state_;

@@ -21,6 +21,7 @@ using Json = nlohmann::json;
 
 constexpr std::size_t kLongestLine = 16 << 20;
 constexpr std::size_t kQuoted = 120;  // bytes of a bad line
+constexpr int kMostLastParts = 8;     // of stderr
 constexpr int kDeepestJson = 200;
 constexpr std::chrono::seconds kInitPatience{10};
 // The host wakes up regularly, so that its `stalled` lines show a starved machine.
@@ -152,8 +153,7 @@ class ProgramHost final : public Host {
     // The end throws, and takes the lines of its step with it. So it gets a step of its own.
     has_ended_ = program_.end().has_value();
     if (has_ended_) {
-      while (log_errors()) {
-      }
+      on_stop();
       kind_wake_at_ = now_.mono;
       return;
     }
@@ -172,11 +172,22 @@ class ProgramHost final : public Host {
   bool log_errors() {
     std::string bytes;
     if (transcript_.is_full() || !program_.read_errors(bytes)) return false;
+    log_printed(bytes);
+    return true;
+  }
+
+  void log_printed(std::string_view bytes) {
     for (const std::string& text : transcript_.lines_in(bytes)) {
       if (const auto shown = transcript_.admit(text))
         line("printed", "prints a line").field("text", *shown).end_line();
     }
-    return true;
+  }
+
+  // A program that floods its stderr must not keep the node from stopping.
+  void on_stop() override {
+    for (int parts = 0; parts < kMostLastParts && log_errors(); ++parts) {
+    }
+    log_printed("\n");
   }
 
   // `id` is 0 for a message that does not pass the network.

@@ -17,7 +17,7 @@ struct FileKind {
   std::string_view begins;  // the first bytes of the file
   const char* is;
 };
-constexpr FileKind kKinds[] = {
+constexpr FileKind kFileKinds[] = {
     {"\x1f\x8b", "this file is compressed: gunzip -c FILE | squall check-history -"},
     {"\x28\xb5\x2f\xfd", "this file is compressed: zstd -dc FILE | squall check-history -"},
     {"\xfd"
@@ -52,7 +52,7 @@ constexpr Mark kMarks[] = {
 }  // namespace
 
 std::string foreign_file(std::string_view text) {
-  for (const FileKind& kind : kKinds) {
+  for (const FileKind& kind : kFileKinds) {
     if (text.starts_with(kind.begins)) return kind.is;
   }
   if (text.substr(0, kTextBytes).find('\0') != text.npos) return "this is binary data, not text";

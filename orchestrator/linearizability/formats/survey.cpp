@@ -19,11 +19,11 @@ constexpr Model kSimplestFirst[] = {Model::plain_register, Model::cas_register, 
 constexpr std::size_t kMostFunctions = 16;  // a history has few
 
 // Functions of data types without a model.
-struct Known {
+struct KnownName {
   std::string_view function;
   const char* of;
 };
-constexpr Known kOthers[] = {
+constexpr KnownName kOthers[] = {
     {"acquire", "a lock"},     {"release", "a lock"},          {"enqueue", "a queue"},
     {"dequeue", "a queue"},    {"drain", "a queue"},           {"remove", "a set that shrinks"},
     {"transfer", "a bank"},    {"watch", "watches"},           {"send", "a message log"},
@@ -32,7 +32,7 @@ constexpr Known kOthers[] = {
 
 std::string reason_for(const std::vector<std::string>& functions) {
   for (const std::string& function : functions) {
-    for (const Known& known : kOthers) {
+    for (const KnownName& known : kOthers) {
       if (function == known.function) {
         return fmt::format(
             "the function {} belongs to {}, and squall has no model for it (only {})", function,

@@ -6,6 +6,5 @@ workload:
   clients: 8
   rate: 200
   keys: 4
-  mix: {read: 50, put: 30, cas: 20}
   request_timeout: 200ms
   give_up_after: 1s
