@@ -158,6 +158,9 @@ TEST_F(FilesTest, are_unknown_if_damaged) {
   expect_unknown("the files of n2: the record at byte 32 of wal is damaged");
   damage("n2", "wal", 60);
   damage("n2", "wal", 9);
+  expect_unknown("the files of n2: wal has version 258, but this squall reads versions up to 2");
+  damage("n2", "wal", 9);
+  damage("n2", "wal", 13);
   expect_unknown("the files of n2: the header of wal is damaged");
 }
 
