@@ -26,7 +26,7 @@ using testing::HasSubstr;
 
 const fs::path kSource = SQUALL_SOURCE_DIR;
 
-scenario::Scenario read_file(const fs::path& path) {
+scenario::Scenario scenario_at(const fs::path& path) {
   auto read = scenario::read_scenario(path);
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     throw std::runtime_error(errors->front().text());
@@ -65,7 +65,7 @@ class Shipped : public testing::TestWithParam<fs::path> {};
 
 // Allocates memory between the runs, so that the second run gets other addresses.
 TEST_P(Shipped, scenario_writes_the_same_bytes_twice_and_encoded) {
-  const scenario::Scenario scenario = read_file(GetParam());
+  const scenario::Scenario scenario = scenario_at(GetParam());
   const Left first = run_once(scenario);
   EXPECT_EQ(first.run.exit_code, kPass) << first.run.error;
   ASSERT_GE(first.files.size(), 5u);
@@ -181,7 +181,7 @@ TEST(Determinism, the_printed_command_reproduces_a_failure) {
 // fail.
 TEST(MustFail, lease_on_a_late_clock) {
   const Left left =
-      run_once(read_file(kSource / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"));
+      run_once(scenario_at(kSource / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"));
   EXPECT_EQ(left.run.exit_code, kFail);
   for (const checks::CheckResult& check : left.run.result.checks) {
     const bool stale = check.name == "no_stale_read" || check.name == "monotonic_sessions" ||
@@ -191,7 +191,8 @@ TEST(MustFail, lease_on_a_late_clock) {
 }
 
 TEST(ManyNodes, a_cluster_of_101_nodes_elects_and_commits) {
-  const Left left = run_once(read_file(kSource / "tests/scenarios/simulated/hundred_and_one.yaml"));
+  const Left left =
+      run_once(scenario_at(kSource / "tests/scenarios/simulated/hundred_and_one.yaml"));
   EXPECT_EQ(left.run.exit_code, kPass) << left.run.error;
   EXPECT_EQ(left.run.result.numbers.peers, 101u);
   EXPECT_GE(left.run.result.numbers.committed, 20u);
