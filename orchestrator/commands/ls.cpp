@@ -139,6 +139,13 @@ std::string scenario_table(const fs::path& folder, const std::vector<std::string
                      evidence::count(listed, "scenario"), rough_time(total));
 }
 
+bool has_only_invalid_scenarios(const fs::path& folder) {
+  const std::vector<fs::path> files = scenario::scenario_files({folder.string()});
+  return !files.empty() && std::ranges::all_of(files, [](const fs::path& file) {
+    return std::holds_alternative<scenario::Errors>(scenario::read_scenario(file));
+  });
+}
+
 fs::path default_folder(const LsOptions& options) {
   std::error_code none;
   if (fs::is_directory("scenarios", none)) return "scenarios";
@@ -168,7 +175,7 @@ int ls(const LsOptions& options) {
     fmt::print(stderr, "no runs and no {}scenarios in {}\n", options.tags.empty() ? "" : "such ",
                name);
   page.print(text);
-  return kPass;
+  return runs.empty() && has_only_invalid_scenarios(folder) ? kUsage : kPass;
 }
 
 }  // namespace commands

@@ -25,6 +25,12 @@ class Files(Case):
                     says="3:28: 'pre_vote'.*4:23: 'target: old_leader'.* reports no roles.*"
                          "4:44: 'remove'.*5:18: 'append'")
 
+    def test_ls_fails_if_it_can_read_no_scenario(self):
+        self.write("broken.yaml", "version: 1\n")
+        self.squall(USAGE, "ls", ".", says="invalid")
+        self.scenario("squall-node")
+        self.squall(PASS, "ls", ".", says="2 scenarios")
+
     def test_an_ignored_setting_is_named(self):
         kind = self.kind(speaks="log", library="builtin", ignores=["max_in_flight"])
         self.squall(PASS, "run", "--simulate", self.scenario(kind, cluster="max_in_flight: 3"),
