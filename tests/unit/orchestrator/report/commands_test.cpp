@@ -137,7 +137,7 @@ TEST_F(CommandsTest, logs_of_an_unknown_event_lists_the_events) {
   EXPECT_EQ(output.exit_code, 4);
   EXPECT_EQ(output.out, "");
   EXPECT_THAT(output.err,
-              AllOf(HasSubstr("no event 'nosuch'; the events are append_rejected, applied,"),
+              AllOf(HasSubstr("no event 'nosuch'; the events are answered_late, append_rejected,"),
                     HasSubstr(" run_started, ")));
 }
 

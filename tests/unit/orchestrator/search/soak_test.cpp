@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands soak, merge, shrink and confirm, with simulated clusters.
-#include "orchestrator/commands/shrink.h"
 #include "orchestrator/commands/soak.h"
 
 #include <gmock/gmock.h>
@@ -8,6 +7,7 @@
 
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/merge.h"
+#include "orchestrator/commands/shrink.h"
 #include "orchestrator/engine/trials.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
