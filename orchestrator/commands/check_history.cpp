@@ -14,6 +14,7 @@
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/log_bytes.h"
+#include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
 #include "orchestrator/report/history_result.h"
@@ -68,6 +69,21 @@ std::optional<std::string> damage_in(std::string_view text) {
   return std::nullopt;
 }
 
+// A doubt if the run has written more lines than its history has.
+std::optional<std::string> lines_missing(const std::filesystem::path& run, std::string_view text) {
+  const auto present = static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
+  evidence::EventReader<evidence::FaultEvent> faults(run, evidence::Where::kFaults);
+  while (const evidence::FaultEvent* event = faults.next()) {
+    const auto* closed = std::get_if<evidence::LogsClosed>(&event->detail);
+    if (closed == nullptr) continue;
+    const auto written = closed->lines.find(evidence::file_name(evidence::Where::kHistory));
+    if (written != closed->lines.end() && written->second > present)
+      return fmt::format("the run wrote {} lines of history, but {} remain", written->second,
+                         present);
+  }
+  return std::nullopt;
+}
+
 squall::Result<ReadHistory> read(const std::filesystem::path& path,
                                  const CheckHistoryOptions& options) {
   const std::uint64_t most = std::max(linearizability::kMostHistoryBytes, options.check.bytes / 2);
@@ -87,6 +103,10 @@ squall::Result<ReadHistory> read(const std::filesystem::path& path,
   auto history = linearizability::read_history(*files, meaning);
   const auto damage = damage_in(files->front().text);
   if (history && damage) history->notes.push_back(*damage);
+  if (history && log != path) {
+    if (const auto missing = lines_missing(path, files->front().text))
+      history->doubts.push_back(*missing);
+  }
   return history;
 }
 

@@ -21,6 +21,26 @@ json::JsonValue at_path(json::JsonValue value, std::string_view path) {
   return at_path(value.field(path.substr(0, dot)), path.substr(dot + 1));
 }
 
+// A name on the path that its object has twice; empty if there is none.
+std::string_view repeated_along(json::JsonValue value, std::string_view path) {
+  if (!value.is_object() || path.empty()) return {};
+  const std::string_view name = value.field(path) ? path : path.substr(0, path.find('.'));
+  int times = 0;
+  for (json::JsonValue field = value.first(); field; field = field.next())
+    times += field.name() == name ? 1 : 0;
+  if (times > 1) return name;
+  return name == path ? "" : repeated_along(value.field(name), path.substr(name.size() + 1));
+}
+
+// Whether the last name of the path is a key in the line, at any depth and in any quotes.
+bool has_key(std::string_view line, std::string_view path) {
+  const std::string_view name = path.substr(path.rfind('.') + 1);
+  for (const char* quote : {"\"", "'", "\\\""}) {
+    if (line.find(fmt::format("{0}{1}{0}", quote, name)) != line.npos) return true;
+  }
+  return false;
+}
+
 // Nothing for null, a fraction or a collection.
 std::optional<std::string> traced_word(json::JsonValue value) {
   if (const auto number = value.number()) return std::to_string(*number);
@@ -65,14 +85,14 @@ json::JsonValue TraceLines::at(std::string_view path) const {
   return at_path(record_.root(), path);
 }
 
-bool TraceLines::is_mapped(std::string_view name) const {
-  const std::string part = fmt::format(".{}.", name);
+std::string TraceLines::repeated_field() const {
   for (const std::string* path :
        {&mapping_.event, &mapping_.node, &mapping_.term, &mapping_.role, &mapping_.voted_for,
         &mapping_.commit_index, &mapping_.last_index}) {
-    if (fmt::format(".{}.", *path).find(part) != std::string::npos) return true;
+    const std::string_view name = repeated_along(record_.root(), *path);
+    if (!name.empty()) return std::string(name);
   }
-  return false;
+  return {};
 }
 
 squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_view line) {
@@ -80,10 +100,12 @@ squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_
   if (line.find('\0') != line.npos) return squall::Error{"is binary data or UTF-16"};
   const std::string_view name =
       std::string_view(mapping_.node).substr(mapping_.node.rfind('.') + 1);
+  const bool looks_like_event = has_key(line, mapping_.node) && has_key(line, mapping_.role);
   const std::size_t begin = begin_of_object(line);
   if (begin == line.npos) {  // plain text, unless it is the end of a torn line
     const bool is_rest = line.find("\":") != line.npos && line.find('}') != line.npos;
-    if (is_rest || line.find(fmt::format("\"{}\":", name)) != line.npos) return damaged;
+    if (is_rest || looks_like_event || line.find(fmt::format("\"{}\":", name)) != line.npos)
+      return damaged;
     return {std::nullopt};
   }
   const std::size_t end = line.rfind('}');
@@ -91,15 +113,16 @@ squall::Result<std::optional<checks::TracedState>> TraceLines::read(std::string_
       !record_.parse(line.substr(begin, end + 1 - begin))) {
     return damaged;
   }
+  if (const std::string twice = repeated_field(); !twice.empty())
+    return squall::Error{fmt::format("has the field {} twice", twice)};
   if (traced_word(at(mapping_.node)).value_or("").empty()) {
-    const bool is_event = at(mapping_.role) || (at(mapping_.term) && at(mapping_.event)) ||
+    const bool is_event = looks_like_event || at(mapping_.role) ||
+                          (at(mapping_.term) && at(mapping_.event)) ||
                           line.substr(0, begin).find("\":") != line.npos ||
                           line.find(fmt::format("\\\"{}\\\":", name)) != line.npos;
     if (is_event) return squall::Error{"has no node in " + mapping_.node};
     return {std::nullopt};
   }
-  if (const std::string_view twice = record_.repeated_name(); !twice.empty() && is_mapped(twice))
-    return squall::Error{fmt::format("has the field {} twice", twice)};
   squall::Result<checks::TracedState> traced = state();
   if (!traced) return squall::Error{traced.error()};
   return {std::move(*traced)};

@@ -36,7 +36,7 @@ class TraceLines {
   json::JsonValue at(std::string_view path) const;
   squall::Result<checks::TracedState> state();
   squall::Result<bool> leads() const;
-  bool is_mapped(std::string_view name) const;
+  std::string repeated_field() const;
 
   const TraceMapping& mapping_;
   json::JsonRecord record_;

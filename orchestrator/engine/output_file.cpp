@@ -35,7 +35,7 @@ fs::path link_target(fs::path path) {
 
 bool is_earlier_output(std::string_view text) {
   return text.starts_with("<?xml") || text.starts_with("<!doctype html>") ||
-         text.starts_with(R"({"seeds":)");
+         text.starts_with(R"({"seeds":)") || text.starts_with(R"({"squall":)");
 }
 
 bool is_evidence(const fs::path& file) {
@@ -51,6 +51,12 @@ bool is_evidence(const fs::path& file) {
   return false;
 }
 
+// Of Jepsen, in JSON, or of etcd's tests.
+bool is_history(std::string_view text) {
+  const auto has = [text](std::string_view part) { return text.find(part) != text.npos; };
+  return has(":invoke") || has(R"("invoke")") || (has(R"("Input")") && has(R"("Call")"));
+}
+
 // "a scenario"; empty if squall does not read such a file.
 std::string_view input_in(const fs::path& file) {
   const std::string text = text_of_file(file).value_or("");
@@ -61,10 +67,12 @@ std::string_view input_in(const fs::path& file) {
   if (root.find("steps") != nullptr) return "a scenario";
   if (text.starts_with(R"({"campaign":)")) return "the record of a soak";
   if (is_evidence(file)) return "evidence of a run";
+  if (is_history(text)) return "a history";
   if (text.starts_with("#!") || text.starts_with("\177ELF")) return "a program";
   // Parts of scenarios, histories, and the programs of kinds.
-  constexpr std::array kEndings = {".yaml", ".yml", ".edn", ".jsonl", ".ndjson",
-                                   ".py",   ".rb",  ".js",  ".jar"};
+  constexpr std::array kEndings = {".yaml", ".yml", ".edn", ".jsonl", ".ndjson", ".py",
+                                   ".rb",   ".js",  ".jar", ".c",     ".h",      ".cc",
+                                   ".cpp",  ".go",  ".rs",  ".java",  ".sh"};
   const bool is_named_so = std::ranges::count(kEndings, file.extension().string()) > 0;
   return is_named_so ? "by its name an input of squall" : "";
 }

@@ -37,6 +37,13 @@ class Etcd(Case):
         self.judge(PASS, get("a", [("a", ONE, 2)], 2))
         self.judge(FAIL, get("a", [("a", {"Value": "never", "Hash": 0}, 2)], 2), says="never")
 
+    def test_a_read_is_refused_only_for_a_true_reason(self):
+        asked = get("a", [], 2, Revision=2)[0]
+        refused = asked, {"ClientError": "required revision has been compacted"}
+        self.judge(FAIL, refused, says="no request had asked")
+        self.judge(PASS, put("a", "2", 3), compact(3), refused)
+        self.judge(FAIL, (asked, {"ClientError": "required revision is a future revision"}))
+
     def test_a_long_value_equals_its_hash(self):
         long = put("a", "x" * 20, 3)
         self.judge(PASS, long, get("a", [("a", {"Hash": 1525680021}, 3)], 3))
@@ -139,3 +146,30 @@ class Events(Case):
         done = within_limit("check-history", "large")
         self.assertEqual(done.returncode, USAGE)
         self.assertIn("do not fit into the memory", done.stderr)
+
+
+class NothingIsDropped(Case):
+    READ = ":process 1 :type :invoke :f :read :value nil"
+
+    def test_a_map_after_a_prefix_is_read_or_refused(self):
+        for last, exit_code in [("12:00 { :process 1 :type :ok :f :read :value 7}", FAIL),
+                                ("12:00 {:value 7\n :process 1 :type :ok :f :read}", USAGE)]:
+            self.squall(exit_code, "check-history",
+                        self.write("h", f"12:00 {{{self.READ}}}\n{last}\n"))
+
+    def test_a_map_between_the_columns_of_a_log_is_read(self):
+        self.squall(FAIL, "check-history", self.write(
+            "h", "INFO jepsen.util - 1\t:invoke\t:read\tnil\n"
+                 "INFO jepsen.util - {:process 1 :type :ok :f :read :value 7}\n"))
+
+    def test_a_run_whose_history_was_cut_does_not_pass(self):
+        self.squall(PASS, "run", "--simulate", self.scenario("squall-node", "sleep: 1s"))
+        self.squall(PASS, "check-history", "runs/latest")
+        history = self.folder / "runs/latest/history.jsonl"
+        history.write_text("".join(history.read_text().splitlines(True)[:20]))
+        self.squall(UNKNOWN, "check-history", "runs/latest", says="but 20 remain")
+
+    def test_an_output_replaces_no_history(self):
+        for name, text in ("h.txt", f"{{{self.READ}}}"), ("ops.json", '{"Input":{},"Call":1}'):
+            self.squall(USAGE, "run", "--simulate", self.scenario("squall-node"), "--junit",
+                        self.write(name, text), says="it is a history")

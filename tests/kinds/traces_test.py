@@ -37,6 +37,20 @@ class Traces(Case):
         lines = [line_of(*row.split()) + "\n" for row in rows]
         return self.write("trace", "".join(lines) + tail)
 
+    def test_a_second_leader_in_another_shape_does_not_pass(self):
+        second = line_of("BecomeLeader", 3, "Leader", 2, 3, 2, 3)
+        for line in [second.replace('"', "'"), f'{{"fields": {second}}}', second[10:-1],
+                     '{"event": {}, ' + second[1:],
+                     second.replace('{"event"', '{"a": 1, "a": 2, "event"').replace(
+                         '"role"', '"role": "StateFollower", "role"')]:
+            with self.subTest(line):
+                self.squall(UNKNOWN, "check", "--as", "etcd",
+                            self.trace("Ready 2 Leader 2 2 2 3", line + "\n"))
+
+    def test_a_name_may_repeat_where_the_mapping_does_not_look(self):
+        line = line_of("Ready", 2, "Leader", 2, 2, 2, 3)[:-1] + ', "x": {"name": 1, "name": 2}}\n'
+        self.squall(PASS, "check", "--as", "etcd", self.trace("Ready 2 Leader 2 2 2 3", line))
+
     def test_a_healthy_trace_with_a_restart_passes(self):
         trace = self.trace("Commit 2 Leader 2 2 4 4", '{"msg":"another line of the log"}\n')
         self.squall(PASS, "check", "--as", "etcd", trace, says="2 leaders.* n/a log_matching")

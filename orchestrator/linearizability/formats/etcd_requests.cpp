@@ -121,6 +121,12 @@ class RequestReader {
     return kept(hash != 0 ? fmt::format("hash-{}", hash) : fmt::format("\"{}\"", plain));
   }
 
+  Request::Refusal refusal_in(const Form& output) {
+    const std::string_view error = text(output, "ClientError");
+    if (error.find("compacted") != error.npos) return Request::Refusal::compacted;
+    return error.find("future") != error.npos ? Request::Refusal::future : Request::Refusal::none;
+  }
+
   void read_by_type(const Form& input, const Form& output, Request& request) {
     const std::string_view type = text(input, "Type");
     if (type == "range") {
@@ -129,6 +135,7 @@ class RequestReader {
       request.asked = std::max<Revision>(number(options, "Revision"), 0);
       Step& step = request.branches[0].emplace_back(range_of(options));
       if (request.answered) read_result(part(output, "Range"), step);
+      if (request.asked > 0) request.refusal = refusal_in(output);
     } else if (type == "txn") {
       read_transaction(part(input, "Txn"), request);
       read_outcome(output, request);
@@ -140,9 +147,7 @@ class RequestReader {
       request.type = Request::Type::compact;
       request.asked = number(input.field("Compact"), "Revision");
       request.revision = request.answered ? std::max<Revision>(request.asked, 0) : 0;
-      const std::string_view error = text(output, "ClientError");
-      if (error.find("compacted") != error.npos) request.refusal = Request::Refusal::compacted;
-      if (error.find("future") != error.npos) request.refusal = Request::Refusal::future;
+      request.refusal = refusal_in(output);
     } else if (type == "defragment") {
       request.type = Request::Type::defragment;
       request.revision = 0;  // that of one member, which may lag

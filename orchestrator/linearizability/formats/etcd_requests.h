@@ -68,7 +68,7 @@ struct Request {
 
   bool answered = false;
   bool failed = false;              // the answer says that a condition did not hold
-  Refusal refusal = Refusal::none;  // of a compaction
+  Refusal refusal = Refusal::none;  // of a compaction, or a read of an old revision
   // The store's revision after the request, or 0 if it is not known. A compaction shows only that
   // the store has reached the revision.
   Revision revision = 0;

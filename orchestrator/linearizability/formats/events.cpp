@@ -90,6 +90,16 @@ std::optional<LogMessage> operation_in(std::string_view line) {
   return std::nullopt;
 }
 
+// Where an operation begins that Jepsen's logger has printed as a map, not in columns.
+std::optional<std::size_t> map_in(std::string_view line) {
+  const std::size_t logger = std::min(line.find("jepsen.util"), line.find("jepsen.print"));
+  if (logger == line.npos) return std::nullopt;
+  const std::size_t begin = line.find_first_not_of(" -:", line.find(' ', logger));
+  const bool is_map = begin != line.npos && line[begin] == '{' &&
+                      line.find(":process ") != line.npos && line.find(":type ") != line.npos;
+  return is_map ? std::optional(begin) : std::nullopt;
+}
+
 // The output of a test may have other lines before the log.
 bool is_log(std::string_view text) {
   constexpr std::size_t kSearched = std::size_t{1} << 20;
@@ -205,9 +215,15 @@ EventReader::Found EventReader::read_line(Event& event) {
 EventReader::Found EventReader::read_log_line(Event& event) {
   const auto message = operation_in(reader_.rest_of_line());
   if (!message) {
-    reader_.skip_line();
-    return Found::other;
+    const auto map = has_columns_ ? map_in(reader_.rest_of_line()) : std::nullopt;
+    if (!map) {
+      reader_.skip_line();
+      return Found::other;
+    }
+    reader_.go_to({place_.offset + *map, place_.line});
+    return read_map(event);
   }
+  has_columns_ = true;
   event.names_cause = message->names_cause;
   reader_.go_to({place_.offset + message->begin, place_.line});
   return read_columns(event);

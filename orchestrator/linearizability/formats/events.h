@@ -71,6 +71,7 @@ class EventReader {
   FormReader reader_;
   FormReader::Place place_;
   bool log_ = false;                // the file is a log, see read_log_line()
+  bool has_columns_ = false;        // a line of the log had an operation in columns
   bool in_list_ = false;            // within a list of all operations
   bool in_error_ = false;           // the last line ends with an error, which may have more lines
   bool has_key_ = false;            // lines have a column for the key

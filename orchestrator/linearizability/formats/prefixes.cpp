@@ -8,10 +8,24 @@
 namespace linearizability {
 namespace {
 
-// The part of the line from its first map on, if that may be an event.
+std::size_t begin_of_map(std::string_view line) {
+  for (std::size_t at = line.find('{'); at != line.npos; at = line.find('{', at + 1)) {
+    const std::size_t next = line.find_first_not_of(" \t", at + 1);
+    if (next != line.npos && (line[next] == ':' || line[next] == '"')) return at;
+  }
+  return line.npos;
+}
+
+bool has_field(std::string_view line, const std::string& name) {
+  return line.find(':' + name + ' ') != line.npos || line.find(name + '"') != line.npos ||
+         line.find(name + '\'') != line.npos || line.find(name + "\\\"") != line.npos;
+}
+
+// The part of the line from its first map on, if that may be an event. A line with the fields of
+// an event but no map stays whole, so that the reader rejects it.
 std::string_view event_in(std::string_view line) {
-  const std::size_t begin = std::min(line.find("{:"), line.find("{\""));
-  if (begin == line.npos) return {};
+  const std::size_t begin = begin_of_map(line);
+  if (begin == line.npos) return has_field(line, "process") && has_field(line, "type") ? line : "";
   line.remove_prefix(begin);
   for (const std::string_view name : {":process ", ":type ", "\"process\"", "\"type\""}) {
     if (line.find(name) != line.npos) return line;

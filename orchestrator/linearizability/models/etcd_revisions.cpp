@@ -62,7 +62,7 @@ class RevisionRules {
 
   std::optional<Anomaly> check(const Request& request) {
     if (request.type == Request::Type::compact) return check_compaction(request);
-    if (request.revision == 0) return std::nullopt;
+    if (request.revision == 0) return check_refusal("wrong answer to a read", request);
     const bool writes = request.writes();
     const Request* seen = seen_.before(request.call);
     if (seen && seen->revision > request.revision - (writes ? 1 : 0)) {
@@ -110,9 +110,13 @@ class RevisionRules {
                      fmt::format("compacted revision {} after the compaction in", request.asked),
                      *compacted);
     }
+    return check_refusal(kName, request);
+  }
+
+  std::optional<Anomaly> check_refusal(const char* name, const Request& request) const {
     const Request* seen = seen_.before(request.call);
     if (request.refusal == Request::Refusal::future && seen && request.asked <= seen->revision) {
-      return between(kName, request,
+      return between(name, request,
                      fmt::format("says that revision {} is in the future, but the store had "
                                  "reached {} in",
                                  request.asked, seen->revision),
@@ -121,7 +125,7 @@ class RevisionRules {
     if (request.refusal != Request::Refusal::compacted || request.asked < 0) return std::nullopt;
     const Request* tried = tried_.before(request.ret);
     if (tried && tried->asked >= request.asked) return std::nullopt;
-    return alone(kName, request,
+    return alone(name, request,
                  fmt::format("says that revision {} is compacted, but no request had asked for it",
                              request.asked));
   }
