@@ -151,6 +151,13 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
   }
 }
 
+// A black-box scenario sends reads to any node, but does not expect a follower to serve them.
+YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario) {
+  if (std::ranges::count(scenario.tags, "blackbox") > 0)
+    std::erase_if(workload.children, [](const YamlNode& one) { return one.key == "reads_from"; });
+  return workload;
+}
+
 // The C header has no such call for a kind that answers clients itself.
 bool reports_acceptance(const NodeKind& kind) {
   return kind.has_store() || (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
@@ -292,7 +299,9 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
                                "different 'messages'",
                                kinds[0]->name, kind->name));
     }
-    for (const char* key : {"workload", "steps", "thresholds"}) {
+    if (const YamlNode* workload = file.find("workload"))
+      refuse_needs(to_refuse_of(*workload, scenario), "", guess, *kind, reading);
+    for (const char* key : {"steps", "thresholds"}) {
       if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
     }
     if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);

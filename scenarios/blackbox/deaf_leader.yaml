@@ -8,7 +8,7 @@ include: parts/cluster.yml
 steps:
   - include: parts/served.yml
   - {mark: old, nodes: leader}
-  - {fault: partition, isolate: old, direction: to, duration: 1800ms}
+  - {fault: partition, isolate: old, direction: to, duration: 1800ms, may_not_match: true}
   - sleep: 300ms
   - {fault: partition, isolate: old, direction: from, duration: 1500ms}
   - sleep: 1800ms

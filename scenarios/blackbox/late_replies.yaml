@@ -11,7 +11,7 @@ steps:
       times: 2
       steps:
         - {mark: old, nodes: leader}
-        - {fault: delay, dst: old, latency: 900ms, duration: 100ms}
+        - {fault: delay, dst: old, latency: 900ms, duration: 100ms, may_not_match: true}
         - sleep: 100ms
         - {fault: partition, isolate: old, in_flight: deliver, duration: 1200ms}
         - sleep: 1500ms

@@ -12,6 +12,8 @@ scenario:
     # A lost write shows only if a read comes before the next write of its key.
     mix: {one_of: [{read: 50, put: 30, cas: 20}, {read: 50, put: 50}, {read: 80, put: 20}]}
     keys: 2..8
+    # Otherwise clients stay with the leader, and no follower ever sees a read.
+    reads_from: {one_of: [leader, any]}
     clients: 6..16
     rate: 100..300
     request_timeout: {one_of: [0.5T, 1T]}

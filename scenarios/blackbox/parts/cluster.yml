@@ -6,5 +6,6 @@ workload:
   clients: 8
   rate: 200
   keys: 4
+  reads_from: any  # a follower may refuse a read, pass it on, or serve it
   request_timeout: 200ms
   give_up_after: 1s
