@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "proxy/wire/utf8.h"
 
 namespace scenario {
 namespace {
@@ -38,17 +39,21 @@ bool is_plain(std::string_view text, bool in_flow) {
 
 std::string in_double_quotes(std::string_view text) {
   std::string result = "\"";
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\') {
+  while (!text.empty()) {
+    const squall::Character c = squall::first_character(text);
+    const std::string_view bytes = text.substr(0, std::max<std::size_t>(c.bytes, 1));
+    text.remove_prefix(bytes.size());
+    if (bytes == "\"" || bytes == "\\") {
       result += '\\';
-      result += c;
-    } else if (c == '\n') {
+      result += bytes;
+    } else if (bytes == "\n") {
       result += "\\n";
-    } else if (byte < 0x20U || byte == 0x7FU) {
-      result += fmt::format("\\x{:02x}", byte);
+    } else if (c.bytes == 1 && squall::is_control(c.code)) {
+      result += fmt::format("\\x{:02x}", c.code);
+    } else if (c.bytes > 1 && (squall::is_control(c.code) || (c.code | 1U) == 0xFFFFU)) {
+      result += fmt::format("\\u{:04x}", c.code);  // the reader refuses these unless escaped
     } else {
-      result += c;
+      result += bytes;
     }
   }
   return result + '"';
