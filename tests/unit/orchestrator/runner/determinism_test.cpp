@@ -169,7 +169,7 @@ TEST(Determinism, the_printed_command_reproduces_a_failure) {
   constexpr std::string_view kField = "\"run_again\":\"";
   again = again.substr(again.find(kField) + kField.size());
   again = again.substr(0, again.find('"'));
-  const std::string program = "./squall ";
+  const std::string program = SQUALL_BINARY " ";
   ASSERT_EQ(again.substr(0, program.size()), program);
   ASSERT_THAT(again, HasSubstr("--seed 2"));
   ASSERT_EQ(squall(again.substr(program.size()), "second"), kFail);
