@@ -24,26 +24,26 @@ constexpr Seconds kUsualFailover{0.2};
 // Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
 constexpr Seconds kLongestUsualAnswer{0.1};
 
-// The clients wait long, so that they also hear a slow node. There are many, because a node that is
-// cut off, or passes requests on to one, keeps its clients waiting.
+// The clients wait long enough for a slow node. A node that is cut off keeps its clients waiting,
+// so there are several. More would swamp a slow node with retries while nobody leads.
 constexpr std::string_view kCalmRun = R"(
 version: 1
 name: calibration
-workload: {clients: 400, rate: 40, keys: 8, mix: {put: 1}, request_timeout: 3s, give_up_after: 3s}
+workload: {clients: 10, rate: 20, mix: {put: 1}, request_timeout: 800ms, give_up_after: 800ms}
 checks: [no_crash]
 finish: {converge: false}
 steps:
   - mark: begun
   - repeat:
       duration: 20s
-      until: {acknowledged: {by: all, since: begun, at_least: 20}}
+      until: {acknowledged: {by: all, since: begun, at_least: 10}}
       steps: [sleep: 50ms]
   - for_each: all
     steps:
       - {fault: partition, id: cut, isolate: node, may_not_match: true}
       - repeat:
           duration: 15s
-          until: {acknowledged: {by: all, since: cut, at_least: 5}}
+          until: {acknowledged: {by: all, since: cut, at_least: 3}}
           steps: [sleep: 50ms]
       - heal: cut
 )";
