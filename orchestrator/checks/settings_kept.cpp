@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/checks/settings_kept.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "node/server/settings_text.h"
@@ -97,6 +99,10 @@ void SettingsKept::on_message(Server& server, const evidence::NodeEvent& event,
   if (!std::holds_alternative<evidence::EntriesAppended>(event.detail)) return;
   if (std::exchange(server.term, event.term) != event.term) server.unanswered.clear();
   if (event.term <= server.interrupted) return;
+  // The leader repeats an unanswered probe, perhaps with more entries. That is one message.
+  const bool repeats =
+      std::exchange(server.last_prev, append->prev_log_index) == append->prev_log_index;
+  if (repeats && !server.unanswered.empty()) server.unanswered.pop_back();
   server.unanswered.push_back(append->last_new());
   sender.in_flight[event.term].raise(server.unanswered.size(), event);
 }
@@ -128,6 +134,18 @@ std::optional<SettingsKept::Breach> SettingsKept::breach() const {
     }
   }
   return found;
+}
+
+std::uint64_t SettingsKept::messages_per_retry(std::uint64_t entries, std::uint64_t bytes) const {
+  std::uint64_t most = 1;
+  for (const auto& [process, sender] : senders_) {
+    if (!sender.settings) continue;
+    const raft::Settings& limits = *sender.settings;
+    const std::uint64_t per_message =
+        std::clamp<std::uint64_t>(limits.max_append_bytes / bytes, 1, limits.max_append_entries);
+    most = std::max(most, std::min<std::uint64_t>(entries / per_message, limits.max_in_flight));
+  }
+  return most;
 }
 
 std::uint64_t SettingsKept::heartbeats_owed() const {

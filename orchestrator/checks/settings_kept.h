@@ -32,6 +32,8 @@ class SettingsKept {
   std::optional<Breach> breach() const;
   // The messages that leaders had to send if they kept their heartbeat_interval.
   std::uint64_t heartbeats_owed() const;
+  // The most messages in which a leader sends so many entries of this size again, before it waits.
+  std::uint64_t messages_per_retry(std::uint64_t entries, std::uint64_t bytes) const;
 
  private:
   using Incarnation = std::pair<raft::NodeId, std::uint32_t>;
@@ -57,6 +59,7 @@ class SettingsKept {
     // As a follower in `term`: the last index of each message that is appended and not durable.
     raft::Term term;
     std::deque<raft::Index> unanswered;
+    raft::Index last_prev;   // prevLogIndex of the last message whose entries it appended
     raft::Term interrupted;  // the last term in which it rejected entries or restarted
     // As a leader.
     raft::Time last_line{};

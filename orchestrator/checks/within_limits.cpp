@@ -223,7 +223,10 @@ class WithinLimits final : public Check {
   // After a rejection the leader sends the entries again that the follower lacks.
   void judge_appends() {
     const std::uint64_t again = rejections_ * std::min(entries_, kEntriesPerRetry);
-    judge("append_entries", others() * (heartbeats() + entries_ + rejections_ + reads()),
+    const std::uint64_t retries =
+        rejections_ *
+        settings_.messages_per_retry(std::min(entries_, kEntriesPerRetry), largest_command_);
+    judge("append_entries", others() * (heartbeats() + entries_ + retries + reads()),
           (others() * entries_ + again) * largest_command_);
   }
   // Any request of a leader serves as a heartbeat.

@@ -43,6 +43,7 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
   if (!complete_) note_candidacy(event, server);
   if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
     include(settings_, *started);
+    note_timeouts(event.node, *started);
     server.commit = {};
   } else if (const auto* recovered = std::get_if<evidence::Recovered>(&event.detail)) {
     server.commit = recovered->snapshot.index;
@@ -62,6 +63,18 @@ void Course::on_node(const evidence::NodeEvent& event, const NodeConfiguration& 
     return;
   }
   on_configuration(event, configuration, server);
+}
+
+// The two nodes with equal timeouts may be the only voters that are up.
+void Course::note_timeouts(raft::NodeId node, const evidence::Started& started) {
+  const raft::Duration from = started.election_timeout_min;
+  const raft::Duration to = started.election_timeout_max;
+  if (!timeouts_.emplace(node, from, to).second) return;
+  for (const auto& [other, other_from, other_to] : timeouts_) {
+    if (other == node) continue;
+    settings_.least_spread_of_two = std::min(settings_.least_spread_of_two,
+                                             std::max(to, other_to) - std::min(from, other_from));
+  }
 }
 
 // Without its timeouts, a node shows by its role or by its own vote that it asks for votes.

@@ -7,7 +7,9 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
 #include <string>
+#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -61,9 +63,11 @@ struct ElectionSettings {
   bool pre_vote = true;
   bool check_quorum = true;
   bool leader_stickiness = true;
+  raft::Duration least_spread_of_two = raft::Duration::max();  // of any two nodes
 
   // How far the election timeouts of two nodes may differ. Equal ones can split the votes for ever.
   raft::Duration spread() const {
+    if (least_spread_of_two < heartbeat_interval) return least_spread_of_two;
     return longest_timeout - std::min(shortest_timeout, longest_timeout);
   }
 };
@@ -95,10 +99,12 @@ class Course {
   void on_configuration(const evidence::NodeEvent& event, const NodeConfiguration& configuration,
                         Server& server);
 
+  void note_timeouts(raft::NodeId node, const evidence::Started& started);
   void note_candidacy(const evidence::NodeEvent& event, Server& server);
 
   bool complete_ = true;
   ElectionSettings settings_;
+  std::set<std::tuple<raft::NodeId, raft::Duration, raft::Duration>> timeouts_;  // from, to
   std::deque<evidence::FaultEvent> faults_;
   std::deque<Change> changes_;
   ByNode<Server> servers_;

@@ -34,6 +34,7 @@ if(NOT SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
   figure2_kind(slow SERVER SLOWNESS=13)
   kinds_test(blackbox_test.Simulated suite)
   kinds_test(blackbox_test.OnProcesses all)
+  kinds_test(fairness_test.OwnRaft quick)
   kinds_test(fairness_test.Scripts quick)
   kinds_test(fairness_test.Habits suite RUN_SERIAL ON)
   kinds_test(fairness_test.Figure2Libraries suite)

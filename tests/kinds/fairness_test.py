@@ -85,6 +85,22 @@ class Scripts(Case):
         self.assertIn("Leader Append-Only", self.play("kTruncatesAsLeader")["no_crash"])
 
 
+class OwnRaft(Case):
+    def test_votes_may_split_for_ever_once_the_timeouts_are_equal(self):
+        steps = "{fault: terminate, target: n2}, set: {target: all, election_timeout: 200ms}"
+        cluster = "nodes: 3, voters: [n1, n3], profile: figure2, election_timeout: 60ms"
+        rest = "seed: 300\ntime_limit: 15s"
+        scenario = self.scenario("squall-node", steps, rest, cluster)
+        self.squall(FAIL, "run", "--simulate", scenario)
+        self.assertEqual(list(self.checks("fail")), ["expectations"])  # of `finish`, not of Raft
+
+    def test_a_rejection_may_cost_a_window_of_small_messages(self):
+        steps = "agree: {nodes: 2}, {fault: hold, kind: request, entries: some}, sleep: 10s"
+        rest = "workload: {keys: 1}\nchecks: [within_limits]\nfinish: {converge: false}"
+        self.squall(PASS, "run", "--simulate",
+                    self.scenario("squall-node", steps, rest, "nodes: 2, max_append_bytes: 7"))
+
+
 class Figure2(Case):
     """Every shipped scenario passes or is skipped on a Raft without any extension."""
 
