@@ -24,12 +24,13 @@ constexpr Seconds kUsualFailover{0.2};
 // Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
 constexpr Seconds kLongestUsualAnswer{0.1};
 
-// The clients wait long enough for a slow node. A node that is cut off keeps its clients waiting,
-// so there are several. More would swamp a slow node with retries while nobody leads.
+// The clients wait long enough for a slow node. There are many, because a node that is cut off, or
+// passes requests on to one, keeps its clients waiting. They ask seldom and give up soon, or their
+// retries would swamp a slow node while nobody leads.
 constexpr std::string_view kCalmRun = R"(
 version: 1
 name: calibration
-workload: {clients: 10, rate: 20, mix: {put: 1}, request_timeout: 800ms, give_up_after: 800ms}
+workload: {clients: 400, rate: 20, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
 checks: [no_crash]
 finish: {converge: false}
 steps:
@@ -51,6 +52,7 @@ steps:
 struct Timing {
   std::optional<Seconds> answer;    // the median before the first cut
   std::optional<Seconds> failover;  // the longest one
+  std::optional<Seconds> start;     // from the first request to the first success
   bool stood_still = false;         // during a whole cut
 };
 
@@ -75,12 +77,16 @@ Timing timing_of(const std::filesystem::path& folder) {
   std::vector<Cut> cuts = cuts_of(folder);
   std::map<std::string, raft::Time> invoked;
   std::vector<raft::Duration> answers;
+  std::optional<raft::Time> first_request;
+  Timing timing;
   evidence::EventReader<evidence::Operation> history(folder, evidence::Where::kHistory);
   while (const evidence::Operation* operation = history.next()) {
     using Phase = evidence::Operation::Phase;
     const raft::Time now = operation->at;
     if (operation->phase == Phase::invoke) invoked[operation->client] = now;
+    if (!first_request) first_request = now;
     if (operation->phase != Phase::ok) continue;
+    if (!timing.start) timing.start = now - *first_request;
     const raft::Time began = invoked[operation->client];
     const bool is_calm = cuts.empty() || now < cuts.front().from;
     if (is_calm && operation->attempts == 1) answers.push_back(now - began);
@@ -89,7 +95,6 @@ Timing timing_of(const std::filesystem::path& folder) {
         cut.served_after = now - cut.from;
     }
   }
-  Timing timing;
   std::ranges::sort(answers);
   if (!answers.empty()) timing.answer = answers[answers.size() / 2];
   for (const Cut& cut : cuts) {
@@ -101,7 +106,9 @@ Timing timing_of(const std::filesystem::path& folder) {
 }
 
 unsigned scale_of(const Timing& timing) {
-  const double scale = std::max(std::round(timing.failover.value_or(Seconds{}) / kUsualFailover),
+  // The first election takes about as long as a later one.
+  const Seconds election = timing.failover.value_or(timing.start.value_or(Seconds{}));
+  const double scale = std::max(std::round(election / kUsualFailover),
                                 std::ceil(timing.answer.value_or(Seconds{}) / kLongestUsualAnswer));
   return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMostTimeScale));
 }
@@ -111,10 +118,12 @@ std::string text_of_timing(const Timing& timing, unsigned scale) {
       timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
                     : "No request was served at once";
   if (!timing.failover) {
+    const std::string start =
+        timing.start ? fmt::format(" The first success took {:.2f} s.", timing.start->count()) : "";
     return fmt::format(
-        "{}, and no failover was seen{}. squall assumes the time scale {}. If the kind has slow "
-        "elections, state `time_scale` in its file.",
-        answer, timing.stood_still ? " within 15 s" : "", scale);
+        "{}, and no failover was seen{}.{} squall assumes the time scale {}. If the kind has "
+        "slower elections, state `time_scale` in its file.",
+        answer, timing.stood_still ? " within 15 s" : "", start, scale);
   }
   return fmt::format(
       "{0}, and a failover {1:.2f} s. So the time scale is {2}; `time_scale: {2}` in the kind's "

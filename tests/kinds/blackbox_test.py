@@ -26,6 +26,15 @@ class Simulated(Case):
         self.assertNotIn("skipped", output)
         self.assertGreaterEqual(len(list(BLACKBOX.glob("*.yaml"))), 15)
 
+    def test_a_quick_kind_is_hardly_stretched(self):
+        self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--kind", self.server(),
+                    says="So the time scale is [12];")
+
+    def test_without_a_failover_the_first_election_gives_the_scale(self):
+        self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--nodes", 2, "--kind",
+                    self.server(SLOW_SERVER),
+                    says=r"no failover was seen. The first success .* time scale [1-9]\d")
+
     def test_a_stated_scale_stretches_a_scenario_once(self):
         file = self.scenario(self.server(time_scale=10), "sleep: 300ms", "workload: {rate: 100}")
         self.squall(PASS, "run", "--simulate", file, says="stretched 10 times")
