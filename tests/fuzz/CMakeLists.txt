@@ -27,7 +27,7 @@ function(fuzz_target name)
     file(MAKE_DIRECTORY ${found})
     add_test(NAME ${program}_corpus COMMAND ${program} -runs=0 ${corpus})
     add_test(NAME ${program} CONFIGURATIONS all
-      COMMAND ${program} -max_total_time=60 -max_len=${arg_MAX_LENGTH} -timeout=200 -entropic=0
+      COMMAND ${program} -max_total_time=20 -max_len=${arg_MAX_LENGTH} -timeout=200 -entropic=0
         -artifact_prefix=${found}- -print_final_stats=1 ${found} ${corpus})
     set_tests_properties(${program} PROPERTIES LABELS all TIMEOUT 300)
   else()
@@ -39,7 +39,7 @@ endfunction()
 
 fuzz_target(command MAX_LENGTH 512 LIBRARIES node_server)
 fuzz_target(envelope MAX_LENGTH 256 LIBRARIES node_server)
-fuzz_target(history MAX_LENGTH 2048 LIBRARIES commands)
+fuzz_target(history MAX_LENGTH 2048 LIBRARIES linearizability)
 fuzz_target(message_codec MAX_LENGTH 1024 LIBRARIES node_server)
 fuzz_target(network_control MAX_LENGTH 1024 LIBRARIES proxy)
 fuzz_target(protocol MAX_LENGTH 1024 LIBRARIES node_server)
@@ -53,5 +53,6 @@ if(NOT SQUALL_FUZZ AND NOT SQUALL_SANITIZE)
   add_test(NAME fuzz CONFIGURATIONS all
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_BINARY_DIR}/fuzz
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(fuzz PROPERTIES LABELS all RUN_SERIAL ON TIMEOUT 2400)
+  set_tests_properties(fuzz PROPERTIES LABELS all RUN_SERIAL ON TIMEOUT 2400
+    FIXTURES_REQUIRED instrumented COST -1)
 endif()

@@ -5,15 +5,13 @@
 set -eu
 build=$2
 tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 "$@"; }
-cmake --preset "$1" -B "$build"
+"$(dirname "$0")/build.sh" "$1" "$build"
 if [ "$1" = asan ]; then
-  cmake --build "$build"
   tests -L quick
   tests -L suite \
     -R '^scenario\.(processes|simulated\.(guide|production))|^soak\.(default|processes)'
 else
   # The code with threads: the disk of a node, the compressor, the judge that reads ahead of a busy
   # simulation, and the watchdog of a library.
-  cmake --build "$build" --target squall squall-node squall-proxy unit_evidence
   tests -R '^LogParts|^soak.processes|simulated.lab/kv_(basic|concurrent|speed)|WrongServers'
 fi
