@@ -14,7 +14,7 @@ dpkg-deb --extract "$home"/package/*.deb "$home"
 expect 0 'first_light' squall ls
 expect 0 'PASS' squall run --simulate lab/basic_agree
 expect 0 'PASS' squall run --simulate --kind squall-raft scenarios/first_light.yaml
-expect 0 'first_light' squall ls runs
+expect 0 'first light .* pass' squall ls runs
 expect 0 'leads|becomes leader' squall logs
 expect 0 '2 seeds' squall soak --simulate --seeds 2
 expect 4 'no_such_scenario' squall run no_such_scenario
