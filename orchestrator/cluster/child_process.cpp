@@ -63,6 +63,7 @@ struct Prepared {
       ::dup2(prepared.output, STDERR_FILENO) >= 0 &&
       ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0) {
     ::execv(prepared.program, prepared.argv);
+    if (errno == ENOENT) ::execvp(prepared.program, prepared.argv);  // glibc's does not allocate
   }
   const int error = errno;
   [[maybe_unused]] const ssize_t written = ::write(prepared.errors, &error, sizeof error);
