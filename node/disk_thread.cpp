@@ -8,8 +8,8 @@
 
 namespace node {
 
-DiskThread::DiskThread(Directory& directory, const Recovered& recovered)
-    : wal_(directory, recovered),
+DiskThread::DiskThread(Directory& directory, const Recovered& recovered, std::uint64_t rewrite_from)
+    : wal_(directory, recovered, rewrite_from),
       event_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC), "eventfd"),
       thread_([this] { run(); }) {}
 

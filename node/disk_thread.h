@@ -18,7 +18,8 @@ namespace node {
 class DiskThread {
  public:
   // Opens the log (see Wal) in the calling thread. Throws DiskError.
-  DiskThread(Directory& directory, const Recovered& recovered);
+  DiskThread(Directory& directory, const Recovered& recovered,
+             std::uint64_t rewrite_from = kRewriteSize);
   // Completes all submitted writes, like finish(), but ignores errors.
   ~DiskThread();
   DiskThread(const DiskThread&) = delete;

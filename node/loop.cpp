@@ -75,7 +75,7 @@ Loop::Loop(const LoopSettings& settings)
       recovered_(recover(folder_, owner_of(settings.server))),
       server_(launch(settings.kind, settings.server, std::move(recovered_.restored),
                      {recovered_.wal_bytes, recovered_.torn_bytes})),
-      disk_(folder_, recovered_),
+      disk_(folder_, recovered_, rewrite_size_for(settings.server.snapshot_threshold)),
       network_(proxy::connect_dealer(context_, connection_id(settings.server),
                                      settings.network_endpoint, kNetworkQueue,
                                      static_cast<std::int64_t>(proxy::kMaxFrame))),

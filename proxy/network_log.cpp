@@ -9,6 +9,7 @@ namespace proxy {
 namespace {
 
 constexpr std::uint64_t kMalformedCap = std::uint64_t{1} << 20;  // bytes
+constexpr std::uint64_t kUsualLine = 175;  // bytes that a note for a sink counts
 constexpr std::string_view kLineEnd = "}\n";
 
 // Each message has a line, so its fields are written without the checks of JsonLine. They are
@@ -50,14 +51,17 @@ char* put_message(MessageText& text, std::string_view time, std::string_view eve
 
 }  // namespace
 
+std::string_view event_name(Fate fate) {
+  constexpr std::array<std::string_view, 6> kNames{"forwarded",  "delayed",   "held",
+                                                   "duplicated", "corrupted", "dropped"};
+  return kNames.at(static_cast<std::size_t>(fate));
+}
+
 NetworkLog::NetworkLog(const Settings& settings)
     : settings_(settings), forwarded_{settings.cap_bytes}, malformed_{kMalformedCap} {}
 
 void NetworkLog::dropped(const Flight& flight, DropReason reason, std::string_view rule, Time now) {
-  JsonLine line = begin("dropped", flight, now);
-  line.word("reason", drop_reason_name(reason));
-  if (!rule.empty()) line.field("rule", rule);
-  line.end_line();
+  record({Fate::dropped, &flight, now, rule, {}, drop_reason_name(reason)});
 }
 
 void NetworkLog::malformed(std::string_view peer, std::string_view detail, std::uint64_t bytes,
@@ -75,23 +79,21 @@ void NetworkLog::malformed(std::string_view peer, std::string_view detail, std::
 
 void NetworkLog::affected(const Flight& flight, std::string_view rule, const Effect& effect,
                           Time now) {
-  const auto write = [&](std::string_view event, std::optional<Duration> latency) {
-    JsonLine line = begin(event, flight, now);
-    if (latency) line.field("latency_us", latency->count());
-    line.field("rule", rule).end_line();
-  };
-  if (effect.delay > Duration::zero()) write("delayed", effect.delay);
-  if (effect.holds) write("held", {});
-  if (effect.copy) write("duplicated", effect.copy);
-  if (effect.damage != 0) write("corrupted", {});
+  if (effect.delay > Duration::zero()) record({Fate::delayed, &flight, now, rule, effect.delay});
+  if (effect.holds) record({Fate::held, &flight, now, rule});
+  if (effect.copy) record({Fate::duplicated, &flight, now, rule, *effect.copy});
+  if (effect.damage != 0) record({Fate::corrupted, &flight, now, rule});
 }
 
 void NetworkLog::forwarded(const Flight& flight, Time now) {
   if (forwarded_.spent) return;
+  if (settings_.sink != nullptr) {
+    forwarded_.used += kUsualLine;
+    if (forwarded_.used <= forwarded_.cap) return record({Fate::forwarded, &flight, now});
+    return charge(forwarded_, lines_.size(), "forwarded", now);
+  }
   const std::size_t start = lines_.size();
-  MessageText text;
-  const char* end = put_text(put_message(text, time_fields(now), "forwarded", flight), kLineEnd);
-  lines_.append(text.data(), static_cast<std::size_t>(end - text.data()));
+  record({Fate::forwarded, &flight, now});
   charge(forwarded_, start, "forwarded", now);
 }
 
@@ -191,9 +193,24 @@ JsonLine NetworkLog::begin(std::string_view event, Time now) {
   return line;
 }
 
-JsonLine NetworkLog::begin(std::string_view event, const Flight& flight, Time now) {
+void NetworkLog::record(const MessageNote& note) {
+  if (settings_.sink != nullptr) {
+    if (!lines_.empty()) settings_.sink->on_lines(lines_);
+    lines_.clear();
+    return settings_.sink->on_message(note);
+  }
   MessageText text;
-  return {lines_, {text.data(), put_message(text, time_fields(now), event, flight)}};
+  char* end = put_message(text, time_fields(note.at), event_name(note.fate), *note.flight);
+  if (note.fate == Fate::forwarded) {
+    lines_.append(text.data(), static_cast<std::size_t>(put_text(end, kLineEnd) - text.data()));
+    return;
+  }
+  JsonLine line(lines_, {text.data(), end});
+  if (note.fate == Fate::delayed || note.fate == Fate::duplicated)
+    line.field("latency_us", note.latency.count());
+  if (note.fate == Fate::dropped) line.word("reason", note.reason);
+  if (note.fate != Fate::dropped || !note.rule.empty()) line.field("rule", note.rule);
+  line.end_line();
 }
 
 }  // namespace proxy

@@ -60,6 +60,26 @@ struct Flight {
   std::uint64_t damage = 0;                     // see Effect::damage
 };
 
+// One line about a message.
+struct MessageNote {
+  Fate fate = Fate::forwarded;
+  const Flight* flight = nullptr;
+  Time at{};
+  std::string_view rule{};
+  Duration latency{};         // delayed, duplicated
+  std::string_view reason{};  // dropped
+};
+std::string_view event_name(Fate fate);
+
+// Takes the notes about messages in place of their lines.
+class MessageSink {
+ public:
+  virtual ~MessageSink() = default;
+  // The other lines that precede the next note.
+  virtual void on_lines(std::string_view lines) = 0;
+  virtual void on_message(const MessageNote& note) = 0;
+};
+
 // Collects lines in memory. The owner writes them to the file before the logged events take
 // effect.
 class NetworkLog {
@@ -67,6 +87,7 @@ class NetworkLog {
   struct Settings {
     std::chrono::microseconds wall_offset{};  // the time since 1970 minus mono_us
     std::uint64_t cap_bytes = kLogCap;        // limit for `forwarded` lines
+    MessageSink* sink = nullptr;              // must outlive the log
   };
   explicit NetworkLog(const Settings& settings);
 
@@ -91,7 +112,7 @@ class NetworkLog {
 
  private:
   JsonLine begin(std::string_view event, Time now);
-  JsonLine begin(std::string_view event, const Flight& flight, Time now);
+  void record(const MessageNote& note);
   std::string_view time_fields(Time now);
 
   struct Budget {

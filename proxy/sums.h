@@ -18,6 +18,16 @@
 
 namespace proxy {
 
+// What the network does with a message.
+enum class Fate : std::uint8_t {
+  forwarded,  // given to its receiver
+  delayed,
+  held,        // until the scenario releases it
+  duplicated,  // a new copy follows it
+  corrupted,   // the receiver gets it with wrong bits
+  dropped,
+};
+
 enum class DropReason : std::uint8_t {
   loss,               // a loss rule
   partition,          // a partition cut the link before or while the message was in flight

@@ -133,11 +133,15 @@ void Evidence::add(std::uint64_t number) {
   sentence_.append(digits.data(), digits.size());
 }
 
-JsonLine Evidence::line(std::string_view event, std::string_view message, raft::Term term,
-                        raft::Role role, std::string_view level) {
+void Evidence::note_if_watched(std::string_view event) {
   if (std::find(watches_.begin(), watches_.end(), event) != watches_.end()) {
     watched_.emplace_back(event);
   }
+}
+
+JsonLine Evidence::line(std::string_view event, std::string_view message, raft::Term term,
+                        raft::Role role, std::string_view level) {
+  note_if_watched(event);
   if (!has_time_) time_ = proxy::utc_json(now_.wall);
   has_time_ = true;
   JsonLine line(lines_);
@@ -271,19 +275,12 @@ void write_line(const TransitionContext& c, const raft::ProgressChanged& t) {
 }
 
 void write_line(const TransitionContext& c, const raft::CommitAdvanced& t) {
-  auto line = begin_line(c, "commit_advanced",
-                         c.evidence.sentence("advances its commit index to ", t.after.value));
-  line.field("from_commit_index", t.before.value)
-      .field("commit_index", t.after.value)
-      .field("log_term", c.raft.log().term_at(t.after)->value)
-      .field("digest", DigestText(c.digest));
-  if (!t.match.empty()) {
-    line.begin_object("match");
-    for (const raft::Match& m : t.match)
-      line.field(node_name(m.node), m.index.value);
-    line.end_object();
-  }
-  end_line(c, line);
+  evidence::CommitAdvanced event{t.before, t.after, *c.raft.log().term_at(t.after),
+                                 c.digest, {},      {}};
+  event.match.reserve(t.match.size());
+  for (const raft::Match& m : t.match)
+    event.match.push_back({m.node, m.index});
+  c.evidence.record({c.term, c.role, &c.cause, &c.before}, std::move(event));
 }
 
 void write_line(const TransitionContext& c, const raft::ConfigurationChanged& t) {

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/protocol/frequent_events.h"
 #include "node/protocol/protocol.h"
 #include "proxy/wire/json.h"
 #include "raft/raft.h"
@@ -41,6 +42,28 @@ using Cause = std::variant<MessageCause, TimerCause, RequestCause, WriteCause, B
 // `applied` lines carry the store's digest at every index that is a multiple of this.
 inline constexpr std::uint64_t kStateDigestEvery = 1000;
 
+// The fields of a line beside those of its event.
+struct StepFacts {
+  raft::Term term;
+  raft::Role role{};
+  const Cause* cause = nullptr;
+  const raft::HardState* before = nullptr;  // only with a cause
+};
+
+using FrequentEvent =
+    std::variant<evidence::EntriesAppended, evidence::Persisted, evidence::CommitAdvanced,
+                 evidence::Applied, evidence::ReadServed>;
+std::string_view event_name(const FrequentEvent& event);
+
+// Takes the frequent events in place of their lines.
+class EventSink {
+ public:
+  virtual ~EventSink() = default;
+  // The other lines of the step that precede the next event.
+  virtual void on_lines(std::string_view lines) = 0;
+  virtual void on_event(Instant now, const StepFacts& step, FrequentEvent&& event) = 0;
+};
+
 // Collects the lines of one step. line() begins a line with the fields that all lines share; the
 // caller adds the fields of the event and ends the line. Writing evidence takes most of the time of
 // a simulated run. Therefore the shared fields are formatted once, and the buffers are reused.
@@ -52,6 +75,11 @@ class Evidence {
   void set_time(Instant now);
   proxy::JsonLine line(std::string_view event, std::string_view message, raft::Term term,
                        raft::Role role, std::string_view level = "info");
+  // Writes the event's whole line, or passes the event to the sink.
+  void record(const StepFacts& step, FrequentEvent&& event);
+  // `sink` must outlive this object.
+  void send_to(EventSink& sink) { sink_ = &sink; }
+
   // A line's `msg`: the node's name, a space, and the parts. n3's sentence("is in term ", 4) is
   // "n3 is in term 4". Valid until the next call.
   template <class... Parts>
@@ -73,6 +101,7 @@ class Evidence {
  private:
   void add(std::string_view word) { sentence_ += word; }
   void add(std::uint64_t number);
+  void note_if_watched(std::string_view event);
 
   std::string identity_;  // the fields `node` and `inc` as JSON
   Instant now_;
@@ -83,6 +112,7 @@ class Evidence {
   std::string lines_;
   std::vector<std::string> watches_;
   std::vector<std::string> watched_;
+  EventSink* sink_ = nullptr;
 };
 
 void add_cause(proxy::JsonLine& line, const Cause& cause);

@@ -226,16 +226,9 @@ void Server::on_written(const Written& input) {
     // A slow disk delays a server like a busy processor does.
     const auto took = now_.mono - newest.submitted;
     if (took > settings_.stall_limit) log_stall("waited for its disk", took);
-    auto line = evidence_.line(
-        "persisted",
-        evidence_.sentence("has durable log entries up to index ", newest.log_index.value),
-        newest.hard_state.current_term, raft_.role(), "debug");
-    line.field("write", newest.id.value);
-    add_node(line, "voted_for", newest.hard_state.voted_for);
-    line.field("log_index", newest.log_index.value)
-        .field("digest", DigestText(newest.digest))
-        .field("snapshot_index", newest.snapshot_index.value)
-        .end_line();
+    evidence_.record({newest.hard_state.current_term, raft_.role()},
+                     evidence::Persisted{newest.hard_state.voted_for, newest.log_index,
+                                         newest.digest, newest.snapshot_index, newest.id});
     writes_.erase(writes_.begin(), done);
   }
   run_raft(raft::Persisted{input.up_to}, WriteCause{input.up_to});

@@ -136,6 +136,9 @@ class Server final : public Node {
   // Later election timeouts come from this seed.
   void reseed(std::uint64_t seed) { raft_.reseed(seed); }
 
+  // See Evidence::send_to().
+  void send_events_to(EventSink& sink) { evidence_.send_to(sink); }
+
   const raft::Raft& raft() const { return raft_; }
   const Store& store() const { return store_; }
 
@@ -197,7 +200,7 @@ class Server final : public Node {
 
   // server_state.cpp
   void apply(raft::IndexRange range);
-  void apply_command(raft::Index index, const raft::Entry& entry, proxy::JsonLine& line);
+  void apply_command(raft::Index index, const raft::Entry& entry, evidence::AppliedEntry& logged);
   void compact_if_due();
   std::uint64_t load_snapshot(const raft::Snapshot& snapshot);
   void restore(const raft::Snapshot& snapshot);

@@ -133,17 +133,9 @@ void Server::serve_reads(const Cause& cause) {
       [applied](const ConfirmedReads& reads) { return reads.read_index > applied; });
   for (auto reads = ready; reads != confirmed_reads_.end(); ++reads) {
     for (const ClientRequest& request : reads->requests) {
-      auto line = evidence_.line(
-          "read_served", evidence_.sentence("serves a read at index ", reads->read_index.value),
-          raft_.term(), raft_.role(), "debug");
-      line.field("client", request.client)
-          .field("request", request.request)
-          .field("key", request.operation.key)
-          .field("read_index", reads->read_index.value)
-          .field("log_index", applied.value)
-          .field("digest", DigestText(applied_digest_));
-      add_cause(line, cause);
-      line.end_line();
+      evidence_.record({raft_.term(), raft_.role(), &cause},
+                       evidence::ReadServed{request.client, request.request, request.operation.key,
+                                            reads->read_index, applied, applied_digest_});
       out_.replies.push_back(ClientReply{.client = request.client,
                                          .request = request.request,
                                          .outcome = store_.get(request.operation.key),

@@ -37,23 +37,14 @@ void Server::log_transition(const raft::CommitAdvanced& transition, const Cause&
 
 void Server::log_transition(const raft::EntriesAppended& transition, const Cause& cause,
                             const raft::HardState& before) {
-  auto line = evidence_.line(
-      "entries_appended",
-      evidence_.sentence("appends entries ", transition.first.value, " to ", transition.last.value),
-      logged_term_, logged_role_, "debug");
-  line.begin_array("entries");
+  evidence::EntriesAppended event;
+  event.entries.reserve(transition.last - transition.first + 1);
   for (Index i = transition.first; i <= transition.last; ++i) {
     const raft::Entry& entry = raft_.log().at(i);
     chain_.append(entry);
-    line.begin_array()
-        .element(i.value)
-        .element(entry.term.value)
-        .element(DigestText(chain_.at(i)))
-        .end_array();
+    event.entries.push_back({i, entry.term, chain_.at(i)});
   }
-  line.end_array();
-  add_cause(line, cause, before);
-  line.end_line();
+  evidence_.record({logged_term_, logged_role_, &cause, &before}, std::move(event));
 }
 
 void Server::log_transition(const raft::LogTruncated& transition, const Cause& cause,

@@ -30,38 +30,34 @@ const char* name_of(Effect effect) {
 // "apply log[lastApplied] to state machine" (Figure 2).
 void Server::apply(raft::IndexRange range) {
   if (range.empty()) return;
-  auto line = evidence_.line("applied",
-                             evidence_.sentence("applies entries up to index ", range.last.value),
-                             raft_.term(), raft_.role(), "debug");
-  line.field("commit_index", raft_.commit_index().value).begin_array("entries");
-  std::optional<std::uint64_t> state_digest;
+  evidence::Applied event{{}, raft_.commit_index(), {}};
+  event.entries.reserve(range.last - range.first + 1);
   for (Index i = range.first; i <= range.last; ++i) {
     const raft::Entry& entry = raft_.log().at(i);
-    line.begin_array().element(i.value).element(entry.term.value).element(DigestText(chain_.at(i)));
+    evidence::AppliedEntry& logged = event.entries.emplace_back();
+    logged.entry = {i, entry.term, chain_.at(i)};
     if (entry.kind == raft::EntryKind::command) {
-      apply_command(i, entry, line);
+      apply_command(i, entry, logged);
     } else {
-      line.element(raft::name_of(entry.kind));
+      logged.kind = raft::name_of(entry.kind);
     }
-    line.end_array();
-    if (i.value % kStateDigestEvery == 0) state_digest = store_.state_digest();
+    if (i.value % kStateDigestEvery == 0) event.state = {i, store_.state_digest()};
   }
-  line.end_array();
-  if (state_digest) line.field("state_digest", DigestText(*state_digest));
-  line.end_line();
+  evidence_.record({raft_.term(), raft_.role()}, std::move(event));
   applied_digest_ = chain_.at(range.last);
 }
 
 // Every node skips a command that does not decode as a client's request.
-void Server::apply_command(Index index, const raft::Entry& entry, proxy::JsonLine& line) {
+void Server::apply_command(Index index, const raft::Entry& entry, evidence::AppliedEntry& logged) {
   const std::optional<ClientRequest> request = decode_command(*entry.command);
   if (!request) {
-    line.element("malformed");
+    logged.kind = "malformed";
     return;
   }
   const Applied applied = store_.apply(index, *request);
-  line.element(request->client).element(request->request);
-  if (applied.effect != Effect::effective) line.element(name_of(applied.effect));
+  logged.client = request->client;
+  logged.request = request->request;
+  logged.effect = applied.effect;
   const auto waiting = waiting_.find(index);
   if (waiting == waiting_.end()) return;
   // "the operation that came up for that index is in fact the one you put there" (students' guide).

@@ -21,18 +21,14 @@
 #include <string>
 #include <string_view>
 
+#include "node/protocol/frequent_events.h"
 #include "node/protocol/protocol.h"
 #include "proxy/wire/result.h"
 
 namespace node {
 
 // Whether a command was executed.
-enum class Effect : std::uint8_t {
-  effective,  // yes: its request number is higher than any in the session
-  duplicate,  // no: it repeats the session's latest request and gets the same result
-  stale,      // no: the session has executed a later request, and the result is gone
-  expired,    // no: the client's session may have expired
-};
+using evidence::Effect;
 const char* name_of(Effect effect);
 
 struct Applied {

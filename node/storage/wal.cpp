@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cerrno>
 #include <string_view>
 #include <utility>
@@ -25,6 +26,7 @@ constexpr std::size_t kFileHeader = 32;
 constexpr std::size_t kRecordHeader = 24;
 constexpr std::size_t kAlignment = 8;
 constexpr std::size_t kMaxBody = std::size_t{1} << 30;
+constexpr std::uint64_t kLeastAllocation = 4096;
 constexpr std::uint64_t kAllocationStep = 1 << 20;
 constexpr std::size_t kSmallestEntry = 9;
 
@@ -36,6 +38,12 @@ constexpr std::uint8_t kBase = 8;
 
 std::uint64_t round_up(std::uint64_t value, std::uint64_t step) {
   return (value + step - 1) / step * step;
+}
+
+// A file doubles until it has kAllocationStep. Most logs of a test stay far smaller.
+std::uint64_t allocation_for(std::uint64_t size) {
+  if (size > kAllocationStep) return round_up(size, kAllocationStep);
+  return std::bit_ceil(std::max(size, kLeastAllocation));
 }
 
 std::string file_header(const Owner& owner) {
@@ -267,6 +275,12 @@ Recovered recover(Directory& directory, const Owner& owner) {
   return recovered;
 }
 
+std::uint64_t rewrite_size_for(std::uint64_t snapshot_threshold) {
+  constexpr std::uint64_t kBytesPerEntry = 512;
+  if (snapshot_threshold == 0) return kRewriteSize;
+  return std::min(snapshot_threshold, kRewriteSize / kBytesPerEntry) * kBytesPerEntry;
+}
+
 Wal::Wal(Directory& directory, const Recovered& recovered, std::uint64_t rewrite_from)
     : directory_(directory),
       owner_(recovered.owner),
@@ -284,7 +298,7 @@ Wal::Wal(Directory& directory, const Recovered& recovered, std::uint64_t rewrite
 
 // Reserves space for the next records, and writes the header of a new file.
 void Wal::prepare_file() {
-  allocated_ = round_up(std::max(file_->size(), end_ + 1), kAllocationStep);
+  allocated_ = allocation_for(std::max(file_->size(), end_ + 1));
   file_->allocate(allocated_);
   if (end_ == 0) {
     file_->write_at(0, file_header(owner_));
@@ -330,7 +344,7 @@ void Wal::sync() {
 void Wal::sync_batch() {
   const std::uint64_t end = end_ + batch_.size();
   if (end > allocated_) {
-    allocated_ = round_up(end, kAllocationStep);
+    allocated_ = allocation_for(end);
     file_->allocate(allocated_);
   }
   file_->write_at(end_, batch_);

@@ -98,6 +98,11 @@ struct Recovered {
 // ForeignState if they have another owner.
 Recovered recover(Directory& directory, const Owner& owner = {});
 
+// The size in bytes from which a compacted log is rewritten. It is smaller for a node that takes
+// snapshots often, so that a short test meets rewrites too.
+inline constexpr std::uint64_t kRewriteSize = 4 << 20;
+std::uint64_t rewrite_size_for(std::uint64_t snapshot_threshold);
+
 class Wal {
  public:
   // Opens the log for appending after recover(): creates a missing file, cuts off torn bytes, and
@@ -107,7 +112,7 @@ class Wal {
   // size in bytes for a rewrite after compaction.
   //
   // All members throw DiskError. The object must not be used after an error.
-  Wal(Directory& directory, const Recovered& recovered, std::uint64_t rewrite_from = 4 << 20);
+  Wal(Directory& directory, const Recovered& recovered, std::uint64_t rewrite_from = kRewriteSize);
 
   // Adds a write to the batch that the next sync() writes. If the write has a snapshot, append()
   // first syncs the batch so far: the snapshot must not be on disk without the writes before it.

@@ -78,8 +78,10 @@ class ElectionSafety final : public Check {
     raft::NodeId voter;
   };
 
-  void on_event(Server& server, const evidence::NodeEvent& event, const evidence::Started&) {
+  void on_event(Server& server, const evidence::NodeEvent& event,
+                const evidence::Started& started) {
     server = {.term = {}, .term_at = event.where, .unsynced = {}};
+    if (started.wiped) new_disks_[event.node] = event.incarnation;
   }
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Recovered& recovered) {
@@ -174,6 +176,8 @@ class ElectionSafety final : public Check {
       earlier = vote;
       return;
     }
+    // With a new disk it is a new server. Its vote does harm only if a leader counts it.
+    if (earlier.incarnation < new_disks_[event.node]) return;
     violated(fmt::format("{} In term {}, {} voted for {} (incarnation {}) and for {} "
                          "(incarnation {}).",
                          kOneVote, event.term.value, node::node_name(event.node),
@@ -216,6 +220,7 @@ class ElectionSafety final : public Check {
   std::map<raft::Term, Leader> leaders_;
   std::map<std::pair<raft::Term, raft::NodeId>, Vote> votes_;
   replay::DeferredUntil<Counted> counted_;
+  std::map<raft::NodeId, std::uint32_t> new_disks_;  // the first incarnation after the last wipe
   std::string unknown_;
 };
 

@@ -25,6 +25,8 @@ class Judge::Impl final : public evidence::Observer {
     if (depth == Depth::files) mandatory_.push_back({"files", files(folder)});
   }
 
+  explicit Impl(evidence::MemoryLogs& logs) : reader_(logs), replay_(replay::kRemembered) {}
+
   void also_notify(evidence::Observer& observer) { guest_ = &observer; }
 
   const std::vector<std::string>& look() {
@@ -214,6 +216,8 @@ class Judge::Impl final : public evidence::Observer {
 
 Judge::Judge(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
     : impl_(std::make_unique<Impl>(folder, depth, remembered)) {}
+Judge::Judge(evidence::MemoryLogs& logs) : impl_(std::make_unique<Impl>(logs)) {}
+
 Judge::~Judge() = default;
 
 void Judge::also_notify(evidence::Observer& observer) {

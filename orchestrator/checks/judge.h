@@ -13,6 +13,10 @@
 #include "orchestrator/checks/verdict.h"
 #include "orchestrator/replay/horizon.h"
 
+namespace evidence {
+class MemoryLogs;
+}
+
 namespace checks {
 
 // The five numbers that the tests of Raft's teaching labs print.
@@ -55,6 +59,8 @@ class Judge {
   // std::runtime_error if the folder does not hold a run.
   explicit Judge(const std::filesystem::path& folder, Depth depth = Depth::evidence,
                  std::size_t remembered = replay::kRemembered);
+  // Judges what `logs` has published.
+  explicit Judge(evidence::MemoryLogs& logs);
   ~Judge();
 
   // Passes each event to `observer` too, which must outlive the judge. Call it before look().

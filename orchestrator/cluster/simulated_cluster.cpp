@@ -53,17 +53,22 @@ Overloaded(Handlers...) -> Overloaded<Handlers...>;
 }  // namespace
 
 SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
-                                   const evidence::RunFolder& folder, Messages messages)
+                                   const evidence::RunFolder& folder, Messages messages,
+                                   evidence::MemoryLogs* memory)
     : scenario_(scenario),
       messages_(messages),
       random_(scenario.seed),
       folder_(folder),
-      network_(scenario, folder.network_log(), kWallOrigin),
+      memory_(memory),
+      network_(scenario, folder.network_log(), kWallOrigin,
+               memory != nullptr ? &memory->network : nullptr),
       log_(folder.cluster_log()) {
-  folder.make_nodes();
-  for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id)
-    nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)), folder.node_log(id),
-                        node::Disk(disk_seed(scenario, id), scenario.log_disk));
+  if (memory_ == nullptr) folder.make_nodes();
+  for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
+    Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
+                                     node::Disk(disk_seed(scenario, id), scenario.log_disk));
+    if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
+  }
   if (scenario::has_remote_clients(scenario))
     announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
 }
@@ -73,7 +78,7 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   if (node.up) throw std::logic_error(node::node_name(id) + " is up already");
   if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
     node.disk.wipe();
-    remove_real_files(folder_.node_state(id) / node::kWorkFolder);
+    if (memory_ == nullptr) remove_real_files(folder_.node_state(id) / node::kWorkFolder);
   }
   node.disk.model().process_started();
   node.up = true;
@@ -218,7 +223,8 @@ void SimulatedCluster::shut_down() {
   for (Node& node : nodes_) {
     if (!node.up) continue;
     now_ = patience;
-    log_.write(now_, wall(), "did_not_stop", node::node_name(node.id), "killed", 0);
+    if (memory_ == nullptr)
+      log_.write(now_, wall(), "did_not_stop", node::node_name(node.id), "killed", 0);
     if (run_in_process(node, [&] { node.disk.crash(random_); }))
       end_process(node, {.signal = SIGKILL, .hung = true});
   }
@@ -232,6 +238,7 @@ void SimulatedCluster::shut_down() {
     }
   }
   network_.shut_down(now_);
+  if (memory_ != nullptr) return;
   flush();
   for (Node& node : nodes_)
     node.disk.copy_to(folder_.node_state(node.id));
@@ -249,9 +256,10 @@ void SimulatedCluster::reseed(std::uint64_t seed) {
 }
 
 void SimulatedCluster::flush() {
+  if (memory_ != nullptr) return;
   network_.flush();
   for (Node& node : nodes_)
-    node.log.flush();
+    node.log->flush();
 }
 
 void SimulatedCluster::on_boot(const Boot& boot) {
@@ -264,14 +272,19 @@ void SimulatedCluster::on_boot(const Boot& boot) {
   if (waits_for_disk(node)) return;
   node::Output* output = nullptr;
   run_in_process(node, [&] {
+    node::ServerSettings settings = server_settings(scenario_, node.id, node.incarnation);
+    node.disk.rewrite_from(node::rewrite_size_for(settings.snapshot_threshold));
     node::Recovered recovered = node.disk.open();
     report_disk(node);
     if (node.disk.is_stuck() && waits_for_disk(node)) return;
-    node::ServerSettings settings = server_settings(scenario_, node.id, node.incarnation);
     settings.seed ^= fork_seed_;
     node.server = node::launch(launch_of(scenario_.cluster, settings, folder_), settings,
                                std::move(recovered.restored),
                                node::RecoveryNotes{recovered.wal_bytes, recovered.torn_bytes});
+    if (auto* own = dynamic_cast<node::Server*>(node.server.get()); own && memory_) {
+      memory_->of(node.id).begin_incarnation(node.incarnation);
+      own->send_events_to(memory_->of(node.id));
+    }
     output = &node.server->start(node.clock(now_));
   });
   if (output != nullptr) perform(node, *output);
@@ -432,7 +445,11 @@ void SimulatedCluster::end_by(Node& node, const std::exception& error) {
 }
 
 void SimulatedCluster::perform(Node& node, node::Output& output) {
-  node.log.append(output.evidence);
+  if (node.log) {
+    node.log->append(output.evidence);
+  } else if (!output.evidence.empty()) {
+    memory_->of(node.id).on_lines(output.evidence);
+  }
   for (raft::Write& write : output.writes) {
     node.disk.submit(std::move(write));
     begin_sync(node);

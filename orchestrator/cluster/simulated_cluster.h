@@ -18,6 +18,7 @@
 #include "orchestrator/cluster/simulated_network.h"
 #include "orchestrator/cluster/simulated_node.h"
 #include "orchestrator/evidence/cluster_log.h"
+#include "orchestrator/evidence/memory_logs.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/delay_queue.h"
 #include "raft/random.h"
@@ -38,7 +39,7 @@ enum class Messages : std::uint8_t {
 class SimulatedCluster : public Cluster {
  public:
   SimulatedCluster(const scenario::Scenario& scenario, const evidence::RunFolder& folder,
-                   Messages messages = Messages::values);
+                   Messages messages = Messages::values, evidence::MemoryLogs* memory = nullptr);
 
   Time now() const override { return now_; }
   Time wall() const override { return kWallOrigin + now_; }
@@ -196,6 +197,7 @@ class SimulatedCluster : public Cluster {
   proxy::DelayQueue<Scheduled> queue_;
   std::deque<Node> nodes_;
   const evidence::RunFolder folder_;
+  evidence::MemoryLogs* memory_;  // if set, `folder_` is not used
   SimulatedNetwork network_;
   std::optional<Time> network_due_;            // the time of the pending Due
   std::uint64_t client_requests_ = 0;          // that passed the network

@@ -14,7 +14,7 @@ namespace cluster {
 
 node::Recovered SimulatedDisk::open() {
   node::Recovered recovered = node::recover(folder_, owner_);
-  wal_.emplace(folder_, recovered);
+  wal_.emplace(folder_, recovered, rewrite_from_);
   return recovered;
 }
 

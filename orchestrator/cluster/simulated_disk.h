@@ -40,6 +40,8 @@ class SimulatedDisk {
 
   // Recovers the persisted state at the start of a process.
   node::Recovered open();
+  // From the next open() on: see node::Wal.
+  void rewrite_from(std::uint64_t bytes) { rewrite_from_ = bytes; }
 
   // Adds a write to the next batch.
   void submit(raft::Write write) { waiting_.push_back(std::move(write)); }
@@ -68,6 +70,7 @@ class SimulatedDisk {
   void write_batch();
 
   node::Owner owner_;
+  std::uint64_t rewrite_from_ = node::kRewriteSize;
   node::MemoryDirectory folder_;
   std::optional<node::Wal> wal_;      // empty while no process runs
   std::vector<raft::Write> waiting_;  // for the next batch

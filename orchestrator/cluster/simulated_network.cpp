@@ -8,20 +8,24 @@
 namespace cluster {
 
 SimulatedNetwork::SimulatedNetwork(const scenario::Scenario& scenario,
-                                   const std::filesystem::path& log, proxy::Duration wall_offset)
+                                   const std::filesystem::path& log, proxy::Duration wall_offset,
+                                   proxy::MessageSink* sink)
     : nodes_(scenario.cluster.nodes),
       lines_({.wall_offset = wall_offset,
               .cap_bytes = scenario.log_network == scenario::Scenario::LogNetwork::all
                                ? proxy::kNoLogCap
-                               : proxy::kLogCap}),
+                               : proxy::kLogCap,
+              .sink = sink}),
       network_({.seed = scenario.seed,
                 .nodes = nodes_,
                 .deliver_stale = scenario.deliver_stale,
                 .tell_losses = scenario::kind_of(scenario.cluster.settings).program.hears_losses},
                lines_),
       traffic_(network_, {}),
-      file_(log),
-      last_arrivals_((std::size_t{nodes_} + 1) * (std::size_t{nodes_} + 1)) {}
+      sink_(sink),
+      last_arrivals_((std::size_t{nodes_} + 1) * (std::size_t{nodes_} + 1)) {
+  if (sink_ == nullptr) file_.emplace(log);
+}
 
 squall::Result<void> SimulatedNetwork::apply(const proxy::Change& change, proxy::Time now) {
   auto result = traffic_.apply(change, now);
@@ -50,12 +54,16 @@ void SimulatedNetwork::shut_down(proxy::Time now) {
 }
 
 void SimulatedNetwork::flush() {
-  file_.flush();
+  if (file_) file_->flush();
 }
 
 void SimulatedNetwork::move_lines() {
   if (lines_.lines().empty()) return;
-  file_.append(lines_.lines());
+  if (file_) {
+    file_->append(lines_.lines());
+  } else {
+    sink_->on_lines(lines_.lines());
+  }
   lines_.lines().clear();
 }
 

@@ -22,9 +22,10 @@ using Carried = std::variant<raft::Message, node::ToNode, node::FromNode, node::
 
 class SimulatedNetwork {
  public:
-  // Writes network.jsonl to `log`. `wall_offset` is the wall time at virtual time 0.
+  // Writes network.jsonl to `log`, or its events to `sink`. `wall_offset` is the wall time at
+  // virtual time 0.
   SimulatedNetwork(const scenario::Scenario& scenario, const std::filesystem::path& log,
-                   proxy::Duration wall_offset);
+                   proxy::Duration wall_offset, proxy::MessageSink* sink = nullptr);
 
   squall::Result<void> apply(const proxy::Change& change, proxy::Time now);
   void reseed(std::uint64_t seed) { network_.reseed(seed); }
@@ -70,7 +71,8 @@ class SimulatedNetwork {
   proxy::NetworkLog lines_;
   proxy::Network network_;
   proxy::Traffic<Carried> traffic_;
-  BufferedLog file_;
+  proxy::MessageSink* sink_;
+  std::optional<BufferedLog> file_;         // without a sink
   std::vector<proxy::Time> last_arrivals_;  // by link
 };
 

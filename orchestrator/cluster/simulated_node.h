@@ -26,8 +26,8 @@ struct SimulatedNode {
   static constexpr Source kSources[] = {Source::disk, Source::network, Source::control,
                                         Source::timer};
 
-  SimulatedNode(const node::Owner& owner, const std::filesystem::path& log_path, node::Disk model)
-      : id(owner.node), log(log_path), disk(owner, std::move(model)) {}
+  SimulatedNode(const node::Owner& owner, node::Disk model)
+      : id(owner.node), disk(owner, std::move(model)) {}
 
   // The time that the node's clocks show.
   node::Instant clock(raft::Time now) const { return machine.at(now, kWallOrigin); }
@@ -43,7 +43,7 @@ struct SimulatedNode {
   void end();
 
   raft::NodeId id;
-  BufferedLog log;
+  std::optional<BufferedLog> log;  // unless the run has its logs in memory
   SimulatedDisk disk;
   std::uint32_t incarnation = 0;
   bool up = false;                     // from SimulatedCluster::start() until the process ends

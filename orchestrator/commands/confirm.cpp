@@ -55,7 +55,7 @@ int confirm(ConfirmOptions options) {
   std::uint64_t passed = 0;
   int exit_code = kUnknown;
   std::string last_kept;
-  TrialSeries series{.jobs = jobs_for(options.jobs, options.simulate)};
+  TrialSeries series{.jobs = jobs_for_search(options.jobs, options.simulate)};
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place > 2 * needed) return std::nullopt;  // unknown verdicts do not count
     TrialRequest request{*scenario,

@@ -169,7 +169,8 @@ std::string with_race(const CLI::App& command, const std::string& kind) {
 
 void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
   add_simulate(app, options);
-  app.add_option("--jobs", options.jobs, "runs in parallel (default: 1, simulated all processors)")
+  app.add_option("--jobs", options.jobs,
+                 "runs in parallel (default: as many as the machine has room for)")
       ->check(whole_number(1, 256))
       ->type_name("N");
   if (shrinks) {

@@ -82,7 +82,7 @@ class Soak {
     spare_disks_if_needed();
     if (const int signal = fit_to_time_scale()) return kSignalled + signal;
     const std::uint64_t first = campaign_.seeds;
-    TrialSeries series{.jobs = jobs_};
+    TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     if (options_.guided) series.window = search::Campaign::kLag;
     series.request = [&](std::uint64_t place) { return request(first + place); };
     series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
@@ -128,8 +128,6 @@ class Soak {
       if (measured.signal != 0) return measured.signal;
       options_.limits.time_scale = measured.time_scale;
     }
-    if (!options_.jobs && !options_.simulate)
-      options_.jobs = jobs_ = jobs_for_stretched(scenario_of({options_.seed}));
     return 0;
   }
 
@@ -304,7 +302,6 @@ class Soak {
   SoakOptions options_;
   const search::Grammar& grammar_;
   report::ConsoleLog& console_;
-  unsigned jobs_ = jobs_for(options_.jobs, options_.simulate);
   std::optional<scenario::Duration> time_ = options_.for_duration;
   cluster::Interrupts interrupts_;  // between two series of trials, too
   StatusLines status_{options_.json};
@@ -322,7 +319,7 @@ class Soak {
 };
 
 void check_fault_words(const search::Grammar& grammar, const std::vector<std::string>& faults) {
-  const std::vector<std::string> known = search::fault_words(grammar);
+  const std::vector<std::string>& known = grammar.faults;
   for (const std::string& fault : faults) {
     if (std::find(known.begin(), known.end(), fault) != known.end()) continue;
     const std::string hint = scenario::did_you_mean(fault, {known.begin(), known.end()});
@@ -333,17 +330,20 @@ void check_fault_words(const search::Grammar& grammar, const std::vector<std::st
   }
 }
 
-// Most motifs of the default grammar wait for a leader. It has more kinds of faults, though.
-const search::Grammar& built_in_grammar(const search::Limits& limits) {
+// Most motifs of the default grammar wait for a leader, and many for events that only a kind with a
+// log of squall's reports. It has more kinds of faults than the others, though.
+const search::Grammar& grammar_for(const search::Limits& limits) {
   const auto found = scenario::find_kind(limits.kind.empty() ? "squall-node" : limits.kind);
   const auto* kind = std::get_if<scenario::NodeKind>(&found);
-  if (kind == nullptr || std::ranges::count(kind->evidence, "roles") > 0)
-    return search::default_grammar();
-  const std::vector<std::string> known = search::fault_words(search::blackbox_grammar());
+  if (kind == nullptr || kind->has_store()) return search::default_grammar();
+  const bool has_roles = std::ranges::count(kind->evidence, "roles") > 0;
+  const search::Grammar& fitting = search::built_in_grammar(kind->speaks.sends_packets ? "servers"
+                                                            : has_roles                ? "programs"
+                                                                        : "blackbox");
   const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
-    return std::ranges::count(known, fault) > 0;
+    return std::ranges::count(fitting.faults, fault) > 0;
   });
-  return has_faults ? search::blackbox_grammar() : search::default_grammar();
+  return has_faults ? fitting : search::default_grammar();
 }
 
 }  // namespace
@@ -353,7 +353,7 @@ int soak(const SoakOptions& options) {
   const bool built_in = options.grammar.empty();
   try {
     const search::Grammar grammar =
-        built_in ? built_in_grammar(options.limits)
+        built_in ? grammar_for(options.limits)
                  : search::read_grammar(scenario::parse_yaml_file(options.grammar));
     if (!built_in) search::check_grammar(grammar, 4);
     check_fault_words(grammar, options.limits.faults);

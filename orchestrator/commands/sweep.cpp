@@ -20,6 +20,7 @@ namespace commands {
 namespace {
 
 constexpr std::string_view kNotReached = "not reached";
+constexpr std::size_t kPointColumn = 34;
 constexpr std::string_view kSweepRow = "{:<34} {:<8} {:<5} {:>6} {:>6} {:>4} {:>7}\n";
 
 bool has_halted(const std::filesystem::path& folder) {
@@ -29,6 +30,13 @@ bool has_halted(const std::filesystem::path& folder) {
     if (started != nullptr && started->id == search::kSweepFault) return true;
   }
   return false;
+}
+
+// A long name of a file gets a line of its own.
+std::string first_column(const std::string& point) {
+  const std::string text = report::printable(point);
+  if (text.size() <= kPointColumn) return text;
+  return text + '\n' + std::string(kPointColumn, ' ');
 }
 
 class Sweep {
@@ -44,7 +52,7 @@ class Sweep {
         fmt::format("sweep of '{}': {}, {}\n", report::printable(scenario_.name),
                     evidence::count(points_.size(), "point"),
                     options_.simulate ? "simulated" : "one of each class, on processes"));
-    TrialSeries series{.jobs = jobs_for(options_.jobs, options_.simulate)};
+    TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     series.request = [this](std::uint64_t place) -> std::optional<TrialRequest> {
       if (place == points_.size()) return std::nullopt;
       return request(search::with_power_loss(scenario_, points_[place]));
@@ -152,7 +160,7 @@ class Sweep {
       std::uint64_t points = 0;
       for (const auto& [verdict, count] : counts)
         points += count;
-      table += fmt::format(kSweepRow, report::printable(search::moment_text(type)), type.role,
+      table += fmt::format(kSweepRow, first_column(search::moment_text(type)), type.role,
                            type.all_nodes ? "all" : "it", points, counts["pass"], counts["fail"],
                            counts["unknown"]);
     }

@@ -175,11 +175,4 @@ Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsig
   return slowest;
 }
 
-unsigned jobs_for_stretched(const scenario::Scenario& scenario) {
-  constexpr long kBytesPerCluster = 1L << 30;  // five virtual machines of Java
-  const long memory = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
-  const auto fitting = static_cast<unsigned>(std::max(1L, memory / 2 / kBytesPerCluster));
-  return std::min({scenario.scaled_by.value_or(1), 4 * jobs_for({}, true), fitting});
-}
-
 }  // namespace commands

@@ -17,7 +17,4 @@ struct Calibration {
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
                       bool simulate, report::ConsoleLog& console);
 
-// The clusters of a stretched scenario are idle most of the time, so several can run at once.
-unsigned jobs_for_stretched(const scenario::Scenario& scenario);
-
 }  // namespace commands

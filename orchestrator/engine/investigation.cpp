@@ -103,6 +103,15 @@ class Investigation {
                                 if (proxy::monotonic_now() > deadline_) throw ShrinkTimeIsUp{};
                                 return find_failure(candidate, seeds);
                               });
+    // Only the simulator can afford many seeds for each candidate. And a scenario that is made to
+    // miss an expectation more often may just have become unfair.
+    if (reproduces(scenario, options_.simulate) && failure_.check != "expectations") {
+      shrinker.prefer_frequent_failures(
+          [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
+            if (proxy::monotonic_now() > deadline_) throw ShrinkTimeIsUp{};
+            return failing_seeds(candidate, seeds, least);
+          });
+    }
     shrink_and_save(shrinker);
     console_.prose(caveats_text(shrinker.best()));
     if (!options_.simulate) return;
@@ -123,10 +132,11 @@ class Investigation {
   // Runs the scenario so many times, each with its own change, until `wants_more` returns false.
   void repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
               const std::function<bool(const search::Trial&)>& wants_more) {
-    TrialSeries series{.jobs = options_.simulate ? jobs_for(options_.jobs, true) : 1};
+    TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
       if (place == times) return std::nullopt;
       TrialRequest request{scenario, run_options(options_, "")};
+      request.options.needs_account = false;
       change(place, request);
       return request;
     };
@@ -168,6 +178,20 @@ class Investigation {
           return !trial.fails_with(signature_) && ++passed < seeds;
         });
     return passed < seeds ? std::optional(scenario.seed + passed) : std::nullopt;
+  }
+
+  std::vector<std::uint64_t> failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
+                                           unsigned least) {
+    std::vector<std::uint64_t> failing;
+    std::uint64_t done = 0;
+    repeat(
+        scenario, seeds,
+        [](std::uint64_t place, TrialRequest& request) { request.scenario.seed += place; },
+        [&](const search::Trial& trial) {
+          if (trial.fails_with(signature_)) failing.push_back(scenario.seed + done);
+          return failing.size() + (seeds - ++done) >= least;
+        });
+    return failing;
   }
 
   void prefer_the_simulator(scenario::Scenario& scenario) {

@@ -7,6 +7,7 @@
 #include <future>
 
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/evidence/memory_logs.h"
 #include "proxy/edge/blocked_signals.h"
 #include "raft/types.h"
 
@@ -16,6 +17,7 @@ namespace commands {
 class ReadAhead {
  public:
   ReadAhead(const std::filesystem::path& folder, checks::Depth depth) : judge_(folder, depth) {}
+  explicit ReadAhead(evidence::MemoryLogs& logs) : memory_(&logs), judge_(logs) {}
 
   // Starts checks::Judge::read_before() and returns. Does nothing while the last call still reads.
   void read_before(raft::Time written) {
@@ -32,10 +34,12 @@ class ReadAhead {
   // The judge, after the second thread has left it.
   checks::Judge& wait() {
     if (reading_.valid()) reading_.get();
+    if (memory_ != nullptr) memory_->publish();
     return judge_;
   }
 
  private:
+  evidence::MemoryLogs* memory_ = nullptr;
   checks::Judge judge_;
   std::future<void> reading_;  // last: its destructor waits for the thread that uses `judge_`
 };

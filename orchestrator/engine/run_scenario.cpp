@@ -16,9 +16,10 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
-#include "orchestrator/engine/read_ahead.h"
+#include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/stuck_nodes.h"
+#include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
@@ -36,10 +37,12 @@ namespace fs = std::filesystem;
 
 std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenario,
                                                const evidence::RunFolder& folder,
+                                               evidence::MemoryLogs* memory,
                                                const ScenarioRunOptions& options) {
   if (options.simulate) {
     return std::make_unique<cluster::SimulatedCluster>(
-        scenario, folder, options.encoded ? cluster::Messages::encoded : cluster::Messages::values);
+        scenario, folder, options.encoded ? cluster::Messages::encoded : cluster::Messages::values,
+        memory);
   }
   return std::make_unique<cluster::ProcessCluster>(
       scenario, folder, cluster::ProcessCluster::beside_this_program(), options.player != nullptr);
@@ -53,94 +56,6 @@ std::chrono::microseconds wall_now() {
   return std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::system_clock::now().time_since_epoch());
 }
-
-// Prints the run's events, and checks the evidence while the run goes on.
-class Watcher final : public run::RunObserver {
- public:
-  Watcher(const fs::path& folder, checks::Depth depth, report::ConsoleLog& console,
-          evidence::Observer* guest)
-      : folder_(folder), depth_(depth), console_(console), guest_(guest) {}
-
-  void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
-                raft::Time at) override {
-    console_.event(event, since_start, wall_offset, at, history_lines_);
-    const auto* expectation = run::get_event<run::Expectation>(event);
-    if (expectation && !expectation->met) unmet_line_ = expectation->line;
-    if (progress_) show(event);
-  }
-  void on_history(std::size_t lines) override { history_lines_ += lines; }
-  void on_progress(const run::Counts& counts, raft::Duration since_start) override {
-    if (!progress_) return console_.clients(counts, since_start);
-    if (since_start < next_look_) return;
-    next_look_ = since_start + std::chrono::milliseconds(50);
-    progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
-    progress_->committed = view_->commit_index().value;
-    progress_->seconds = std::chrono::duration<double>(since_start).count();
-  }
-  void on_evidence_written(raft::Time before) override { judge().read_before(before); }
-  bool violation_found() override { return !judge().wait().look().empty(); }
-  bool too_costly() override {
-    if (programs_until_ && std::chrono::steady_clock::now() > *programs_until_) return true;
-    constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event
-    return affordable_until_ && ++events_ % kEventsPerLook == 0 &&
-           std::clock() > *affordable_until_;
-  }
-
-  // Processor time does not depend on the machine's load. A short limit is raised, so that ordinary
-  // scenarios never reach it, even in a build with sanitizers.
-  void limit_processor_time(raft::Duration limit, bool has_programs) {
-    constexpr std::chrono::seconds kLeast{30};
-    const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kLeast);
-    affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
-    // Programs in lockstep spend their own processor time, while this process waits for them.
-    if (has_programs) programs_until_ = std::chrono::steady_clock::now() + seconds;
-  }
-
-  void report_to(RunProgress* progress, const run::ClusterView& view) {
-    progress_ = progress;
-    view_ = &view;
-  }
-  int unmet_line() const { return unmet_line_; }
-
-  // Call it once, after the run.
-  checks::Result result() { return judge().wait().finish(); }
-
- private:
-  void show(const run::RunEvent& event) {
-    using Phase = RunProgress::Phase;
-    if (const auto* step = run::get_event<run::StepFired>(event)) {
-      progress_->step = step->number;
-      progress_->phase = Phase::steps;
-    }
-    if (const auto* leader = run::get_event<run::LeaderSeen>(event))
-      progress_->term = leader->term.value;
-    if (run::get_event<run::FaultStarted>(event)) ++progress_->faults;
-    if (run::get_event<run::Finishing>(event)) progress_->phase = Phase::finishing;
-    if (run::get_event<run::RunEnded>(event)) progress_->phase = Phase::judging;
-  }
-
-  // The judge needs the run's files, which do not exist yet when the Watcher is made.
-  ReadAhead& judge() {
-    if (judge_) return *judge_;
-    judge_.emplace(folder_, depth_);
-    if (guest_) judge_->wait().also_notify(*guest_);
-    return *judge_;
-  }
-
-  const fs::path& folder_;
-  checks::Depth depth_;
-  report::ConsoleLog& console_;
-  RunProgress* progress_ = nullptr;
-  const run::ClusterView* view_ = nullptr;
-  raft::Duration next_look_{};
-  int unmet_line_ = 0;
-  std::uint64_t history_lines_ = 0;
-  evidence::Observer* guest_;
-  std::optional<ReadAhead> judge_;
-  std::optional<std::clock_t> affordable_until_;
-  std::optional<std::chrono::steady_clock::time_point> programs_until_;
-  unsigned events_ = 0;
-};
 
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected
 // size if the run is long, else nothing.
@@ -167,17 +82,20 @@ std::string check_room(const scenario::Scenario& scenario, const fs::path& out) 
 }
 
 // Plays the scenario and stops the cluster. Returns the signal that interrupted the run, or 0.
+// A run without a folder has its logs in memory.
 int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
          report::ConsoleLog& console, FinishedRun& run) {
   const evidence::RunFolder folder{run.folder};
-  evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
+  const auto memory =
+      run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scenario.cluster.nodes) : nullptr;
+  if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
   const scenario::Scenario scaled = scenario::in_real_time(scenario);
-  const auto cluster = make_cluster(scaled, folder, options);
-  // Checking the disks would double the cost of a simulated run, and soaks make thousands of them.
-  Watcher watcher(run.folder, options.simulate ? checks::Depth::evidence : checks::Depth::files,
-                  console, options.observer);
+  std::optional<OneProcessor> in_lockstep;
+  if (options.simulate && !reproduces(scaled, true)) in_lockstep.emplace();
+  const auto cluster = make_cluster(scaled, folder, memory.get(), options);
+  Watcher watcher(run.folder, memory.get(), options, console);
   if (options.simulate) watcher.limit_processor_time(scaled.time_limit, !reproduces(scaled, true));
-  run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher);
+  run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher, memory.get());
   if (options.player) {
     options.player->begin(run.folder);
     runner.hand_over_to(*options.player);
@@ -194,6 +112,7 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
 // a failure here is only a warning.
 void keep_or_delete(FinishedRun& run, const ScenarioRunOptions& options,
                     report::ConsoleLog& console) {
+  if (run.folder.empty()) return;
   const bool kept =
       options.keep == Keep::always || (options.keep == Keep::failed && run.exit_code != kPass);
   if (!kept) {
@@ -255,7 +174,64 @@ void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions&
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
 }
 
+enum class Logs : std::uint8_t { in_files, in_memory };
+
+FinishedRun run_once(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
+                     Logs logs, report::ConsoleLog& console) {
+  FinishedRun run;
+  try {
+    if (const std::string why = why_not_here(scenario, options.simulate); !why.empty())
+      throw evidence::HarnessError(why);
+    std::string size;
+    if (logs == Logs::in_files) {
+      size = check_room(scenario, options.out);
+      run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
+    }
+    console.begin(scenario::in_real_time(scenario),
+                  options.simulate ? "simulated" : "on processes");
+    if (!size.empty()) console.prose(size);
+    if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
+      console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
+    }
+    if (logs == Logs::in_files) {
+      run_and_judge(scenario, options, console, run);
+    } else {
+      const int signal = play(scenario, options, console, run);
+      run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
+    }
+  } catch (const std::exception& error) {
+    run.exit_code = kHarnessError;
+    run.error = error.what();
+    write_harness_error(run, scenario, options);
+  }
+  return run;
+}
+
+// The account of a run quotes its files. A failure stands even if the second run differs.
+FinishedRun repeated_with_files(FinishedRun first, const scenario::Scenario& scenario,
+                                ScenarioRunOptions options) {
+  options.observer = nullptr;  // it has seen the first run
+  report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
+  FinishedRun second = run_once(scenario, options, Logs::in_files, silent);
+  if (first.exit_code != kFail || second.exit_code == kFail) return second;
+  std::error_code ignored;
+  fs::remove_all(second.folder, ignored);
+  if (second.exit_code >= kSignalled) first.exit_code = second.exit_code;
+  first.stuck = report::indented(
+      "This failure has no folder: the run that should write its files " +
+          (second.error.empty() ? "ended otherwise." : "met an error: " + second.error),
+      2);
+  return first;
+}
+
 }  // namespace
+
+bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptions& options) {
+  // Programs need a folder, and a library may keep state from one run to the next.
+  return options.simulate && options.keep != Keep::always && !options.needs_files &&
+         options.player == nullptr &&
+         scenario::kinds_of(scenario) == std::vector{&scenario::default_kind()};
+}
 
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
@@ -301,27 +277,15 @@ void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleL
 
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console) {
-  FinishedRun run;
   cluster::Interrupts interrupts;
-  try {
-    if (const std::string why = why_not_here(scenario, options.simulate); !why.empty())
-      throw evidence::HarnessError(why);
-    const std::string size = check_room(scenario, options.out);
-    run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
-    console.begin(scenario::in_real_time(scenario),
-                  options.simulate ? "simulated" : "on processes");
-    if (!size.empty()) console.prose(size);
-    if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
-      console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
-    }
-    run_and_judge(scenario, options, console, run);
-  } catch (const std::exception& error) {
-    run.exit_code = kHarnessError;
-    run.error = error.what();
-    write_harness_error(run, scenario, options);
-    return run;
-  }
-  if (run.exit_code == kFail && options.keep != Keep::never) draw_failure(run, console);
+  const Logs logs = begins_in_memory(scenario, options) ? Logs::in_memory : Logs::in_files;
+  FinishedRun run = run_once(scenario, options, logs, console);
+  const bool has_problem = run.exit_code != kPass && run.exit_code < kSignalled;
+  if (logs == Logs::in_memory && has_problem && options.needs_account)
+    run = repeated_with_files(std::move(run), scenario, options);
+  if (!run.error.empty()) return run;
+  if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
+    draw_failure(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
   run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted
@@ -329,8 +293,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   if (run.exit_code == kFail) {
     if (scenario::kind_of(scenario.cluster.settings).speaks.is_program())
       run.stuck = stuck_nodes_text(run.folder);
-    console.prose(run.stuck + caveats_text(scenario));
   }
+  console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);
   return run;
 }

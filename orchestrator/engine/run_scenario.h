@@ -47,6 +47,9 @@ struct ScenarioRunOptions {
   run::Player* player = nullptr;    // adds steps while the run goes on
   RunProgress* progress = nullptr;  // receives the progress instead of the console
   bool is_latest = true;            // OUT/latest shall point at the folder if it is kept
+  bool needs_files = false;         // see begins_in_memory()
+  bool needs_account = true;        // false: a run in memory is not repeated for its files
+  bool reads_ahead = true;          // the judge may use a second processor
 };
 
 struct FinishedRun {
@@ -64,6 +67,10 @@ struct FinishedRun {
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console);
+
+// Whether the run hands its events to the checks in memory. That is several times faster, and
+// possible if its folder is not wanted after a pass. Any other result runs again with files.
+bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptions& options);
 
 // Why the kinds of the scenario cannot run on this machine, or in the simulator; empty if they can.
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate);

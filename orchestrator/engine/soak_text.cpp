@@ -30,8 +30,9 @@ std::string stopwatch(double seconds) {
 }
 
 std::string per_minute(std::uint64_t number, double seconds) {
-  return evidence::grouped(
-      static_cast<std::uint64_t>(60 * static_cast<double>(number) / std::max(seconds, 1e-3)));
+  const double rate = 60 * static_cast<double>(number) / std::max(seconds, 1e-3);
+  if (number > 0 && rate < 1) return fmt::format("{:.1g}", rate);
+  return evidence::grouped(static_cast<std::uint64_t>(rate));
 }
 
 std::array<std::string, 2> activity_lines(search::Activity activity) {
@@ -75,6 +76,7 @@ std::string coverage_table(const search::Campaign& campaign) {
     const auto reached =
         std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
                       [&](const auto& point) { return point.first.starts_with(family); });
+    if (!reports_all && reached == 0) continue;  // a server reports no transition
     std::vector<std::string> never;
     for (const std::string& point : campaign.never_reached()) {
       if (point.starts_with(family)) never.push_back(point.substr(family.size() + 2));

@@ -8,13 +8,12 @@
 
 #include <fmt/format.h>
 #include <sched.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "orchestrator/engine/load_meter.h"
 #include "orchestrator/engine/workers.h"
-#include "orchestrator/report/wrap.h"
-#include "orchestrator/search/failure.h"
+#include "orchestrator/scenario/kinds.h"
 
 namespace commands {
 namespace {
@@ -90,140 +89,182 @@ TrialProgress sum_of(const std::map<std::uint64_t, TrialProgress>& trials) {
   return sum;
 }
 
-// A simulated node in an endless loop stops virtual time, so time_limit alone would never end it.
-void limit_processor_time(const scenario::Scenario& scenario) {
-  rlimit limit{};
-  ::getrlimit(RLIMIT_CPU, &limit);
-  const auto seconds = static_cast<rlim_t>(scenario.time_limit / std::chrono::seconds(1));
-  limit.rlim_cur = std::min(limit.rlim_cur, 60 + seconds);
-  ::setrlimit(RLIMIT_CPU, &limit);
+// A foreign node may be quiet for a while before it has a leader and serves clients.
+raft::Duration warm_up_of(const scenario::Scenario& scenario) {
+  const bool is_own = scenario::kinds_of(scenario) == std::vector{&scenario::default_kind()};
+  return std::chrono::milliseconds(is_own ? 150 : 2000);
 }
 
-search::Trial trial_of(const FinishedRun& run) {
-  search::Trial trial;
-  trial.folder = run.folder.string();
-  trial.seconds = run.result.numbers.seconds;
-  if (run.exit_code >= kSignalled || !run.error.empty()) {
-    trial.verdict = run.error.empty() ? "interrupted" : "harness error";
-    trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
-    trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));
-    return trial;
-  }
-  trial.verdict = checks::name_of(run.result.verdict);
-  if (run.exit_code == kPass) return trial;
-  trial.check = run.reason.check;
-  trial.reason = run.reason.line;
-  trial.where = run.reason.where;
-  trial.account = report::short_account(run.result, run.folder, false) + run.stuck;
-  for (const checks::CheckResult& check : run.result.checks) {
-    if (check.verdict != run.result.verdict) continue;
-    const auto place =
-        check.name == trial.check ? trial.signatures.begin() : trial.signatures.end();
-    trial.signatures.insert(place, search::signature_of(check.name, check.message));
-  }
-  return trial;
-}
+class SeriesRun {
+ public:
+  explicit SeriesRun(const TrialSeries& series) : series_(series) {}
 
-search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage) {
-  if (request.options.simulate) limit_processor_time(request.scenario);
-  ScenarioRunOptions options = request.options;
-  options.observer = coverage;
-  report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  search::Trial trial = trial_of(run_scenario(request.scenario, options, silent));
-  if (trial.verdict == "fail") trial.account += caveats_text(request.scenario);
-  trial.nodes = request.scenario.cluster.nodes;
-  if (!coverage) return trial;
-  trial.activity = coverage->activity();
-  trial.points.assign(coverage->points().begin(), coverage->points().end());
-  return trial;
-}
+  int run() {
+    for (start_batches(); workers_.busy() > 0; start_batches()) {
+      const raft::Time due = proxy::monotonic_now() + kTrialProgressInterval;
+      const std::optional<Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
+      keep_pace(proxy::monotonic_now() - due);
+      pipe_.receive(unreported_);
+      if (done) on_done(*done);
+      report();
+    }
+    for (const auto& [place, trial] : finished_) {
+      if (workers_.signal() != 0 && trial.verdict != "interrupted") continue;  // it may have failed
+      std::error_code ignored;
+      std::filesystem::remove_all(trial.folder, ignored);
+    }
+    return workers_.signal();
+  }
 
-// The newest folder of this seed without a result.
-std::string abandoned_folder(const TrialRequest& request) {
-  std::string newest;
-  std::error_code missing;
-  for (const auto& run :
-       std::filesystem::directory_iterator(request.options.out / request.scenario.name, missing)) {
-    const std::string path = run.path().string();
-    if (!path.ends_with(fmt::format("Z-{}", request.scenario.seed))) continue;
-    if (!std::filesystem::exists(evidence::RunFolder{path}.result()))
-      newest = std::max(newest, path);
-  }
-  return newest;
-}
+ private:
+  // The trials of one worker.
+  struct Batch {
+    std::vector<std::uint64_t> places;
+    raft::Time began{};
+  };
 
-// Only the signals of a program's own faults accuse the nodes.
-search::Trial trial_without_result(const TrialRequest& request, const std::string& crash) {
-  const auto by = [&](int signal) { return crash.starts_with(fmt::format("signal {} ", signal)); };
-  search::Trial trial;
-  trial.folder = abandoned_folder(request);
-  if (request.options.simulate &&
-      (by(SIGSEGV) || by(SIGABRT) || by(SIGBUS) || by(SIGFPE) || by(SIGILL))) {
-    trial.verdict = "fail";
-    trial.check = "no_crash";
-    trial.reason = fmt::format("no_crash: {} ended the process of the nodes", crash);
-  } else if (by(SIGXCPU)) {
-    trial.verdict = "unknown";
-    trial.check = "evidence";
-    trial.reason = "evidence: the run used up its processor time; a node may loop for ever";
-  } else {
-    trial.verdict = "harness error";
-    trial.reason = "a run ended without a result" + (crash.empty() ? "" : ": " + crash);
+  unsigned jobs() const { return pace_ ? pace_->jobs() : std::max(series_.jobs, 1U); }
+
+  void keep_pace(raft::Duration late) {
+    if (!pace_) return;
+    meter_->woke_late(late);
+    if (const auto load = meter_->sample())
+      pace_->on_load(*load, static_cast<unsigned>(workers_.busy()));
   }
-  trial.account = report::indented(trial.reason, 2);
-  trial.signatures = {trial.reason};
-  if (request.options.keep == Keep::never && !trial.folder.empty()) {
-    std::filesystem::remove_all(std::exchange(trial.folder, ""));
+
+  // The place of the next trial that no worker has; nothing if there is none for now.
+  std::optional<std::uint64_t> next_place() {
+    if (!waiting_.empty()) return *waiting_.begin();
+    if (!has_more_ || requested_ - reported_ >= series_.window) return std::nullopt;
+    std::optional<TrialRequest> request = series_.request(requested_);
+    has_more_ = request.has_value();
+    if (!request) return std::nullopt;
+    if (series_.jobs == kJobsByLoad && !pace_) {
+      pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
+      meter_.emplace();
+    }
+    requests_.emplace(requested_, *std::move(request));
+    waiting_.insert(requested_);
+    return requested_++;
   }
-  return trial;
-}
+
+  bool is_in_memory(std::uint64_t place) const {
+    const TrialRequest& request = requests_.at(place);
+    return begins_in_memory(request.scenario, request.options);
+  }
+
+  // A new process costs as much as a short run. But the results of a batch arrive only at its end,
+  // and a series may end with any of them.
+  std::size_t batch_size() const {
+    const auto by_time = static_cast<std::uint64_t>(kBatchTime / time_per_trial_);
+    const std::uint64_t by_count = std::min(reported_, series_.window) / jobs();
+    return std::max<std::uint64_t>(std::min(by_time, by_count), 1);
+  }
+
+  void start_batches() {
+    while (is_wanted_ && workers_.busy() < jobs()) {
+      Batch batch;
+      while (batch.places.size() < batch_size()) {
+        const std::optional<std::uint64_t> place = next_place();
+        if (!place || (!batch.places.empty() && !is_in_memory(*place))) break;
+        waiting_.erase(*place);
+        batch.places.push_back(*place);
+        if (!is_in_memory(*place)) break;
+      }
+      if (batch.places.empty()) return;
+      batch.began = proxy::monotonic_now();
+      const std::uint64_t task = batch.places.front();
+      batches_[task] = std::move(batch);
+      workers_.start(task);
+    }
+  }
+
+  // In the worker. It ends after a trial that does not pass, because the series may.
+  std::string work(std::uint64_t task) {
+    for (const std::uint64_t place : batches_.at(task).places) {
+      CoverageInProgress coverage(pipe_, place);
+      const search::Trial trial =
+          run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
+      Workers::send_early(search::to_json(trial));
+      if (trial.verdict != "pass") break;
+    }
+    return {};
+  }
+
+  void on_done(const Workers::Done& done) {
+    const Batch batch = std::move(batches_.extract(done.task).mapped());
+    std::istringstream lines(done.output);
+    auto place = batch.places.begin();
+    bool ended_early = false;
+    for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
+      auto trial = search::trial_from(line);
+      if (!trial) break;
+      ended_early = trial->verdict != "pass";
+      finish(*place, *std::move(trial));
+    }
+    if (place != batch.places.end() && !ended_early) on_crash(*place++, done.crash);
+    time_per_trial_ =
+        (proxy::monotonic_now() - batch.began) / (place - batch.places.begin()) + raft::Duration(1);
+    waiting_.insert(place, batch.places.end());
+  }
+
+  // A crash in memory leaves no evidence, so that trial runs again with files.
+  void on_crash(std::uint64_t place, const std::string& crash) {
+    TrialRequest& request = requests_.at(place);
+    search::Trial trial = trial_without_result(request, crash);
+    if (trial.verdict != "fail" || !is_in_memory(place) || request.options.keep == Keep::never)
+      return finish(place, std::move(trial));
+    request.options.needs_files = true;
+    crashed_.emplace(place, std::move(trial));
+    waiting_.insert(place);
+  }
+
+  void finish(std::uint64_t place, search::Trial trial) {
+    if (auto first = crashed_.extract(place); first && trial.verdict != "fail")
+      trial = std::move(first.mapped());
+    if (pace_ && trial.verdict == "unknown") pace_->on_unknown_verdict(proxy::monotonic_now());
+    unreported_[place] = {trial.activity, {}};
+    finished_[place] = std::move(trial);
+    requests_.erase(place);
+  }
+
+  void report() {
+    is_wanted_ = is_wanted_ && workers_.signal() == 0;
+    for (; is_wanted_ && finished_.contains(reported_); ++reported_)
+      is_wanted_ = series_.report(reported_, std::move(finished_.extract(reported_).mapped()));
+    unreported_.erase(unreported_.begin(), unreported_.lower_bound(reported_));
+    if (is_wanted_ && series_.progress) series_.progress(sum_of(unreported_));
+  }
+
+  static constexpr raft::Duration kBatchTime{400'000};
+
+  const TrialSeries& series_;
+  // All by their places.
+  std::map<std::uint64_t, TrialRequest> requests_;  // of the trials that have not finished
+  std::set<std::uint64_t> waiting_;                 // for a worker
+  std::map<std::uint64_t, Batch> batches_;
+  std::map<std::uint64_t, search::Trial> crashed_;
+  std::map<std::uint64_t, search::Trial> finished_;
+  std::map<std::uint64_t, TrialProgress> unreported_;
+  std::uint64_t requested_ = 0;
+  std::uint64_t reported_ = 0;
+  bool has_more_ = true;
+  bool is_wanted_ = true;
+  raft::Duration time_per_trial_ = kBatchTime;
+  std::optional<search::Pace> pace_;
+  std::optional<LoadMeter> meter_;
+  const ProgressPipe pipe_;
+  Workers workers_{[this](std::uint64_t task) { return work(task); }};
+};
 
 }  // namespace
 
 int run_trials(const TrialSeries& series) {
-  std::map<std::uint64_t, TrialRequest> running;
-  std::map<std::uint64_t, search::Trial> finished;
-  std::map<std::uint64_t, TrialProgress> unreported;
-  const ProgressPipe pipe;
-  Workers workers([&](std::uint64_t place) {
-    CoverageInProgress coverage(pipe, place);
-    return search::to_json(run_trial(running.at(place), series.progress ? &coverage : nullptr));
-  });
-  std::uint64_t started = 0;
-  std::uint64_t reported = 0;
-  bool has_more = true;
-  bool wanted = true;
-  while (true) {
-    while (wanted && has_more && workers.busy() < series.jobs &&
-           started - reported < series.window) {
-      std::optional<TrialRequest> request = series.request(started);
-      has_more = request.has_value();
-      if (!has_more) break;
-      running.emplace(started, *std::move(request));
-      workers.start(started++);
-    }
-    if (workers.busy() == 0) break;
-    const std::optional<Workers::Done> done = workers.wait_for(kTrialProgressInterval);
-    pipe.receive(unreported);
-    if (done) {
-      const auto trial = search::trial_from(done->output);
-      finished[done->task] =
-          trial ? *trial : trial_without_result(running.at(done->task), done->crash);
-      unreported[done->task] = {finished[done->task].activity, {}};
-      running.erase(done->task);
-    }
-    wanted = wanted && workers.signal() == 0;
-    for (; wanted && finished.contains(reported); ++reported)
-      wanted = series.report(reported, std::move(finished.extract(reported).mapped()));
-    unreported.erase(unreported.begin(), unreported.lower_bound(reported));
-    if (wanted && series.progress) series.progress(sum_of(unreported));
-  }
-  for (const auto& [place, trial] : finished) {
-    if (workers.signal() != 0 && trial.verdict != "interrupted") continue;  // it may have failed
-    std::error_code ignored;
-    std::filesystem::remove_all(trial.folder, ignored);
-  }
-  return workers.signal();
+  return SeriesRun(series).run();
+}
+
+unsigned jobs_for_search(std::optional<unsigned> jobs, bool simulate) {
+  return simulate ? jobs_for(jobs, true) : jobs.value_or(kJobsByLoad);
 }
 
 unsigned jobs_for(std::optional<unsigned> jobs, bool simulate) {

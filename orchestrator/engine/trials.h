@@ -1,28 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-// The many runs of `soak`, `shrink` and `confirm`. Each has a process of its own, because a
-// simulated node that crashes takes its process with it.
+// The many runs of `soak`, `shrink` and `confirm`. They run in workers, because a simulated
+// node that crashes takes its process with it. Runs in memory share a worker, many in a row.
 #pragma once
 
 #include <functional>
 #include <optional>
 
-#include "orchestrator/engine/run_scenario.h"
-#include "orchestrator/search/campaign.h"
+#include "orchestrator/engine/trial.h"
 
 namespace commands {
-
-struct TrialRequest {
-  scenario::Scenario scenario;
-  ScenarioRunOptions options;
-};
 
 struct TrialProgress {
   search::Activity activity;
   std::set<std::string> faults;  // in force
 };
 
+// As many clusters of processes as the machine has room for: see search/pace.h.
+inline constexpr unsigned kJobsByLoad = 0;
+
 struct TrialSeries {
-  unsigned jobs = 1;
+  unsigned jobs = 1;  // or kJobsByLoad
   // The limit on trials that have started but are not yet reported.
   std::uint64_t window = 1024;
   // The trial at this place, from 0; nullopt after the last.
@@ -40,6 +37,8 @@ int run_trials(const TrialSeries& series);
 
 // Without --jobs, simulated runs use all processors. Clusters of processes run alone.
 unsigned jobs_for(std::optional<unsigned> jobs, bool simulate);
+// The same, but kJobsByLoad for clusters of processes.
+unsigned jobs_for_search(std::optional<unsigned> jobs, bool simulate);
 
 // The first megabytes of a regular file; nullopt if it cannot be read.
 std::optional<std::string> text_of_file(const std::filesystem::path& file);

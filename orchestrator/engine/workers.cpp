@@ -21,6 +21,12 @@
 namespace commands {
 namespace {
 
+// Set only in a worker.
+struct ThisWorker {
+  int pipe = -1;
+  std::optional<std::size_t> slot;
+} this_worker;
+
 [[noreturn]] void fail(const char* detail) {
   throw std::system_error(errno, std::generic_category(), detail);
 }
@@ -59,6 +65,9 @@ void Workers::start(std::uint64_t task) {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) fail("pipe");
   proxy::Descriptor read_end(ends[0], "pipe");
   proxy::Descriptor write_end(ends[1], "pipe");
+  std::size_t slot = 0;
+  while (std::ranges::find(workers_, slot, &Worker::slot) != workers_.end())
+    ++slot;
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
   if (pid < 0) fail("fork");
@@ -68,13 +77,22 @@ void Workers::start(std::uint64_t task) {
     if (::getppid() != parent) ::_exit(1);
     // With the parent's descriptor, one worker could read the wake-up of another one's signal.
     ::dup3(::eventfd(1, EFD_NONBLOCK | EFD_CLOEXEC), interrupts_.fd(), O_CLOEXEC);
+    this_worker = {write_end.get(), slot};
     try {
       write_all(write_end.get(), work_(task));
     } catch (...) {  // the parent sees empty output, and runs the task itself
     }
     ::_exit(0);
   }
-  workers_.push_back({task, pid, std::move(read_end), {}});
+  workers_.push_back({task, pid, std::move(read_end), {}, slot});
+}
+
+void Workers::send_early(std::string_view output) {
+  write_all(this_worker.pipe, output);
+}
+
+std::optional<std::size_t> Workers::slot_of_this_process() {
+  return this_worker.slot;
 }
 
 Workers::Done Workers::wait() {
@@ -102,7 +120,7 @@ std::optional<Workers::Done> Workers::wait_for(std::chrono::milliseconds patienc
 }
 
 bool Workers::read_output(Worker& worker) {
-  std::array<char, 4096> buffer{};
+  std::array<char, 16384> buffer{};
   const ssize_t n = ::read(worker.pipe.get(), buffer.data(), buffer.size());
   if (n < 0 && errno == EINTR) return false;
   if (n <= 0) return true;

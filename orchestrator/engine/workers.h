@@ -29,6 +29,11 @@ class Workers {
   void start(std::uint64_t task);
   std::size_t busy() const { return workers_.size(); }
 
+  // In a worker: sends the first part of Done::output now, so that a crash does not lose it.
+  static void send_early(std::string_view output);
+  // In a worker: the lowest number that no other worker had at its start.
+  static std::optional<std::size_t> slot_of_this_process();
+
   struct Done {
     std::uint64_t task = 0;
     std::string output;
@@ -47,6 +52,7 @@ class Workers {
     pid_t pid = 0;
     proxy::Descriptor pipe;
     std::string output;
+    std::size_t slot = 0;
   };
 
   // Reads a part of the worker's output. Returns true at its end.

@@ -104,6 +104,9 @@ const Message* message_of(const Cause& cause) {
 
 // The term of the received message, if there is one.
 std::optional<raft::Term> term_of(const Cause& cause);
+// The commit index that a leader's message allows: "set commitIndex = min(leaderCommit, index of
+// last new entry)" (Figure 2). A snapshot covers committed entries only (section 7).
+std::optional<raft::Index> commit_limit(const Cause& cause);
 // Whether two lines name the same input, which means that they belong to the same step.
 bool same_input(const Cause& a, const Cause& b);
 

@@ -171,6 +171,14 @@ std::optional<Term> term_of(const Cause& cause) {
   return std::visit([](const auto& message) { return message.term; }, received->message);
 }
 
+std::optional<Index> commit_limit(const Cause& cause) {
+  if (const auto* m = message_of<AppendEntries>(cause)) {
+    return std::min(m->leader_commit, m->last_new());
+  }
+  if (const auto* m = message_of<InstallSnapshot>(cause)) return m->last_included_index;
+  return std::nullopt;
+}
+
 bool same_input(const Cause& a, const Cause& b) {
   if (a.index() != b.index()) return false;
   if (const auto* write = std::get_if<WriteCause>(&a)) {

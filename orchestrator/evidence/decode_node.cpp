@@ -196,16 +196,6 @@ Transfer transfer(Fields& f) {
   return e;
 }
 
-// The commit index that a leader's message allows: "set commitIndex = min(leaderCommit, index of
-// last new entry)" (Figure 2). A snapshot covers committed entries only (section 7).
-std::optional<Index> commit_limit(const Cause& cause) {
-  if (const auto* m = message_of<AppendEntries>(cause)) {
-    return std::min(m->leader_commit, m->last_new());
-  }
-  if (const auto* m = message_of<InstallSnapshot>(cause)) return m->last_included_index;
-  return std::nullopt;
-}
-
 template <class Fields>
 CommitAdvanced commit_advanced(Fields& f) {
   CommitAdvanced e;

@@ -11,6 +11,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/protocol/frequent_events.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/cause.h"
 #include "orchestrator/evidence/run_events.h"
@@ -19,24 +20,10 @@
 
 namespace evidence {
 
-using raft::Index;
-using raft::NodeId;
 using raft::Role;
-using raft::Term;
 using raft::Time;
 
 // ---- nodes/n1.jsonl ----
-
-struct LogEntry {
-  Index index;
-  Term term;
-  std::uint64_t digest = 0;  // chained over all entries up to this one
-};
-// The digest of the key-value state and sessions after an entry.
-struct StateDigest {
-  Index log_index;
-  std::uint64_t digest = 0;
-};
 
 // The settings of the Raft algorithm in a node.
 struct Protocol {
@@ -77,12 +64,6 @@ struct Recovered {
   std::uint64_t state_digest = 0;  // of the state loaded from the snapshot
   std::uint64_t torn_bytes = 0;    // dropped from the end of the log file
 };
-struct Persisted {
-  NodeId voted_for;
-  Index log_index;
-  std::uint64_t digest = 0;  // chained, at log_index when the write was issued
-  Index snapshot_index;
-};
 struct TimedOut {
   NodeId leader;             // the leader that a follower had in this term; NodeId{}: none
   raft::Duration waited{};   // since the timer was last reset
@@ -110,9 +91,6 @@ struct VoteDenied {
   bool pre_vote = false;
   std::string reason;
 };
-struct EntriesAppended {
-  std::vector<LogEntry> entries;
-};
 struct LogTruncated {
   Index first;
   Index last;
@@ -138,48 +116,6 @@ struct Transfer {
   enum class Phase : std::uint8_t { started, sent_timeout_now, deadline_passed };
   Phase phase = Phase::started;
   NodeId target;
-};
-struct CommitAdvanced {
-  struct Match {
-    NodeId node;
-    Index index;
-  };
-  Index from_commit_index;
-  Index commit_index;
-  Term log_term;
-  std::uint64_t digest = 0;
-  std::vector<Match> match;  // leader: the match indexes that justify the commit
-  // Follower: the highest index that the leader's message allows it to commit. nullopt if the cause
-  // is not a leader's message.
-  std::optional<Index> leader_limit;
-};
-// Whether the state machine executed a command, or why it didn't.
-enum class Effect : std::uint8_t {
-  effective,
-  duplicate,  // the session's last request is this one
-  stale,      // the session's last request is a later one
-  expired,    // the session may have been forgotten, and with it whether the request was executed
-};
-struct AppliedEntry {
-  LogEntry entry;
-  std::string client;  // empty unless the entry is a client's command
-  std::uint64_t request = 0;
-  Effect effect = Effect::effective;
-  std::string kind;  // of other entries: noop, configuration, malformed
-  bool is_command() const { return !client.empty(); }
-};
-struct Applied {
-  std::vector<AppliedEntry> entries;
-  Index commit_index;
-  std::optional<StateDigest> state;
-};
-struct ReadServed {  // a read that bypassed the log
-  std::string client;
-  std::uint64_t request = 0;
-  std::string key;
-  Index read_index;          // at which the leader allowed the read
-  Index log_index;           // last entry applied to the state that answered it
-  std::uint64_t digest = 0;  // chained, at log_index
 };
 struct SnapshotTaken {
   LogEntry last;  // that the snapshot covers
@@ -254,14 +190,7 @@ struct NodeEvent {
 
 // What the proxy did with a message.
 struct MessageEvent {
-  enum class Fate : std::uint8_t {
-    forwarded,  // given to its receiver
-    delayed,
-    held,        // until the scenario releases it
-    duplicated,  // `copy` is a new copy, which follows after `latency`
-    corrupted,   // the receiver gets it with wrong bits
-    dropped,
-  };
+  using Fate = proxy::Fate;
   Fate fate = Fate::forwarded;
   NodeId src;                     // NodeId{} here and in `dst`: the clients
   std::uint32_t incarnation = 0;  // of src

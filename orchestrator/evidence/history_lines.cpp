@@ -128,6 +128,25 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
   line.end_line();
 }
 
+void copy_logged_fields(const Operation& event, Operation& logged) {
+  const Where where = logged.where;
+  logged = event;
+  logged.where = where;
+  const bool invokes = event.phase == Phase::invoke;
+  const bool is_ok = event.phase == Phase::ok;
+  const bool is_cas = event.op == node::OpKind::cas;
+  if (invokes ? event.op == node::OpKind::get : !is_ok || !returns_value(event))
+    logged.value.clear();
+  if (!invokes || !is_cas) logged.expected.clear();
+  logged.swapped = is_ok && is_cas && event.swapped;
+  logged.attempts = std::max<std::uint64_t>(event.attempts, 1);
+  if (invokes || is_ok) logged.error.reset();
+  if (is_ok) return;
+  logged.log_index.reset();
+  logged.term = {};
+  logged.node = {};
+}
+
 squall::Result<void> decode(const json::JsonRecord& line, Operation& event) {
   Fields f(line.root());
   const squall::Result<void> known = read_operation(f, event);

@@ -12,11 +12,14 @@
 
 namespace evidence {
 
+class MemoryLogs;
+
 class Journal {
  public:
   // `wall_offset` is the wall clock, as time since 1970, minus the clock of the events. All
   // functions throw HarnessError.
-  Journal(const RunFolder& folder, raft::Duration wall_offset);
+  // With `memory`, the events go there and no file is made.
+  Journal(const RunFolder& folder, raft::Duration wall_offset, MemoryLogs* memory = nullptr);
 
   // Writes to faults.jsonl, in one write, before it returns.
   void record(const std::vector<FaultEvent::Detail>& events, raft::Time now);
@@ -32,6 +35,7 @@ class Journal {
  private:
   raft::Duration wall_offset_;
   RunFolder folder_;
+  MemoryLogs* memory_;
   proxy::LogFile faults_;
   proxy::LogFile history_;
   std::string lines_;

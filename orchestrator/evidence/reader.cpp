@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/memory_logs.h"
 #include "proxy/wire/log_line.h"
 
 namespace evidence {
@@ -107,7 +108,16 @@ void EventReader<Event>::skip_to(std::uint32_t line) {
 }
 
 template <class Event>
-const Event* EventReader<Event>::peek() {
+void EventReader<Event>::take_from_queue() {
+  taken_ = result_ ? queue_->take() : nullptr;
+  peeked_ = taken_ != nullptr;
+  if (!peeked_) return;
+  file_ = taken_->where.file;
+  line_ = taken_->where.line;
+}
+
+template <class Event>
+const Event* EventReader<Event>::peek_in_file() {
   if (peeked_) return &event_;
   if (!result_ || !read_line()) return nullptr;
   squall::Result<void> checked =
@@ -151,6 +161,15 @@ RunReader::RunReader(std::filesystem::path folder)
   for (const NodeId node : folder_.logged_nodes())
     nodes_.try_emplace(node, folder_.root, file_of(node), reads_, format_);
   if (faults_.format_1()) format_1_run_.emplace();
+}
+
+RunReader::RunReader(MemoryLogs& logs)
+    : format_{kFormatVersion},
+      faults_(logs.faults),
+      history_(logs.history),
+      network_(logs.network.events) {
+  for (NodeId node{1}; node.value <= logs.nodes.size(); ++node)
+    nodes_.try_emplace(node, logs.of(node).events);
 }
 
 bool RunReader::records(Fact fact) const {
@@ -263,7 +282,7 @@ Damage RunReader::damage() const {
                                        count(reader.lines(), "line"), grouped(written->second)));
   };
   const auto add_required = [&](const auto& reader, std::uint32_t file) {
-    if (!log_exists(folder_.root / file_name(file))) {
+    if (!folder_.root.empty() && !log_exists(folder_.root / file_name(file))) {
       damage.found.push_back(fmt::format("{} is missing", file_name(file)));
     }
     add(reader, file);

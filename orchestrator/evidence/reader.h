@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/evidence/event_queue.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/format_1.h"
@@ -27,6 +28,8 @@
 
 namespace evidence {
 
+class MemoryLogs;
+
 // Reads the events of one file. Event is NodeEvent, Operation, FaultEvent or NetworkEvent.
 template <class Event>
 class EventReader {
@@ -37,11 +40,17 @@ class EventReader {
       : EventReader(folder, file, std::move(reads), format_of(folder)) {}
   EventReader(const std::filesystem::path& folder, std::uint32_t file, ReadCounter reads,
               Format format);
+  // These events have no text(), and none can be skipped.
+  explicit EventReader(EventQueue<Event>& queue) : lines_({}), file_(0), queue_(&queue) {}
 
   // The next event, valid until the next call. Null at the end of the file and at damage.
   const Event* next();
   // The event that next() will return. Null like next().
-  const Event* peek();
+  const Event* peek() {
+    if (queue_ == nullptr) return peek_in_file();
+    if (!peeked_) take_from_queue();
+    return peeked_ ? taken_ : nullptr;
+  }
   // Skips lines without reading them, so that the next one is `line` or a later one. Call it before
   // the first next().
   void skip_to(std::uint32_t line);
@@ -56,6 +65,8 @@ class EventReader {
   const Format1Decoder* format_1() const { return format_1_.get(); }
 
  private:
+  const Event* peek_in_file();
+  void take_from_queue();
   bool read_line();
   squall::Result<void> check_line();
   squall::Result<void> decode_line();
@@ -64,6 +75,8 @@ class EventReader {
   LineReader lines_;
   std::string_view text_;
   std::uint32_t file_;
+  EventQueue<Event>* queue_ = nullptr;  // in place of `lines_`
+  const Event* taken_ = nullptr;        // in place of `event_`
   std::uint32_t line_ = 0;
   json::JsonRecord record_;
   std::unique_ptr<Format1Decoder> format_1_;
@@ -87,6 +100,8 @@ class RunReader {
  public:
   // Throws std::runtime_error if the folder is not the folder of a run, or has a newer format.
   explicit RunReader(std::filesystem::path folder);
+  // Reads what `logs` has published.
+  explicit RunReader(MemoryLogs& logs);
 
   // Whether the events so far have this fact wherever it matters.
   bool records(Fact fact) const;
@@ -113,7 +128,7 @@ class RunReader {
   void on_fault(const FaultEvent& event);
   void close_format_1(Observer& observer);
 
-  RunFolder folder_;
+  RunFolder folder_;  // empty for logs in memory
   Format format_;
   ReadCounter reads_ = std::make_shared<std::uint64_t>();
   EventReader<FaultEvent> faults_;

@@ -15,4 +15,7 @@ void append_line(std::string& out, const FaultEvent::Detail& event, raft::Time a
                  raft::Duration wall_offset);
 void append_line(std::string& out, const Operation& event, raft::Duration wall_offset);
 
+// Gives `logged` the values that a reader would find in the line of `event`, apart from `where`.
+void copy_logged_fields(const Operation& event, Operation& logged);
+
 }  // namespace evidence

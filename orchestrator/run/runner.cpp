@@ -19,13 +19,15 @@ constexpr raft::Duration kWriteInterval{50'000};
 }  // namespace
 
 Runner::Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
-               const std::filesystem::path& folder, Origin origin, RunObserver& observer)
+               const std::filesystem::path& folder, Origin origin, RunObserver& observer,
+               evidence::MemoryLogs* memory)
     : scenario_(scenario),
       cluster_(cluster),
       observer_(observer),
-      journal_(evidence::RunFolder{folder}, cluster.wall() - cluster.now()),
-      compressor_(evidence::RunFolder{folder}),
-      interpreter_(scenario, std::move(origin)) {}
+      journal_(evidence::RunFolder{folder}, cluster.wall() - cluster.now(), memory),
+      interpreter_(scenario, std::move(origin)) {
+  if (memory == nullptr) compressor_.emplace(evidence::RunFolder{folder});
+}
 
 int Runner::run(std::optional<Fork> fork) {
   fork_ = fork;
@@ -55,7 +57,7 @@ int Runner::run_to_end() {
     perform(interpreter_.on_event(event, at), at);
   }
   journal_.close(scenario_.cluster.nodes, std::max(ended, cluster_.now()));
-  compressor_.finish();
+  if (compressor_) compressor_->finish();
   tally_.terms = static_cast<unsigned>(interpreter_.view().leaders().size());
   const Counts counts = interpreter_.counts();
   tally_.operations = counts.ok + counts.fail + counts.info;
@@ -134,7 +136,7 @@ void Runner::write_evidence(raft::Time now) {
 // Ends the run if a check has failed on the evidence so far.
 void Runner::check_evidence(raft::Time now) {
   write_evidence(now);
-  compressor_.look();
+  if (compressor_) compressor_->look();
   next_check_ = now + kCheckInterval;
   if (!observer_.violation_found()) return;
   perform(interpreter_.stop(RunEnded::Reason::violation, now), now);

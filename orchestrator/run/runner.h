@@ -60,7 +60,8 @@ struct Fork {
 class Runner {
  public:
   Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
-         const std::filesystem::path& folder, Origin origin, RunObserver& observer);
+         const std::filesystem::path& folder, Origin origin, RunObserver& observer,
+         evidence::MemoryLogs* memory = nullptr);
 
   // Call it before run(). `player` must outlive the runner.
   void hand_over_to(Player& player);
@@ -93,7 +94,7 @@ class Runner {
   cluster::Cluster& cluster_;
   RunObserver& observer_;
   evidence::Journal journal_;
-  evidence::Compressor compressor_;
+  std::optional<evidence::Compressor> compressor_;  // only for files
   Interpreter interpreter_;
   Player* player_ = nullptr;
   raft::Time next_turn_ = raft::Time::max();

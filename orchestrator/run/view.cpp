@@ -145,15 +145,11 @@ std::optional<raft::NodeId> ClusterView::first_candidate(raft::Term term) const 
   return found->second;
 }
 
-std::uint64_t ClusterView::events(const std::string& event,
-                                  const std::vector<raft::NodeId>& nodes) const {
+std::uint64_t ClusterView::events(const std::string& event, raft::NodeId node) const {
   const auto found = events_.find(event);
   if (found == events_.end()) return 0;
-  std::uint64_t number = 0;
-  for (const auto& [node, count] : found->second) {
-    if (contains(nodes, node)) number += count;
-  }
-  return number;
+  const auto of_node = found->second.find(node);
+  return of_node == found->second.end() ? 0 : of_node->second;
 }
 
 unsigned ClusterView::applied_by(raft::Index index) const {

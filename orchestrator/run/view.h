@@ -111,7 +111,7 @@ class ClusterView {
   // The highest commit index that any node has reported.
   raft::Index commit_index() const { return commit_index_; }
   // How often these nodes have logged this event. Only counts what WatchLog asks for.
-  std::uint64_t events(const std::string& event, const std::vector<raft::NodeId>& nodes) const;
+  std::uint64_t events(const std::string& event, raft::NodeId node) const;
   // The number of nodes that have applied this index, including nodes that are down.
   unsigned applied_by(raft::Index index) const;
   // Counts a million at most.

@@ -295,6 +295,7 @@ struct ElectStep {
   Target node{};
   Duration timeout{10'000'000};
   bool keep = false;  // they stay frozen until the next `elect` or a `heal`
+  bool may_fail = false;
   friend bool operator==(const ElectStep&, const ElectStep&) = default;
 };
 

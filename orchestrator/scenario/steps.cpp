@@ -25,8 +25,10 @@ Value wait(const std::string& name, WaitForStep& step) {
     const auto* leader = std::get_if<LeaderCondition>(&step.condition);
     const bool finds = leader != nullptr && leader->kind != LeaderCondition::Kind::none &&
                        leader->kind != LeaderCondition::Kind::two;
-    inside.check(step.as.empty() || finds, {"as"},
-                 "'as' names a leader: wait for 'leader: one' or 'leader: stable'");
+    inside.check(step.as.empty() || finds || std::holds_alternative<EventCondition>(step.condition),
+                 {"as"},
+                 "'as' names a leader: wait for 'leader: one' or 'leader: stable'. Or it names the "
+                 "node that logs an 'event'");
     inside.check(!std::holds_alternative<AcknowledgedCondition>(step.condition), {"acknowledged"},
                  "'acknowledged' counts past replies: use it in expect");
     register_saved_id(inside, "as", step.as, {.nodes = true, .leader = true});
@@ -236,6 +238,7 @@ void elect_fields(Form& f, ElectStep& step) {
   f.required("elect", target_or(who, "elect", "node", [&step](Form& inside) {
                inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
                inside.optional("keep", flag(step.keep));
+               inside.optional("may_fail", flag(step.may_fail));
              }));
 }
 

@@ -17,6 +17,7 @@ namespace {
 using Words = std::set<std::string>;
 
 constexpr unsigned kMotifAttempts = 5000;
+constexpr unsigned kSwarmAttempts = 20;  // then any motif will do
 constexpr std::size_t kMostMotifs = 1000;
 
 // The motifs of a scenario, each as the seed that draws it, and the seed for all the rest.
@@ -74,19 +75,6 @@ Plan plan_of(const Grammar& grammar, const Lineage& lineage) {
   return plan;
 }
 
-bool changes_members(const std::string& key) {
-  return key == "add" || key == "remove" || key == "promote" || key == "demote";
-}
-
-void collect_faults(const Tree& tree, Words& words, bool is_name = false) {
-  is_name = (is_name || tree.key == "fault") && tree.key != "weight";
-  if (is_name && !tree.text.empty() && !tree.text.starts_with('$')) words.insert(tree.text);
-  if (changes_members(tree.key)) words.insert("membership");
-  if (tree.key == "transfer") words.insert("transfer");
-  for (const Tree& child : tree.children)
-    collect_faults(child, words, is_name);
-}
-
 bool is_disk_fault(const std::string& fault) {
   return fault == "power_loss" || fault == "corrupt_file" || fault == node::SlowDisk::kName ||
          fault == node::FailingDisk::kName || fault == node::FullDisk::kName;
@@ -131,7 +119,7 @@ void allow_to_miss(Tree& tree) {
     put(tree, "as", scalar("sent"));
   if (tree.find("fault") && !tree.find("may_not_match")) put(tree, "may_not_match", scalar("true"));
   const bool waits = tree.key == "when" || tree.key == "wait_for" || tree.key == "transfer" ||
-                     changes_members(tree.key);
+                     tree.key == "elect" || changes_members(tree.key);
   if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
 }
 
@@ -193,6 +181,7 @@ class Generator {
     drawer_.let(grammar.let);
     for (const Motif& motif : grammar.motifs)
       weights_.push_back(motif.weight);
+    leave_out_faults();
   }
 
   Tree draw(std::uint64_t seed) {
@@ -220,6 +209,25 @@ class Generator {
   }
 
  private:
+  // Swarm testing (Groce and others, 2012): one fault often hides what another has begun, so each
+  // scenario goes without some.
+  void leave_out_faults() {
+    if (grammar_.swarm.kind == Tree::Kind::nothing) return;
+    raft::Random random(raft::mix(plan_.frame));
+    const Tree chance = drawer_.with_seed(random.next()).draw(grammar_.swarm);
+    const std::uint64_t percent = number_from(chance.text).value_or(100);
+    if (percent > 99) throw GrammarError(grammar_.swarm.at, "expected a percentage from 0 to 99");
+    for (const std::string& fault : grammar_.faults) {
+      if (random.below(100) < percent) left_out_.insert(fault);
+    }
+  }
+
+  bool has_left_out_fault(const Tree& steps) const {
+    Words faults;
+    collect_faults(steps, faults);
+    return std::ranges::any_of(faults, [&](const auto& one) { return left_out_.contains(one); });
+  }
+
   Tree draw_settings(std::uint64_t seed) {
     Tree root = drawer_.draw(grammar_.settings);
     put(root, "version", scalar("1"));
@@ -272,6 +280,7 @@ class Generator {
       Tree steps = draw_steps(drawer, motif.steps);
       Words few = small_targets();
       if (steps.children.empty() || !is_within_limits(steps, few)) continue;
+      if (attempt < kSwarmAttempts && has_left_out_fault(steps)) continue;
       std::string name = motif.name;
       std::replace(name.begin(), name.end(), '_', ' ');
       put(steps.children.front(), "name", free_text(name));
@@ -301,6 +310,7 @@ class Generator {
   const Plan plan_;
   Drawer drawer_;
   std::vector<std::uint64_t> weights_;
+  Words left_out_;  // faults
   Tree steps_{.kind = Tree::Kind::sequence};
   std::size_t values_ = 0;
   std::size_t motifs_ = 0;
@@ -371,17 +381,6 @@ bool draws_faults(const Grammar& grammar, const Limits& limits) {
     if (!faults.empty()) return true;
   }
   return false;
-}
-
-std::vector<std::string> fault_words(const Grammar& grammar) {
-  Words words;
-  for (const Tree* part : {&grammar.let, &grammar.rules})
-    collect_faults(*part, words);
-  for (const Motif& motif : grammar.motifs) {
-    collect_faults(motif.let, words);
-    collect_faults(motif.steps, words);
-  }
-  return {words.begin(), words.end()};
 }
 
 }  // namespace search

@@ -42,9 +42,6 @@ void check_grammar(const Grammar& grammar, unsigned times);
 std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
                                           const std::string& file);
 
-// The words that Limits::faults may have for this grammar, sorted.
-std::vector<std::string> fault_words(const Grammar& grammar);
-
 // Whether any fault remains in a sample of scenarios, within the limits and on their kind.
 bool draws_faults(const Grammar& grammar, const Limits& limits);
 

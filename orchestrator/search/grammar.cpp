@@ -49,8 +49,12 @@ void lay_over(Tree& base, const Tree& changes) {
 Tree with_base(const Tree& root) {
   const Tree* extends = root.find("extends");
   if (!extends) return root;
-  if (extends->text != "default") throw GrammarError(extends->at, "expected 'extends: default'");
-  Tree base = scenario::parse_yaml(default_grammar_text(), "default").root;
+  const std::string_view text = built_in_grammar_text(extends->text);
+  if (text.empty()) {
+    throw GrammarError(extends->at,
+                       "expected 'extends: default', or programs, blackbox or servers");
+  }
+  Tree base = with_base(scenario::parse_yaml(text, extends->text).root);
   walk(base, [](Tree& tree) { tree.at = tree.key_at = {}; });  // they are not the user's lines
   lay_over(base, root);
   return base;
@@ -69,7 +73,35 @@ Motif read_motif(const Tree& tree) {
   return motif;
 }
 
+void add_fault_words(const Tree& tree, std::set<std::string>& words, bool is_name) {
+  is_name = (is_name || tree.key == "fault") && tree.key != "weight";
+  if (is_name && !tree.text.empty() && !tree.text.starts_with('$')) words.insert(tree.text);
+  if (changes_members(tree.key)) words.insert("membership");
+  if (tree.key == "transfer") words.insert("transfer");
+  for (const Tree& child : tree.children)
+    add_fault_words(child, words, is_name);
+}
+
+std::vector<std::string> faults_of(const Grammar& grammar) {
+  std::set<std::string> words;
+  for (const Tree* part : {&grammar.let, &grammar.rules})
+    collect_faults(*part, words);
+  for (const Motif& motif : grammar.motifs) {
+    collect_faults(motif.let, words);
+    collect_faults(motif.steps, words);
+  }
+  return {words.begin(), words.end()};
+}
+
 }  // namespace
+
+bool changes_members(const std::string& key) {
+  return key == "add" || key == "remove" || key == "promote" || key == "demote";
+}
+
+void collect_faults(const Tree& tree, std::set<std::string>& words) {
+  add_fault_words(tree, words, false);
+}
 
 std::string GrammarError::text(const std::string& file) const {
   if (at_.line == 0) return fmt::format("{}: {}", file, what());
@@ -87,7 +119,7 @@ Grammar read_grammar(const scenario::Document& document) {
   }
   require_keys_among(document.root, "the grammar",
                      {"grammar", "description", "extends", "most_down", "let", "rules", "scenario",
-                      "motif_count", "first", "between", "last", "motifs"});
+                      "motif_count", "swarm", "first", "between", "last", "motifs"});
   const Tree root = with_base(document.root);
   Grammar grammar;
   grammar.name = text_at(root, "grammar");
@@ -102,6 +134,7 @@ Grammar read_grammar(const scenario::Document& document) {
   grammar.rules = optional_map(root, "rules");
   grammar.settings = optional_map(root, "scenario");
   grammar.count = root.find("motif_count") ? *root.find("motif_count") : scalar("3..6");
+  grammar.swarm = optional_part(root, "swarm");
   grammar.first = optional_part(root, "first");
   grammar.between = optional_part(root, "between");
   grammar.last = optional_part(root, "last");
@@ -112,19 +145,15 @@ Grammar read_grammar(const scenario::Document& document) {
   }
   if (grammar.motifs.empty())
     throw GrammarError(motifs.at, "a grammar needs a motif with a weight above 0");
+  grammar.faults = faults_of(grammar);
   return grammar;
 }
 
-const Grammar& blackbox_grammar() {
-  static const Grammar grammar =
-      read_grammar(scenario::parse_yaml(blackbox_grammar_text(), "blackbox"));
-  return grammar;
-}
-
-const Grammar& default_grammar() {
-  static const Grammar grammar =
-      read_grammar(scenario::parse_yaml(default_grammar_text(), "default"));
-  return grammar;
+const Grammar& built_in_grammar(std::string_view name) {
+  static std::map<std::string, Grammar, std::less<>> read;
+  if (const auto found = read.find(name); found != read.end()) return found->second;
+  const auto document = scenario::parse_yaml(built_in_grammar_text(name), std::string(name));
+  return read.emplace(name, read_grammar(document)).first->second;
 }
 
 }  // namespace search

@@ -3,6 +3,7 @@
 // weighted motifs, which are short schedules of faults. docs/grammars.md explains the file.
 #pragma once
 
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -39,20 +40,27 @@ struct Grammar {
   Tree rules;     // templates with names, drawn at each use
   Tree settings;  // the keys of the scenario apart from its name, seed and steps
   Tree count;     // of motifs in a scenario
+  Tree swarm;     // the chance in percent that a scenario goes without a fault, for each fault
   Tree first;     // steps before the first motif,
   Tree between;   // after each motif,
   Tree last;      // and at the end
   std::vector<Motif> motifs;
+  std::vector<std::string> faults;  // that they can draw, and `membership` and `transfer`
 };
+
+// Adds the words of Grammar::faults that occur in a template or a scenario.
+void collect_faults(const Tree& tree, std::set<std::string>& words);
+bool changes_members(const std::string& key);
 
 // Throws GrammarError. Mistakes inside templates show when they are drawn: see check_grammar().
 Grammar read_grammar(const scenario::Document& document);
 
-// scenarios/soak/default.yaml, which is built into the program.
-std::string_view default_grammar_text();
-const Grammar& default_grammar();
-// scenarios/soak/blackbox.yaml, the default for kinds that report no roles. It is built in, too.
-std::string_view blackbox_grammar_text();
-const Grammar& blackbox_grammar();
+// The files of scenarios/soak/ that are built into the program: default, programs, blackbox and
+// servers. The text of any other name is empty.
+std::string_view built_in_grammar_text(std::string_view name);
+const Grammar& built_in_grammar(std::string_view name);
+inline const Grammar& default_grammar() {
+  return built_in_grammar("default");
+}
 
 }  // namespace search

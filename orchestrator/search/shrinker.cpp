@@ -27,13 +27,6 @@ bool is_amount(const Tree& tree) {
   return kKeys.contains(tree.key);
 }
 
-Tree& at_path(Tree& root, const std::vector<std::size_t>& path) {
-  Tree* tree = &root;
-  for (const std::size_t index : path)
-    tree = &tree->children[index];
-  return *tree;
-}
-
 // 473 becomes 400.
 std::uint64_t first_digit_only(std::uint64_t number) {
   return number < 10 ? number : 10 * first_digit_only(number / 10);
@@ -62,6 +55,13 @@ std::vector<std::string> simpler_values(const Tree& amount) {
 
 }  // namespace
 
+Tree& Shrinker::at_path(Tree& root, const Path& path) {
+  Tree* tree = &root;
+  for (const std::size_t index : path)
+    tree = &tree->children[index];
+  return *tree;
+}
+
 Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
     : tree_(tree_of(failing)), find_(std::move(find)) {
   // The words of the large scenario would be wrong for the small one.
@@ -86,6 +86,10 @@ void Shrinker::shrink() {
       changed |= everywhere(&Shrinker::remove_keys);
     }
   }
+  if (find_all_) {
+    raise_frequency();
+    everywhere(&Shrinker::remove_items);
+  }
   // Last, because a scenario whose times barely suffice fails with few seeds.
   for (seeds_ = 1; everywhere(&Shrinker::lower_number);) {
     everywhere(&Shrinker::remove_items);
@@ -93,15 +97,18 @@ void Shrinker::shrink() {
     everywhere(&Shrinker::remove_keys);
   }
   everywhere(&Shrinker::remove_defaults);
+  failures_ = 0;
 }
 
 void Shrinker::remove_steps() {
+  failures_ = 0;
   seeds_ = 1;
   while (everywhere(&Shrinker::remove_items)) {
   }
 }
 
 void Shrinker::add_time() {
+  failures_ = 0;
   Tree longer = tree_;
   std::vector<Tree>& steps = entry(longer, "steps").children;
   const auto last = duration_from(text_at(steps.back(), "sleep"));
@@ -114,13 +121,24 @@ void Shrinker::add_time() {
 bool Shrinker::attempt(Tree candidate, unsigned seeds) {
   std::optional<scenario::Scenario> valid = scenario_of(candidate);
   if (!valid) return false;
-  const auto seed = *valid == best_ ? best_.seed : seeds == 0 ? std::nullopt : find_(*valid, seeds);
-  if (!seed) return false;
+  std::optional<std::uint64_t> seed;
+  if (*valid == best_) {
+    seed = best_.seed;
+  } else if (seeds > 0 && failures_ > 0) {
+    const std::vector<std::uint64_t> failing = find_all_(*valid, kSample, failures_);
+    if (failing.size() >= failures_) seed = failing.front();
+  } else if (seeds > 0) {
+    seed = find_(*valid, seeds);
+  }
+  if (seed) keep(std::move(candidate), *std::move(valid), *seed);
+  return seed.has_value();
+}
+
+void Shrinker::keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed) {
   tree_ = std::move(candidate);
-  put(tree_, "seed", scalar(std::to_string(*seed)));
-  best_ = *std::move(valid);
-  best_.seed = *seed;
-  return true;
+  put(tree_, "seed", scalar(std::to_string(seed)));
+  best_ = std::move(valid);
+  best_.seed = seed;
 }
 
 // A pass changes only the tree at its path and below. The steps come late in a scenario and matter

@@ -18,10 +18,18 @@ namespace search {
 using FindFailure =
     std::function<std::optional<std::uint64_t>(const scenario::Scenario&, unsigned seeds)>;
 
+// The same, but returns all seeds that fail. It may stop once fewer than `least` can.
+using FindFailures = std::function<std::vector<std::uint64_t>(const scenario::Scenario&,
+                                                              unsigned seeds, unsigned least)>;
+
 class Shrinker {
  public:
   // Precondition: `failing` fails with its own seed.
   Shrinker(const scenario::Scenario& failing, FindFailure find);
+
+  // A small scenario often fails only because its seed is lucky. With this, shrink() then makes the
+  // scenario fail with most seeds, if it can, and keeps it so.
+  void prefer_frequent_failures(FindFailures find_all) { find_all_ = std::move(find_all); }
 
   // Ends when nothing smaller fails. If `find` throws, the best scenario so far remains.
   void shrink();
@@ -40,6 +48,20 @@ class Shrinker {
   using Path = std::vector<std::size_t>;  // from the root, the index of a child on each level
   using Pass = bool (Shrinker::*)(const Path&);
 
+  // The seeds that judge how often a scenario fails, and how many of them are enough.
+  static constexpr unsigned kSample = 24;
+  static constexpr unsigned kOften = 17;
+
+  // shrinker_frequency.cpp
+  void raise_frequency();
+  bool keep_if_more_frequent(Tree candidate);
+  bool raise_number(const Path& path);
+  bool aim_by_role(const Path& path);
+  void await_a_leader();
+  void repeat_steps();
+
+  void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
+  static Tree& at_path(Tree& root, const Path& path);
   // Each returns whether it changed the scenario.
   bool everywhere(Pass pass, Path path = {});
   bool remove_defaults(const Path& path);
@@ -52,7 +74,9 @@ class Shrinker {
   Tree tree_;
   scenario::Scenario best_;
   FindFailure find_;
+  FindFailures find_all_;
   unsigned seeds_ = 1;
+  unsigned failures_ = 0;  // of kSample, which a candidate must reach; 0: one of seeds_ is enough
 };
 
 }  // namespace search

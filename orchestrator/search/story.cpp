@@ -89,6 +89,8 @@ void Story::note(raft::Time at, std::string sentence) {
 
 void Story::on_node(const evidence::NodeEvent& event) {
   note_line(event.where, event.at);
+  if (event.where == violation_)
+    violated_ = fmt::format("{} logs {}", evidence::name_of_node(event.node), event.name);
   const auto does = [&](const std::string& action) {
     note(event.at, evidence::name_of_node(event.node) + ' ' + action);
   };
@@ -108,6 +110,17 @@ void Story::on_node(const evidence::NodeEvent& event) {
 
 void Story::on_operation(const evidence::Operation& operation) {
   note_line(operation.where, operation.at);
+  if (operation.where != violation_) return;
+  violated_ =
+      fmt::format("{}, a {} of {}", evidence::request_name(operation.client, operation.request),
+                  node::name_of(operation.op), operation.key);
+  if (operation.phase != evidence::Operation::Phase::ok) return;
+  violated_ = fmt::format("{} answers {}", evidence::name_of_node(operation.node), violated_);
+  if (operation.op == node::OpKind::get) {
+    constexpr std::size_t kShown = 24;  // bytes at its end, where appends differ
+    const std::size_t cut = operation.value.size() - std::min(operation.value.size(), kShown);
+    violated_ += fmt::format(", with {}{:?}", cut > 0 ? "..." : "", operation.value.substr(cut));
+  }
 }
 
 void Story::on_fault(const evidence::FaultEvent& event) {
@@ -187,8 +200,9 @@ std::string Story::comment_on(std::size_t step) const {
   }
   const auto seconds = [](Duration time) { return std::chrono::duration<double>(time).count(); };
   if (violation_time() < to)
-    sentences.push_back(
-        fmt::format("The violation follows at {:.3f} s", seconds(violation_time())));
+    sentences.push_back(fmt::format("The violation follows at {:.3f} s{}{}",
+                                    seconds(violation_time()), violated_.empty() ? "" : ": ",
+                                    violated_));
   if (sentences.empty()) sentences.emplace_back("Sets the timing for the next step");
   return fmt::format("{:.3f} s: {}.", seconds(from), fmt::join(sentences, ". "));
 }

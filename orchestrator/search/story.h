@@ -57,6 +57,7 @@ class Story : public evidence::Observer {
   void note(raft::Time at, std::string sentence);
 
   evidence::Where violation_;
+  std::string violated_;  // the operation or event of that line, in words
   std::optional<Duration> violation_time_;
   raft::Time began_{};
   Duration end_{};

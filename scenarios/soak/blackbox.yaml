@@ -1,5 +1,5 @@
-# The grammar that `squall soak` uses for a kind that reports no roles. It needs only clients: squall
-# guesses the leader from the traffic. docs/grammars.md explains the keys.
+# The grammar that `squall soak` uses for a program that reports no roles. It needs only clients:
+# squall guesses the leader from the traffic. docs/grammars.md explains the keys.
 grammar: blackbox
 description: Faults whose damage a client can see, for a kind that reports nothing.
 most_down: all
@@ -141,3 +141,15 @@ motifs:
       - {one_of: [~, [{fault: slow_disk, target: all, calls: sync, latency: 0.1T, duration: 1T}, {sleep: 0.5T}]]}
       - {fault: power_loss, target: {one_of: [all, all, majority, $victim]}, restart_after: $downtime}
       - sleep: $a_while
+
+  # Only a bare majority has the newest writes. Its followers lose their power, the leader is cut
+  # off, and the backward nodes return.
+  commit_by_a_bare_majority:
+    weight: 2
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, id: behind, isolate: {of: minority, except: old}, duration: 1T}
+      - sleep: 1T
+      - {fault: partition, isolate: old, duration: 4T}
+      - {fault: {one_of: [kill, power_loss]}, target: {of: all, except: [old, behind]}, restart_after: 0ms}
+      - sleep: 4T

@@ -9,8 +9,9 @@ let:
   with:
     one_of:
       # Leases need equal timeouts, and clocks within max_clock_drift.
-      - {features: {reads: lease, pre_vote: $mostly, check_quorum: $coin}, readers: $any_reader, slow_clock: 0.96, fast_clock: 1.04}
-      - weight: 5
+      - {features: {with: $leases}, readers: $any_reader, slow_clock: 0.96, fast_clock: 1.04}
+      - {features: {with: $leases, max_clock_drift: 40}, readers: $any_reader, slow_clock: 0.78, fast_clock: 1.25}
+      - weight: 8
         value:
           slow_clock: {one_of: [0.3, 0.7]}
           fast_clock: {one_of: [1.5, 3]}
@@ -29,14 +30,18 @@ scenario:
   cluster:
     with: [$members, $features]
     election_timeout: {min: 0.5T, max: 1T}
-    heartbeat_interval: {one_of: [0.1T, 0.16T, 0.25T]}
-    max_sessions: {one_of: [~, ~, ~, 3]}
-    snapshot_threshold: {one_of: [~, ~, 5, 15, 60]}
-    trailing_entries: {one_of: [0, 0, 3, 1000]}
-    snapshot_chunk_bytes: {one_of: [~, 256, 2048]}
+    heartbeat_interval: {one_of: [0.1T, 0.16T, 0.25T, 0.28T]}
+    # Every limit is sometimes tiny, so that a short run reaches it.
+    max_sessions: {one_of: [~, ~, ~, 1, 3]}
+    snapshot_threshold: {one_of: [~, ~, 1, 2..5, 5..15, 60]}
+    trailing_entries: {one_of: [0, 0, 1, 3, 1000]}
+    snapshot_chunk_bytes: {one_of: [~, 64, 256, 2048]}
+    max_snapshot_bytes: {one_of: [{weight: 9, value: ~}, 200..2000]}
+    max_append_bytes: {one_of: [~, ~, 1, 100..1000]}
+    max_in_flight_bytes: {one_of: [~, ~, ~, 1, 100..2000]}
     max_append_entries: {one_of: [~, 1, 2, 8]}
     max_in_flight: {one_of: [~, ~, 1, 4]}
-    max_uncommitted_bytes: {one_of: [~, ~, ~, 6000]}
+    max_uncommitted_bytes: {one_of: [{weight: 5, value: ~}, 1, 300, 6000]}
   workload:
     with: [$payload, $operations]
     # With many clients, some still read while the others wait for their writes.
@@ -52,6 +57,7 @@ scenario:
 rules:
   coin: {one_of: [true, false]}
   mostly: {one_of: [true, true, false]}
+  leases: {reads: lease, pre_vote: $mostly, check_quorum: $coin}
   any_reader: {one_of: [leader, any]}
   extensions: {pre_vote: $mostly, check_quorum: $coin, leader_stickiness: $coin, node_settings: $odd_node}
   odd_node:
@@ -72,6 +78,7 @@ rules:
       - {weight: 4, value: {nodes: 5}}
       - {nodes: 4}
       - {weight: 2, value: {nodes: 4..5, voters: [n1, n2, n3]}}
+      - {nodes: 3..4, voters: {one_of: [[n1], [n1, n2]]}, learners: [n3]}
       - {nodes: 6..7, voters: [n1, n2, n3, n4, n5], learners: [n6]}
 
   victim: {one_of: [leader, leader, follower, one, minority]}
@@ -146,7 +153,56 @@ rules:
       - demote: {nodes: $victim, with: $asked}
       - remove: {nodes: $victim, with: $asked}
 
+  # An event of a node, and steps that provoke it. They need the id `old`, and `wait: false`.
+  occasion:
+    one_of:
+      - weight: 4
+        value:
+          event: {one_of: [timed_out, term_advanced, role_changed, vote_granted, vote_granted, vote_denied]}
+          provoke: [$depose]
+      - weight: 3
+        value:
+          event: {one_of: [entries_appended, persisted, commit_advanced, applied, read_served, snapshot_taken]}
+          provoke: [{one_of: [~, $depose]}, {start: {target: old, count: 1..10}}]
+      - weight: 2
+        value:
+          event: {one_of: [log_truncated, log_truncated, append_rejected]}
+          provoke:
+            - {fault: partition, isolate: old, duration: 1.5T}
+            - {one_of: [{start: {target: old, count: 1..10}}, {start: {target: old, count: 1..10}}, {submit: 3}]}
+      - weight: 3
+        value:
+          event: {one_of: [progress_changed, snapshot_installed, snapshot_installed, restored]}
+          provoke: [{fault: partition, isolate: old+1, duration: 0.3T..1T}, {start: {target: old, count: 5..30}}]
+      - {weight: 3, value: {event: config_changed, provoke: [$change]}}
+      - {event: transfer, provoke: [{transfer: {to: follower, timeout: 1T}}]}
+  # The node that logged the event has the id `actor`.
+  related: {one_of: [actor, actor, actor, actor+1, old, [actor, old], {of: all, except: actor}]}
+  # Needs the variable `who`.
+  strike:
+    one_of:
+      - {weight: 5, value: $node_fault}
+      - {weight: 2, value: $outage}
+      - {fault: slow_disk, target: $who, calls: sync, latency: {one_of: [~, 0.1T..1T]}, duration: $a_while}
+      - {fault: disk_error, target: $who, calls: all, nth: 1..3, duration: 1T}
+      - {with: [$lateness, {one_of: [{src: $who}, {dst: $who}]}], duration: $a_while}
+      - {fault: loss, percent: 100, src: $who, with: $some_messages, duration: $a_while}
+  any_type:
+    messages:
+      - one_of: [request_vote, request_vote_reply, pre_vote, pre_vote_reply, append_entries, append_entries_reply, heartbeat, heartbeat_reply,
+                 install_snapshot, install_snapshot_reply, timeout_now, read_index, read_index_reply]
+  # Hidden damage shows once the nodes that should not matter are gone: the leader is cut off, any
+  # other node tries to lead, however backward, and the clients read everything.
+  expose:
+    - wait_for: {leader: one, as: gone, timeout: 2T}
+    - heal: all
+    - {fault: partition, isolate: gone, duration: 3T}
+    - restart: all
+    - {one_of: [~, {elect: {node: {one_of: [gone+1, gone+2]}, timeout: 1.2T}}]}
+    - race: [{clients: read_all}, {sleep: 2T}]
+
 motif_count: 3..6
+swarm: {one_of: [10, 30, 60]}
 
 first:
   - {one_of: [~, {weight: 4, value: {wait_for: {leader: stable, timeout: 10T}}}]}
@@ -156,29 +212,145 @@ between:
     - {weight: 3, value: {sleep: 1ms..0.5T}}  # the next motif overlaps this one
     - {weight: 4, value: {sleep: 1T..3T}}
     - [{sleep: 1T..2T}, {heal: all}, {restart: all}, {sleep: 1T..3T}]
+    - $expose
 
-# A degraded quorum is left in peace so that the check `liveness` can judge it. All nodes become
-# members first, because a removed node may disturb the others.
+# Some runs leave a quorum in peace for so long that the check `liveness` can judge it.
 last:
-  - heal: all
-  - restart: all
-  - add: {nodes: all, timeout: 10T}
-  - one_of:
-      - ~
-      - {fault: kill, target: {one_of: [leader, minority]}}
-      - {fault: pause, target: {one_of: [leader, minority]}}
-      - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
-      - {fault: partition, shape: bridge}
-      - {fault: slow_disk, target: {one_of: [leader, leader, minority]}}
-      - {fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
-  - sleep: 13T
-  - sleep: 2600ms
+  one_of:
+    - {weight: 3, value: [{heal: all}, {restart: all}, {sleep: 1T}]}
+    # All nodes become members first, because a removed node may disturb the others.
+    - weight: 2
+      value:
+        - heal: all
+        - restart: all
+        - add: {nodes: all, timeout: 10T}
+        - one_of:
+            - ~
+            - {fault: kill, target: {one_of: [leader, minority]}}
+            - {fault: pause, target: {one_of: [leader, minority]}}
+            - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
+            - {fault: partition, shape: bridge}
+            - {fault: slow_disk, target: {one_of: [leader, leader, minority]}}
+            - {fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
+        - set: {rate: 10}
+        - sleep: 13T
+        - sleep: 2600ms
+    # A bare quorum: only its nodes are mended, and whatever the others began stays unfinished.
+    - weight: 2
+      value:
+        - one_of: [~, {add: {nodes: $node, wait: false, timeout: 1T}}, {remove: {nodes: $victim, wait: false, timeout: 1T}}]
+        - {mark: core, nodes: majority}
+        - one_of:
+            - {fault: kill, target: {of: all, except: core}}
+            - {fault: partition, isolate: {of: all, except: core}, direction: {one_of: [both, both, to, from]}}
+        - heal: {nodes: core}
+        - {only_if: {count: {of: {of: core, except: up}, at_least: 1}}, restart: core}
+        - set: {rate: 10}
+        - sleep: 16T
+        - sleep: 1s
 
 motifs:
   fault_of_a_node:
     weight: 3
     let: {who: $victim}
     steps: [$node_fault]
+
+  # Any event, any fault, and any node that has to do with the event.
+  fault_at_an_event:
+    weight: 14
+    let: {wait: false, with: $occasion, who: $related}
+    steps:
+      - $slow_links
+      - repeat:
+          times: 1..3
+          steps:
+            - $find_leader
+            - parallel:
+                - {when: {event: {type: $event}, as: actor, timeout: 3T}, with: $strike}
+                - serial: $provoke
+            - $a_moment
+
+  # Messages of any type wait while any event happens, and perhaps while a node restarts.
+  held_across_an_event:
+    weight: 8
+    let: {wait: false, with: $occasion, who: $related}
+    steps:
+      - $find_leader
+      - fault: hold
+        id: late
+        with: [{one_of: [$any_type, $any_type, $some_messages]}, {one_of: [~, {src: $node}, {dst: $node}]}, {one_of: [~, {count: 1..4}]}]
+      - {one_of: [~, {sleep: 0.1T..0.5T}]}
+      - parallel:
+          - wait_for: {event: {type: $event}, as: actor, timeout: 3T}
+          - serial: $provoke
+      - {one_of: [~, {fault: kill, target: $who, restart_after: 0ms}, $change, [{wait_for: $next_leader}, $depose]]}
+      - {one_of: [~, {sleep: 1ms..0.1T}, {sleep: 0.5T..2T}]}
+      - {one_of: [~, {release: late, order: {one_of: [~, [1], [2, 1]]}}]}
+      - heal: late
+
+  # Only a bare majority has the newest entries when its followers meet a fault.
+  commit_by_a_bare_majority:
+    weight: 4
+    let: {who: {of: all, except: [old, behind]}}
+    steps:
+      - $find_leader
+      - {fault: partition, id: behind, isolate: {one_of: [old+1, {of: minority, except: old}]}, duration: 3T}
+      - $a_moment
+      - {one_of: [~, $strike]}
+      - {when: {event: {type: commit_advanced, by: old}, timeout: 0.5T}, fault: partition, isolate: old, duration: 3T}
+      - {one_of: [~, $outage, {fault: kill, target: $who, restart_after: 0ms}]}
+      - heal: {nodes: behind}
+      - race: [{clients: read_all}, {sleep: 2T}]
+
+  # The clocks are as far apart as the settings allow.
+  clocks_apart:
+    weight: 2
+    let: {who: old}
+    steps:
+      - $find_leader
+      - {fault: clock, target: old, rate: $slow_clock, duration: 5T}
+      - {fault: clock, target: {of: all, except: old}, rate: $fast_clock, duration: 5T}
+      - sleep: 0.3T
+      - one_of:
+          - {fault: partition, isolate: old, duration: 2T}
+          - [{fault: partition, links: [[old, old+1], [old+1, old]], duration: 4T}, {sleep: 0.3T..1.5T}, {fault: kill, target: old+2, restart_after: 0ms}, {fault: partition, isolate: old, duration: 2T}]
+      - sleep: 1.5T
+
+  # Raft allows a new disk only to a node that nobody counts on. The race ends if n3 stays a member.
+  new_disk:
+    weight: 2
+    steps:
+      - heal: all
+      - restart: all
+      - add: {nodes: [n1, n2], timeout: 5T}
+      - race:
+          - sleep: 5T
+          - serial:
+              - remove: {nodes: n3, timeout: 10T, may_fail: false}
+              - wait_for: {converged: true, timeout: 10T, may_fail: false}
+              - {fault: wipe, target: n3, restart_after: 0ms}
+      - add: {nodes: n3, as: {one_of: [voter, learner]}, with: $asked}
+
+  settings_change:
+    steps:
+      - {mark: changed, nodes: one}
+      - set: {target: changed, snapshot_threshold: {one_of: [0, 1, 20]}, max_append_entries: 1..4}
+      - {fault: terminate, target: changed, restart_after: 0ms}
+
+  # A client repeats one request at another node, while its first attempt may still commit.
+  request_repeated_elsewhere:
+    steps:
+      - $find_leader
+      - {one_of: [~, {disconnect: old+1}]}
+      - choose:
+          - put: {key: x, wait: false, timeout: 2T, may_fail: true}
+          - append: {key: x, wait: false, timeout: 2T, may_fail: true}
+          - cas: {key: x, from: "", wait: false, timeout: 2T, may_fail: true}
+      - {fault: partition, isolate: old, direction: {one_of: [both, to]}, duration: 2T}
+      - {only_if: {operation: {is: open}}, resend: {at: $node}}
+      - sleep: 2.1T
+      - get: {key: x, timeout: 1T, may_fail: true}
+      - heal: all
 
   fault_of_messages:
     weight: 4

@@ -26,7 +26,8 @@ def soak(squall, options, *more):
     """Returns the soak's JSON lines by event, and its processor time in seconds."""
     with tempfile.TemporaryDirectory() as out:
         before = sum(os.times()[2:4])
-        done = subprocess.run([squall, "soak", "--simulate", "--json", "--jobs", "1", "--out", out,
+        done = subprocess.run([squall, "soak", "--simulate", "--json", "--out", out,
+                               "--jobs", str(options.jobs),
                                "--seeds", str(options.seeds), *options.soak, *more],
                               capture_output=True, text=True)
     if done.returncode not in (0, 1, 2):
@@ -85,9 +86,11 @@ def main():
                                      allow_abbrev=False)
     parser.add_argument("table", choices=TABLES)
     parser.add_argument("mutants", nargs="*",
-                        help="names, families, letters, or 'classics' (default: all wrong Rafts)")
+                        help="names, families, letters, 'classics', 'tuning' or 'held_out' "
+                             "(default: all wrong Rafts)")
     parser.add_argument("--build", default=os.environ.get("SQUALL_BUILD", ROOT / "build"))
     parser.add_argument("--seeds", type=int, default=1000, help="give up after so many")
+    parser.add_argument("--jobs", type=int, default=1, help="of each soak")
     parser.add_argument("--starts", type=int, default=5, help="soaks for each median")
     parser.add_argument("--confirm", type=int, default=0, help="replays on processes")
     parser.add_argument("--without", default="", help="leave out these checks: conformance")

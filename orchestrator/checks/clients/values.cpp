@@ -35,6 +35,7 @@ class ByValues : public Check {
       if (write->failed) return;
       write->acknowledged = now_;
       write->node = event.node;
+      write->answered_at = event.at;
       if (key.newest == nullptr || key.newest->invoked < write->invoked) key.newest = write;
     }
   }
@@ -50,6 +51,7 @@ class ByValues : public Check {
     bool failed = false;
     raft::NodeId node{};
     evidence::Where where{};
+    raft::Time answered_at{};
   };
   using Writes = std::vector<const Write*>;
 
@@ -113,6 +115,11 @@ class NothingMissed final : public ByValues {
  public:
   NothingMissed(const char* rule, bool at_the_end) : rule_(rule), at_the_end_(at_the_end) {}
 
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    if (killed && killed->how == node::ProcessEnd::power_lost) power_losses_.insert(event.at);
+  }
+
  private:
   void on_read(const evidence::Operation& read, const Writes& writes,
                const Write* newest) override {
@@ -124,13 +131,22 @@ class NothingMissed final : public ByValues {
         fmt::format("{} {} acknowledged the write {} to {}. Later {} answered the read {} with {}.",
                     rule_, node::node_name(newest->node), newest->name, read.key,
                     node::node_name(read.node), evidence::request_name(read.client, read.request),
-                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name),
+                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name) +
+            hint(*newest, read),
         {read.where, newest->where, seen.where});
+  }
+
+  // The run ends at this read, before the final ones could show a loss.
+  std::string hint(const Write& missed, const evidence::Operation& read) const {
+    const auto loss = power_losses_.lower_bound(missed.answered_at);
+    if (at_the_end_ || loss == power_losses_.end() || *loss > read.at) return {};
+    return " A power loss lies between the two, so the write may be lost.";
   }
   Conclusion conclude(const Ending&) override { return judged_reads(); }
 
   const char* rule_;
   bool at_the_end_;
+  std::set<raft::Time> power_losses_;
 };
 
 class OnceInValues final : public ByValues {

@@ -144,7 +144,19 @@ class Life {
   static constexpr std::size_t kMostOutputLines = 40;
 
   void visit(const LogEvent& event, const evidence::FaultEvent& fault) {
+    const auto* disk = std::get_if<evidence::DiskEvent>(&fault.detail);
+    if (disk && may_undo_the_write(*disk) && harmed_.insert(disk->node).second)
+      return story_.add(event, narrator_);
     if (topic_of(fault) == Topic::fault) story_.add_context(event, narrator_);
+  }
+
+  // Without the nodes' entries, a later loss on their disks is all that can explain a lost write.
+  bool may_undo_the_write(const evidence::DiskEvent& disk) const {
+    using node::DiskEffect;
+    const DiskEffect effect = disk.report.effect;
+    return !subject_.reports_entries && writes_ && outcome_ == evidence::Operation::Phase::ok &&
+           (effect == DiskEffect::lost || effect == DiskEffect::damaged ||
+            effect == DiskEffect::torn);
   }
 
   void visit(const LogEvent& event, const evidence::Operation& operation) {
@@ -155,6 +167,7 @@ class Life {
     story_.add(event, narrator_);
     if (operation.phase == evidence::Operation::Phase::invoke) {
       invoked_ = narrator_.since_start(event);
+      writes_ = operation.op != node::OpKind::get;
       operation_ = fmt::format("{} of {}", node::name_of(operation.op), operation.key);
     } else {
       ended_ = narrator_.since_start(event);
@@ -270,6 +283,10 @@ class Life {
                           evidence::names_of_nodes({applied_.begin(), applied_.end()}));
     }
     text += outcome();
+    if (!harmed_.empty()) {
+      text += fmt::format(" Later, disk faults took data from {}, which may have held the write.",
+                          evidence::names_of_nodes({harmed_.begin(), harmed_.end()}));
+    }
     if (!retries_.empty()) {
       text += fmt::format(" The log has the request again at {}: it was repeated.",
                           fmt::join(retries_, ", "));
@@ -336,6 +353,8 @@ class Life {
   std::optional<raft::NodeId> committed_by_;
   std::vector<raft::NodeId> quorum_;
   std::set<raft::NodeId> applied_;
+  bool writes_ = false;
+  std::set<raft::NodeId> harmed_;  // by a disk fault after the answer
 };
 
 template <class Asked>

@@ -17,11 +17,11 @@ class RunContext;
 // A condition, and the state of the run when its step started.
 struct BoundCondition {
   const scenario::Condition* condition = nullptr;
-  std::map<const scenario::Target*, Nodes> nodes{};  // of its targets
-  raft::Time since{};                                // acknowledged: the start of the fault
-  std::string since_fault{};                         // and its kind: "partition"
-  std::uint64_t events_before = 0;                   // event: logged already
-  std::uint64_t watch = 0;                           // message: the proxy's watch; 0: no link
+  std::map<const scenario::Target*, Nodes> nodes{};       // of its targets
+  raft::Time since{};                                     // acknowledged: the start of the fault
+  std::string since_fault{};                              // and its kind: "partition"
+  std::map<raft::NodeId, std::uint64_t> events_before{};  // event: logged already
+  std::uint64_t watch = 0;                                // message: the proxy's watch; 0: no link
   const RunContext* run = nullptr;
 };
 
@@ -29,7 +29,7 @@ struct ConditionResult {
   bool met = false;
   std::string observed;
   Expectation::About about = Expectation::About::time;
-  std::optional<raft::NodeId> leader{};  // found by a leader condition
+  std::optional<raft::NodeId> leader{};  // found by a leader condition, or by an event
   raft::Duration span{};                 // the time before now that was judged
 };
 

@@ -77,9 +77,11 @@ std::string clause(const scenario::EventCondition& c, const BoundCondition& boun
 }
 
 ConditionResult judge(const scenario::EventCondition& c, const Facts& facts) {
-  const Nodes& nodes = c.by ? facts.nodes_of(*c.by) : facts.view.all();
-  const std::uint64_t number = facts.view.events(c.type, nodes) - facts.bound.events_before;
-  return {number > 0, number > 0 ? "it was logged" : "it was not logged"};
+  for (const auto& [node, before] : facts.bound.events_before) {
+    if (facts.view.events(c.type, node) > before)
+      return {.met = true, .observed = "it was logged", .leader = node};
+  }
+  return {false, "it was not logged"};
 }
 
 std::string clause(const scenario::MessageCondition& c, const BoundCondition& bound) {

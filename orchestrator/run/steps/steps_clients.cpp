@@ -122,7 +122,12 @@ class RunningReadAll final : public RunningStep {
   bool advance(RunContext& context) override {
     const std::vector<std::string>& keys = context.workload()->keys();
     if (!context.workload()->idle() || !reader_.client.idle()) return false;
-    if (asked_ > 0 && (!reader_.succeeded() || asked_ == keys.size())) {
+    // A node may end any session. The next read begins a new one.
+    const bool has_expired =
+        asked_ > 0 && reader_.end && reader_.end->error == node::ClientError::expired;
+    if (has_expired && ++expiries_ <= kMostExpiries) {
+      --asked_;
+    } else if (asked_ > 0 && (!reader_.succeeded() || asked_ == keys.size())) {
       outcome = StepResult{reader_.succeeded(), "every key can be read",
                            fmt::format("{}: {}", keys[asked_ - 1], reader_.state()),
                            Expectation::About::time, true};
@@ -138,6 +143,9 @@ class RunningReadAll final : public RunningStep {
   void give_up(RunContext& context) override { context.workload()->release(context.now()); }
 
  private:
+  static constexpr unsigned kMostExpiries = 100;
+
+  unsigned expiries_ = 0;
   raft::Duration timeout_;
   Clerk& reader_;
   std::size_t asked_ = 0;

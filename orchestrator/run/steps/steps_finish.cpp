@@ -212,16 +212,18 @@ class RunningFinish final : public RunningStep {
   bool probe(RunContext& context) {
     probe_.wake(context);
     if (!sees_entries_ && probe_.ok()) return true;
-    if (probe_.ok() && probe_.ok()->term == raft::Term{})
+    if (probe_.ok() && probe_.ok()->term == raft::Term{} && !context.view().leader())
       no_probe_ = "the kind answers clients, but reports no term";
-    if (probe_.ok() && probe_.ok()->term > probed_) {
+    // Some solutions of the lab elect their first leader in term 0.
+    const bool has_term =
+        probe_.ok() && (probe_.ok()->term > raft::Term{} || context.view().leader());
+    if (has_term && (!probed_ || probe_.ok()->term > *probed_)) {
       probed_ = probe_.ok()->term;
       probe_index_ = probe_.ok()->log_index.value_or(raft::Index{});
       context.record(ProbeCommitted{probe_index_});
     }
     const auto& leaders = context.view().leaders();
-    const bool is_new =
-        probed_ == raft::Term{} || (!leaders.empty() && leaders.rbegin()->first > probed_);
+    const bool is_new = !probed_ || (!leaders.empty() && leaders.rbegin()->first > *probed_);
     if (is_new && probe_.idle()) {
       probe_.invoke({.kind = node::OpKind::put,
                      .key = "probe",
@@ -331,7 +333,7 @@ class RunningFinish final : public RunningStep {
   bool sees_entries_;
   bool sees_store_;
   unsigned probes_ = 0;
-  raft::Term probed_;  // the term of the last committed probe
+  std::optional<raft::Term> probed_;  // the term of the last committed probe
   raft::Index probe_index_;
   std::size_t reads_ = 0;  // that were answered
   raft::Time read_at_{};   // when the latest read began

@@ -64,6 +64,7 @@ class RunningElect final : public RunningStep {
       outcome->observed += "; another step released the timers of its rivals";
       outcome->about = Expectation::About::scenario;
     }
+    if (!leads && step_.may_fail) outcome.reset();
     if (context.workload()) context.workload()->release(context.now());
     if (!step_.keep) context.faults().heal(kElectFault);
     return true;
@@ -107,6 +108,7 @@ Running begin(const scenario::MarkStep& step, int number, RunContext& context) {
 Running begin(const scenario::ElectStep& step, int number, RunContext&) {
   return begin_with_nodes(step.node, number, [&step](const Nodes& nodes, RunContext& then) {
     if (nodes.size() == 1) return Running(std::make_unique<RunningElect>(step, nodes[0], then));
+    if (step.may_fail) return ended_with();
     return ended_with(impossible(fmt::format("'{}' matches one node", describe(step.node)),
                                  "it matches " + describe(nodes)));
   });

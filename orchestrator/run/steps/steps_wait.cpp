@@ -36,8 +36,8 @@ BoundCondition bind_condition(const scenario::Condition& condition, int number,
   }
   if (const auto* event = std::get_if<scenario::EventCondition>(&condition)) {
     const ClusterView& view = context.view();
-    bound.events_before =
-        view.events(event->type, event->by ? bound.nodes.at(&*event->by) : view.all());
+    for (const raft::NodeId node : event->by ? bound.nodes.at(&*event->by) : view.all())
+      bound.events_before[node] = view.events(event->type, node);
   }
   if (const auto* message = std::get_if<scenario::MessageCondition>(&condition)) {
     bound.watch = watch_for(*message, bound, context);

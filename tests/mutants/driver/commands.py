@@ -8,7 +8,7 @@ import subprocess
 
 from . import pages, table
 from .build import Build
-from .mutant import ROOT, TESTBED, GalleryError, all_mutants, select
+from .mutant import ROOT, TESTBED, UNSEEN, GalleryError, all_mutants, select
 from .trial import Bench, Judges, claims, scenario_file
 
 SEEDS = 3  # runs of each mutant, unless --seeds says otherwise
@@ -79,6 +79,9 @@ def check_patches(_options):
     mutants, claimed = all_mutants(), claims()
     names = [mutant.name for mutant in mutants]
     problems = [problem for mutant in mutants for problem in _header_problems(mutant, claimed)]
+    for half in UNSEEN:
+        for mutant in select(half):
+            mutant.patched_sources()
     problems += [f"two mutants are named {name}" for name in set(names) if names.count(name) > 1]
     for scenario, named in claimed.items():
         if not named:

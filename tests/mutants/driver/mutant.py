@@ -10,6 +10,7 @@ from pathlib import Path
 
 GALLERY = Path(__file__).resolve().parent.parent
 ROOT = GALLERY.parent.parent
+UNSEEN = ("tuning", "held_out")  # halves of the mutants that only measure the soak
 TESTBED = "testbed"  # the family whose patches break squall itself, not the node
 
 
@@ -73,6 +74,8 @@ def select(word):
     """The mutants that `word` means: a name, a family, 'classics', a classic's letter or a file."""
     if word.endswith(".patch") and Path(word).is_file():
         return [read_mutant(Path(word))]
+    if word in UNSEEN:
+        return [read_mutant(path) for path in sorted(GALLERY.glob(f"unseen/{word}/*.patch"))]
     mutants = all_mutants()
     if word == "classics":
         classics = [m for m in mutants if "Classic" in m.fields]

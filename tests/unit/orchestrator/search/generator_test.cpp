@@ -33,7 +33,7 @@ TEST(Generator, draws_every_fault_and_the_rare_settings) {
   std::string all;
   for (std::uint64_t seed = 1; seed <= 300; ++seed)
     all += scenario::write_scenario(generate_scenario(seed));
-  for (const std::string& fault : fault_words(default_grammar())) {
+  for (const std::string& fault : default_grammar().faults) {
     const std::string word = fault == "membership" ? "remove:"
                              : fault == "transfer" ? "transfer:"
                                                    : "fault: " + fault;

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps this process, and those that it starts, on one processor while the object lives. Programs
+// in lockstep take turns with the simulator, so a second processor does no work for them. But
+// waking a process there costs more than most steps do.
+#pragma once
+
+#include <sched.h>
+
+namespace commands {
+
+class OneProcessor {
+ public:
+  OneProcessor();
+  ~OneProcessor();
+  OneProcessor(const OneProcessor&) = delete;
+  OneProcessor& operator=(const OneProcessor&) = delete;
+
+ private:
+  cpu_set_t allowed_{};
+  bool is_pinned_ = false;
+};
+
+}  // namespace commands

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <ctime>
+
+#include "orchestrator/engine/read_ahead.h"
+#include "orchestrator/engine/run_scenario.h"
+
+namespace commands {
+
+// Prints the run's events, and checks the evidence while the run goes on.
+class Watcher final : public run::RunObserver {
+ public:
+  // The evidence is in `memory` if that is set, else in `folder`.
+  Watcher(const std::filesystem::path& folder, evidence::MemoryLogs* memory,
+          const ScenarioRunOptions& options, report::ConsoleLog& console)
+      : folder_(folder), memory_(memory), options_(options), console_(console) {}
+
+  void on_event(const run::RunEvent& event, raft::Duration since_start, raft::Duration wall_offset,
+                raft::Time at) override {
+    console_.event(event, since_start, wall_offset, at, history_lines_);
+    const auto* expectation = run::get_event<run::Expectation>(event);
+    if (expectation && !expectation->met) unmet_line_ = expectation->line;
+    if (progress_) show(event);
+  }
+  void on_history(std::size_t lines) override { history_lines_ += lines; }
+  void on_progress(const run::Counts& counts, raft::Duration since_start) override {
+    if (!progress_) return console_.clients(counts, since_start);
+    if (since_start < next_look_) return;
+    next_look_ = since_start + std::chrono::milliseconds(50);
+    progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
+    progress_->committed = view_->commit_index().value;
+    progress_->seconds = std::chrono::duration<double>(since_start).count();
+  }
+  void on_evidence_written(raft::Time before) override {
+    if (options_.reads_ahead) return judge().read_before(before);
+    judge().wait().read_before(before);
+  }
+  bool violation_found() override { return !judge().wait().look().empty(); }
+  bool too_costly() override {
+    if (programs_until_ && std::chrono::steady_clock::now() > *programs_until_) return true;
+    constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event
+    return affordable_until_ && ++events_ % kEventsPerLook == 0 &&
+           std::clock() > *affordable_until_;
+  }
+
+  // Processor time does not depend on the machine's load. A short limit is raised, so that ordinary
+  // scenarios never reach it, even in a build with sanitizers.
+  void limit_processor_time(raft::Duration limit, bool has_programs) {
+    constexpr std::chrono::seconds kLeast{30};
+    const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kLeast);
+    affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
+    // Programs in lockstep spend their own processor time, while this process waits for them.
+    if (has_programs) programs_until_ = std::chrono::steady_clock::now() + seconds;
+  }
+
+  void report_to(RunProgress* progress, const run::ClusterView& view) {
+    progress_ = progress;
+    view_ = &view;
+  }
+  int unmet_line() const { return unmet_line_; }
+
+  // Call it once, after the run.
+  checks::Result result() { return judge().wait().finish(); }
+
+ private:
+  void show(const run::RunEvent& event) {
+    using Phase = RunProgress::Phase;
+    if (const auto* step = run::get_event<run::StepFired>(event)) {
+      progress_->step = step->number;
+      progress_->phase = Phase::steps;
+    }
+    if (const auto* leader = run::get_event<run::LeaderSeen>(event))
+      progress_->term = leader->term.value;
+    if (run::get_event<run::FaultStarted>(event)) ++progress_->faults;
+    if (run::get_event<run::Finishing>(event)) progress_->phase = Phase::finishing;
+    if (run::get_event<run::RunEnded>(event)) progress_->phase = Phase::judging;
+  }
+
+  // The judge needs the run's files, which do not exist yet when the Watcher is made.
+  ReadAhead& judge() {
+    if (judge_) return *judge_;
+    if (memory_ != nullptr) {
+      judge_.emplace(*memory_);
+    } else {
+      // Checking the disks would double the cost of a simulated run.
+      judge_.emplace(folder_, options_.simulate ? checks::Depth::evidence : checks::Depth::files);
+    }
+    if (options_.observer) judge_->wait().also_notify(*options_.observer);
+    return *judge_;
+  }
+
+  const std::filesystem::path& folder_;
+  evidence::MemoryLogs* memory_;
+  const ScenarioRunOptions& options_;
+  report::ConsoleLog& console_;
+  RunProgress* progress_ = nullptr;
+  const run::ClusterView* view_ = nullptr;
+  raft::Duration next_look_{};
+  int unmet_line_ = 0;
+  std::uint64_t history_lines_ = 0;
+  std::optional<ReadAhead> judge_;
+  std::optional<std::clock_t> affordable_until_;
+  std::optional<std::chrono::steady_clock::time_point> programs_until_;
+  unsigned events_ = 0;
+};
+
+}  // namespace commands
