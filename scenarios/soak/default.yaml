@@ -90,6 +90,8 @@ rules:
   next_leader: {leader: one, is_not: old, as: new, timeout: 4T}
   # Messages take long enough for a fault to fall between a request and its reply.
   slow_links: {one_of: [~, {fault: delay, latency: 0.03T..0.12T, jitter: {one_of: [~, 0.03T]}, duration: 4T..10T}]}
+  # The same for a fault between a write and its sync.
+  slow_syncs: {one_of: [~, {fault: slow_disk, target: all, calls: sync, latency: 0.02T..0.15T, duration: 4T..10T}]}
 
   some_links: {one_of: [~, ~, {src: $victim}, {dst: $victim}]}
   some_messages:
@@ -142,6 +144,14 @@ rules:
       - {fault: partition, isolate: leader, in_flight: deliver, duration: 1T..2T}
       - {fault: pause, target: leader, duration: 1T..2T}
       - transfer: {to: follower, timeout: 1T}
+  lone_follower: {fault: partition, links: [[old, old+1], [old+1, old]], duration: 2T..4T}
+  # The moment that a new leader stands, one client writes there and another reads at the old one.
+  ask_both_leaders:
+    - {when: {leader: one, is_not: old, as: heir, timeout: 1.5T}, mark: changed}
+    - only_if: {count: {of: heir, at_least: 1}}
+      serial:
+        - put: {client: writer, key: y, at: heir, timeout: 0.5T, may_fail: true}
+        - get: {client: reader, key: y, at: old, timeout: 0.3T, may_fail: true}
   asked: {wait: $wait, timeout: 1T..3T}
   wait: $coin
   change:
@@ -159,7 +169,7 @@ rules:
       - weight: 4
         value:
           event: {one_of: [timed_out, term_advanced, role_changed, vote_granted, vote_granted, vote_denied]}
-          provoke: [$depose]
+          provoke: [{one_of: [$depose, $depose, $lone_follower]}]
       - weight: 3
         value:
           event: {one_of: [entries_appended, persisted, commit_advanced, applied, read_served, snapshot_taken]}
@@ -169,7 +179,7 @@ rules:
           event: {one_of: [log_truncated, log_truncated, append_rejected]}
           provoke:
             - {fault: partition, isolate: old, duration: 1.5T}
-            - {one_of: [{start: {target: old, count: 1..10}}, {start: {target: old, count: 1..10}}, {submit: 3}]}
+            - start: {target: old, count: 1..10}
       - weight: 3
         value:
           event: {one_of: [progress_changed, snapshot_installed, snapshot_installed, restored]}
@@ -261,6 +271,7 @@ motifs:
     let: {wait: false, with: $occasion, who: $related}
     steps:
       - $slow_links
+      - $slow_syncs
       - repeat:
           times: 1..3
           steps:
@@ -268,7 +279,7 @@ motifs:
             - parallel:
                 - {when: {event: {type: $event}, as: actor, timeout: 3T}, with: $strike}
                 - serial: $provoke
-            - $a_moment
+            - {one_of: [$a_moment, $a_moment, $ask_both_leaders]}
 
   # Messages of any type wait while any event happens, and perhaps while a node restarts.
   held_across_an_event:
@@ -288,6 +299,19 @@ motifs:
       - {one_of: [~, {release: late, order: {one_of: [~, [1], [2, 1]]}}]}
       - heal: late
 
+  # A new process gets what was meant for the one before it, or the other way round.
+  held_across_a_restart:
+    weight: 4
+    let: {who: $node}
+    steps:
+      - {one_of: [~, {fault: kill, target: $who, restart_after: 0ms}]}
+      - {fault: hold, id: late, with: [{one_of: [{src: $who}, {dst: $who}]}, {one_of: [$any_type, {kind: reply}, {kind: reply}, ~]}]}
+      - {one_of: [~, ~, $depose]}
+      - sleep: 0.2T..1T
+      - {fault: {one_of: [kill, power_loss]}, target: $who, restart_after: 0ms}
+      - sleep: 1ms..1T
+      - heal: late
+
   # Only a bare majority has the newest entries when its followers meet a fault.
   commit_by_a_bare_majority:
     weight: 4
@@ -304,8 +328,7 @@ motifs:
 
   # The clocks are as far apart as the settings allow.
   clocks_apart:
-    weight: 2
-    let: {who: old}
+    weight: 3
     steps:
       - $find_leader
       - {fault: clock, target: old, rate: $slow_clock, duration: 5T}
@@ -313,8 +336,8 @@ motifs:
       - sleep: 0.3T
       - one_of:
           - {fault: partition, isolate: old, duration: 2T}
-          - [{fault: partition, links: [[old, old+1], [old+1, old]], duration: 4T}, {sleep: 0.3T..1.5T}, {fault: kill, target: old+2, restart_after: 0ms}, {fault: partition, isolate: old, duration: 2T}]
-      - sleep: 1.5T
+          - [$lone_follower, {sleep: 0.3T..1T}, {fault: partition, isolate: old, duration: 2T}, {fault: kill, target: {of: all, except: [old, old+1]}, restart_after: 0ms}]
+      - $ask_both_leaders
 
   # Raft allows a new disk only to a node that nobody counts on. The race ends if n3 stays a member.
   new_disk:
@@ -342,6 +365,7 @@ motifs:
     steps:
       - $find_leader
       - {one_of: [~, {disconnect: old+1}]}
+      - {only_if: {leader: one}, submit: 1..3}
       - choose:
           - put: {key: x, wait: false, timeout: 2T, may_fail: true}
           - append: {key: x, wait: false, timeout: 2T, may_fail: true}
@@ -545,6 +569,7 @@ motifs:
   install_then_crash:
     weight: 2
     steps:
+      - $slow_syncs
       - $find_leader
       - {fault: partition, id: behind, isolate: old+1, duration: 1T}
       - start: {target: old, count: 20..70}

@@ -111,7 +111,7 @@ motifs:
       - {fault: hold, id: late, src: old+1, dst: old, messages: [append_entries_reply]}
       - {fault: partition, id: apart, groups: [[old, old+1]]}
       - start: {target: old, count: 3..8}
-      - repeat: {times: 2..4, steps: [{sleep: 0.2T}, $depose, {wait_for: {leader: one, timeout: 3T}}, {submit: 1}]}
+      - repeat: {times: 2..4, steps: [{sleep: 0.2T}, $depose, {wait_for: {leader: one, timeout: 3T}}, {start: {target: up}}]}
       - heal: all
       - clients: resume
 
