@@ -46,7 +46,7 @@
 //             4 length        of the command; a no-op has neither length nor command
 //               command
 //
-// The end of the log. The file grows in large steps that are filled with zeros, so that most syncs
+// The end of the log. The file grows in steps that are filled with zeros, so that most syncs
 // need not write a new file size. The log therefore ends at a length of 0, or at the first invalid
 // record (length, position or checksum): a crash can cut a write at any byte, and a power failure
 // can lose any page of an unsynced write. `durable` distinguishes these torn writes from

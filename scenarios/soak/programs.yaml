@@ -14,9 +14,12 @@ scenario:
     rate: {one_of: [5, 15, 40]}
     value_size: 0
     clients: 2..6
+  deliver_stale: true
 
 rules:
-  members: {nodes: {one_of: [3, 3, 5]}}
+  members: {nodes: {one_of: [3, 3, 3, 4, 5, 5]}}
+  # All logs are equal, and stay so.
+  calm: [{heal: all}, {restart: all}, {clients: pause}, {wait_for: {leader: stable, as: old, timeout: 4T}}, {sleep: 0.2T}]
 
 motif_count: 1..3
 swarm: 0
@@ -33,8 +36,6 @@ motifs:
   settings_change: {weight: 0}
   change_of_members: {weight: 0}
   change_then_cut: {weight: 0}
-  reply_to_an_earlier_leadership: {weight: 0}
-  rival_candidates: {weight: 0}
   blackout_at_a_commit: {weight: 0}
   replies_outlive_the_leadership: {weight: 0}
   install_then_crash: {weight: 0}
@@ -47,22 +48,23 @@ motifs:
   contested_election: {weight: 0}
   power_loss_at_a_disk_call: {weight: 0}
 
-  # Figure 8 of the Raft paper. The leader that returns has entries of its old term alone.
+  # The old leader returns with entries of its own, and its successor is gone. If that one has
+  # committed nothing, this is Figure 8 of the Raft paper.
   rival_tails:
     weight: 4
     steps:
-      - clients: pause
-      - $find_leader
+      - $calm
       - {fault: partition, isolate: old}
-      - start: {target: old, count: 1..4}
-      - {when: $next_leader, fault: partition, isolate: new}
-      - start: {target: new, count: 1..2}
+      - start: {target: old, count: 1..6}
+      - one_of:
+          - [{when: $next_leader, fault: partition, isolate: new}, {start: {target: new, count: 1..2}}]
+          - [{when: $next_leader, start: {target: new}}, {sleep: 0.2T}, {fault: partition, isolate: new}]
       - heal: {nodes: old}
-      - wait_for: {leader: one, is_not: new, as: third, timeout: 4T}
-      - sleep: 0.3T..0.6T
+      - wait_for: {leader: stable, is_not: new, as: third, timeout: 4T}
+      - sleep: 0.2T..0.4T
       - {fault: partition, isolate: third}
       - heal: {nodes: new}
-      - wait_for: {leader: one, is_not: third, timeout: 4T}
+      - wait_for: {leader: stable, is_not: third, timeout: 4T}
       - clients: resume
       - sleep: 0.5T
       - heal: all
@@ -102,16 +104,38 @@ motifs:
       - sleep: 0.5T
       - heal: all
 
-  # Replies of one leadership arrive in the same node's next one.
-  replies_to_an_earlier_leadership:
+  # Two nodes ask for votes in one term. The second asks when the first has won, and perhaps when
+  # the voters have restarted.
+  rival_candidates:
+    weight: 4
+    let: {rivals: [old+1, old+2]}
+    steps:
+      - $calm
+      - {fault: loss, percent: 100, src: [old, old+1, old+2], dst: $rivals, messages: [append_entries]}
+      - {fault: loss, percent: 100, id: deaf, src: $rivals, dst: $rivals, messages: [request_vote]}
+      - wait_for: $next_leader
+      - {only_if: {count: {of: old, at_least: 1}}, heal: deaf}
+      - {one_of: [~, {fault: kill, target: {of: all, except: $rivals}, restart_after: 0ms}]}
+      - sleep: 0.6T
+      - heal: all
+      - clients: resume
+
+  # A follower acknowledges entries that a later leader overwrites. The acknowledgement arrives when
+  # the first leader leads again.
+  reply_to_an_earlier_leadership:
     weight: 3
     steps:
-      - clients: pause
-      - $find_leader
-      - {fault: hold, id: late, src: old+1, dst: old, messages: [append_entries_reply]}
-      - {fault: partition, id: apart, groups: [[old, old+1]]}
+      - $calm
+      - {fault: hold, src: old+1, dst: old, messages: [append_entries_reply]}
+      - {fault: partition, id: apart, groups: [[old, old+1]], duration: 2T}
       - start: {target: old, count: 3..8}
-      - repeat: {times: 2..4, steps: [{sleep: 0.2T}, $depose, {wait_for: {leader: one, timeout: 3T}}, {start: {target: up}}]}
+      - sleep: 1.5T
+      - start: {target: {of: all, except: old}}
+      - sleep: 0.8T
+      - {fault: loss, percent: 100, src: {of: all, except: old}, messages: [request_vote]}
+      - {fault: kill, target: {of: leader, except: old}, restart_after: 0ms}
+      - wait_for: {leader: one, is: old, timeout: 4T}
+      - {one_of: [~, {start: {target: old, count: 1..8}}]}
       - heal: all
       - clients: resume
 
@@ -120,8 +144,8 @@ motifs:
     weight: 3
     steps:
       - $find_leader
-      - {fault: partition, isolate: old+1, duration: 0.3T}
-      - start: {target: old, count: 10..20}
+      - {with: {one_of: [{fault: partition, isolate: old+1}, {fault: hold, dst: old+1}]}, duration: 0.3T}
+      - repeat: {times: 3..5, steps: [{start: {target: old, count: 1..5}}, {sleep: 0.02T}]}
       - {fault: duplicate, percent: 100, latency: 0.1T..1T, src: old, duration: 1T}
       - {fault: partition, isolate: old+2, duration: 2T}
       - sleep: 1T..1.5T

@@ -4,6 +4,7 @@
 
   find     the first failing seed from seed 1; exits with 1 if a mutant escapes
   compare  the median number of seeds until a failure, random and guided by coverage
+  same     whether runs in memory and with files have equal verdicts; exits with 1 if not
   shrink   the fault steps before and after shrinking; exits with 1 if more than 5 remain
 """
 import argparse
@@ -32,7 +33,10 @@ def soak(squall, options, *more):
                               capture_output=True, text=True)
     if done.returncode not in (0, 1, 2):
         raise GalleryError(done.stderr)
-    last = {line["event"]: line for line in map(json.loads, done.stdout.splitlines())}
+    lines = list(map(json.loads, done.stdout.splitlines()))
+    last = {line["event"]: line for line in lines}
+    last["verdicts"] = [(line["verdict"], sorted(line["signatures"]))
+                        for line in lines if line["event"] == "soaked"]
     return last, sum(os.times()[2:4]) - before
 
 
@@ -57,6 +61,13 @@ def compare(_, squall, options):
     return True, cells
 
 
+def same(_, squall, options):
+    memory, files = (soak(squall, options, "--no-shrink", "--keep-going", "--keep", keep)[0]
+                     for keep in ("never", "always"))
+    is_same = memory["verdicts"] == files["verdicts"]
+    return is_same, [memory["summary"]["failed"], files["summary"]["failed"], is_same]
+
+
 def shrink(_, squall, options):
     last, seconds = soak(squall, options, "--confirm", str(options.confirm))
     if "shrunk" not in last:
@@ -71,6 +82,7 @@ def shrink(_, squall, options):
 TABLES = {
     "find": (find, ["the lab catches it", "seed", "CPU s", "check"]),
     "compare": (compare, ["random: seeds", "CPU s", "guided: seeds", "CPU s"]),
+    "same": (same, ["failures in memory", "with files", "equal"]),
     "shrink": (shrink, ["faults before", "after", "steps", "runs", "CPU s", "other seeds fail",
                         "processes fail"]),
 }

@@ -45,7 +45,7 @@ foreach(suite ${long_suites})
 endforeach()
 
 scenario_test(soak.simulated quick COMMAND soak --simulate --seed 1 --seeds 20)
-foreach(grammar gentle default brutal)
+foreach(grammar gentle default brutal programs blackbox)
   scenario_test(soak.${grammar} suite
     COMMAND soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seeds 21..50)
 endforeach()
@@ -59,8 +59,11 @@ set_tests_properties(soak.commands PROPERTIES LABELS suite TIMEOUT 600
 if(NOT SQUALL_SANITIZE)
   add_test(NAME soak.classics CONFIGURATIONS all COMMAND
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
+  add_test(NAME soak.same_in_memory CONFIGURATIONS all COMMAND
+    ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py same --seeds 6 --build ${CMAKE_BINARY_DIR})
   add_test(NAME soak.long CONFIGURATIONS all COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
     $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long --simulate --jobs 1 --for 1m --seed 1001)
   scenario_test(soak.c_interface all COMMAND soak --simulate --kind squall-raft --seeds 1000)
-  set_tests_properties(soak.classics soak.long PROPERTIES LABELS all TIMEOUT 1800)
+  set_tests_properties(soak.classics soak.same_in_memory soak.long
+    PROPERTIES LABELS all TIMEOUT 1800)
 endif()

@@ -217,14 +217,17 @@ class RunningFinish final : public RunningStep {
     // Some solutions of the lab elect their first leader in term 0.
     const bool has_term =
         probe_.ok() && (probe_.ok()->term > raft::Term{} || context.view().leader());
-    if (has_term && (!probed_ || probe_.ok()->term > *probed_)) {
-      probed_ = probe_.ok()->term;
+    // If the nodes have lost their terms, no probe will ever have the highest one again.
+    const raft::Term covered = has_term ? std::max(probe_.ok()->term, asked_in_) : raft::Term{};
+    if (has_term && (!probed_ || covered > *probed_)) {
+      probed_ = covered;
       probe_index_ = probe_.ok()->log_index.value_or(raft::Index{});
       context.record(ProbeCommitted{probe_index_});
     }
     const auto& leaders = context.view().leaders();
     const bool is_new = !probed_ || (!leaders.empty() && leaders.rbegin()->first > *probed_);
     if (is_new && probe_.idle()) {
+      if (probed_ && !leaders.empty()) asked_in_ = leaders.rbegin()->first;
       probe_.invoke({.kind = node::OpKind::put,
                      .key = "probe",
                      .value = fmt::format("probe.{}", ++probes_),
@@ -334,6 +337,7 @@ class RunningFinish final : public RunningStep {
   bool sees_store_;
   unsigned probes_ = 0;
   std::optional<raft::Term> probed_;  // the term of the last committed probe
+  raft::Term asked_in_;               // the highest term with a leader when a further probe began
   raft::Index probe_index_;
   std::size_t reads_ = 0;  // that were answered
   raft::Time read_at_{};   // when the latest read began

@@ -5,10 +5,12 @@ The new objects precede the libraries on the linker's command line, so the linke
 original object from its archive. In a unity build that object holds several sources. The others
 are therefore compiled too, each alone and once for all mutants.
 """
+import concurrent.futures
 import fcntl
 import functools
 import hashlib
 import json
+import os
 import re
 import shlex
 import shutil
@@ -70,6 +72,27 @@ class Build:
                 link.symlink_to(f"../../../bin/{other.name}")
         return home / "bin"
 
+    def instrument(self, sources):
+        """Returns a squall whose `sources` count their lines for gcov, and their objects."""
+        home = self.out / "coverage"
+        home.mkdir(parents=True, exist_ok=True)
+        # Workers end with _exit, which writes no counts.
+        (home / "exit.cpp").write_text(
+            'extern "C" void __gcov_dump();\nextern "C" void __real__exit(int);\n'
+            'extern "C" void __wrap__exit(int code) { __gcov_dump(); __real__exit(code); }\n')
+
+        def compile_one(source):
+            entry = self._units[source][0]
+            counted = entry | {"command": entry["command"] + " --coverage -O0 -Wno-invalid-pch"}
+            return self._compile(counted, source, home / f"{source.relative_to(ROOT)}.o")
+
+        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+            objects = list(pool.map(compile_one, sources))
+        at_exit = self._compile(self._units[sources[0]][0], home / "exit.cpp", home / "exit.o")
+        self._link("squall", objects + [at_exit], home / "squall",
+                   ["--coverage", "-Wl,--wrap=_exit"])
+        return home / "squall", objects
+
     def _compile(self, entry, source, output):
         """Compiles `source` with the flags of `entry`, unless it and its headers are as before."""
         command = [word for word in shlex.split(entry["command"]) if word != "-Werror"]
@@ -92,7 +115,7 @@ class Build:
                 stamp.write(fingerprint())
         return output
 
-    def _link(self, program, objects, output):
+    def _link(self, program, objects, output, flags=()):
         if not (self.bin / program).exists():
             raise GalleryError(f"{self.bin} has no {program}: build it first")
         newest = max(path.stat().st_mtime_ns for path in objects + [self.bin / program])
@@ -102,7 +125,7 @@ class Build:
         command = [word for word in shlex.split(line) if "--dependency-file" not in word]
         unfinished = output.with_suffix(".new")
         command[command.index("-o") + 1] = unfinished
-        _call(command[:1] + objects + command[1:] + ["-Wl,--strip-debug"], directory)
+        _call(command[:1] + objects + command[1:] + ["-Wl,--strip-debug", *flags], directory)
         unfinished.replace(output)
 
     @functools.cache

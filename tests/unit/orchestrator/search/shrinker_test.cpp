@@ -47,5 +47,30 @@ finish: {timeout: 33s}
   EXPECT_TRUE(scenario_of(shrinker.tree()) == shrinker.best());
 }
 
+// The imagined bug needs a kill of the leader, and n2 leads with every third seed.
+TEST(Shrinker, frees_a_scenario_from_its_seed) {
+  const auto all = [](const scenario::Scenario& s, unsigned seeds, unsigned) {
+    const std::string text = scenario::write_scenario(s);
+    const auto kills = [&](const char* who) {
+      const std::size_t kill = text.find("fault: kill");
+      return kill != text.npos && text.find(who, kill) < text.find('}', kill);
+    };
+    std::vector<std::uint64_t> failing;
+    for (std::uint64_t seed = s.seed; seed < s.seed + seeds; ++seed) {
+      if (kills("target: leader") || (kills("n2") && seed % 3 == 0)) failing.push_back(seed);
+    }
+    return failing;
+  };
+  const auto first = [&](const scenario::Scenario& s, unsigned seeds) {
+    const std::vector<std::uint64_t> failing = all(s, seeds, 0);
+    return failing.empty() ? std::nullopt : std::optional(failing.front());
+  };
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(kLarge, "").root), first);
+  shrinker.prefer_frequent_failures(all);
+  shrinker.shrink();
+  EXPECT_EQ(scenario::write_inline(*shrinker.tree().find("steps")),
+            "[{fault: kill, target: leader}]");
+}
+
 }  // namespace
 }  // namespace search

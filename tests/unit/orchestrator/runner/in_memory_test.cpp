@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// A run without a folder is judged as one with files is.
+#include <gtest/gtest.h>
+
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/report/result.h"
+#include "orchestrator/search/coverage.h"
+#include "orchestrator/search/generator.h"
+#include "orchestrator/search/tree.h"
+
+namespace commands {
+namespace {
+
+class InMemory : public testing::Test {
+ protected:
+  void TearDown() override { std::filesystem::remove_all(out_); }
+
+  FinishedRun run(const scenario::Scenario& scenario, Keep keep,
+                  evidence::Observer* observer = nullptr) {
+    report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
+    return run_scenario(
+        scenario,
+        {.simulate = true, .out = out_, .keep = keep, .run_again = "", .observer = observer},
+        silent);
+  }
+
+  static scenario::Scenario scenario_from(const std::string& keys) {
+    return search::scenario_of(scenario::parse_yaml("version: 1\nname: s\n" + keys, "").root)
+        .value();
+  }
+
+  static std::string text_of(const checks::Result& result) {
+    std::string text = fmt::format("{} {} {}\n", result.numbers.seconds, result.numbers.messages,
+                                   result.numbers.committed);
+    for (const checks::CheckResult& check : result.checks) {
+      text += fmt::format("{} {}: {} {}\n", checks::name_of(check.verdict), check.name, check.saw,
+                          check.message);
+    }
+    return text;
+  }
+
+  const std::filesystem::path out_ =
+      std::filesystem::temp_directory_path() / fmt::format("squall-in-memory-{}", ::getpid());
+};
+
+TEST_F(InMemory, every_check_sees_the_same) {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    const scenario::Scenario drawn = search::generate_scenario(seed);
+    search::Coverage in_memory;
+    search::Coverage in_files;
+    EXPECT_EQ(text_of(run(drawn, Keep::never, &in_memory).result),
+              text_of(run(drawn, Keep::always, &in_files).result))
+        << seed;
+    EXPECT_EQ(in_memory.points(), in_files.points()) << seed;
+    EXPECT_EQ(in_memory.activity(), in_files.activity()) << seed;
+  }
+}
+
+TEST_F(InMemory, a_pass_makes_no_file_and_a_failure_gets_its_folder) {
+  EXPECT_EQ(run(scenario_from("steps: [{agree: {nodes: 3}}]"), Keep::failed).exit_code, kPass);
+  EXPECT_FALSE(std::filesystem::exists(out_));
+  const FinishedRun failed =
+      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"), Keep::failed);
+  EXPECT_EQ(failed.exit_code, kFail);
+  EXPECT_EQ(text_of(checks::judge(failed.folder)), text_of(failed.result));
+}
+
+TEST_F(InMemory, a_failure_stands_if_its_files_cannot_be_written) {
+  std::ofstream(out_) << "no folder";
+  const FinishedRun failed =
+      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"), Keep::failed);
+  EXPECT_EQ(failed.exit_code, kFail);
+  EXPECT_NE(failed.stuck.find("no folder"), std::string::npos);
+}
+
+TEST_F(InMemory, an_event_names_its_node) {
+  EXPECT_EQ(run(scenario_from(R"(steps:
+  - wait_for: {leader: stable, as: old}
+  - {fault: partition, isolate: old, duration: 1s}
+  - start: {target: old, count: 3}
+  - {when: {event: {type: log_truncated}, as: actor}, fault: kill, target: actor}
+  - expect: {down: old}
+  - expect: {count: {of: down, at_most: 1}}
+)"),
+                Keep::never)
+                .exit_code,
+            kPass);
+}
+
+TEST_F(InMemory, an_election_may_fail) {
+  const std::string start = "steps: [{agree: {nodes: 3}}, {disconnect: n1}, {sleep: 1s}, ";
+  EXPECT_EQ(run(scenario_from(start + "{elect: {node: n1, timeout: 1s}}]"), Keep::never).exit_code,
+            kUnknown);
+  EXPECT_EQ(
+      run(scenario_from(start + "{elect: {node: n1, timeout: 1s, may_fail: true}}]"), Keep::never)
+          .exit_code,
+      kPass);
+}
+
+TEST_F(InMemory, reading_all_keys_outlives_an_expired_session) {
+  EXPECT_EQ(run(scenario_from(R"(cluster: {max_sessions: 1, reads: log}
+workload: {clients: 4, keys: 4}
+steps: [{repeat: {times: 3, steps: [{sleep: 1s}, {clients: read_all}]}}]
+)"),
+                Keep::never)
+                .exit_code,
+            kPass);
+}
+
+TEST_F(InMemory, a_removed_node_with_a_new_disk_may_vote_in_an_old_term) {
+  EXPECT_EQ(run(scenario_from(R"(cluster: {pre_vote: false}
+steps:
+  - elect: n1
+  - remove: n3
+  - wait_for: {converged: true}
+  - {fault: wipe, target: n3, restart_after: 0ms}
+  - wait_for: {role: candidate, of: n3}
+)"),
+                Keep::never)
+                .exit_code,
+            kPass);
+}
+
+}  // namespace
+}  // namespace commands

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <set>
+
+#include <gtest/gtest.h>
+
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/search/generator.h"
+
+namespace search {
+namespace {
+
+std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds) {
+  std::set<std::string> words;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    Tree tree = tree_of(generate(grammar, {seed}));
+    walk(entry(tree, "steps"), [&](Tree& value) {
+      words.insert(value.key == "fault" ? "fault: " + value.text : value.key);
+    });
+  }
+  return words;
+}
+
+TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
+  // These judge a particular scenario, or only give its file a structure.
+  std::set<std::string> drawn = {"expect", "agree", "attempts", "include"};
+  drawn.merge(words_drawn_by(default_grammar(), 400));
+  drawn.merge(words_drawn_by(built_in_grammar("servers"), 40));
+  scenario::Step any;
+  scenario::Listing listing;
+  scenario::step_value(any).list(listing);
+  unsigned words = 0;
+  for (const scenario::Word& word : listing.words) {
+    const bool is_fault = word.map.starts_with("fault: ");
+    if (!is_fault && (word.map != "step actions" || word.fallback != "required")) continue;
+    ++words;
+    const std::string wanted = is_fault ? word.map : word.key;
+    EXPECT_TRUE(wanted == "fault" || drawn.contains(wanted)) << wanted;
+  }
+  EXPECT_GT(words, 100U);
+}
+
+TEST(Swarm, a_scenario_goes_without_some_faults) {
+  const auto seeds_with_both = [](const std::string& swarm) {
+    const Grammar grammar = read_grammar(scenario::parse_yaml(swarm + R"(
+grammar: two
+motif_count: 20
+motifs:
+  a: {steps: [{fault: loss, percent: 5}]}
+  b: {steps: [{fault: pause, target: n1}]}
+  c: {steps: [{sleep: 1ms}]}
+)",
+                                                              ""));
+    unsigned both = 0;
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+      std::set<std::string> faults;
+      collect_faults(tree_of(generate(grammar, {seed})), faults);
+      both += faults.size() == 2 ? 1U : 0U;
+    }
+    return both;
+  };
+  EXPECT_EQ(seeds_with_both(""), 40U);
+  EXPECT_NEAR(seeds_with_both("swarm: 50"), 10, 6);
+  EXPECT_THROW(seeds_with_both("swarm: 100"), GrammarError);
+}
+
+}  // namespace
+}  // namespace search
