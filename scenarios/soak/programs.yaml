@@ -141,16 +141,19 @@ motifs:
 
   # A follower gets a snapshot, and copies of it when it has gone on.
   repeated_snapshots:
-    weight: 3
+    weight: 4
     steps:
-      - $find_leader
-      - {with: {one_of: [{fault: partition, isolate: old+1}, {fault: hold, dst: old+1}]}, duration: 0.3T}
+      - $calm
+      - {with: {one_of: [{fault: partition, isolate: old+1}, {fault: hold, dst: old+1}]}, duration: 0.2T}
       - repeat: {times: 3..5, steps: [{start: {target: old, count: 1..5}}, {sleep: 0.02T}]}
-      - {fault: duplicate, percent: 100, latency: 0.1T..1T, src: old, duration: 1T}
-      - {fault: partition, isolate: old+2, duration: 2T}
-      - sleep: 1T..1.5T
+      - {fault: duplicate, percent: 100, latency: 0.4T, messages: [install_snapshot], duration: 0.4T}
+      - sleep: 0.3T
+      - {fault: partition, isolate: old+2, duration: 0.8T}
+      - start: {target: old, count: 1..2}
+      - sleep: 0.5T
       - $depose
-      - sleep: 1T
+      - clients: resume
+      - sleep: 1.5T
 
   # The old leader hears nothing and goes on sending heartbeats. A quorum owes a leader all the same.
   elections_beside_a_deaf_leader:
