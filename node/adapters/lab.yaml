@@ -37,3 +37,9 @@ caveats:
     bug.
   bandwidth: >-
     The lab's network has no limit of bandwidth, so the grader may not notice this bug.
+  clog: >-
+    The lab's network never holds a request back for long. Raft must survive that, but the grader
+    may not notice this bug.
+  one_way_partition: >-
+    The lab always cuts both directions of a link. Raft must survive a cut of one, but the grader
+    may not notice this bug.

@@ -430,9 +430,13 @@ void SimulatedCluster::change_machine(Node& node) {
 // Inputs and messages travel by reference: a move at each call on their way is a measurable cost.
 void SimulatedCluster::step(Node& node, node::Input&& input) {
   node::Output* output = nullptr;
+  const std::uint32_t logged = memory_ != nullptr ? memory_->of(node.id).events.lines() : 0;
   if (run_in_process(node,
                      [&] { output = &node.server->step(node.clock(now_), std::move(input)); })) {
     perform(node, *output);
+  } else if (memory_ != nullptr) {
+    memory_->of(node.id).events.cut_to(
+        logged);  // a process that crashes within a step logs nothing
   }
 }
 

@@ -57,14 +57,25 @@ std::chrono::microseconds wall_now() {
       std::chrono::system_clock::now().time_since_epoch());
 }
 
+fs::path nearest_existing(const fs::path& path) {
+  std::error_code unreadable;
+  fs::path existing = fs::absolute(path, unreadable);
+  while (!fs::exists(existing, unreadable) && existing.has_relative_path())
+    existing = existing.parent_path();
+  return existing;
+}
+
+// A wrong --out shall show at once, not when the first failure needs its folder.
+bool can_hold_runs(const fs::path& out) {
+  return ::access((nearest_existing(out) / ".").c_str(), W_OK) == 0;
+}
+
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected
 // size if the run is long, else nothing.
 std::string check_room(const scenario::Scenario& scenario, const fs::path& out) {
   constexpr std::uint64_t kLong = 250'000'000;  // bytes
   const std::uint64_t needed = run::expected_size(scenario);
-  fs::path existing = fs::absolute(out);
-  while (!fs::exists(existing) && existing.has_relative_path())
-    existing = existing.parent_path();
+  const fs::path existing = nearest_existing(out);
   std::error_code error;
   const fs::space_info space = fs::space(existing, error);
   if (error) return {};  // creating the run's folder reports it
@@ -278,11 +289,18 @@ void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleL
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console) {
   cluster::Interrupts interrupts;
-  const Logs logs = begins_in_memory(scenario, options) ? Logs::in_memory : Logs::in_files;
+  const Logs logs = begins_in_memory(scenario, options) && can_hold_runs(options.out)
+                        ? Logs::in_memory
+                        : Logs::in_files;
+  const auto began = std::chrono::steady_clock::now();
   FinishedRun run = run_once(scenario, options, logs, console);
   const bool has_problem = run.exit_code != kPass && run.exit_code < kSignalled;
-  if (logs == Logs::in_memory && has_problem && options.needs_account)
+  if (logs == Logs::in_memory && has_problem && options.needs_account) {
+    constexpr std::chrono::seconds kNoticed{2};
+    if (std::chrono::steady_clock::now() - began > kNoticed)
+      console.warn("The run did not pass. squall repeats it, to write its files.");
     run = repeated_with_files(std::move(run), scenario, options);
+  }
   if (!run.error.empty()) return run;
   if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
     draw_failure(run, console);

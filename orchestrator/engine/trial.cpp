@@ -14,12 +14,13 @@ namespace commands {
 namespace {
 
 // A simulated node in an endless loop stops virtual time, so time_limit alone would never end it.
+// A trial may run twice: in memory, and with files.
 void limit_processor_time(const scenario::Scenario& scenario) {
   rlimit limit{};
   ::getrlimit(RLIMIT_CPU, &limit);
   static const rlim_t kOfTheUser = limit.rlim_cur;
   const auto seconds =
-      scenario.time_limit / std::chrono::seconds(1) + std::clock() / CLOCKS_PER_SEC;
+      2 * scenario.time_limit / std::chrono::seconds(1) + std::clock() / CLOCKS_PER_SEC;
   limit.rlim_cur = std::min(kOfTheUser, 60 + static_cast<rlim_t>(seconds));
   ::setrlimit(RLIMIT_CPU, &limit);
 }

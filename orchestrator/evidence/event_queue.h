@@ -24,6 +24,8 @@ class EventQueue {
     return event;
   }
   std::uint32_t lines() const { return lines_; }
+  // Takes back the events after so many. They must not be published yet.
+  void cut_to(std::uint32_t lines) { open_.used -= std::exchange(lines_, lines) - lines; }
 
   // Lets take() see the events added so far. No other call may run meanwhile.
   void publish() {

@@ -137,7 +137,10 @@ std::vector<std::string> caveats_for(const Scenario& scenario) {
     for (const auto& [fault, caveat] : kind->caveats) {
       const auto has_it = [&name = fault](const Step* step) {
         const auto* one = std::get_if<FaultStep>(&step->action);
-        return one != nullptr && name_of_fault(*one) == name;
+        if (one == nullptr) return false;
+        const auto* cut = std::get_if<PartitionFault>(&one->fault);
+        const bool is_one_way = cut != nullptr && cut->direction != PartitionFault::Direction::both;
+        return name_of_fault(*one) == name || (is_one_way && name == "one_way_partition");
       };
       if (std::ranges::any_of(all_steps(scenario.steps), has_it))
         found.push_back(fmt::format("Note on {} and {}: {}", kind->name, fault, caveat));

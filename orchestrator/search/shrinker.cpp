@@ -13,7 +13,7 @@ bool is_criterion(const Tree& tree) {
       "version",       "name",       "seed",     "finish", "checks",          "thresholds",
       "time_limit",    "time_scale", "timeout",  "kind",   "max_clock_drift", "may_fail",
       "may_not_match", "expect",     "wait_for", "needs",  "scaled_by",       "agree",
-      "put",           "get",        "append",   "cas"};
+      "put",           "get",        "append",   "cas",    "only_if",         "unless"};
   return kKeys.contains(tree.key);
 }
 
@@ -75,6 +75,16 @@ Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
 }
 
 void Shrinker::shrink() {
+  try {
+    run_passes();
+  } catch (...) {
+    failures_ = 0;
+    throw;
+  }
+  failures_ = 0;
+}
+
+void Shrinker::run_passes() {
   for (const unsigned seeds : {1U, 3U, 8U}) {
     for (bool changed = true; changed;) {
       seeds_ = seeds;
@@ -97,18 +107,15 @@ void Shrinker::shrink() {
     everywhere(&Shrinker::remove_keys);
   }
   everywhere(&Shrinker::remove_defaults);
-  failures_ = 0;
 }
 
 void Shrinker::remove_steps() {
-  failures_ = 0;
   seeds_ = 1;
   while (everywhere(&Shrinker::remove_items)) {
   }
 }
 
 void Shrinker::add_time() {
-  failures_ = 0;
   Tree longer = tree_;
   std::vector<Tree>& steps = entry(longer, "steps").children;
   const auto last = duration_from(text_at(steps.back(), "sleep"));

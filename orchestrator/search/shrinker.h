@@ -60,6 +60,7 @@ class Shrinker {
   void await_a_leader();
   void repeat_steps();
 
+  void run_passes();
   void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
   static Tree& at_path(Tree& root, const Path& path);
   // Each returns whether it changed the scenario.

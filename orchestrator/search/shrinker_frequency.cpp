@@ -27,7 +27,8 @@ void Shrinker::raise_frequency() {
   for (int round = 0; round < 2 && everywhere(&Shrinker::raise_number); ++round) {
   }
   repeat_steps();
-  failures_ = std::min(failures_, kOften);
+  // A rare failure is not worth a whole sample for each later candidate.
+  failures_ = failures_ < kSample / 4 ? 0 : std::min(failures_, kOften);
 }
 
 bool Shrinker::keep_if_more_frequent(Tree candidate) {

@@ -3,7 +3,7 @@
 # Fails with: entry_applied_twice
 version: 1
 name: basic agree
-tags: [lab, raft, replication]
+tags: [lab, raft, part_b, replication]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -3,7 +3,7 @@
 # Fails with: match_index_from_own_log
 version: 1
 name: concurrent starts
-tags: [lab, raft, replication]
+tags: [lab, raft, part_b, replication]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -4,7 +4,7 @@
 # Fails with: too_many_heartbeats
 version: 1
 name: count
-tags: [lab, raft, replication]
+tags: [lab, raft, part_b, replication]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

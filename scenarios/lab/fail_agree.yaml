@@ -3,7 +3,7 @@
 # Fails with: commit_waits_for_all
 version: 1
 name: fail agree
-tags: [lab, raft, replication, partition]
+tags: [lab, raft, part_b, replication, partition]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

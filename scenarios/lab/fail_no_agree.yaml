@@ -3,7 +3,7 @@
 # Fails with: quorum_of_half
 version: 1
 name: fail no agree
-tags: [lab, raft, replication, partition]
+tags: [lab, raft, part_b, replication, partition]
 needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 5}

@@ -4,7 +4,7 @@
 # Fails with: old_term_committed_by_counting
 version: 1
 name: figure8
-tags: [lab, raft, persistence, kill]
+tags: [lab, raft, part_c, persistence, kill]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -4,7 +4,7 @@
 # Fails with: old_term_committed_by_counting
 version: 1
 name: figure8 unreliable
-tags: [lab, raft, partition, unreliable]
+tags: [lab, raft, part_c, partition, unreliable]
 needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 5}

@@ -3,7 +3,7 @@
 # Fails with: match_index_is_next_index
 version: 1
 name: follower failure
-tags: [lab, raft, replication, partition]
+tags: [lab, raft, part_b, replication, partition]
 needs: [accepted]
 include: parts/raft.yml
 cluster: {nodes: 3}

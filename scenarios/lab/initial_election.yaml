@@ -3,9 +3,12 @@
 # Fails with: quorum_of_half
 version: 1
 name: initial election
-tags: [lab, raft, election]
+tags: [lab, raft, part_a, election]
 include: parts/raft.yml
 cluster: {nodes: 3}
+# A solution of this part commits nothing yet.
+finish: {converge: false}
+checks: [election_safety, no_impossible_message, messages_as_sent, conformance, liveness, no_crash]
 steps:
   - include: parts/check_one_leader.yml
   - sleep: 50ms

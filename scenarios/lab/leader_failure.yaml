@@ -3,7 +3,7 @@
 # Fails with: follower_never_times_out
 version: 1
 name: leader failure
-tags: [lab, raft, replication, partition]
+tags: [lab, raft, part_b, replication, partition]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

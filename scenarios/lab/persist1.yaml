@@ -3,7 +3,7 @@
 # Fails with: log_not_persisted
 version: 1
 name: persist1
-tags: [lab, raft, persistence, kill]
+tags: [lab, raft, part_c, persistence, kill]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -3,9 +3,12 @@
 # Fails with: follower_never_times_out
 version: 1
 name: re election
-tags: [lab, raft, election, partition]
+tags: [lab, raft, part_a, election, partition]
 include: parts/raft.yml
 cluster: {nodes: 3}
+# A solution of this part commits nothing yet.
+finish: {converge: false}
+checks: [election_safety, no_impossible_message, messages_as_sent, conformance, liveness, no_crash]
 steps:
   - {include: parts/check_one_leader.yml, with: {as: first}}
   - {name: the leader is isolated, disconnect: first}

@@ -3,7 +3,7 @@
 # Fails with: conflicting_entry_kept
 version: 1
 name: rejoin
-tags: [lab, raft, replication, partition]
+tags: [lab, raft, part_b, replication, partition]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

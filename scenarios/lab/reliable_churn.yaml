@@ -4,7 +4,7 @@
 # Fails with: logs_not_compared
 version: 1
 name: reliable churn
-tags: [lab, raft, persistence, kill, partition]
+tags: [lab, raft, part_c, persistence, kill, partition]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -3,7 +3,7 @@
 # Fails with: heartbeats_resend_the_log
 version: 1
 name: rpc bytes
-tags: [lab, raft, replication]
+tags: [lab, raft, part_b, replication]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -4,7 +4,7 @@
 # Fails with: snapshot_never_synced
 version: 1
 name: snapshot all crash
-tags: [lab, raft, snapshots, kill]
+tags: [lab, raft, part_d, snapshots, kill]
 needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}

@@ -3,7 +3,7 @@
 # Fails with: log_never_compacted
 version: 1
 name: snapshot basic
-tags: [lab, raft, snapshots]
+tags: [lab, raft, part_d, snapshots]
 needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}

@@ -3,7 +3,7 @@
 # Fails with: installed_state_not_loaded
 version: 1
 name: snapshot install
-tags: [lab, raft, snapshots, partition]
+tags: [lab, raft, part_d, snapshots, partition]
 needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}

@@ -4,7 +4,7 @@
 # Fails with: installed_state_not_loaded
 version: 1
 name: snapshot install unreliable
-tags: [lab, raft, snapshots, partition, unreliable]
+tags: [lab, raft, part_d, snapshots, partition, unreliable]
 needs: [snapshot_threshold]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}

@@ -4,7 +4,7 @@
 # Fails with: lost_entries_never_resent
 version: 1
 name: unreliable agree
-tags: [lab, raft, replication, unreliable]
+tags: [lab, raft, part_c, replication, unreliable]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -4,7 +4,7 @@
 # Fails with: match_index_from_own_log
 version: 1
 name: unreliable churn
-tags: [lab, raft, persistence, kill, partition, unreliable]
+tags: [lab, raft, part_c, persistence, kill, partition, unreliable]
 include: parts/raft.yml
 cluster: {nodes: 5}
 steps:

@@ -165,6 +165,7 @@ motifs:
       - {fault: partition, isolate: old, direction: from, duration: 2T}
       - sleep: 2.5T
       - {fault: kill, target: {of: all, except: old}, restart_after: 0ms}
-      - only_if: {count: {of: connected, at_least: 2}}
+      - only_if: {term_changed: old}  # else the followers were more patient than the partition
+        unless: {count: {of: connected, at_most: 1}}
         wait_for: {leader: one, timeout: 40T, may_fail: false}
       - heal: all

@@ -58,6 +58,23 @@ class Solutions(LabCase):
                      says="never calls the persister's Save.* has no Snapshot.* persists nothing")
         self.run_lab(PASS, "re_election", "--simulate", changes=forgets, year=2020)
 
+    def test_a_solution_that_only_elects_passes_the_first_part(self):
+        skeleton = [("\tif rf.role != leader {\n\t\treturn -1, rf.term, false",
+                     "\tif true {\n\t\treturn -1, -1, true")]
+        folder = lay_out(self.folder, changes=skeleton)
+        self.squall(PASS, "run", "--kind", f"lab:{folder}", "--simulate", LAB, "--tag", "part_a",
+                    says="3 of 3 passed")
+
+    def test_a_node_without_snapshots_of_its_own_restarts_from_its_leaders(self):
+        folder = lay_out(self.folder)
+        file = self.write("s.yaml", """version: 1
+name: s
+cluster: {snapshot_threshold: 3, node_settings: {n3: {snapshot_threshold: 0}}}
+steps: [disconnect: n3, agree: {nodes: 2, times: 8}, heal: all, agree: {nodes: 3},
+        {fault: kill, target: n3, restart_after: 0ms}]
+""")
+        self.squall(PASS, "run", "--simulate", "--kind", f"lab:{folder}", file)
+
     def test_a_persister_that_the_student_has_changed_is_used(self):
         changes = [("rf.persister.Save(state, rf.snapshot)", "rf.persister.SaveState(state)")]
         (lay_out(self.folder / "my 2023", 2023, changes) / "persister.go").write_text(OWN_PERSISTER)
@@ -90,6 +107,14 @@ class Failures(LabCase):
                      says="is stuck: .* to send on a channel at raft.go:\\d+ applier .* "
                           "for a lock at replication.go:\\d+ takeSnapshot")
 
+    def test_a_run_ends_although_the_terms_were_lost(self):
+        folder = lay_out(self.folder, changes=MISTAKES["term_not_persisted"])
+        steps = ("repeat: {times: 3, steps: [{fault: pause, target: leader, duration: 1s}, "
+                 "{sleep: 1200ms}]}, {fault: blackout, restart_after: 0ms}, sleep: 1s")
+        file = self.write("s.yaml", f"version: 1\nname: s\nchecks: [no_crash]\nsteps: [{steps}]\n")
+        self.squall(PASS, "run", "--simulate", "--kind", f"lab:{folder}", file)
+        self.assertLess((self.folder / "runs/latest/history.jsonl").read_text().count("\n"), 20)
+
     def test_a_failure_beyond_the_labs_network_says_so(self):
         folder = lay_out(self.folder, changes=MISTAKES["every_append_truncates"])
         steps = "{fault: duplicate, percent: 50, latency: 300ms}, sleep: 10s"
@@ -103,6 +128,10 @@ class Thorough(LabCase):
         self.squall(PASS, "run", "--kind", f"lab:{folder}", "--simulate", LAB, "--tag", "raft",
                     "--jobs", "2", says="28 of 28 passed")
 
+    def test_the_key_value_service_runs_on_it(self):
+        folder = lay_out(self.folder)
+        self.squall(PASS, "run", "--kind", f"lab:{folder}", "--simulate", LAB / "kv_basic.yaml")
+
     def test_a_solution_that_spins_is_sent_to_processes(self):
         self.run_lab(HARNESS_ERROR, "count", "--simulate",
                      changes=[("time.Sleep(20 * time.Millisecond)", "")],
@@ -113,6 +142,7 @@ class Thorough(LabCase):
         self.run_lab(FAIL, "re_election", "--race", changes=unlocked,
                      says="data race, at /.*\\.go:\\d+ and /.*\\.go:\\d+")
         self.run_lab(PASS, "persist1", "--race")
+        self.run_lab(PASS, "persist1", "--race", "--simulate")
 
     def test_a_soak_finds_the_mistakes_of_the_lecture(self):
         subprocess.run([sys.executable, SOURCE.parent / "mistakes.py", "lock_held_during_rpc",

@@ -93,7 +93,7 @@ TEST(Wal, writes_the_documented_format) {
   EXPECT_EQ(bytes.substr(36, 20), u32(58) + u64(32) + u64(32));
   EXPECT_EQ(bytes.substr(56, 64), body + std::string(6, '\0'));
   EXPECT_EQ(bytes.find_first_not_of('\0', 120), std::string::npos);
-  EXPECT_EQ(bytes.size(), 1u << 20);
+  EXPECT_EQ(bytes.size(), 4096u);
 }
 
 TEST(Wal, a_batch_reaches_the_disk_at_its_sync) {

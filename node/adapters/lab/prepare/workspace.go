@@ -160,9 +160,12 @@ func (c *copier) addModule() error {
 			}
 		}
 	}
-	// Only version 1.22 changes the meaning of code. Within that, allow what the compiler knows.
-	if language = c.tools.version; c.solution.language < 22 && language > 21 {
+	// From 1.22 on, the version decides what loops and timers do. Up to 1.21 it only adds features.
+	if language < 21 {
 		language = 21
+	}
+	if language > c.tools.version {
+		language = c.tools.version
 	}
 	text := []byte(fmt.Sprintf("module %s\n\ngo 1.%d\n", module, language))
 	if c.external && c.solution.module != "" {

@@ -43,7 +43,7 @@ TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   unsigned judged = 0;
-  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     const FinishedRun run =
         run_scenario(search::generate_scenario(seed),
                      {true, false, folder.path(), Keep::never, "again"}, silent);
@@ -51,7 +51,7 @@ TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {
       if (check.name == "liveness" && check.verdict == checks::Verdict::pass) ++judged;
     }
   }
-  EXPECT_GE(judged, 11u);
+  EXPECT_GE(judged, 21u);
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ class Forgetting : public testing::Test {
 
 TEST_F(Forgetting, changes_no_verdict_on_random_scenarios) {
   unsigned horizons = 0;
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 45; ++seed) {
     const std::filesystem::path folder = run(search::generate_scenario(seed));
     Bench all;
     Bench few(kFew);

@@ -66,7 +66,8 @@ TEST_F(InMemory, a_pass_makes_no_file_and_a_failure_gets_its_folder) {
 }
 
 TEST_F(InMemory, a_failure_stands_if_its_files_cannot_be_written) {
-  std::ofstream(out_) << "no folder";
+  std::filesystem::create_directory(out_);
+  std::ofstream(out_ / "s") << "no folder";
   const FinishedRun failed =
       run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"), Keep::failed);
   EXPECT_EQ(failed.exit_code, kFail);

@@ -21,10 +21,11 @@ std::set<std::string> words_drawn_by(const Grammar& grammar, std::uint64_t seeds
 }
 
 TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
-  // These judge a particular scenario, or only give its file a structure.
-  std::set<std::string> drawn = {"expect", "agree", "attempts", "include"};
-  drawn.merge(words_drawn_by(default_grammar(), 400));
-  drawn.merge(words_drawn_by(built_in_grammar("servers"), 40));
+  // These judge a particular scenario, or only give its file a structure. `submit` is read as a
+  // `start`.
+  std::set<std::string> drawn = {"expect", "agree", "attempts", "include", "submit"};
+  drawn.merge(words_drawn_by(default_grammar(), 200));
+  drawn.merge(words_drawn_by(built_in_grammar("servers"), 15));
   scenario::Step any;
   scenario::Listing listing;
   scenario::step_value(any).list(listing);

@@ -35,8 +35,9 @@ type service struct {
 func newService(n *node, threshold int, saved []byte) *service {
 	s := &service{node: n, threshold: threshold, store: newStore(), next: 1,
 		digests: map[int]uint64{}, waiting: map[string]uint64{}, acceptors: map[int][]command{}}
-	// A solution of 2020 or before may keep bytes of its own there.
-	if len(saved) > 0 && threshold > 0 {
+	// A solution of 2020 or before may keep bytes of its own there. A node that takes no snapshots
+	// may still have got one from its leader.
+	if len(saved) > 0 && (threshold > 0 || loadStore(saved) != nil) {
 		s.restore(mustLoad(saved, "the persister's snapshot"))
 	}
 	return s
