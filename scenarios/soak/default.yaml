@@ -148,7 +148,7 @@ rules:
   # The moment that a new leader stands, one client writes there and another reads at the old one.
   ask_both_leaders:
     - {when: {leader: one, is_not: old, as: heir, timeout: 1.5T}, mark: changed}
-    - only_if: {count: {of: heir, at_least: 1}}
+    - only_if: {count: {of: [old, heir], at_least: 2}}
       serial:
         - put: {client: writer, key: y, at: heir, timeout: 0.5T, may_fail: true}
         - get: {client: reader, key: y, at: old, timeout: 0.3T, may_fail: true}
@@ -241,7 +241,7 @@ last:
             - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
             - {fault: partition, shape: bridge}
             - {fault: slow_disk, target: {one_of: [leader, leader, minority]}}
-            - {fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
+            - {only_if: {count: {of: followers, at_least: 2}}, fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
         - set: {rate: 10}
         - sleep: 13T
         - sleep: 2600ms

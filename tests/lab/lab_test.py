@@ -75,6 +75,14 @@ steps: [disconnect: n3, agree: {nodes: 2, times: 8}, heal: all, agree: {nodes: 3
 """)
         self.squall(PASS, "run", "--simulate", "--kind", f"lab:{folder}", file)
 
+    def test_a_solution_may_insist_on_a_new_log_file(self):
+        (lay_out(self.folder / "my 2025") / "own_log.go").write_text("""package raft
+import "os"
+func init() { if _, err := os.OpenFile("my.log", os.O_CREATE|os.O_EXCL, 0666); err != nil {
+panic(err) } }
+""")
+        self.run_lab(PASS, "persist1", "--simulate")
+
     def test_a_persister_that_the_student_has_changed_is_used(self):
         changes = [("rf.persister.Save(state, rf.snapshot)", "rf.persister.SaveState(state)")]
         (lay_out(self.folder / "my 2023", 2023, changes) / "persister.go").write_text(OWN_PERSISTER)
@@ -142,7 +150,7 @@ class Thorough(LabCase):
         self.run_lab(FAIL, "re_election", "--race", changes=unlocked,
                      says="data race, at /.*\\.go:\\d+ and /.*\\.go:\\d+")
         self.run_lab(PASS, "persist1", "--race")
-        self.run_lab(PASS, "persist1", "--race", "--simulate")
+        self.run_lab(HARNESS_ERROR, "persist1", "--race", "--simulate", says="without --simulate")
 
     def test_a_soak_finds_the_mistakes_of_the_lecture(self):
         subprocess.run([sys.executable, SOURCE.parent / "mistakes.py", "lock_held_during_rpc",

@@ -80,6 +80,21 @@ class Caller {
   std::optional<evidence::Operation> ok_;
 };
 
+// A removed server may never learn that its removal is committed. Without PreVote and leader
+// stickiness it then deposes each leader, so nothing that takes longer than a term is owed.
+std::optional<raft::NodeId> disturbing_outsider(const RunContext& context) {
+  const ClusterView& view = context.view();
+  for (const raft::NodeId node : view.all()) {
+    const raft::Settings& settings = scenario::settings_of(context.scenario().cluster, node).raft;
+    const std::optional<node::Status>& status = view.at(node).status;
+    if (status && status->role == raft::Role::candidate && !settings.pre_vote &&
+        !settings.leader_stickiness && !view.configuration().is_voter(node) &&
+        !status->configuration.is_voter(node))
+      return node;
+  }
+  return std::nullopt;
+}
+
 class RunningFinish final : public RunningStep {
  public:
   explicit RunningFinish(RunContext& context)
@@ -307,6 +322,11 @@ class RunningFinish final : public RunningStep {
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
     end.catching_up = end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late());
+    if (const auto outsider = disturbing_outsider(context)) {
+      end.observed += fmt::format("; {} is no member and keeps starting elections (section 6)",
+                                  node::node_name(*outsider));
+      end.catching_up = true;
+    }
     outcome = StepResult{false,
                          fmt::format("all members have the same state within {}",
                                      scenario::duration_text(context.scenario().finish.timeout)),

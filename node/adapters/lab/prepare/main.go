@@ -48,6 +48,10 @@ func prepare(folder string, race bool) error {
 		"lockstep_command": append(environment, "GOMAXPROCS=1", "GOGC=off", "GOMEMLIMIT=off",
 			"GODEBUG=asyncpreemptoff=1,adaptivestackstart=0", built.inVirtualTime),
 	}
+	if race {
+		keys["lockstep"] = false
+		note("The race detector needs real time: --race works only without --simulate.")
+	}
 	if !solution.persists {
 		keys["persists"] = false
 		note("This solution never calls the persister's Save, so squall restarts no node.")

@@ -111,13 +111,14 @@ func (t *toolchain) build(files workspace, folder string, race bool) error {
 	}
 	// With -trimpath, only the student's files keep absolute paths in a stack.
 	common, cgo := []string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-w"}, "0"
-	if race {
-		common, cgo = append(common, "-race"), "1"
-	}
-	for _, flags := range [][]string{
+	builds := [][]string{
 		{"-o", "_built/node"},
 		{"-o", "_built/virtual-node", "-tags", "faketime", "-overlay", overlay},
-	} {
+	}
+	if race { // It needs cgo, and with cgo Go's virtual clock never moves.
+		common, cgo, builds = append(common, "-race"), "1", builds[:1]
+	}
+	for _, flags := range builds {
 		command := exec.Command("go", append(common[:len(common):len(common)], flags...)...)
 		command.Dir, command.Env = folder, append(os.Environ(), "CGO_ENABLED="+cgo, "PWD="+folder)
 		if output, err := command.CombinedOutput(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"squalllab/shim/wire"
@@ -32,7 +33,7 @@ const checksumBytes = 4
 func openDisk(waitsForFlush bool) *disk {
 	d := &disk{waitsForFlush: waitsForFlush}
 	for i, name := range []string{"persister.even", "persister.odd"} {
-		file, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o666)
+		file, err := os.OpenFile(filepath.Join(wire.Home, name), os.O_RDWR|os.O_CREATE, 0o666)
 		wire.Check(err)
 		content, err := io.ReadAll(file)
 		wire.Check(err)

@@ -38,7 +38,7 @@ func (c command) String() string {
 // tests, which are integers. The lab's limits on the size of the log are made for those.
 func sizeWithLabCommands(state []byte) int {
 	const largestCounted, integerBytes = 64 << 10, 6
-	size := len(state)
+	size := len(state) - sizeOfSnapshotIn(state)
 	for len(state) <= largestCounted {
 		_, rest, _ := bytes.Cut(state, []byte(commandStart))
 		text, rest, isCommand := bytes.Cut(rest, []byte(commandEnd))
@@ -49,6 +49,17 @@ func sizeWithLabCommands(state []byte) int {
 		state = rest
 	}
 	return size
+}
+
+// Some solutions keep the snapshot in their log. That of the lab's tests has only a few bytes.
+func sizeOfSnapshotIn(state []byte) int {
+	_, rest, _ := bytes.Cut(state, []byte(labrpc.SnapshotMark))
+	_, text, _ := bytes.Cut(rest, []byte("\n"))
+	var snapshot json.RawMessage
+	if json.NewDecoder(bytes.NewReader(text)).Decode(&snapshot) != nil {
+		return 0
+	}
+	return len(snapshot)
 }
 
 func parseCommand(text string) (c command, ok bool) {

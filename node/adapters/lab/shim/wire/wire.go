@@ -73,6 +73,26 @@ func init() {
 	}
 	seeds = rand.New(rand.NewSource(int64(seed)))
 	Reseed()
+	enterOwnFolder()
+}
+
+// Home is the node's folder, which outlives this process.
+var Home string
+
+// In the lab a restart does not start the package again. So a solution may expect that the log
+// files which it creates there do not exist yet.
+func enterOwnFolder() {
+	var err error
+	Home, err = os.Getwd()
+	Check(err)
+	for number := 1; ; number++ {
+		name := "process" + strconv.Itoa(number)
+		if err = os.Mkdir(name, 0o777); !os.IsExist(err) {
+			Check(err)
+			Check(os.Chdir(name))
+			return
+		}
+	}
 }
 
 // Reseed gives math/rand a seed of this node's own. In the lab all peers share that generator, so
