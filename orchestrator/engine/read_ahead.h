@@ -3,12 +3,15 @@
 // question to the judge first waits for that thread, so no answer depends on its speed.
 #pragma once
 
+#include <condition_variable>
+#include <exception>
 #include <filesystem>
-#include <future>
+#include <mutex>
+#include <optional>
+#include <thread>
 
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/evidence/memory_logs.h"
-#include "proxy/edge/blocked_signals.h"
 #include "raft/types.h"
 
 namespace commands {
@@ -19,29 +22,27 @@ class ReadAhead {
   ReadAhead(const std::filesystem::path& folder, checks::Depth depth) : judge_(folder, depth) {}
   explicit ReadAhead(evidence::MemoryLogs& logs) : memory_(&logs), judge_(logs) {}
 
+  ~ReadAhead();
+  ReadAhead(const ReadAhead&) = delete;
+  ReadAhead& operator=(const ReadAhead&) = delete;
+
   // Starts checks::Judge::read_before() and returns. Does nothing while the last call still reads.
-  void read_before(raft::Time written) {
-    if (reading_.valid() && reading_.wait_for(raft::Duration{}) == std::future_status::timeout) {
-      return;
-    }
-    wait();
-    const proxy::BlockedSignals blocked;
-    // Without a free thread, wait() does the reading.
-    reading_ = std::async(std::launch::async | std::launch::deferred,
-                          [this, written] { judge_.read_before(written); });
-  }
+  void read_before(raft::Time written);
 
   // The judge, after the second thread has left it.
-  checks::Judge& wait() {
-    if (reading_.valid()) reading_.get();
-    if (memory_ != nullptr) memory_->publish();
-    return judge_;
-  }
+  checks::Judge& wait();
 
  private:
+  void serve();
+
   evidence::MemoryLogs* memory_ = nullptr;
   checks::Judge judge_;
-  std::future<void> reading_;  // last: its destructor waits for the thread that uses `judge_`
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::optional<raft::Time> task_;  // set while the second thread has the judge
+  std::exception_ptr error_;
+  bool is_ending_ = false;
+  std::thread thread_;  // one for the whole run: ending a thread costs more than most reads
 };
 
 }  // namespace commands

@@ -13,7 +13,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 REPETITIONS = 3
-SEEDS = 300
+SEEDS = 500
 VIRTUAL_SECONDS = 30
 LOADED = f"""version: 1
 name: loaded
