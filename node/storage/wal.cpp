@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "node/disk/undo_log.h"
 #include "node/encoding/little_endian.h"
 #include "node/storage/snapshot_file.h"
 #include "proxy/wire/crc32c.h"
@@ -367,7 +368,10 @@ void Wal::rewrite() {
   prepare_file();
   append(write);
   sync_batch();
-  append({});  // without a later record, damage to the whole log would pass as a torn write
+  // Without a later record, damage to the whole log would pass as a torn write. One of these lies
+  // beyond the log's last sector, so that no single bad sector takes both.
+  while (batch_.size() <= kSectorBytes + kRecordHeader + kAlignment)
+    append({});
   sync_batch();
   rewritten_size_ = end_;
   directory_.rename(kNewFileName, kFileName);

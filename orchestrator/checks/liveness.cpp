@@ -176,7 +176,7 @@ class Liveness final : public Check {
     const Nodes quorum = obliged_quorum(*now_, settings_, since);
     if (quorum.empty()) return;
     judged_ = true;
-    if (leaderless_.holds() && leaderless_.since() <= since) judge_election(at, quorum);
+    if (leaderless_.holds() && leaderless_.since() <= since) judge_election(at, since);
     for (const Wait* wait : waiting_)
       if (wait->from <= since) judge_wait(at, *wait);
   }
@@ -225,7 +225,13 @@ class Liveness final : public Check {
           {block->where});
   }
 
-  void judge_election(raft::Time at, const Nodes& quorum) {
+  // Stickiness protects only a leader that exists. Until then, a candidate that is heard but hears
+  // nothing gets the votes, and each one resets a voter's timer.
+  void judge_election(raft::Time at, raft::Time since) {
+    replay::ElectionSettings without_a_leader = settings_;
+    without_a_leader.leader_stickiness = false;
+    const Nodes quorum = obliged_quorum(*now_, without_a_leader, since);
+    if (quorum.empty()) return;
     found(at, quorum,
           fmt::format("{} For {}, there was no leader, although {} were connected and a quorum.{}",
                       kSteadyLeaderRule, seconds(at - leaderless_.since()),

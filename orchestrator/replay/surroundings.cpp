@@ -56,6 +56,14 @@ void Surroundings::on(const Change& change, const evidence::FaultEvent* fault) {
 
 void Surroundings::on(const Change& change, const Leads& now) {
   Server& server = servers_[now.node];
+  // A paused leader may wake up, send heartbeats and step down before the pause's end is recorded.
+  for (auto& [node, other] : servers_) {
+    if (!server.leads || network_.runs(now.node) || node == now.node ||
+        network_.is_cut(now.node, node))
+      continue;
+    raft::Time& heard = other.heard[now.node];
+    heard = std::max(heard, network_.arrives_by(now.node, node, change.at));
+  }
   server.leads = now.leads;
   server.led_until = now.leads ? kNever : change.at;
   reset_timer(server, change);

@@ -44,6 +44,11 @@ foreach(suite ${long_suites})
     COMMAND run ${CMAKE_SOURCE_DIR}/scenarios/${suite} --jobs 4)
 endforeach()
 
+foreach(name deaf_candidate leader_wakes_and_steps_down)
+  scenario_test(scenario.simulated.${name} quick
+    COMMAND run --simulate ${CMAKE_CURRENT_SOURCE_DIR}/simulated/${name}.yaml)
+endforeach()
+
 scenario_test(soak.simulated quick COMMAND soak --simulate --seed 1 --seeds 20)
 foreach(grammar gentle default brutal programs blackbox)
   scenario_test(soak.${grammar} suite

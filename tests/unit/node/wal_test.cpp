@@ -320,6 +320,30 @@ TEST(Wal, continues_a_log_of_version_1_and_names_its_owner_when_it_rewrites_it) 
   }
 }
 
+TEST(Wal, no_zeroed_sector_empties_a_rewritten_log_unnoticed) {
+  const RandomWrites random(12, 40, RandomWrites::Snapshots::some);
+  MemoryDirectory disk;
+  unsigned rewrites = 0;
+  for (const raft::Write& write : random.writes()) {
+    Wal wal(disk, recover(disk), 0);
+    wal.append(write);
+    wal.sync();
+    if (!write.base) continue;
+    ++rewrites;
+    const std::string whole = bytes_of(disk);
+    const Recovered before = recover(disk);
+    for (std::size_t at = 0; at < before.wal_bytes; at += 512) {
+      replace_bytes(disk, std::string(whole).replace(at, 512, 512, '\0'));
+      try {
+        EXPECT_EQ(text_of(recover(disk).restored), text_of(before.restored)) << at;
+      } catch (const CorruptLog&) {  // noticed
+      }
+    }
+    replace_bytes(disk, whole);
+  }
+  EXPECT_GT(rewrites, 0u);
+}
+
 TEST(Wal, a_header_of_version_1_may_be_cut_short_but_not_changed) {
   const std::string header = header_of_version_1();
   MemoryDirectory disk;
