@@ -90,6 +90,11 @@ class Programs(Case):
     def test_without_its_sync_it_loses_writes(self):
         self.squall(FAIL, "run", self.scenario(self.python_raft("id"), self.OUTAGE),
                     says="to `n\\d.journal` were not synced, and the power loss removed them")
+        history = (self.folder / "runs/latest/history.jsonl").read_text().splitlines()
+        put = next(line for line in map(json.loads, history)
+                   if line["event"] == "ok" and line["op"] == "put")
+        self.squall(PASS, "logs", "--why", f"{put['client']}/{put['request']}",
+                    says="Later, disk faults took data from n1 n2 n3")
 
     def test_a_program_may_die_of_an_error(self):
         steps = ("wait_for: {leader: stable}, {fault: disk_error, target: n1, calls: sync}, "

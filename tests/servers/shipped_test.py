@@ -36,6 +36,7 @@ class EtcdFindings(ServerCase):
     def test_writes_without_a_sync_are_lost(self):
         self.finds("linearizable", "--kind", "etcd:--unsafe-no-fsync",
                    SERVERS / "etcd/power_loss.yaml", tries=3)
+        self.assertIn("A power loss lies between", self.checks("fail")["no_stale_read"])
 
     def test_serializable_reads_are_stale(self):
         self.finds("linearizable", "--kind", "etcd:READS=serializable",
