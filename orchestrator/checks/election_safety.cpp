@@ -165,25 +165,28 @@ class ElectionSafety final : public Check {
     if (candidate == raft::NodeId{}) return;
     const Vote vote{candidate, event.incarnation, event.where,
                     durable ? event.at : raft::Time::max()};
-    const auto [place, first] = votes_.try_emplace({event.term, event.node}, vote);
-    Vote& earlier = place->second;
-    if (first) return;
-    if (earlier.candidate == candidate) {
-      earlier.durable = std::min(earlier.durable, vote.durable);
-      return;
-    }
-    if (earlier.durable == raft::Time::max() && earlier.incarnation < event.incarnation) {
-      earlier = vote;
-      return;
-    }
-    // With a new disk it is a new server. Its vote does harm only if a leader counts it.
-    if (earlier.incarnation < new_disks_[event.node]) return;
+    const Vote* earlier = &standing(votes_.try_emplace({event.term, event.node}, vote), vote);
+    // With a new disk it is a new server. Its first vote does harm only if a leader counts it.
+    if (const std::uint32_t disk = new_disks_[event.node]; earlier->incarnation < disk)
+      earlier = &standing(later_votes_.try_emplace({event.term, event.node, disk}, vote), vote);
+    if (earlier->candidate == candidate) return;
     violated(fmt::format("{} In term {}, {} voted for {} (incarnation {}) and for {} "
                          "(incarnation {}).",
                          kOneVote, event.term.value, node::node_name(event.node),
-                         evidence::name_of_node(earlier.candidate), earlier.incarnation,
+                         evidence::name_of_node(earlier->candidate), earlier->incarnation,
                          evidence::name_of_node(candidate), event.incarnation),
-             {event.where, earlier.where});
+             {event.where, earlier->where});
+  }
+
+  // The vote that binds the server in a term, once it has cast `vote` too.
+  static const Vote& standing(const auto& recorded, const Vote& vote) {
+    Vote& earlier = recorded.first->second;
+    if (earlier.candidate == vote.candidate) {
+      earlier.durable = std::min(earlier.durable, vote.durable);
+    } else if (earlier.durable == raft::Time::max() && earlier.incarnation < vote.incarnation) {
+      earlier = vote;
+    }
+    return earlier;
   }
 
   // The voter did vote for the leader, and its vote was durable when the leader counted it. A voter
@@ -220,6 +223,8 @@ class ElectionSafety final : public Check {
   std::map<raft::Term, Leader> leaders_;
   std::map<std::pair<raft::Term, raft::NodeId>, Vote> votes_;
   replay::DeferredUntil<Counted> counted_;
+  // Of servers that had voted in the term before they got a new disk, by its first incarnation.
+  std::map<std::tuple<raft::Term, raft::NodeId, std::uint32_t>, Vote> later_votes_;
   std::map<raft::NodeId, std::uint32_t> new_disks_;  // the first incarnation after the last wipe
   std::string unknown_;
 };

@@ -86,6 +86,9 @@ class Soak {
     if (options_.guided) series.window = search::Campaign::kLag;
     series.request = [&](std::uint64_t place) { return request(first + place); };
     series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
+    series.report_early = [&](std::uint64_t place, const search::Trial& trial) {
+      on_failure_out_of_turn(lineages_.at(first + place), trial);
+    };
     series.progress = [&](const TrialProgress& running) { show_status(running); };
     if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
     status_.erase();
@@ -98,6 +101,8 @@ class Soak {
         exit_code_ = kSignalled + signal;
     }
     const int verdict = summarize(campaign_, options_.coverage, console_);
+    for (const std::uint64_t seed : failed_out_of_turn_)
+      console_.prose(fmt::format("Seed {} failed as the signal came, and is not counted.\n", seed));
     if (exit_code_ >= kSignalled && !campaign_.finished)
       console_.prose("Interrupted. The same command with --resume goes on.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
@@ -284,16 +289,28 @@ class Soak {
     return trial.verdict != "fail" || options_.keep_going;
   }
 
-  void on_new_group(search::Group& group, const search::Lineage& lineage,
-                    const search::Trial& trial) {
-    group.run_again = run_again(lineage);
-    if (trial.verdict != "fail") return;
+  // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
+  void on_failure_out_of_turn(const search::Lineage& lineage, const search::Trial& trial) {
+    show_failure(lineage, trial);
+    console_.json(soaked_json(lineage.back(), trial));
+    failed_out_of_turn_.push_back(lineage.back());
+    if (!trial.folder.empty()) last_kept_ = trial.folder;
+  }
+
+  void show_failure(const search::Lineage& lineage, const search::Trial& trial) {
     status_.erase();
     console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
                                      fmt::format("\nseed {} fails\n", lineage.back())));
     console_.prose(failure_text(trial, options_));
     console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
-                                  group.run_again, options_.commit));
+                                  run_again(lineage), options_.commit));
+  }
+
+  void on_new_group(search::Group& group, const search::Lineage& lineage,
+                    const search::Trial& trial) {
+    group.run_again = run_again(lineage);
+    if (trial.verdict != "fail") return;
+    show_failure(lineage, trial);
     if (may_shrink(trial.folder)) to_shrink_.emplace_back(scenario_of(lineage), trial);
     if (!options_.no_shrink && options_.keep == Keep::never)
       console_.prose("With --keep never, squall does not shrink.\n");
@@ -310,6 +327,7 @@ class Soak {
   search::Campaign campaign_;
   std::map<std::uint64_t, search::Lineage> lineages_;  // of the unreported trials, by place
   std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
+  std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
   std::string last_kept_;
   std::string last_violation_ = "none";
   bool used_up_ = false;      // the seeds or the time

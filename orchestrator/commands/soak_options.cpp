@@ -24,7 +24,7 @@ void add_soak(CLI::App& app, Command& chosen) {
   };
   search::Limits& only = o->limits;
   add("GRAMMAR", o->grammar, "",
-      "the scenarios to draw (default: soak/default, or soak/blackbox for a kind without roles)")
+      "the scenarios to draw (default: the built-in grammar that fits the kind)")
       ->transform(or_shipped());
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");

@@ -60,6 +60,7 @@ class Sweep {
     series.report = [this](std::uint64_t place, const search::Trial& trial) {
       return on_finished(points_[place], trial);
     };
+    series.report_early = series.report;
     if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
     status_.erase();
     print_table();

@@ -162,11 +162,14 @@ class Investigation {
     return rate;
   }
 
-  // The scenario's own seed was chosen because it fails, so it does not count.
+  // The scenario was chosen because it fails with its own seed and the next ones, so these do not
+  // count.
   search::Rate measure(const scenario::Scenario& scenario) {
-    return count_failures(
-        scenario, options_.simulate ? kSimulatedSample : kRealSample,
-        [](std::uint64_t place, TrialRequest& request) { request.scenario.seed += 1 + place; });
+    constexpr std::uint64_t kFarAway = 100'000;
+    return count_failures(scenario, options_.simulate ? kSimulatedSample : kRealSample,
+                          [](std::uint64_t place, TrialRequest& request) {
+                            request.scenario.seed += kFarAway + place;
+                          });
   }
 
   std::optional<std::uint64_t> find_failure(const scenario::Scenario& scenario, unsigned seeds) {

@@ -29,7 +29,9 @@ search::Trial trial_of(const FinishedRun& run) {
   search::Trial trial;
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
-  if (run.exit_code >= kSignalled || !run.error.empty()) {
+  const bool is_cut_short =
+      run.exit_code >= kSignalled && run.result.verdict != checks::Verdict::fail;
+  if (is_cut_short || !run.error.empty()) {
     trial.verdict = run.error.empty() ? "interrupted" : "harness error";
     trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
     trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));

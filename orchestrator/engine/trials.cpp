@@ -109,7 +109,11 @@ class SeriesRun {
       report();
     }
     for (const auto& [place, trial] : finished_) {
-      if (workers_.signal() != 0 && trial.verdict != "interrupted") continue;  // it may have failed
+      if (workers_.signal() != 0 && trial.verdict == "fail") {
+        if (series_.report_early) series_.report_early(place, trial);
+        continue;
+      }
+      if (workers_.signal() != 0 && trial.verdict != "interrupted") continue;
       std::error_code ignored;
       std::filesystem::remove_all(trial.folder, ignored);
     }

@@ -27,6 +27,8 @@ struct TrialSeries {
   // Gets the results in the order of their places. Returns false to end the series: later trials
   // then leave no folders, as if they had never run.
   std::function<bool(std::uint64_t place, search::Trial trial)> report{};
+  // After a signal it gets the failures that `report` did not, because it was not their turn.
+  std::function<void(std::uint64_t place, const search::Trial& trial)> report_early{};
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};

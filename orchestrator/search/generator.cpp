@@ -123,6 +123,13 @@ void allow_to_miss(Tree& tree) {
   if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
 }
 
+// A grammar that extends a built-in one may take its workload away.
+bool has_inherited_clients(const Tree& tree) {
+  const bool needs_clients = tree.key == "clients" || (tree.key == "set" && tree.find("rate"));
+  return (needs_clients && tree.key_at.line == 0) ||
+         std::ranges::any_of(tree.children, has_inherited_clients);
+}
+
 // Two uses of a motif must not share ids: in the third motif, `cut` becomes `cut_3`.
 void number_ids(Tree& steps, std::size_t number) {
   Words ids;
@@ -248,6 +255,7 @@ class Generator {
     }
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     drawer_.set_nodes(std::max<std::uint64_t>(1, nodes));
+    has_clients_ = root.find("workload") != nullptr;
     needs_every_node_ = !limits_.nodes.empty() && nodes < 3;
     return root;
   }
@@ -296,6 +304,7 @@ class Generator {
       throw GrammarError({}, "the steps of a scenario expand to more than 400,000 values");
     Words few = small_targets();
     std::erase_if(steps.children, [&](const Tree& step) { return !is_within_limits(step, few); });
+    if (!has_clients_) std::erase_if(steps.children, has_inherited_clients);
     if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
     walk(steps, allow_to_miss);
     number_ids(steps, motifs_);
@@ -315,6 +324,7 @@ class Generator {
   std::size_t values_ = 0;
   std::size_t motifs_ = 0;
   Duration slept_{};
+  bool has_clients_ = false;
   bool needs_every_node_ = false;  // for a quorum, so that no node may refuse its files
 };
 

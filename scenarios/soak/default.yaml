@@ -9,8 +9,8 @@ let:
   with:
     one_of:
       # Leases need equal timeouts, and clocks within max_clock_drift.
-      - {features: {with: $leases}, readers: $any_reader, slow_clock: 0.96, fast_clock: 1.04}
-      - {features: {with: $leases, max_clock_drift: 40}, readers: $any_reader, slow_clock: 0.78, fast_clock: 1.25}
+      - {features: {with: $_leases}, readers: $any_reader, slow_clock: 0.96, fast_clock: 1.04}
+      - {features: {with: $_leases, max_clock_drift: 40}, readers: $any_reader, slow_clock: 0.78, fast_clock: 1.25}
       - weight: 8
         value:
           slow_clock: {one_of: [0.3, 0.7]}
@@ -30,7 +30,7 @@ scenario:
   cluster:
     with: [$members, $features]
     election_timeout: {min: 0.5T, max: 1T}
-    heartbeat_interval: {one_of: [0.1T, 0.16T, 0.25T, 0.28T]}
+    heartbeat_interval: {one_of: [0.1T, 0.16T, 0.25T, 0.25T]}
     # Every limit is sometimes tiny, so that a short run reaches it.
     max_sessions: {one_of: [~, ~, ~, 1, 3]}
     snapshot_threshold: {one_of: [~, ~, 1, 2..5, 5..15, 60]}
@@ -54,10 +54,11 @@ scenario:
   deliver_stale: {one_of: [~, true]}
   finish: {timeout: 30s}
 
+# A new rule's name begins with `_`, so that no grammar that extends this one replaces it by chance.
 rules:
   coin: {one_of: [true, false]}
   mostly: {one_of: [true, true, false]}
-  leases: {reads: lease, pre_vote: $mostly, check_quorum: $coin}
+  _leases: {reads: lease, pre_vote: $mostly, check_quorum: $coin}
   any_reader: {one_of: [leader, any]}
   extensions: {pre_vote: $mostly, check_quorum: $coin, leader_stickiness: $coin, node_settings: $odd_node}
   odd_node:
@@ -91,7 +92,7 @@ rules:
   # Messages take long enough for a fault to fall between a request and its reply.
   slow_links: {one_of: [~, {fault: delay, latency: 0.03T..0.12T, jitter: {one_of: [~, 0.03T]}, duration: 4T..10T}]}
   # The same for a fault between a write and its sync.
-  slow_syncs: {one_of: [~, {fault: slow_disk, target: all, calls: sync, latency: 0.02T..0.15T, duration: 4T..10T}]}
+  _slow_syncs: {one_of: [~, {fault: slow_disk, target: all, calls: sync, latency: 0.02T..0.15T, duration: 4T..10T}]}
 
   some_links: {one_of: [~, ~, {src: $victim}, {dst: $victim}]}
   some_messages:
@@ -136,17 +137,17 @@ rules:
       - {fault: slow, target: $who, with: {one_of: [{per_event: 100us..3ms}, {cpu_percent: 10..60}]}, duration: $a_while}
       - {fault: clock, target: $who, rate: {one_of: [$slow_clock, $fast_clock]}, with: {one_of: [~, {jump: -2s}, {jump: 1h}, {drift: 2T}]}, duration: 2T..8T}
   # Needs the variable `who`.
-  outage: {fault: power_loss, target: {one_of: [$who, $who, all]}, model: {one_of: [linux, posix]}, restart_after: $downtime}
-  disk_call: {one_of: [~, {call: sync}, {call: write}, {call: rename}, {call: sync_folder}, {file: "*.new"}]}
+  _outage: {fault: power_loss, target: {one_of: [$who, $who, all]}, model: {one_of: [linux, posix]}, restart_after: $downtime}
+  _disk_call: {one_of: [~, {call: sync}, {call: write}, {call: rename}, {call: sync_folder}, {file: "*.new"}]}
   depose:
     one_of:
       - {fault: kill, target: leader, restart_after: $downtime}
       - {fault: partition, isolate: leader, in_flight: deliver, duration: 1T..2T}
       - {fault: pause, target: leader, duration: 1T..2T}
       - transfer: {to: follower, timeout: 1T}
-  lone_follower: {fault: partition, links: [[old, old+1], [old+1, old]], duration: 2T..4T}
+  _lone_follower: {fault: partition, links: [[old, old+1], [old+1, old]], duration: 2T..4T}
   # The moment that a new leader stands, one client writes there and another reads at the old one.
-  ask_both_leaders:
+  _ask_both_leaders:
     - {when: {leader: one, is_not: old, as: heir, timeout: 1.5T}, mark: changed}
     - only_if: {count: {of: [old, heir], at_least: 2}}
       serial:
@@ -164,12 +165,12 @@ rules:
       - remove: {nodes: $victim, with: $asked}
 
   # An event of a node, and steps that provoke it. They need the id `old`, and `wait: false`.
-  occasion:
+  _occasion:
     one_of:
       - weight: 4
         value:
           event: {one_of: [timed_out, term_advanced, role_changed, vote_granted, vote_granted, vote_denied]}
-          provoke: [{one_of: [$depose, $depose, $lone_follower]}]
+          provoke: [{one_of: [$depose, $depose, $_lone_follower]}]
       - weight: 3
         value:
           event: {one_of: [entries_appended, persisted, commit_advanced, applied, read_served, snapshot_taken]}
@@ -187,23 +188,23 @@ rules:
       - {weight: 3, value: {event: config_changed, provoke: [$change]}}
       - {event: transfer, provoke: [{transfer: {to: follower, timeout: 1T}}]}
   # The node that logged the event has the id `actor`.
-  related: {one_of: [actor, actor, actor, actor+1, old, [actor, old], {of: all, except: actor}]}
+  _related: {one_of: [actor, actor, actor, actor+1, old, [actor, old], {of: all, except: actor}]}
   # Needs the variable `who`.
-  strike:
+  _strike:
     one_of:
       - {weight: 5, value: $node_fault}
-      - {weight: 2, value: $outage}
+      - {weight: 2, value: $_outage}
       - {fault: slow_disk, target: $who, calls: sync, latency: {one_of: [~, 0.1T..1T]}, duration: $a_while}
       - {fault: disk_error, target: $who, calls: all, nth: 1..3, duration: 1T}
       - {with: [$lateness, {one_of: [{src: $who}, {dst: $who}]}], duration: $a_while}
       - {fault: loss, percent: 100, src: $who, with: $some_messages, duration: $a_while}
-  any_type:
+  _any_type:
     messages:
       - one_of: [request_vote, request_vote_reply, pre_vote, pre_vote_reply, append_entries, append_entries_reply, heartbeat, heartbeat_reply,
                  install_snapshot, install_snapshot_reply, timeout_now, read_index, read_index_reply]
   # Hidden damage shows once the nodes that should not matter are gone: the leader is cut off, any
   # other node tries to lead, however backward, and the clients read everything.
-  expose:
+  _expose:
     - wait_for: {leader: one, as: gone, timeout: 2T}
     - heal: all
     - {fault: partition, isolate: gone, duration: 3T}
@@ -222,7 +223,7 @@ between:
     - {weight: 3, value: {sleep: 1ms..0.5T}}  # the next motif overlaps this one
     - {weight: 4, value: {sleep: 1T..3T}}
     - [{sleep: 1T..2T}, {heal: all}, {restart: all}, {sleep: 1T..3T}]
-    - $expose
+    - $_expose
 
 # Some runs leave a quorum in peace for so long that the check `liveness` can judge it.
 last:
@@ -241,7 +242,8 @@ last:
             - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
             - {fault: partition, shape: bridge}
             - {fault: slow_disk, target: {one_of: [leader, leader, minority]}}
-            - {only_if: {count: {of: followers, at_least: 2}}, fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
+            - weight: 3
+              value: {only_if: {count: {of: followers, at_least: 2}}, fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
         - set: {rate: 10}
         - sleep: 13T
         - sleep: 2600ms
@@ -268,28 +270,28 @@ motifs:
   # Any event, any fault, and any node that has to do with the event.
   fault_at_an_event:
     weight: 14
-    let: {wait: false, with: $occasion, who: $related}
+    let: {wait: false, with: $_occasion, who: $_related}
     steps:
       - $slow_links
-      - $slow_syncs
+      - $_slow_syncs
       - repeat:
           times: 1..3
           steps:
             - $find_leader
             - parallel:
-                - {when: {event: {type: $event}, as: actor, timeout: 3T}, with: $strike}
+                - {when: {event: {type: $event}, as: actor, timeout: 3T}, with: $_strike}
                 - serial: $provoke
-            - {one_of: [$a_moment, $a_moment, $ask_both_leaders]}
+            - {one_of: [$a_moment, $a_moment, $_ask_both_leaders]}
 
   # Messages of any type wait while any event happens, and perhaps while a node restarts.
   held_across_an_event:
     weight: 8
-    let: {wait: false, with: $occasion, who: $related}
+    let: {wait: false, with: $_occasion, who: $_related}
     steps:
       - $find_leader
       - fault: hold
         id: late
-        with: [{one_of: [$any_type, $any_type, $some_messages]}, {one_of: [~, {src: $node}, {dst: $node}]}, {one_of: [~, {count: 1..4}]}]
+        with: [{one_of: [$_any_type, $_any_type, $some_messages]}, {one_of: [~, {src: $node}, {dst: $node}]}, {one_of: [~, {count: 1..4}]}]
       - {one_of: [~, {sleep: 0.1T..0.5T}]}
       - parallel:
           - wait_for: {event: {type: $event}, as: actor, timeout: 3T}
@@ -305,7 +307,7 @@ motifs:
     let: {who: $node}
     steps:
       - {one_of: [~, {fault: kill, target: $who, restart_after: 0ms}]}
-      - {fault: hold, id: late, with: [{one_of: [{src: $who}, {dst: $who}]}, {one_of: [$any_type, {kind: reply}, {kind: reply}, ~]}]}
+      - {fault: hold, id: late, with: [{one_of: [{src: $who}, {dst: $who}]}, {one_of: [$_any_type, {kind: reply}, {kind: reply}, ~]}]}
       - {one_of: [~, ~, $depose]}
       - sleep: 0.2T..1T
       - {fault: {one_of: [kill, power_loss]}, target: $who, restart_after: 0ms}
@@ -320,9 +322,9 @@ motifs:
       - $find_leader
       - {fault: partition, id: behind, isolate: {one_of: [old+1, {of: minority, except: old}]}, duration: 3T}
       - $a_moment
-      - {one_of: [~, $strike]}
+      - {one_of: [~, $_strike]}
       - {when: {event: {type: commit_advanced, by: old}, timeout: 0.5T}, fault: partition, isolate: old, duration: 3T}
-      - {one_of: [~, $outage, {fault: kill, target: $who, restart_after: 0ms}]}
+      - {one_of: [~, $_outage, {fault: kill, target: $who, restart_after: 0ms}]}
       - heal: {nodes: behind}
       - race: [{clients: read_all}, {sleep: 2T}]
 
@@ -336,8 +338,8 @@ motifs:
       - sleep: 0.3T
       - one_of:
           - {fault: partition, isolate: old, duration: 2T}
-          - [$lone_follower, {sleep: 0.3T..1T}, {fault: partition, isolate: old, duration: 2T}, {fault: kill, target: {of: all, except: [old, old+1]}, restart_after: 0ms}]
-      - $ask_both_leaders
+          - [$_lone_follower, {sleep: 0.3T..1T}, {fault: partition, isolate: old, duration: 2T}, {fault: kill, target: {of: all, except: [old, old+1]}, restart_after: 0ms}]
+      - $_ask_both_leaders
 
   # Raft allows a new disk only to a node that nobody counts on. The race ends if n3 stays a member.
   new_disk:
@@ -569,7 +571,7 @@ motifs:
   install_then_crash:
     weight: 2
     steps:
-      - $slow_syncs
+      - $_slow_syncs
       - $find_leader
       - {fault: partition, id: behind, isolate: old+1, duration: 1T}
       - start: {target: old, count: 20..70}
@@ -640,19 +642,19 @@ motifs:
     weight: 3
     let: {who: $victim}
     steps:
-      - repeat: {times: 1..3, steps: [$outage, {sleep: 1T..2T}]}
+      - repeat: {times: 1..3, steps: [$_outage, {sleep: 1T..2T}]}
 
   # The burst gives the disks work, and snapshots if the threshold is low.
   power_loss_at_a_disk_call:
     weight: 3
-    let: {who: {one_of: [old, old+1]}, point: {with: $disk_call, nth: {one_of: [1, 1..4]}}}
+    let: {who: {one_of: [old, old+1]}, point: {with: $_disk_call, nth: {one_of: [1, 1..4]}}}
     steps:
       - repeat:
           times: 1..3
           steps:
             - $find_leader
             - parallel:
-                - {with: [$outage, {one_of: [{before: $point}, {after: $point}]}], by: $who, timeout: 2T}
+                - {with: [$_outage, {one_of: [{before: $point}, {after: $point}]}], by: $who, timeout: 2T}
                 - start: {target: old, count: 1..30}
 
   # A killed process leaves unsynced data in the cache. Its successor must sync that data.
@@ -670,11 +672,11 @@ motifs:
       - sleep: 1.1T
       - restart: all
       - sleep: 1ms..1T
-      - $outage
+      - $_outage
 
   slow_disks:
     weight: 2
     let: {who: {one_of: [$victim, followers, all]}}
     steps:
       - {fault: slow_disk, target: $who, calls: {one_of: [sync, write, all]}, latency: {one_of: [~, 0.02T..0.3T, 0.3T..2T]}, duration: $a_while}
-      - {one_of: [~, [{sleep: 0.1T..1T}, $outage]]}
+      - {one_of: [~, [{sleep: 0.1T..1T}, $_outage]]}

@@ -56,8 +56,8 @@ def main(options):
         counts.unlink()
     with tempfile.TemporaryDirectory() as out:
         # Only a run with files formats its lines.
-        with_files = ["--seeds", "981..1000", "--keep", "always"]
-        for more in (options or ["--seeds", "1..980"], with_files):
+        with_files = ["--seeds", "901..1000", "--keep", "always"]
+        for more in (options or ["--seeds", "1..900"], with_files):
             subprocess.run([squall, "soak", "--simulate", "--out", out, *more], check=True,
                            stdout=subprocess.DEVNULL)
     lines, branches = reach([one for one, source in zip(objects, sources)

@@ -37,6 +37,22 @@ class Terminal(Case):
         self.assertLessEqual(max(map(len, lines)), 80)
 
 
+class Signals(Case):
+    def test_a_failure_is_reported_if_the_signal_comes_while_its_files_are_written(self):
+        grammar = self.write("g.yaml", """
+            grammar: late
+            scenario: {cluster: {nodes: 3}, workload: {clients: 8, rate: 1000}}
+            motif_count: 1
+            motifs: {a: {steps: [{sleep: 20s}, {expect: {leader: none}}]}}""")
+        with subprocess.Popen([SQUALL, *SOAK, grammar], cwd=self.folder, text=True,
+                              stdout=subprocess.PIPE) as soak:
+            while soak.poll() is None and not list(self.folder.glob("runs/soak/*")):
+                os.sched_yield()
+            soak.terminate()
+            self.assertIn("seed 1 fails", soak.stdout.read())
+        self.assertEqual(soak.returncode, 143)
+
+
 class Grammars(Case):
     def grammar(self, steps, rest=""):
         return self.write("g.yaml", f"grammar: g\nmotifs: {{a: {{steps: [{steps}]}}}}\n{rest}\n")
@@ -44,6 +60,19 @@ class Grammars(Case):
     def test_a_kind_does_not_hide_a_misspelt_key(self):
         file = self.grammar("{fault: kill, targt: n1}", "scenario: {cluster: {kind: squall-raft}}")
         self.squall(USAGE, "validate", file, says="targ")
+
+    def test_changes_of_the_default_grammar_that_a_release_took_stay_valid(self):
+        for change in ("scenario: {workload: ~}",
+                       "scenario: {cluster: {election_timeout: {min: 0.27T, max: 1T}}}",
+                       "rules: {strike: {sleep: 1T}, related: {sleep: 1T}, outage: {sleep: 1T}}"):
+            file = self.write("g.yaml", f"grammar: g\nextends: default\n{change}\n")
+            self.squall(PASS, *SOAK, file, "--seeds", 10)
+
+    def test_the_option_faults_also_limits_steps_that_use_a_fault(self):
+        self.squall(PASS, *SOAK, "--faults", "kill", "--seeds", 15, "--keep", "always")
+        faults = [file.read_text() for file in self.folder.glob("runs/soak/*/faults.jsonl")]
+        self.assertEqual(len(faults), 15)
+        self.assertNotIn("freeze_timers", "".join(faults))
 
     def test_faults_that_the_kind_lacks_are_refused(self):
         kind = self.kind(speaks="maelstrom", command=["cat"])

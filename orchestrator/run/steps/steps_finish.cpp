@@ -88,8 +88,8 @@ std::optional<raft::NodeId> disturbing_outsider(const RunContext& context) {
     const raft::Settings& settings = scenario::settings_of(context.scenario().cluster, node).raft;
     const std::optional<node::Status>& status = view.at(node).status;
     if (status && status->role == raft::Role::candidate && !settings.pre_vote &&
-        !settings.leader_stickiness && !view.configuration().is_voter(node) &&
-        !status->configuration.is_voter(node))
+        !settings.leader_stickiness && !view.configuration().contains(node) &&
+        !status->configuration.contains(node) && status->configuration_index > status->commit_index)
       return node;
   }
   return std::nullopt;
@@ -323,8 +323,10 @@ class RunningFinish final : public RunningStep {
                      result_.about == Expectation::About::time && catching_up_->seen()};
     end.catching_up = end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late());
     if (const auto outsider = disturbing_outsider(context)) {
-      end.observed += fmt::format("; {} is no member and keeps starting elections (section 6)",
-                                  node::node_name(*outsider));
+      end.observed += fmt::format(
+          "; {} was removed and keeps starting elections, which only "
+          "pre_vote or leader_stickiness prevents (section 6)",
+          node::node_name(*outsider));
       end.catching_up = true;
     }
     outcome = StepResult{false,

@@ -64,6 +64,16 @@ TEST_F(ElectionSafetyTest, passes_if_a_node_votes_again_after_a_restart_lost_its
   EXPECT_EQ(run_.check("election_safety").verdict, Verdict::pass);
 }
 
+TEST_F(ElectionSafetyTest, allows_one_more_vote_in_a_term_with_a_new_disk) {
+  run_.node(3).enter_term(5).vote("n2").persist();
+  run_.fault("node_killed", R"("node":"n3","inc":2,"how":"wiped")");
+  run_.node(3).forget_term(0).start().enter_term(5).vote("n1").persist();
+  EXPECT_THAT(run_.check("election_safety").message, testing::Not(HasSubstr("One vote")));
+  run_.node(3).vote("n2");
+  EXPECT_THAT(run_.check("election_safety").message,
+              HasSubstr("n3 voted for n1 (incarnation 3) and for n2 (incarnation 3)"));
+}
+
 TEST_F(ElectionSafetyTest, fails_if_a_leader_counts_a_vote_that_was_never_durable) {
   run_.node(3).enter_term(5).vote("n1");
   run_.node(1).enter_term(5).vote("n1").persist().lead({"n1", "n3"});
