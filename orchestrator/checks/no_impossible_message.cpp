@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // No node receives a message that a correct node can't send. Nodes refuse such a message and log
 // it. The proxy neither creates nor changes messages, so the sender is at fault.
+#include <set>
+
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
@@ -13,7 +15,10 @@ namespace {
 class NoImpossibleMessage final : public Check {
  public:
   void on_node(const evidence::NodeEvent& event) override {
-    if (std::holds_alternative<evidence::Started>(event.detail)) ++incarnations_;
+    if (const auto* started = std::get_if<evidence::Started>(&event.detail)) {
+      ++incarnations_;
+      if (started->compaction) snapshot_limits_.insert(started->compaction->max_snapshot_bytes);
+    }
     const auto* refused = std::get_if<evidence::Refused>(&event.detail);
     if (refused == nullptr) return;
     ++refused_;
@@ -24,6 +29,10 @@ class NoImpossibleMessage final : public Check {
                                   node::node_name(event.node), refused->reason),
                       {event.where});
     }
+    if (is_between_the_limits(*received)) {
+      limits_differ_ = true;
+      return;
+    }
     const std::string sender = evidence::name_of_node(received->src);
     violated(fmt::format("No impossible message: {} sent a message that no correct node sends, and "
                          "{} refused it: {}. It was {}.",
@@ -33,12 +42,23 @@ class NoImpossibleMessage final : public Check {
 
   Conclusion conclude(const Ending&) override {
     if (incarnations_ == 0) return {};
+    if (limits_differ_)
+      return cannot_tell("a snapshot was refused, but max_snapshot_bytes differs between nodes");
     return having_seen(
         fmt::format("{}, {} refused", evidence::count(incarnations_, "incarnation"),
                     refused_ == 0 ? "no message" : evidence::count(refused_, "message")));
   }
 
  private:
+  // Such a snapshot is right for its sender, and too large for its receiver.
+  bool is_between_the_limits(const evidence::MessageCause& received) const {
+    const auto* chunk = std::get_if<evidence::InstallSnapshot>(&received.message);
+    return chunk && !snapshot_limits_.empty() && chunk->size > *snapshot_limits_.begin() &&
+           chunk->size <= *snapshot_limits_.rbegin();
+  }
+
+  std::set<std::uint64_t> snapshot_limits_;
+  bool limits_differ_ = false;
   std::uint64_t incarnations_ = 0;
   std::uint64_t refused_ = 0;
 };

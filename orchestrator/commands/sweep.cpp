@@ -34,7 +34,7 @@ bool has_halted(const std::filesystem::path& folder) {
 
 // A long name of a file gets a line of its own.
 std::string first_column(const std::string& point) {
-  const std::string text = report::printable(point);
+  std::string text = report::printable(point);
   if (text.size() <= kPointColumn) return text;
   return text + '\n' + std::string(kPointColumn, ' ');
 }

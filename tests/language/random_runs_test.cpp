@@ -28,6 +28,12 @@ TEST_P(RandomRuns, find_no_fault_in_a_correct_node) {
   }
 }
 
+// 3724 lowers max_snapshot_bytes below a snapshot. 14820 ends while a clock fault is on its way.
+TEST(RareRuns, find_no_fault_in_a_correct_node) {
+  for (const std::uint64_t seed : {3724U, 14820U})
+    EXPECT_EQ(run_random_scenario(seed), "");
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomRuns, testing::Range<std::uint64_t>(0, kCases));
 
 }  // namespace

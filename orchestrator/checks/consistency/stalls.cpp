@@ -19,6 +19,8 @@ class StallComparison final : public Comparison {
       simulated_ = run->cluster == "simulated";
     } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
       if (fault->machine) disturbed_.insert(fault->targets.begin(), fault->targets.end());
+    } else if (std::holds_alternative<evidence::RunEnded>(event.detail)) {
+      ended_ = event.at;
     } else if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
       if (simulated_) contradiction(event.where, kVirtual);
       if (stalled->late_us >
@@ -38,7 +40,10 @@ class StallComparison final : public Comparison {
     const bool of_disk = std::holds_alternative<evidence::Persisted>(event.detail) ||
                          std::holds_alternative<evidence::Started>(event.detail);
     const auto suspect = std::exchange(server.suspect, std::nullopt);
-    if (suspect && !of_disk && !server.impossible) server.impossible = suspect;
+    if (suspect && !of_disk && !server.impossible) {
+      server.impossible = suspect;
+      server.impossible_at = server.stalled;
+    }
     if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
       const bool was_active =
           raft::Duration(stalled->late_us) > event.at - server.on_time + replay::Lateness::kLimit;
@@ -51,22 +56,27 @@ class StallComparison final : public Comparison {
  private:
   static constexpr const char* kVirtual = "nothing in this simulation can have caused the stall";
   static constexpr const char* kActive = "the process wrote other lines during the stall";
+  static constexpr raft::Duration kToConfirm{1000};
   struct Server {
     raft::Time stalled{};                    // its last step with a stall
     raft::Time on_time{};                    // its last step without one
     std::optional<evidence::Where> suspect;  // the previous line, unless a disk explains it
     std::optional<evidence::Where> impossible;
+    raft::Time impossible_at{};
   };
 
   void conclude() override {
     for (const auto& [node, server] : servers_) {
-      if (server.impossible && !disturbed_.contains(node))
+      // A fault is logged once its node confirms it, and the run may end before that.
+      const bool is_at_the_end = server.impossible_at + kToConfirm >= ended_;
+      if (server.impossible && !disturbed_.contains(node) && !is_at_the_end)
         contradiction(*server.impossible, simulated_ ? kVirtual : kActive);
     }
   }
 
   bool simulated_ = false;
   raft::Time last_fault_{};
+  raft::Time ended_ = raft::Time::max();
   std::set<raft::NodeId> disturbed_;  // by a fault of their machines, at any time
   replay::ByNode<Server> servers_;
 };
