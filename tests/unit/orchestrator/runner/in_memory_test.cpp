@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A run without a folder is judged as one with files is.
+#include <fstream>
+
 #include <gtest/gtest.h>
 
 #include "orchestrator/engine/run_scenario.h"
