@@ -137,9 +137,13 @@ endfunction()
 
 # For code that runs once per command or scenario, not once per event. -O0 would compile faster
 # still, but the linker would then pick its copies of shared templates for the hot code too.
+# g++ 13 and later refuse the precompiled header of -O2 without the flag that -O2 implies on x86.
+include(CheckCXXCompilerFlag)
+check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)
 function(squall_cold)
   foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>
+      $<$<AND:$<CONFIG:Release>,$<BOOL:${SQUALL_HAS_SMALL_UNROLL}>>:-munroll-only-small-loops>)
   endforeach()
 endfunction()
 

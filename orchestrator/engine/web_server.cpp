@@ -96,7 +96,8 @@ void protect(httplib::Server& server) {
   server.set_pre_routing_handler([](const Request& request, Response& response) {
     if (!is_from_own_page(request)) {
       refuse(response, 403, "squall answers only its own pages, at 127.0.0.1 or localhost");
-    } else if (request.get_header_value<std::uint64_t>("Content-Length") > kMostBodyBytes) {
+    } else if (std::strtoull(request.get_header_value("Content-Length").c_str(), nullptr, 10) >
+               kMostBodyBytes) {
       refuse(response, 413, kBodyTooLarge);
     } else if (request.has_header("Content-Encoding")) {  // it could unpack to any size
       refuse(response, 415, "the body of a request must not be compressed");

@@ -10,6 +10,7 @@ cluster: {nodes: 3, profile: figure2}
 steps:
   - elect: {node: n1, keep: true}
   - put: {key: y, value: a, at: n1}
+  - wait_for: {entry: {log_index: 1, in: all}}  # n1 sends entries only to followers that answered
   - {fault: loss, percent: 100, dst: n1}
   - append: {client: alice, key: x, value: a, at: n1, wait: false}
   - cas: {client: bob, key: y, from: a, to: b, at: n1, wait: false}
