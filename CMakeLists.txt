@@ -137,13 +137,16 @@ endfunction()
 
 # For code that runs once per command or scenario, not once per event. -O0 would compile faster
 # still, but the linker would then pick its copies of shared templates for the hot code too.
-# g++ 13 and later refuse the precompiled header of -O2 without the flag that -O2 implies on x86.
+# g++ 13 and later refuse the precompiled header of -O2 without the flags that -O2 implies on x86.
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)
 function(squall_cold)
+  set(flags -O1)
+  if(SQUALL_HAS_SMALL_UNROLL)
+    list(APPEND flags -munroll-only-small-loops -mvzeroupper)
+  endif()
   foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>
-      $<$<AND:$<CONFIG:Release>,$<BOOL:${SQUALL_HAS_SMALL_UNROLL}>>:-munroll-only-small-loops>)
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${flags}>")
   endforeach()
 endfunction()
 
