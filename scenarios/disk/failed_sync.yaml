@@ -9,8 +9,13 @@ tags: [disk, incident]
 cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}
-  - {fault: disk_error, id: failing, target: follower, calls: sync, nth: 1}
-  - agree: {nodes: 2}
-  - sleep: 100ms
+  - {mark: old, nodes: leader}
+  - {name: a quorum needs the other follower, fault: partition, id: behind, isolate: old+2}
+  - {fault: disk_error, id: failing, target: old+1, calls: sync, nth: 1}
+  - put: {client: writer, key: x, timeout: 200ms, may_fail: true}
   - {fault: power_loss, target: failing, restart_after: 0ms}
+  - {fault: kill, target: old}
+  - heal: behind
+  - get: {key: x}
+  - restart: old
   - agree: {nodes: 3}

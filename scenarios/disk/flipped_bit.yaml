@@ -9,6 +9,14 @@ tags: [disk, incident]
 cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3, times: 20}
-  - {fault: corrupt_file, id: damaged, target: follower, damage: flip_bit, part: body}
+  - {mark: old, nodes: leader}
+  - {name: a quorum needs the other follower, fault: partition, id: behind, isolate: old+2}
+  - put: {key: x, value: kept}
+  - {fault: kill, target: old}
+  - {fault: corrupt_file, id: damaged, target: old+1, damage: flip_bit, part: body}
   - restart: damaged
+  - heal: behind
+  - {name: no quorum has the value, get: {client: reader, key: x, timeout: 2s, may_fail: true}}
+  - restart: old
+  - get: {key: x, value: kept}
   - agree: {nodes: 2}

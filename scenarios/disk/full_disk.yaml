@@ -8,9 +8,14 @@ tags: [disk, incident]
 cluster: {nodes: 3}
 steps:
   - agree: {nodes: 3}
-  - {fault: disk_full, id: full, target: follower, after_bytes: 40}
-  - agree: {nodes: 2, times: 3}
-  - sleep: 100ms
+  - {mark: old, nodes: leader}
+  - {name: a quorum needs the other follower, fault: partition, id: behind, isolate: old+2}
+  - {fault: disk_full, id: full, target: old+1, after_bytes: 40}
+  - put: {client: writer, key: x, timeout: 200ms, may_fail: true}
   - heal: full
   - {fault: power_loss, target: full, restart_after: 0ms}
+  - {fault: kill, target: old}
+  - heal: behind
+  - get: {key: x}
+  - restart: old
   - agree: {nodes: 3}

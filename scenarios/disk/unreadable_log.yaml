@@ -6,10 +6,16 @@ description: A node that cannot read its log stops, and recovers all of it later
 tags: [disk]
 cluster: {nodes: 3}
 steps:
-  - agree: {nodes: 3, times: 3}
-  - {fault: disk_error, id: failing, target: follower, calls: read}
+  - agree: {nodes: 3}
+  - {mark: old, nodes: leader}
+  - {name: a quorum needs the other follower, fault: partition, id: behind, isolate: old+2}
+  - put: {key: x, value: kept}
+  - {fault: partition, id: away, isolate: old}
+  - {fault: disk_error, id: failing, target: old+1, calls: read}
   - {fault: kill, target: failing}
   - restart: failing
-  - heal: failing
+  - heal: [failing, behind]
   - restart: all
+  - get: {key: x, value: kept}
+  - heal: away
   - agree: {nodes: 3}

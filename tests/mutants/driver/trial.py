@@ -88,7 +88,9 @@ class Bench:
     def _variant(self, name, judges):
         scenario = dict(self._as_run(name))
         if judges is Judges.HARM:
-            scenario["checks"] = [check for check in check_names() if check != "conformance"]
+            # A scenario leaves out the checks that a correct node could not meet in it.
+            chosen = check_names() if scenario["checks"] == "all" else scenario["checks"]
+            scenario["checks"] = [check for check in chosen if check != "conformance"]
         if judges is Judges.CLIENTS:
             scenario["checks"] = HISTORY_CHECKS
             scenario["steps"] = _without_inside_views(scenario["steps"])
