@@ -45,9 +45,15 @@ class Build:
 
     def mutate(self, mutant, programs=None):
         """Returns a folder like bin/ in which `programs` contain the patch."""
+        home = self.out / mutant.name
+        home.mkdir(parents=True, exist_ok=True)
+        with open(home / ".lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)  # tests that run side by side need the same mutants
+            return self._mutate(mutant, programs, home)
+
+    def _mutate(self, mutant, programs, home):
         in_node = all(file.startswith(("raft/", "node/")) for file in mutant.patched_sources())
         programs = programs or (("squall", "squall-node") if in_node else ("squall",))
-        home = self.out / mutant.name
         objects = {}
         for file, text in mutant.patched_sources().items():
             if ROOT / file not in self._units:
