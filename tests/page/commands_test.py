@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests report, serve, play and the exports of logs without a browser: commands_test.py SQUALL."""
 import collections
+import contextlib
 import http.client
 import json
 import os
@@ -38,7 +39,9 @@ class InFolder(unittest.TestCase):
 
     def ask(self, path, body=None, **headers):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
-        connection.request("GET" if body is None else "POST", path, body, headers)
+        # The server may refuse a request, and hang up, before all of it is sent.
+        with contextlib.suppress(BrokenPipeError, ConnectionResetError):
+            connection.request("GET" if body is None else "POST", path, body, headers)
         with connection.getresponse() as response:
             return response.status, response.read().decode()
 
