@@ -56,7 +56,8 @@ steps: [{{sleep: {}s}}]
 TEST(LongRun, needs_no_more_memory_than_a_short_one) {
   const long short_run = peak_memory(200);
   const long long_run = peak_memory(800);
-  EXPECT_LT(long_run, short_run + 20);
+  // With mimalloc the memory swings by 35 MB. Keeping 100 bytes of each operation would add 60.
+  EXPECT_LT(long_run, short_run + 50);
   EXPECT_LT(long_run, 400);
 }
 
