@@ -152,16 +152,17 @@ await pageTest("play: buttons break the cluster and become a scenario", async (t
   execute(program, ["run", "--simulate", "runs/play-1.yaml"]);
 });
 
-// The limits hold for an optimised build on two free cores. The best of three counts, because
-// another process may take a core for a moment.
+// The limits of time hold for an optimised build on two free cores, so only the benchmark judges
+// them. The best of three counts, because another process may take a core for a moment.
 await pageTest("a million messages stay fluent", async (t) => {
   const run = simulate("tests/page/million.yaml");
+  const benchmark = process.env.SQUALL_PAGE_TESTS === "million";
   const missed = [];
   async function limit(name, most, measure) {
     let best = Infinity;
-    for (let i = 0; i < 3 && best >= most; i++) best = Math.min(best, await measure());
+    for (let i = 0; i < (benchmark ? 3 : 1) && best >= most; i++) best = Math.min(best, await measure());
     t.note(`${name}: ${best.toFixed(2)} (limit ${most})`);
-    if (best >= most) missed.push(name);
+    if (benchmark && best >= most) missed.push(name);
   }
   function seconds(action) {
     const began = performance.now();
@@ -172,7 +173,9 @@ await pageTest("a million messages stay fluent", async (t) => {
   await limit(`logs, seconds per GB of ${gigabytes.toFixed(2)} GB, within 200 MB`, 10,
     () => seconds(() => execute("sh", ["-c", 'ulimit -d 200000; exec "$0" logs --just leader', program])) / gigabytes);
   await limit("report, seconds", 10, () => seconds(() => report(run)));
-  await limit("report, MB", 20, () => statSync(`${run}/report.html`).size / 1e6);
+  const megabytes = statSync(`${run}/report.html`).size / 1e6;
+  t.note(`report, MB: ${megabytes.toFixed(2)}`);
+  assert.ok(megabytes < 20);
   await limit("loading, seconds", 2, async () => {
     await t.open(`file://${run}/report.html`);
     return t.page.evaluate(() => squall.shownAfter / 1000);

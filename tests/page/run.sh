@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests the page: its bundle is up to date, its unit tests pass, and it works in headless Chromium.
 #   run.sh BUILD [PATTERN]     PATTERN chooses browser tests by their names
+#   run.sh BUILD million       the benchmark: also fails if the page is too slow
 # SQUALL_REWRITE=1 also writes the pictures in docs/pictures/.
 set -euo pipefail
 SQUALL_BUILD=$(realpath "$1")
@@ -11,4 +12,5 @@ cd "$here/../../orchestrator/report/page"
 [[ node_modules/.package-lock.json -nt package-lock.json ]] || npm ci --ignore-scripts --no-audit
 node build.mjs --check
 node --test test/*.test.js
-node --test-name-pattern="${2:-.}" "$here/browser_test.mjs"
+export SQUALL_PAGE_TESTS=${2:-.}
+node --test-name-pattern="$SQUALL_PAGE_TESTS" "$here/browser_test.mjs"
