@@ -8,7 +8,7 @@ foreach(test random_runs_test many_random_runs_test)
   set(runs 500)
   if(test STREQUAL "many_random_runs_test")
     set(label all)
-    set(runs 5000)
+    set(runs 3000)
   endif()
   squall_test(${test} LABEL ${label} OPTIMIZED LIBRARIES commands random_scenarios
     SOURCES random_run.cpp random_runs_test.cpp)

@@ -256,6 +256,9 @@ TEST_F(SupervisingChild, NoProcessHangsWhenItIsKilled) {
 }
 
 TEST_F(SupervisingChild, FailureOfTheThreadFreesTheNodeAndBecomesAHarnessError) {
+#ifdef __SANITIZE_ADDRESS__
+  GTEST_SKIP() << "the sanitizer needs a free descriptor to check a virtual call";
+#endif
   Child supervising(nullptr, folder_.path(), [this] {
     Supervisor supervisor({.folder = folder_.path()});
     supervisor.order(node::SlowDisk{true});
