@@ -2,7 +2,7 @@
 # Random scenarios over the whole language, for the reader, the writer and simulated runs.
 squall_test_objects(random_scenarios OPTIMIZED LIBRARIES commands SOURCES random_scenario.cpp)
 
-# The same test twice: 500 scenarios in the quick tier, 5,000 in the tier `all`.
+# The same test twice: 500 scenarios in the quick tier, 3,000 in the tier `all`.
 foreach(test random_runs_test many_random_runs_test)
   set(label quick)
   set(runs 500)
