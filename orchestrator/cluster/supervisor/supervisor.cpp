@@ -2,6 +2,7 @@
 #include "orchestrator/cluster/supervisor/supervisor.h"
 
 #include <algorithm>
+#include <condition_variable>
 #include <list>
 #include <mutex>
 #include <thread>
@@ -56,7 +57,11 @@ class Supervisor::Impl {
         folder_(settings.folder),
         disk_(settings.seed, settings.reports_calls) {
     const proxy::BlockedSignals blocked;
+    // The caller forks next. A thread that is still starting may hold a lock of the allocator,
+    // which AddressSanitizer does not release in the child.
+    std::unique_lock lock(mutex_);
     thread_ = std::thread([this] { run(); });
+    began_.wait(lock, [this] { return has_begun_; });
   }
 
   ~Impl() {
@@ -123,6 +128,8 @@ class Supervisor::Impl {
 
   void run() {
     std::unique_lock lock(mutex_);
+    has_begun_ = true;
+    began_.notify_one();
     try {
       while (!is_ending_)
         turn(lock);
@@ -243,6 +250,8 @@ class Supervisor::Impl {
   std::list<supervision::Request> held_;  // oldest first
   bool retries_all_ = false;
   bool has_announced_ = false;
+  std::condition_variable began_;
+  bool has_begun_ = false;
   bool is_ending_ = false;
   std::string failure_;
 
