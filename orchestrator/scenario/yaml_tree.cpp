@@ -151,7 +151,7 @@ class Builder : public YAML::EventHandler {
         {"the referenced anchor is not defined", "aliases ('*') are not supported"},
     };
     for (const Words& words : kWords) {
-      if (detail == words.theirs) return std::string(words.ours);
+      if (detail.starts_with(words.theirs)) return std::string(words.ours);
     }
     return fmt::format("invalid YAML: {}", detail);
   }
