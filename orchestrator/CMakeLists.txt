@@ -64,7 +64,7 @@ set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUI
 squall_part(engine PUBLIC report search PRIVATE cluster)
 target_link_libraries(engine PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
 # The limits on requests need the library's stream interface, which later versions change.
-if(HTTPLIB_FOUND AND HTTPLIB_VERSION VERSION_LESS 0.15)
+if(HTTPLIB_FOUND AND HTTPLIB_VERSION VERSION_LESS 0.19)
   list(APPEND HTTPLIB_CFLAGS -DSQUALL_HTTPLIB_STREAMS)
 endif()
 # The flags must be those that the library was compiled with: they change its classes.

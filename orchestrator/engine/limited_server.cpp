@@ -83,6 +83,24 @@ void discard_some_input(int socket) {
 
 }  // namespace
 
+template <class Self, class AfterHead>
+bool LimitedServer::process(Self& self, httplib::Stream& stream, const AfterHead& after_head) {
+  constexpr bool kCloseConnection = true;
+  bool closed = false;
+  if constexpr (requires { self.process_request(stream, kCloseConnection, closed, after_head); }) {
+    return self.process_request(stream, kCloseConnection, closed, after_head);
+  } else {
+    std::string remote;
+    std::string local;
+    int remote_port = 0;
+    int local_port = 0;
+    stream.get_remote_ip_and_port(remote, remote_port);
+    stream.get_local_ip_and_port(local, local_port);
+    return self.process_request(stream, remote, remote_port, local, local_port, kCloseConnection,
+                                closed, after_head);
+  }
+}
+
 bool LimitedServer::process_and_close_socket(socket_t socket) {
   const proxy::Descriptor closed_at_the_end(socket, "accept");
   // Despite its name, this function only wraps a socket in the library's stream.
@@ -90,9 +108,7 @@ bool LimitedServer::process_and_close_socket(socket_t socket) {
       socket, read_timeout_sec_, read_timeout_usec_, write_timeout_sec_, write_timeout_usec_,
       [this](httplib::Stream& whole) {
         LimitedStream stream(whole);
-        bool closed = false;
-        return process_request(stream, /*close_connection=*/true, closed,
-                               [&](httplib::Request&) { stream.begin_body(); });
+        return process(*this, stream, [&](httplib::Request&) { stream.begin_body(); });
       });
   ::shutdown(socket, SHUT_WR);
   discard_some_input(socket);

@@ -17,6 +17,10 @@ inline constexpr const char* kBodyTooLarge = "the body of a request may have at 
 class LimitedServer final : public httplib::Server {
 #ifdef SQUALL_HTTPLIB_STREAMS
   bool process_and_close_socket(socket_t socket) override;
+
+  // A template, so that it can ask which arguments this version of the library takes.
+  template <class Self, class AfterHead>
+  static bool process(Self& self, httplib::Stream& stream, const AfterHead& after_head);
 #endif
 };
 
