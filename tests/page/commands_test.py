@@ -201,9 +201,10 @@ class Serve(InFolder):
                              (413, "the body of a request may have at most 4096 bytes"))
         self.assertEqual(self.ask("/x", b"x", **{"Content-Encoding": "br"})[0], 415)
         many = {f"H{number}": "x" * 1000 for number in range(100)}
-        for headers in many, {"Long": "x" * 100_000}:
-            self.assertEqual(self.ask("/", **headers),
-                             (431, "the headers of a request may have at most 64 KiB"))
+        refused = 431, "the headers of a request may have at most 64 KiB"
+        self.assertEqual(self.ask("/", **many), refused)
+        # httplib 0.18 has a lower limit of its own for one line.
+        self.assertIn(self.ask("/", Long="x" * 100_000), [refused, (400, "")])
         self.assertEqual(self.ask("/runs.json", Cookie="x" * 8000)[0], 200)
 
 
