@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The page of a family. People write its introduction; the sections below it are generated."""
+import re
 import textwrap
 
 from .mutant import ROOT
@@ -36,6 +37,8 @@ def _mistake(mutant):
 def section(mutant, outcome):
     scenario, check = mutant.fields["Scenario"], mutant.fields["Check"]
     message, *cited = outcome.failures[check]
+    # An assertion names its file with the folder of the build.
+    message = re.sub(r"/\S*?/(?=(raft|node)/\S+:\d)", "", message)
     account = "\n".join([textwrap.fill(message, 100)] + [f"  {line}" for line in cited])
     return f"""\
 {_mistake(mutant)}
