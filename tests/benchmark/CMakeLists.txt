@@ -42,7 +42,10 @@ add_subdirectory(core)
 add_subdirectory(linearizability)
 
 if(SQUALL_PCH)
-  foreach(program benchmark_tables benchmark core_benchmark linearizability_benchmark)
+  foreach(program benchmark_tables core_benchmark linearizability_benchmark)
     target_precompile_headers(${program} REUSE_FROM squall_pch)
   endforeach()
+  if(NOT TARGET etcd_api)  # gRPC adds -pthread, with which the header is not valid
+    target_precompile_headers(benchmark REUSE_FROM squall_pch)
+  endif()
 endif()
