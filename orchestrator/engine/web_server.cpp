@@ -90,7 +90,7 @@ void protect(httplib::Server& server) {
   // request.
   server.set_keep_alive_max_count(1);
   server.set_payload_max_length(kMostBodyBytes);
-  // Newer versions of the library refuse a long chunked body themselves, without a word.
+  // Newer versions of the library refuse a long chunked body themselves, with an empty answer.
   server.set_error_handler(httplib::Server::Handler([](const Request&, Response& response) {
     if (response.status == 413) refuse(response, 413, kBodyTooLarge);
   }));

@@ -45,7 +45,7 @@ if(SQUALL_PCH)
   foreach(program benchmark_tables core_benchmark linearizability_benchmark)
     target_precompile_headers(${program} REUSE_FROM squall_pch)
   endforeach()
-  if(NOT TARGET etcd_api)  # gRPC adds -pthread, with which the header is not valid
+  if(NOT TARGET etcd_api)  # gRPC adds -pthread, which invalidates the precompiled header
     target_precompile_headers(benchmark REUSE_FROM squall_pch)
   endif()
 endif()

@@ -7,7 +7,7 @@ build=$2
 tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 "$@"; }
 "$(dirname "$0")/build.sh" "$1" "$build"
 if [ "$1" = asan ]; then
-  # These repeat, on many random inputs, code that the other tests run too.
+  # These slow tests run, on many random inputs, code that other tests cover too.
   repetitive='^Writer\..*(random|generated)|RandomRuns.*/[1-9]|every_valid_scenario|^Generator\.'
   repetitive="$repetitive|^LongLogTest|^Fuzz\.|^Forgetting.*random|^ShippedGrammars|shipped_ones"
   tests -L quick -E "$repetitive"

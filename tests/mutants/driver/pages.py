@@ -37,7 +37,7 @@ def _mistake(mutant):
 def section(mutant, outcome):
     scenario, check = mutant.fields["Scenario"], mutant.fields["Check"]
     message, *cited = outcome.failures[check]
-    # An assertion names its file with the folder of the build.
+    # A failed assertion has an absolute path; the page gets the path within the sources.
     message = re.sub(r"/\S*?/(?=(raft|node)/\S+:\d)", "", message)
     account = "\n".join([textwrap.fill(message, 100)] + [f"  {line}" for line in cited])
     return f"""\
