@@ -3,6 +3,7 @@
 // docs/bring-your-own-raft.md explains the keys.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -50,6 +51,8 @@ struct NodeKind {
   Words build{};           // see program_kinds.h
   std::string argument{};  // what must follow the colon in its name; empty: nothing
   std::map<std::string, std::string> caveats{};  // by fault: documented behaviour under it
+  // How long a run waits, before its first step, until every node has served a client.
+  std::optional<std::chrono::microseconds> serves_within{};
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }

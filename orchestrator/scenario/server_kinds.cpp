@@ -89,12 +89,15 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("setup", list<ServerCommand>(server.setup, "commands", command_value));
   f.optional("setup_of_first",
              list<ServerCommand>(server.setup_of_first, "commands", command_value));
-  f.required("ready", map("ready", [&server](Form& inside) {
+  f.required("ready", map("ready", [&server, &kind](Form& inside) {
                inside.optional("port", number(server.ready_port, 1, UINT16_MAX));
                inside.optional("text", text(server.ready_text, kLongestServerWord));
                inside.optional("timeout",
                                duration(server.ready_timeout, std::chrono::milliseconds(1),
                                         std::chrono::minutes(10)));
+               inside.optional("serves_within",
+                               maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
+                                              std::chrono::hours(1)));
                inside.check(inside.has("port") || inside.has("text"), {"port", "text"},
                             "ready needs 'port' or 'text'");
              }));
