@@ -27,7 +27,6 @@ struct ServerSpec {
   std::uint16_t ready_port = 0;  // takes TCP connections at the node's address
   std::string ready_text{};      // is in the server's output
   std::chrono::microseconds ready_timeout{20'000'000};
-  std::chrono::microseconds stop_timeout{30'000'000};  // from SIGTERM to SIGKILL
 
   Command driver{};
   bool tells_leader = false;  // the driver answers `status`

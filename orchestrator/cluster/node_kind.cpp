@@ -24,7 +24,8 @@ node::ServerSpec spec_of(const scenario::NodeKind& kind, std::filesystem::path l
   node::ServerSpec spec = kind.server;
   spec.command = kind.command;
   spec.here = kind.folder;
-  spec.path = scenario::extra_program_path();
+  for (const std::filesystem::path& folder : scenario::extra_program_folders())
+    spec.path += (spec.path.empty() ? "" : ":") + folder.string();
   if (keeps_packets) spec.pcap = log.replace_extension("pcap");
   return spec;
 }

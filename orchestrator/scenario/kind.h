@@ -53,6 +53,8 @@ struct NodeKind {
   std::map<std::string, std::string> caveats{};  // by fault: documented behaviour under it
   // How long a run waits, before its first step, until every node has served a client.
   std::optional<std::chrono::microseconds> serves_within{};
+  // The time that a server or program has from SIGTERM to SIGKILL.
+  std::chrono::microseconds stop_timeout = std::chrono::seconds(30);
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }

@@ -200,11 +200,11 @@ bool is_program(const std::string& name) {
   if (name.find('{') != std::string::npos) return true;  // the host fills in placeholders
   if (name.find('/') != std::string::npos) return is_present(name);
   const char* path = std::getenv("PATH");
-  std::istringstream folders(fmt::format("{}:{}", path ? path : "", extra_program_path()));
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (is_present(std::filesystem::path(folder) / name)) return true;
-  }
-  return false;
+  std::vector<std::filesystem::path> folders = extra_program_folders();
+  std::istringstream listed(path != nullptr ? path : "");
+  for (std::string folder; std::getline(listed, folder, ':');)
+    folders.emplace_back(folder);
+  return std::ranges::any_of(folders, [&](const auto& one) { return is_present(one / name); });
 }
 
 }  // namespace
@@ -233,9 +233,9 @@ std::filesystem::path shipped_folder() {
 }
 
 // The script `squall` unpacks servers beside the build's programs, so that no service starts.
-std::string extra_program_path() {
+std::vector<std::filesystem::path> extra_program_folders() {
   const std::filesystem::path own = (shipped_folder() / "../../../programs/usr").lexically_normal();
-  return fmt::format("{0}/bin:{0}/sbin:/usr/sbin", own.string());
+  return {own / "bin", own / "sbin", "/usr/sbin"};
 }
 
 std::vector<std::string> shipped_kinds() {

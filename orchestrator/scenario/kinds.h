@@ -19,8 +19,8 @@ const NodeKind& kind_of(const NodeSettings& settings);
 std::vector<const NodeKind*> kinds_of(const Scenario& scenario);
 std::filesystem::path shipped_folder();
 std::vector<std::string> shipped_kinds();
-// The folders in which the programs of a server are looked up after PATH, with colons.
-std::string extra_program_path();
+// The folders in which the programs of a server are looked up after PATH.
+std::vector<std::filesystem::path> extra_program_folders();
 
 // `source` is the name of a shipped kind, or the path of a file: seen from `beside`, or else from
 // the working directory. For a server, a colon and changes may follow (server_kinds.h). An error
