@@ -3,6 +3,7 @@
 
 record.py asks a release, and the tests ask today's program in the same way.
 """
+import glob
 import json
 import pathlib
 import re
@@ -22,20 +23,29 @@ FIRST_COMMANDS = [
     ("check-history --json --model kv passed/latest/history.jsonl", PASS),
     ("soak --simulate --json --seeds 1 --length 2s --out soaked", PASS),
 ]
-COMMANDS = {
-    "352fe76": FIRST_COMMANDS,
-    "158627f": FIRST_COMMANDS + [
-        ("logs --json passed/latest", PASS),
-        ("report --json passed/latest", PASS),
-        ("soak --simulate --json --seeds 2 --length 2s --shard 1/2 --out shards", PASS),
-        ("merge --json shards", UNKNOWN),
-        ("validate --json faults.yaml", PASS),
-    ],
-}
+SECOND_COMMANDS = FIRST_COMMANDS + [
+    ("logs --json passed/latest", PASS),
+    ("report --json passed/latest", PASS),
+    ("soak --simulate --json --seeds 2 --length 2s --shard 1/2 --out shards", PASS),
+    ("merge --json shards", UNKNOWN),
+    ("validate --json faults.yaml", PASS),
+]
+# Runs on processes differ in their events, so the fields of those come from the stored runs.
+THIRD_COMMANDS = SECOND_COMMANDS + [
+    ("run --simulate --json --out disks disks.yaml", PASS),
+    ("sweep --simulate --json --jobs 1 --out swept sweep.yaml", PASS),
+    ("check --json 6794225/runs/server_failing/*", FAIL),
+    *((f"{command} --json 6794225/runs/{run}/*", PASS) for command in ("logs", "report")
+      for run in ("server_passing", "server_failing", "disks", "lab")),
+]
+COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run([squall, *words.split()], cwd=folder, text=True, check=False,
+    """A word with a star stands for the paths that it matches."""
+    arguments = [path for word in words.split()
+                 for path in (glob.glob(word, root_dir=folder) if "*" in word else [word])]
+    return subprocess.run([squall, *arguments], cwd=folder, text=True, check=False,
                           capture_output=True)
 
 

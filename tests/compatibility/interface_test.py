@@ -8,7 +8,8 @@ import subprocess
 
 import interface
 from interface import FAIL, PASS
-from stored import HERE, RELEASES, ROOT, SECOND, SQUALL, Case
+from kit import needs_namespaces
+from stored import HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -69,12 +70,14 @@ class CommandLine(Case):
     def test_the_shipped_scenarios_and_grammars_are_valid(self):
         for release in RELEASES:
             self.squall(PASS, f"validate {release}/scenarios")
-        self.squall(PASS, f"soak --simulate --seeds 1 --length 2s "
-                          f"{SECOND}/scenarios/soak/default.yaml")
+        for grammar in (f"{SECOND}/scenarios/soak/default", f"{THIRD}/scenarios/soak/default",
+                        f"{THIRD}/scenarios/soak/blackbox"):
+            self.squall(PASS, f"soak --simulate --seeds 1 --length 2s {grammar}.yaml")
 
     def test_a_campaign_is_merged(self):
-        lines = self.squall(PASS, f"merge --json {SECOND}/campaign").splitlines()
-        self.assertEqual(json.loads(lines[-1])["seeds"], 4)
+        for release in RELEASES[1:]:
+            lines = self.squall(PASS, f"merge --json {release}/campaign").splitlines()
+            self.assertEqual(json.loads(lines[-1])["seeds"], 4)
 
 
 class Kinds(Case):
@@ -90,6 +93,12 @@ class Kinds(Case):
             f"{CRASH}cluster: {{nodes: 3, kind: {SECOND}/kind/raft.yaml}}\n")
         self.squall(PASS, "validate crash.yaml")
 
+    def test_the_kind_files_of_servers_are_valid(self):
+        for kind in ("server/toy", "adapters/etcd", "adapters/nats", "adapters/ovsdb"):
+            (self.folder / "crash.yaml").write_text(
+                f"{CRASH}cluster: {{nodes: 3, kind: {THIRD}/{kind}.yaml}}\n")
+            self.squall(PASS, "validate crash.yaml")
+
     def test_the_header_keeps_its_constants_and_its_layout(self):
         old = self.folder / SECOND / "kind"
         (self.folder / "layout.c").write_text(layout_program((old / "squall_kind.h").read_text()))
@@ -100,3 +109,14 @@ class Kinds(Case):
             layouts.append(subprocess.check_output(self.folder / "layout", text=True))
         self.assertIn("offsetof(squall_host, allow_read)", layouts[0])
         self.assertEqual(*layouts)
+
+
+@needs_namespaces
+class Servers(Case):
+    def test_the_kind_file_and_the_driver_pass_each_step(self):
+        steps = self.squall(PASS, f"kinds --verify {THIRD}/server/toy.yaml")
+        self.assertIn("joins it again", steps)
+
+    def test_the_scenarios_keep_their_verdicts(self):
+        self.squall(PASS, f"run {THIRD}/server/faults.yaml")
+        self.assertIn("With SYNC=no", self.squall(FAIL, f"run {THIRD}/server/lost_write.yaml"))

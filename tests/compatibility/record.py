@@ -9,21 +9,32 @@ import os
 import pathlib
 import re
 import shutil
+import subprocess
 import sys
 import tarfile
-import tempfile
 
 import interface
 from interface import FAIL, PASS
 
 HERE = pathlib.Path(__file__).resolve().parent
 SQUALL = "./bin/squall"  # relative, because a run stores the command that repeats it
+# Runs store the absolute paths of kinds and of their own files. So they are recorded in a file
+# system of their own, which has the same path on every machine.
+WORK = pathlib.Path("/mnt")
+IN_NAMESPACE = "SQUALL_RECORDS_IN_NAMESPACE"
 
 RUNS = [
     ("passing", "--simulate faults.yaml", PASS),
     ("failing", "--simulate stale_read.yaml", FAIL),
     ("backlog", "--simulate backlog.yaml", PASS),
     ("on_processes", "faults.yaml", PASS),
+]
+RUNS_SINCE_SERVERS = [
+    ("server_passing", "server/faults.yaml", PASS),
+    ("server_failing", "server/lost_write.yaml", FAIL),
+    ("disks", "disks.yaml", PASS),
+    ("disks_simulated", "--simulate disks.yaml", PASS),
+    ("lab", "--simulate --kind lab:lab/src lab.yaml", PASS),
 ]
 KIND = """name: single
 speaks: server
@@ -32,8 +43,8 @@ operations: [read, put, append]
 """
 
 
-def record_runs(work: pathlib.Path, stored: pathlib.Path) -> None:
-    for name, words, exit_code in RUNS:
+def record_runs(work: pathlib.Path, stored: pathlib.Path, runs: list[tuple[str, str, int]]) -> None:
+    for name, words, exit_code in runs:
         interface.output_of(SQUALL, work, f"run --keep always {words}", exit_code)
         run = (work / "runs/latest").resolve()
         shutil.copytree(run, stored / "runs" / name / run.name,
@@ -54,6 +65,19 @@ def record_kind_and_campaign(work: pathlib.Path, checkout: pathlib.Path,
                                           f"--shard {shard}/2 --out campaign")
     for file in work.glob("campaign/campaign-*.json"):
         shutil.copy(file, stored / "campaign")
+
+
+def record_servers_and_lab(work: pathlib.Path, checkout: pathlib.Path,
+                           stored: pathlib.Path) -> None:
+    for folder in (work, stored):
+        shutil.copytree(HERE / "server", folder / "server")
+    shutil.copytree(checkout / "node/adapters", stored / "adapters",
+                    ignore=shutil.ignore_patterns("lab*", "*.cpp", "*.h", "*.txt", "__pycache__"))
+    subprocess.run([sys.executable, "-Bc", f"import course; course.lay_out({str(work / 'lab')!r})"],
+                   cwd=checkout / "tests/lab", check=True)
+    os.environ["GOCACHE"] = subprocess.check_output(["go", "env", "GOCACHE"], text=True).strip()
+    os.environ["XDG_CACHE_HOME"] = str(work / "cache")
+    record_runs(work, stored, RUNS_SINCE_SERVERS)
 
 
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -83,12 +107,14 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         sys.exit(f"{checkout} was not built from {release}")
     out = HERE / release
     out.mkdir(exist_ok=True)
-    stored = work / "stored"
+    stored = work / release
     shutil.copytree(checkout / "scenarios", stored / "scenarios")
-    record_runs(work, stored)
+    record_runs(work, stored, RUNS)
     if (checkout / "node/kind").is_dir():
         record_kind_and_campaign(work, checkout, stored)
-    pack(stored, out / "stored.tar.xz", [work, checkout])
+    if (checkout / "node/hosts/server").is_dir():
+        record_servers_and_lab(work, checkout, stored)
+    pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     commands = re.findall(r"^  ([a-z][a-z-]*)  ", interface.output_of(SQUALL, work, "--help"),
                           re.MULTILINE)
@@ -100,5 +126,8 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
-    with tempfile.TemporaryDirectory() as temporary:
-        record(sys.argv[1], pathlib.Path(sys.argv[2]).resolve(), pathlib.Path(temporary))
+    if IN_NAMESPACE not in os.environ:
+        os.environ[IN_NAMESPACE] = "1"
+        os.execvp("unshare", ["unshare", "--map-root-user", "--mount", sys.executable, *sys.argv])
+    subprocess.run(["mount", "-t", "tmpfs", "fixtures", WORK], check=True)
+    record(sys.argv[1], pathlib.Path(sys.argv[2]).resolve(), WORK)

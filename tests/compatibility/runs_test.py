@@ -9,9 +9,11 @@ import urllib.error
 import urllib.request
 
 from interface import FAIL, PASS, UNKNOWN, USAGE
-from stored import FIRST, HERE, RELEASES, SECOND, SQUALL, Case
+from stored import FIRST, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
+SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
+               "disks_simulated": PASS, "lab": PASS}
 
 
 def contents(folder):
@@ -114,12 +116,13 @@ class Whole(Case):
 
     def test_ls_and_serve_list_the_verdicts(self):
         for release in RELEASES:
+            results = [result_of(run) for run in self.folder.glob(f"{release}/runs/*/*")]
             rows = self.squall(PASS, f"ls {release}/runs").splitlines()[1:]
             self.assertEqual(sorted(re.search("pass|fail", row)[0] for row in rows),
-                             ["fail", "pass", "pass", "pass"])
+                             sorted(result["verdict"] for result in results))
             with served(self.folder / release / "runs") as get:
                 listed = json.loads(get("runs.json")[1])["runs"]
-                self.assertEqual(len(listed), len(EXIT_CODES))
+                self.assertEqual(len(listed), len(results))
                 for row in listed:
                     stored = result_of(self.folder / release / "runs" / row["run"])
                     self.assertEqual((row["verdict"], row["commit"]),
@@ -134,6 +137,37 @@ class Whole(Case):
             self.squall(FAIL, f"shrink --shrink-for 1s --confirm 0 --out {release}/new {run}")
             (shrunk,) = self.folder.glob(f"{release}/new/stale*/*/shrunk.yaml")
             self.assertIn("fault: clock", shrunk.read_text())
+
+
+class OtherKindsAndDisks(Case):
+    """The kind files that these runs name are not where they were."""
+
+    def setUp(self):
+        super().setUp()
+        self.runs = [self.run_of(THIRD, name) for name in SINCE_THIRD]
+
+    def test_check_gives_the_stored_verdicts(self):
+        for run in self.runs:
+            with self.subTest(run=self.name_of(run)):
+                stored = result_of(run)
+                now = json.loads(self.squall(SINCE_THIRD[run.parent.name],
+                                             f"check --json --deep {self.name_of(run)}"))
+                expected = verdicts(stored)
+                if run.parent.name == "server_failing":  # its final reads skipped the lost key
+                    del expected["acknowledged_writes_survive"]
+                self.assertEqual({name: verdicts(now).get(name) for name in expected}, expected)
+                self.assertEqual((now["verdict"], now["numbers"]),
+                                 (stored["verdict"], stored["numbers"]))
+
+    def test_logs_and_report_read_every_line(self):
+        for run in self.runs:
+            text = self.squall(PASS, f"logs --json {self.name_of(run)}")
+            printed = [line["evidence"] for line in map(json.loads, text.splitlines())]
+            for file in (run / "faults.jsonl", run / "history.jsonl", *run.glob("nodes/*.jsonl")):
+                for line in file.read_text().splitlines():
+                    self.assertIn(json.loads(line), printed)
+            data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
+            self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
 
 
 class Damaged(Case):
