@@ -5,6 +5,6 @@ foreach(name runs_test.Whole runs_test.OtherKindsAndDisks runs_test.Damaged node
   add_test(NAME compatibility.${name} COMMAND python3 -B -m unittest ${name}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(compatibility.${name} PROPERTIES LABELS suite TIMEOUT 300
-    ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;CXX=${CMAKE_CXX_COMPILER};PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/kinds")
+    ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;CXX=${CMAKE_CXX_COMPILER};PYTHONPATH=../kinds")
 endforeach()
 squall_script_test(compatibility interface_test Servers suite RUN_SERIAL ON)
