@@ -6,22 +6,70 @@
 // The same holds for a fault that let all its messages pass, such as a limit that was never
 // reached. But if two faults drop a message, only the first one counts it; the second is then
 // excused.
+//
+// A `reset` must have met an open connection.
+#include <iterator>
 #include <map>
 #include <set>
+#include <vector>
 
 #include <fmt/format.h>
 
+#include "node/protocol/reset_report.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks {
 namespace {
 
+// Pairs the faults `reset` with the reports of their targets. Older releases wrote no reports.
+class Resets {
+ public:
+  void on_started(const evidence::FaultStarted& fault, raft::Time at) {
+    for (const raft::NodeId node : fault.targets)
+      orders_[node].emplace(at, fault.id);
+  }
+
+  void on_printed(const evidence::NodeEvent& event, std::string_view text) {
+    if (!text.starts_with(node::kConnectionsReset)) return;
+    reports_.push_back({event.node, event.at, text.substr(node::kConnectionsReset.size()) != "0"});
+  }
+
+  // By the id of each fault that has a report. A report is about the latest orders to its node.
+  std::map<std::string, bool> met_connections() {
+    std::map<std::string, bool> met;
+    for (const Report& report : reports_) {
+      const auto& orders = orders_[report.node];
+      const auto end = orders.upper_bound(report.at);
+      if (end == orders.begin()) continue;
+      for (auto order = orders.lower_bound(std::prev(end)->first); order != end; ++order)
+        met[order->second] |= report.met_any;
+    }
+    return met;
+  }
+
+ private:
+  struct Report {
+    raft::NodeId node;
+    raft::Time at;
+    bool met_any = false;
+  };
+
+  std::map<raft::NodeId, std::multimap<raft::Time, std::string>> orders_;
+  std::vector<Report> reports_;
+};
+
 class FaultsTookEffect final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* started = std::get_if<evidence::FaultStarted>(&event.detail);
     if (started && started->may_not_match) may_not_match_.insert(started->id);
+    if (started && started->fault == "reset") resets_.on_started(*started, event.at);
+  }
+
+  void on_node(const evidence::NodeEvent& event) override {
+    if (const auto* printed = std::get_if<evidence::Printed>(&event.detail))
+      resets_.on_printed(event, printed->text);
   }
 
   void on_network(const evidence::NetworkEvent& event) override {
@@ -40,7 +88,8 @@ class FaultsTookEffect final : public Check {
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion;
-    conclusion.applies = !matched_.empty();
+    const std::map<std::string, bool> resets = resets_.met_connections();
+    conclusion.applies = !matched_.empty() || !resets.empty();
     std::uint64_t effective = 0;
     for (const auto& [rule, matched] : matched_) {
       if (matched.value_or(0) > 0 && !idle_.contains(rule)) {
@@ -49,8 +98,16 @@ class FaultsTookEffect final : public Check {
         if (conclusion.unknown.empty()) conclusion.unknown = why_unknown(rule, matched);
       }
     }
+    for (const auto& [id, met_any] : resets) {
+      if (met_any) ++effective;
+      if (met_any || may_not_match_.contains(id) || !conclusion.unknown.empty()) continue;
+      conclusion.unknown = fmt::format(
+          "the fault '{}' met no open connection, so it tested nothing; `may_not_match: true` "
+          "allows this",
+          id);
+    }
     conclusion.saw = fmt::format("{} of {} met messages", effective,
-                                 evidence::count(matched_.size(), "link fault"));
+                                 evidence::count(matched_.size() + resets.size(), "link fault"));
     return conclusion;
   }
 
@@ -68,6 +125,7 @@ class FaultsTookEffect final : public Check {
   }
 
   std::map<std::string, std::optional<std::uint64_t>> matched_;  // nullopt: no rule_total so far
+  Resets resets_;
   std::set<std::string> may_not_match_;
   std::set<std::string> alone_;  // no message was dropped, held or damaged since they began
   std::set<std::string> idle_;   // alone, and without an effect

@@ -17,6 +17,8 @@ namespace {
 class NoCrash final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
+    if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+      is_foreign_ = !started->is_squall_node();
     if (std::holds_alternative<evidence::NodeStarted>(event.detail)) ++starts_;
     if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail))
       on_exit(event, *exited);
@@ -33,11 +35,16 @@ class NoCrash final : public Check {
   }
 
  private:
+  // After SIGTERM, servers end with the exit codes 0, 1 or 143, or raise a signal themselves.
+  bool is_orderly(const evidence::NodeExited& exited) const {
+    if (exited.signal == 0) return is_foreign_ || exited.exit_code == node::kStopped;
+    if (is_foreign_) return node::ended_by_environment(exited.exit_code, exited.signal);
+    return exited.signal == SIGKILL || exited.signal == SIGTERM;
+  }
+
   void on_exit(const evidence::FaultEvent& event, const evidence::NodeExited& exited) {
     ++ends_;
-    const bool orderly = exited.signal == 0 ? exited.exit_code == node::kStopped
-                                            : exited.signal == SIGKILL || exited.signal == SIGTERM;
-    if (exited.expected && orderly) return;
+    if (exited.expected && is_orderly(exited)) return;
     if (run().disks().excuses(exited.node, exited.disk)) {
       ++by_disks_;
       return;
@@ -63,6 +70,7 @@ class NoCrash final : public Check {
     }
   }
 
+  bool is_foreign_ = false;
   std::uint64_t starts_ = 0;
   std::uint64_t ends_ = 0;
   std::uint64_t unexpected_ = 0;

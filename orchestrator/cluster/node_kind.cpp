@@ -20,12 +20,15 @@ std::uint64_t cluster_id(const scenario::Scenario& scenario) {
 }
 
 node::ServerSpec spec_of(const scenario::NodeKind& kind, std::filesystem::path log,
-                         bool keeps_packets) {
+                         bool keeps_packets, PlainPaths* paths) {
+  const auto plain = [paths](const std::filesystem::path& folder) {
+    return paths != nullptr ? paths->to(folder) : folder;
+  };
   node::ServerSpec spec = kind.server;
   spec.command = kind.command;
-  spec.here = kind.folder;
+  spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
-    spec.path += (spec.path.empty() ? "" : ":") + folder.string();
+    spec.path += (spec.path.empty() ? "" : ":") + plain(folder).string();
   if (keeps_packets) spec.pcap = log.replace_extension("pcap");
   return spec;
 }
@@ -121,7 +124,7 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
                                       const scenario::ClusterSpec& cluster,
                                       const node::ServerSettings& settings,
                                       const Endpoints& endpoints, const evidence::RunFolder& folder,
-                                      bool keeps_packets) {
+                                      bool keeps_packets, PlainPaths* paths) {
   const NodeId self = settings.raft.self;
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   std::vector<std::string> argv = kind.command;
@@ -138,10 +141,14 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
     const std::vector<std::string> words = words_of_kind(kind);
     if (!kind.speaks.sends_packets) argv.insert(argv.end(), words.begin(), words.end());
   }
-  fill_in(argv, cluster, settings, binaries, endpoints, folder);
+  const bool needs_plain_paths = kind.speaks.sends_packets && paths != nullptr;
+  fill_in(argv, cluster, settings, binaries, endpoints,
+          needs_plain_paths ? evidence::RunFolder{paths->to(folder.root)} : folder);
   // The host fills in the placeholders of a server.
-  if (kind.speaks.sends_packets)
-    argv.push_back(node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets)));
+  if (kind.speaks.sends_packets) {
+    argv.push_back(
+        node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths)));
+  }
   return argv;
 }
 

@@ -8,6 +8,7 @@
 
 #include "node/hosts/launch.h"
 #include "orchestrator/cluster/cluster.h"
+#include "orchestrator/cluster/plain_paths.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace cluster {
@@ -32,12 +33,12 @@ struct Endpoints {
 node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerSettings& settings,
                        const evidence::RunFolder& folder);
 // The command line of a node. squall-node, in the folder `binaries`, hosts libraries and Maelstrom
-// programs.
+// programs. A server gets its folders from `paths`, if given.
 std::vector<std::string> node_command(const std::filesystem::path& binaries,
                                       const scenario::ClusterSpec& cluster,
                                       const node::ServerSettings& settings,
                                       const Endpoints& endpoints, const evidence::RunFolder& folder,
-                                      bool keeps_packets = false);
+                                      bool keeps_packets = false, PlainPaths* paths = nullptr);
 // The command line of the squall-proxy.
 std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
                                        const scenario::Scenario& scenario,

@@ -9,11 +9,13 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/program/own_exit.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/typed_paths.h"
 #include "proxy/edge/diagnostics.h"
 #include "proxy/wire/envelope.h"
 
@@ -27,6 +29,9 @@ constexpr Time kPatience = std::chrono::seconds(10);
 // The kernel reports no event when a process stops. It stops within microseconds, unless a thread
 // waits for the disk.
 constexpr Time kPauseLook = std::chrono::microseconds(500);
+// When the run is over, nothing depends on the way in which a server stops. Some wait for many
+// seconds to hand over the leadership to peers that are stopping too.
+constexpr Time kLastStopTimeout = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -40,6 +45,7 @@ ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
     : scenario_(scenario),
       folder_{std::filesystem::absolute(folder.root)},
       binaries_(binaries),
+      plain_paths_(sockets_.endpoint("").substr(std::string_view("ipc://").size())),
       endpoints_{sockets_.endpoint("network"), sockets_.endpoint("control")},
       control_(endpoints_.control),
       log_(folder_.cluster_log()) {
@@ -59,7 +65,8 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
   Node& node = node_at(id);
   if (node.process) {
     if (!node.kill_asked) throw std::logic_error(node::node_name(id) + " is up already");
-    // The old process must have ended before the new one opens its files.
+    // The old processes must have ended before the new ones open their files.
+    if (node.tree) node.tree->await_keepers();
     on_node_exit(node, node.process->wait());
   }
   if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
@@ -75,17 +82,28 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
       proxy::NodeUp{static_cast<proxy::Address>(id.value),
                     static_cast<proxy::Incarnation>(incarnation), node::connection_id(settings)}});
   await("squall-proxy did not confirm a node", [&] { return confirmed_ >= up; });
-  node.process.emplace(node_command(binaries_, scenario_.cluster, settings, endpoints_, folder_,
-                                    scenario_.log_network == scenario::Scenario::LogNetwork::pcap),
-                       folder_.node_output(id),
-                       [disk = node.disk.get()] { return disk == nullptr || disk->enter(); });
+  node.process.emplace(
+      node_command(binaries_, scenario_.cluster, settings, endpoints_, folder_,
+                   scenario_.log_network == scenario::Scenario::LogNetwork::pcap, &plain_paths_),
+      folder_.node_output(id),
+      [disk = node.disk.get()] { return disk == nullptr || disk->enter(); });
+  const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, id));
+  if (kind.speaks.has_own_files) node.tree.emplace(node.process->pid());
+  node.stop_timeout = kind.stop_timeout;
+  node.killed_after.reset();
 }
 
 void ProcessCluster::kill(NodeId id) {
   Node& node = node_at(id);
   if (!node.process || node.kill_asked) return;
+  if (node.tree) {
+    node.process->pause();  // the tree can be found only while its host exists
+    node.tree->watch_keepers();
+    node.tree->kill();
+  }
   node.process->kill();
   node.kill_asked = true;
+  node.kill_tree_at.reset();
   send_to_proxy(proxy::Change{proxy::NodeDown{static_cast<proxy::Address>(id.value)}});
 }
 
@@ -95,19 +113,43 @@ void ProcessCluster::end(NodeId id, node::ProcessEnd how) {
   settle_disk(node);
   const bool is_ready = node.process && node.connected == node.incarnation;
   if (how != node::ProcessEnd::terminated || !is_ready) return kill(id);
+  limit_stop(node, node.stop_timeout);
   node.stop_asked = true;
   node.pausing.reset();
   if (node.disk) node.disk->process_stopping();
   node.process->terminate();
+  resume(node);
+}
+
+void ProcessCluster::limit_stop(Node& node, Time limit) {
+  if (!node.tree || node.kill_asked || node.killed_after) return;
+  const Time asked_at = now();
+  if (!node.kill_tree_at) node.stop_asked_at = asked_at;
+  node.kill_tree_at = std::min(node.kill_tree_at.value_or(Time::max()), asked_at + limit);
+}
+
+// The host stays, so that it completes its log.
+void ProcessCluster::kill_overdue_trees() {
+  for (Node& node : nodes_) {
+    if (!node.kill_tree_at || now() < *node.kill_tree_at) continue;
+    node.killed_after = *std::exchange(node.kill_tree_at, {}) - node.stop_asked_at;
+    node.process->terminate();  // a host that has not read its Stop would report a crash
+    node.tree->kill();
+  }
+}
+
+void ProcessCluster::resume(Node& node) {
+  if (node.tree) node.tree->resume();
   node.process->resume();
 }
 
 void ProcessCluster::pause(Node& node, std::uint64_t change, bool stopped) {
   if (stopped) {
     node.process->pause();
+    if (node.tree) node.tree->pause();
     node.pausing = change;
   } else {
-    node.process->resume();  // a process continues at once
+    resume(node);  // a process continues at once
     node.pausing.reset();
     confirm(node, change);
   }
@@ -117,6 +159,7 @@ void ProcessCluster::confirm_pauses() {
   for (Node& node : nodes_) {
     if (!node.process || !node.pausing) continue;
     if (!node.process->is_paused() && !(node.disk && node.disk->holds_calls())) continue;
+    if (node.tree && !node.tree->pause()) continue;
     confirm(node, *node.pausing);
     node.pausing.reset();
   }
@@ -171,6 +214,8 @@ void ProcessCluster::poll(Time deadline) {
   if (std::any_of(nodes_.begin(), nodes_.end(), is_pausing)) {
     deadline = std::min(deadline, now() + kPauseLook);
   }
+  for (const Node& node : nodes_)
+    deadline = std::min(deadline, node.kill_tree_at.value_or(deadline));
   if (deadline == Time::max()) {
     timer_.disarm();
   } else {
@@ -181,8 +226,10 @@ void ProcessCluster::poll(Time deadline) {
   watch(timer_.get());
   watch(interrupts_.fd());
   if (proxy_) watch(proxy_->pidfd());
-  for (const Node& node : nodes_) {
-    if (node.process) watch(node.process->pidfd());
+  for (Node& node : nodes_) {
+    // A killed node has exited when the last of its processes has.
+    const int keeper = node.tree ? node.tree->next_keeper() : -1;
+    if (node.process) watch(keeper >= 0 ? keeper : node.process->pidfd());
     if (node.disk) watch(node.disk->descriptor());
   }
   control_.wait(descriptors_);
@@ -205,6 +252,7 @@ void ProcessCluster::poll(Time deadline) {
   if (proxy_ && ready(proxy_->pidfd())) {
     if (const auto exit = proxy_->try_wait()) on_proxy_exit(*exit);
   }
+  kill_overdue_trees();
 }
 
 void ProcessCluster::read_messages() {
@@ -291,13 +339,16 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
                                        node.process->pid(),
                                        evidence::how_ended(exit.exit_code, exit.signal)));
   node.process.reset();
+  node.tree.reset();
+  node.kill_tree_at.reset();
+  const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id));
   const bool expected = (node.kill_asked && exit.signal == SIGKILL) ||
                         (node.ended == node::ProcessEnd::terminated && exit.signal == SIGTERM) ||
                         (node.stop_asked && exit.signal == 0 && exit.exit_code == node::kStopped);
   node::DiskExcuse excuse = node::DiskExcuse::none;
   if (node.disk && !expected && !hung) {
-    excuse = excuse_for(scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)),
-                        exit.exit_code, [&node](bool copes) { return node.disk->excuse(copes); });
+    excuse =
+        excuse_for(kind, exit.exit_code, [&node](bool copes) { return node.disk->excuse(copes); });
   }
   // next() throws this failure after it has returned NodeExited, so that the evidence has both.
   if (!expected && !hung && excuse == node::DiskExcuse::none &&
@@ -306,21 +357,41 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
     if (failure_.empty()) {
       failure_ = fmt::format("{} ({}): {}", node::node_name(node.id),
                              evidence::how_ended(exit.exit_code, exit.signal), last_line);
+      if (node.connected == 0) failure_ += scenario::advice_on_relative_paths(kind);
     }
   }
   if (!node.kill_asked) {
     send_to_proxy(proxy::Change{proxy::NodeDown{static_cast<proxy::Address>(node.id.value)}});
   }
   read_messages();  // so that its last messages come before NodeExited
+  NodeExited exited{.node = node.id,
+                    .incarnation = node.incarnation,
+                    .expected = expected,
+                    .exit_code = exit.exit_code,
+                    .signal = exit.signal,
+                    .reason = last_line,
+                    .hung = hung,
+                    .disk = excuse};
+  use_own_exit(node, exited);
   settle_disk(node);
-  add(NodeExited{.node = node.id,
-                 .incarnation = node.incarnation,
-                 .expected = expected,
-                 .exit_code = exit.exit_code,
-                 .signal = exit.signal,
-                 .reason = last_line,
-                 .hung = hung,
-                 .disk = excuse});
+  add(std::move(exited));
+}
+
+void ProcessCluster::use_own_exit(Node& node, NodeExited& exited) {
+  const auto own = node::take_own_exit(folder_.node_state(node.id));
+  if (!own || !exited.expected || exited.exit_code != node::kStopped) return;
+  exited.exit_code = own->exit_code;
+  exited.signal = own->signal;
+  exited.reason = own->reason;
+  if (own->is_crash()) {
+    if (node.disk) exited.disk = node.disk->excuse(/*copes=*/false);
+  } else if (node.killed_after) {
+    const auto waited = std::chrono::round<std::chrono::milliseconds>(*node.killed_after);
+    exited.hung = waited >= node.stop_timeout;
+    exited.reason = fmt::format("squall sent SIGKILL to the processes that still ran {} after {}",
+                                scenario::duration_text(waited),
+                                exited.hung ? "SIGTERM" : "SIGTERM, because the run was over");
+  }
 }
 
 // A process on a full disk cannot write its error message, and one that was killed writes none.
@@ -357,8 +428,9 @@ void ProcessCluster::shut_down() {
 void ProcessCluster::stop_nodes() {
   for (Node& node : nodes_) {
     if (!node.process) continue;
-    node.process->resume();
+    resume(node);
     if (node.connected == node.incarnation) {
+      limit_stop(node, std::min(node.stop_timeout, kLastStopTimeout));
       send(node.id, node::Stop{});
     } else {
       kill(node.id);  // a process that is starting reads no messages yet

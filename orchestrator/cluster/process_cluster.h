@@ -14,6 +14,7 @@
 #include "orchestrator/cluster/control_socket.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/node_kind.h"
+#include "orchestrator/cluster/process_tree.h"
 #include "orchestrator/cluster/socket_folder.h"
 #include "orchestrator/cluster/supervisor/supervisor.h"
 #include "orchestrator/evidence/cluster_log.h"
@@ -60,6 +61,11 @@ class ProcessCluster final : public Cluster {
     std::uint32_t connected = 0;          // the incarnation that sent the last Ready
     std::unique_ptr<Supervisor> disk;     // if the scenario has disk faults
     std::optional<ChildProcess> process;  // until its exit is handled
+    std::optional<ProcessTree> tree;      // below the process, if it hosts a server or program
+    Time stop_timeout{};                  // of the kind of the last start
+    std::optional<Time> kill_tree_at;     // while the tree has time to stop
+    Time stop_asked_at{};
+    std::optional<Time> killed_after;  // the time in which the tree did not stop
     bool kill_asked = false;
     bool stop_asked = false;
     node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
@@ -69,6 +75,10 @@ class ProcessCluster final : public Cluster {
   // Waits for events until `deadline` and handles all that have come. May return early.
   void poll(Time deadline);
   void pause(Node& node, std::uint64_t change, bool stopped);
+  static void resume(Node& node);
+  // The node's server or program gets SIGKILL unless it ends within this time.
+  void limit_stop(Node& node, Time limit);
+  void kill_overdue_trees();
   // Reports the pauses that have taken effect since the last call.
   void confirm_pauses();
   void confirm(const Node& node, std::uint64_t change);
@@ -87,6 +97,8 @@ class ProcessCluster final : public Cluster {
   void on_proxy_report(const ControlSocket::Received& received);
   void on_client_frame(const ControlSocket::Received& received);
   void on_node_exit(Node& node, const ProcessExit& exit, bool hung = false);
+  // Replaces the status of a host that has stopped in order by that of its server or program.
+  void use_own_exit(Node& node, NodeExited& exited);
   void on_proxy_exit(const ProcessExit& exit);
   // The likely reason why a process ended without a message.
   std::string missing_reason(const ProcessExit& exit, std::string_view program) const;
@@ -109,6 +121,7 @@ class ProcessCluster final : public Cluster {
   const Time began_ = now();
   Interrupts interrupts_;  // blocks signals before control_ starts threads
   SocketFolder sockets_;
+  PlainPaths plain_paths_;
   Endpoints endpoints_;
   ControlSocket control_;
   proxy::TimerDescriptor timer_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/options.h"
 
+#include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <limits>
 #include <map>
@@ -143,9 +145,12 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
       throw CLI::ValidationError("--kind", first.file.empty() ? first.message : first.text());
     }
     const std::string& source = std::get<scenario::NodeKind>(found).source;
-    const scenario::YamlNode value{.kind = scenario::YamlNode::Kind::scalar,
-                                   .text = source,
-                                   .quoted = source.find(':') != std::string::npos};
+    // The value of --set is YAML.
+    const bool is_plain = std::ranges::all_of(source, [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '_' || c == '-';
+    });
+    const scenario::YamlNode value{
+        .kind = scenario::YamlNode::Kind::scalar, .text = source, .quoted = !is_plain};
     overrides.push_back("cluster.kind=" + (value.quoted ? scenario::write_inline(value) : source));
   };
   command

@@ -7,6 +7,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/generator.h"
 #include "orchestrator/text/printable.h"
@@ -20,7 +21,18 @@ struct Validated {
   scenario::Errors errors{};
 };
 
+Validated validated_kind(const std::filesystem::path& file) {
+  auto found = scenario::find_kind(std::filesystem::absolute(file));
+  if (const auto* kind = std::get_if<scenario::NodeKind>(&found))
+    return {fmt::format("a kind that speaks {}", kind->speaks.name)};
+  scenario::Errors errors = std::get<scenario::Errors>(std::move(found));
+  for (scenario::Error& error : errors)
+    error.file = file;
+  return {.errors = std::move(errors)};
+}
+
 Validated validated(const std::filesystem::path& file, const scenario::Overrides& overrides) {
+  if (scenario::is_kind_file(file)) return validated_kind(file);
   if (scenario::is_grammar(file)) {
     const auto mistake = search::mistake_in(scenario::parse_yaml_file(file), file);
     return mistake ? Validated{.errors = {*mistake}} : Validated{"a grammar"};

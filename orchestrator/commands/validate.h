@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall validate FILE|DIR...`: reads scenario files and reports their errors. Runs nothing.
+// `squall validate FILE|DIR...`: reports the errors of scenarios, grammars and kinds. Runs nothing.
 #pragma once
 
 #include <iostream>

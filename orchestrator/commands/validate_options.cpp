@@ -9,7 +9,8 @@ namespace command_line {
 
 void add_validate(CLI::App& app, Command& chosen) {
   auto paths = std::make_shared<std::vector<std::string>>();
-  CLI::App* validate = add_command(app, "validate", "check scenario files without running them");
+  CLI::App* validate =
+      add_command(app, "validate", "check scenario and kind files without running them");
   validate
       ->add_option("SCENARIO", *paths,
                    "scenario files, folders with .yaml files, or names of shipped ones")

@@ -226,6 +226,7 @@ void write(JsonLine& line, const FaultStarted& e) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
   }
+  if (e.fault == "reset") line.field("may_not_match", e.may_not_match);
   if (!e.machine) return;
   if (node::disk_order_of(*e.machine)) line.field("may_not_match", e.may_not_match);
   std::visit([&](const auto& fault) { squall::append_parameters(line, fault); }, *e.machine);

@@ -27,6 +27,21 @@ std::vector<fs::path> in_folder(const fs::path& folder) {
   return files;
 }
 
+bool has_any_key(const fs::path& file, std::initializer_list<const char*> keys) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once
+  const Document document = parse_yaml_file(file.string());
+  if (document.complete)
+    return std::ranges::any_of(keys,
+                               [&](const char* key) { return document.root.find(key) != nullptr; });
+  // A file with a syntax error is still of its type.
+  std::string text(kMaxFileBytes + 1, '\n');
+  std::ifstream(file).read(text.data() + 1, static_cast<std::streamsize>(kMaxFileBytes));
+  return std::ranges::any_of(keys, [&](const char* key) {
+    return text.find(std::string("\n") + key + ':') != std::string::npos;
+  });
+}
+
 }  // namespace
 
 std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
@@ -47,7 +62,10 @@ std::vector<fs::path> yaml_files(const std::vector<std::string>& paths) {
 std::vector<fs::path> scenario_files(const std::vector<std::string>& paths) {
   std::vector<fs::path> files = yaml_files(paths);
   std::erase_if(files, [&](const fs::path& file) {
-    return std::find(paths.begin(), paths.end(), file.string()) == paths.end() && is_grammar(file);
+    const bool is_named = std::ranges::count(paths, file.string()) > 0;
+    // `squall run *.yaml` names the kind file too.
+    return (!is_named && is_grammar(file)) ||
+           ((!is_named || paths.size() > 1) && is_kind_file(file));
   });
   return files;
 }
@@ -72,14 +90,12 @@ std::string or_shipped(const std::string& path) {
 }
 
 bool is_grammar(const fs::path& file) {
-  std::error_code ignored;
-  if (!fs::is_regular_file(file, ignored)) return false;  // a pipe can be read only once
-  const Document document = parse_yaml_file(file.string());
-  if (document.complete) return document.root.find("grammar") != nullptr;
-  // A grammar with a syntax error is still no scenario.
-  std::string text(kMaxFileBytes, '\0');
-  std::ifstream(file).read(text.data(), static_cast<std::streamsize>(text.size()));
-  return text.starts_with("grammar:") || text.find("\ngrammar:") != text.npos;
+  return has_any_key(file, {"grammar"});
+}
+
+bool is_kind_file(const fs::path& file) {
+  return has_any_key(file, {"speaks", "command", "library", "driver"}) &&
+         !has_any_key(file, {"steps", "version", "include"});
 }
 
 }  // namespace scenario

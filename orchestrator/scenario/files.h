@@ -13,7 +13,7 @@ namespace scenario {
 // error.
 std::vector<std::filesystem::path> yaml_files(const std::vector<std::string>& paths);
 
-// The same without the grammars that the folders contain.
+// The same without the grammars that the folders contain, and without kind files among other files.
 std::vector<std::filesystem::path> scenario_files(const std::vector<std::string>& paths);
 
 // The path itself if it exists or names nothing shipped. A shipped scenario or folder has the names
@@ -22,5 +22,8 @@ std::string or_shipped(const std::string& path);
 
 // Whether the file is a grammar for `squall soak`: one of its lines begins with `grammar:`.
 bool is_grammar(const std::filesystem::path& file);
+
+// Whether the file describes a kind: it has a key that only those have, and no steps.
+bool is_kind_file(const std::filesystem::path& file);
 
 }  // namespace scenario

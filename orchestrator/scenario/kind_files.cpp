@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -12,6 +13,7 @@
 #include "orchestrator/scenario/server_kinds.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/scenario/typed_paths.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/edge/diagnostics.h"
 
@@ -45,6 +47,10 @@ void start_fields(Form& f, NodeKind& k) {
   f.optional("package", text(k.package, kLongestKindText));
   if (k.speaks.sends_packets) server_fields(f, k);
   if (k.speaks.is_program()) program_fields(f, k);
+  if (k.speaks.has_own_files) {
+    f.optional("stop_timeout",
+               duration(k.stop_timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
+  }
   caveat_fields(f, k);
 }
 
@@ -109,6 +115,20 @@ void kind_fields(Form& f, NodeKind& k) {
   evidence_fields(f, k);
 }
 
+// The parser reports a list that it cannot finish at its first line, and the mistake may be in one
+// of the indented lines after that.
+void add_advice_on_placeholders(Error& error) {
+  std::ifstream file(error.file);
+  std::string line;
+  for (int number = 1; std::getline(file, line); ++number) {
+    if (number < error.at.line) continue;
+    if (number > error.at.line && !line.starts_with(' ')) return;
+    const std::string advice = advice_on_placeholders(line);
+    error.message += advice;
+    if (!advice.empty()) return;
+  }
+}
+
 std::variant<NodeKind, Errors> read_kind(Document document, const std::string& source,
                                          const std::filesystem::path& path) {
   Reading reading{.file = path.string(), .errors = std::move(document.errors)};
@@ -116,7 +136,19 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
   if (document.complete) {
     map("the kind", [&](Form& f) { kind_fields(f, kind); }).read(document.root, reading);
   }
+  // `speaks` decides which keys exist, so a wrong one makes right keys look unknown.
+  if (kind.speaks.name.empty() && document.root.find("speaks") != nullptr) {
+    std::erase_if(reading.errors,
+                  [](const Error& error) { return error.message.starts_with("unknown key"); });
+  }
+  for (Error& error : reading.errors) {
+    // The position 1:1 also stands for a file that cannot be read, such as a pipe.
+    const bool is_of_syntax = !document.complete && error.at != Position{1, 1};
+    if (is_of_syntax || error.message.find("found a map") != std::string::npos)
+      add_advice_on_placeholders(error);
+  }
   if (!reading.errors.empty()) return std::move(reading.errors);
+  expand_tildes(kind);
   if (!kind.library.empty() && kind.library != "builtin")
     kind.library = path.parent_path() / kind.library;
   return kind;
@@ -162,10 +194,9 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
 }
 
 // The path after the colon in `lab:PATH`, made absolute: seen from `beside`, or else from the
-// working directory. The shell does not expand a tilde there, so this does.
+// working directory.
 std::string absolute_argument(const std::string& text, const std::filesystem::path& beside) {
-  const char* home = std::getenv("HOME");
-  if (home != nullptr && text.starts_with("~/")) return home + text.substr(1);
+  if (const std::string expanded = with_home(text); expanded != text) return expanded;
   std::error_code ignored;
   const bool is_beside = std::filesystem::exists(beside / text, ignored);
   return std::filesystem::absolute(is_beside ? beside / text : std::filesystem::path(text))
@@ -194,6 +225,20 @@ std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::
   if (!changes) return Errors{{{}, {}, fmt::format("'{}': {}", source, changes.error())}};
   kind->source += ':' + *changes;
   return found;
+}
+
+// The colon that ends the kind's name or file. The path of a file may have colons itself.
+std::size_t colon_after_kind(const std::string& source, const std::filesystem::path& beside) {
+  const auto is_file = [&](const std::string& path) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(beside / path, ignored) ||
+           std::filesystem::is_regular_file(path, ignored);
+  };
+  if (is_file(source)) return std::string::npos;
+  for (auto at = source.find(':'); at != std::string::npos; at = source.find(':', at + 1)) {
+    if (is_file(source.substr(0, at))) return at;
+  }
+  return source.find(':');
 }
 
 bool is_program(const std::string& name) {
@@ -249,11 +294,10 @@ std::vector<std::string> shipped_kinds() {
 
 std::variant<NodeKind, Errors> find_kind(const std::string& source,
                                          const std::filesystem::path& beside) {
-  if (const std::size_t colon = source.find(':');
-      colon != source.npos && !is_present(beside / source) && !is_present(source)) {
-    return find_varied_kind(source, colon, beside);
-  }
-  return find_kind_file(source, beside);
+  const std::string expanded = with_home(source);
+  const std::size_t colon = colon_after_kind(expanded, beside);
+  return colon == std::string::npos ? find_kind_file(expanded, beside)
+                                    : find_varied_kind(expanded, colon, beside);
 }
 
 bool runs_in_simulator(const NodeKind& kind) {
@@ -269,9 +313,9 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
                        kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
   }
   if (kind.speaks.sends_packets && !is_program(kind.command.front())) {
-    return fmt::format("the kind {} needs the program {}, which is not there{}", kind.name,
-                       kind.command.front(),
-                       kind.package.empty() ? "" : ": install " + kind.package);
+    return fmt::format(
+        "the kind {} needs the program {}, which is not there{}{}", kind.name, kind.command.front(),
+        kind.package.empty() ? "" : ": install " + kind.package, advice_on_relative_paths(kind));
   }
   if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
   return fmt::format("the kind {} needs {}{}", kind.name, kind.library,

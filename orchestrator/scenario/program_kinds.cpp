@@ -19,8 +19,14 @@ KindBuilder& kind_builder() {
 }  // namespace
 
 Value command_value(NodeKind::Words& field) {
-  return list<std::string>(field, "texts",
-                           [](std::string& one) { return text(one, kLongestProgramWord); });
+  Value value = list<std::string>(field, "texts",
+                                  [](std::string& one) { return text(one, kLongestProgramWord); });
+  value.read = [read = value.read, expected = value.expected](const YamlNode& node,
+                                                              Reading& reading) {
+    if (node.kind != YamlNode::Kind::scalar) return read(node, reading);
+    reading.refuse(node, expected, "; write a command as [program, argument, ...]");
+  };
+  return value;
 }
 
 void program_fields(Form& f, NodeKind& kind) {

@@ -28,6 +28,10 @@ ReadResult read(Document document, std::string_view file, const Overrides& overr
     return Errors{{std::string(file), grammar->key_at,
                    "this file is a grammar of random scenarios: run it with 'squall soak'"}};
   }
+  if (const YamlNode* speaks = document.root.find("speaks")) {
+    return Errors{{std::string(file), speaks->key_at,
+                   "this file is a kind and no scenario: name it after --kind"}};
+  }
   Reading reading{.file = std::string(file), .errors = std::move(document.errors)};
   Expansion whole{.sources = {reading.file}};
   if (document.complete) {

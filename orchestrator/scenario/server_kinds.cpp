@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/kinds.h"
 #include "orchestrator/scenario/program_kinds.h"
+#include "orchestrator/scenario/typed_paths.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -115,11 +116,14 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
   squall::Result<ServerCommand> words = words_in(text);
   if (!words) return squall::Error{words.error()};
   if (words->empty()) return squall::Error{"a binary, a flag or NAME=VALUE must follow the colon"};
+  join_words_of_binary(*words, beside);
   ServerCommand& join = kind.server.join;
   std::string whole;
   for (std::string& word : *words) {
+    word = with_home(word);
     if (is_assignment(word)) {
-      kind.server.environment[word.substr(0, word.find('='))] = word.substr(word.find('=') + 1);
+      const std::size_t sign = word.find('=');
+      kind.server.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
     } else if (whole.empty() && !word.starts_with('-')) {
       if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
       if (!join.empty() && join.front() == kind.command.front()) join.front() = word;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/program/program.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <csignal>
@@ -11,7 +12,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/epoll.h>
-#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/uio.h>
@@ -24,6 +24,7 @@ namespace node {
 namespace {
 
 constexpr std::size_t kMostUnsent = 64 << 20;
+constexpr std::size_t kMostTerminatedOrphans = 4096;
 constexpr int kNotExecuted = 127;  // as in a shell
 constexpr int kSurvivorsFd = 3;    // in the keeper
 
@@ -102,53 +103,95 @@ pid_t pid_at_start_of(std::string_view text) {
   return pid;
 }
 
-void kill_if_child(int processes, const char* name) {
-  const pid_t pid = pid_at_start_of(name);
-  if (pid <= 0) return;
+bool is_child(int processes, const char* name) {
+  if (pid_at_start_of(name) <= 0) return false;
   const int folder = ::openat(processes, name, O_RDONLY | O_CLOEXEC);
   const int file = ::openat(folder, "stat", O_RDONLY | O_CLOEXEC);
   std::array<char, 256> bytes{};
   const ssize_t size = ::read(file, bytes.data(), bytes.size());
   ::close(file);
   ::close(folder);
-  if (size <= 0) return;
+  if (size <= 0) return false;
   // "PID (NAME) S PARENT ..."
   const std::string_view stat(bytes.data(), static_cast<std::size_t>(size));
   const std::size_t parent = stat.rfind(')') + 4;
-  if (parent < stat.size() && pid_at_start_of(stat.substr(parent)) == ::getpid())
-    ::kill(pid, SIGKILL);
+  return parent < stat.size() && pid_at_start_of(stat.substr(parent)) == ::getpid();
 }
 
-void kill_children() {
+template <class Visit>
+void for_each_child(const Visit& visit) {
   const int processes = ::open("/proc", O_RDONLY | O_CLOEXEC);
   alignas(dirent64) std::array<char, 4096> entries{};
   for (ssize_t size = 0; (size = ::getdents64(processes, entries.data(), entries.size())) > 0;) {
     for (ssize_t at = 0; at < size;) {
       const auto* entry = reinterpret_cast<const dirent64*>(entries.data() + at);
-      kill_if_child(processes, entry->d_name);
+      if (is_child(processes, entry->d_name)) visit(pid_at_start_of(entry->d_name));
       at += entry->d_reclen;
     }
   }
   ::close(processes);
 }
 
-// Returns the status of the program, as waitpid() gives it.
-int await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds) {
-  for (;;) {
-    const int signal = ::sigwaitinfo(&signals, nullptr);
-    if (signal == SIGTERM) {
-      ::kill(program, grace_seconds > 0 ? SIGTERM : SIGKILL);
+// What the keeper has been told to do with the program. It only ever gets more urgent.
+enum class Order : std::uint8_t { keep, terminate, quit, kill };
+
+// Waits for the next signal. A SIGTERM from sigqueue() has no limit of time.
+Order next_order(const sigset_t& signals, unsigned grace_seconds) {
+  siginfo_t info{};
+  switch (::sigwaitinfo(&signals, &info)) {
+    case SIGTERM:
+      if (info.si_code == SI_QUEUE) return Order::terminate;
       ::alarm(grace_seconds);
-    }
-    if (signal == SIGQUIT) {
-      ::kill(program, SIGQUIT);
+      return grace_seconds > 0 ? Order::terminate : Order::kill;
+    case SIGQUIT:
       ::alarm(1);
+      return Order::quit;
+    case SIGHUP:
+    case SIGALRM:
+      return Order::kill;
+    default:
+      return Order::keep;
+  }
+}
+
+struct ProgramEnd {
+  int status = 0;  // as waitpid() gives it
+  Order last_order = Order::keep;
+};
+
+ProgramEnd await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds) {
+  for (ProgramEnd end;;) {
+    const Order order = next_order(signals, grace_seconds);
+    if (order == Order::terminate) ::kill(program, SIGTERM);
+    if (order == Order::quit) ::kill(program, SIGQUIT);
+    if (order == Order::kill) ::kill(program, SIGKILL);
+    end.last_order = std::max(end.last_order, order);
+    for (pid_t ended = 0; (ended = ::waitpid(-1, &end.status, WNOHANG)) > 0;) {
+      if (ended == program) return end;
     }
-    if (signal == SIGHUP || signal == SIGALRM) ::kill(program, SIGKILL);
-    int status = 0;
-    for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended == program) return status;
-    }
+  }
+}
+
+// Reaps the children that have ended.
+bool has_children() {
+  pid_t ended = 0;
+  do {
+    ended = ::waitpid(-1, nullptr, WNOHANG);
+  } while (ended > 0);
+  return ended == 0;
+}
+
+// A shell ends on SIGTERM without passing it on to the server that it has started. So each orphan
+// gets one SIGTERM of its own, and the rest of the time.
+void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
+  std::array<pid_t, kMostTerminatedOrphans> told{};
+  while (has_children()) {
+    for_each_child([&told](pid_t child) {
+      auto* const place =
+          std::ranges::find_if(told, [child](pid_t one) { return one == child || one == 0; });
+      if (place != told.end() && std::exchange(*place, child) == 0) ::kill(child, SIGTERM);
+    });
+    if (next_order(signals, grace_seconds) == Order::kill) return;
   }
 }
 
@@ -166,17 +209,17 @@ int await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (::chdir(plan.folder) != 0) ::_exit(kNotExecuted);
-  ::flock(::open(".", O_RDONLY | O_CLOEXEC), LOCK_EX);
   const pid_t program = ::getppid() == plan.host ? ::fork() : -1;
   if (program < 0) ::_exit(kNotExecuted);
   if (program == 0) become_program(plan, group);
 
-  const int status = await_program(program, signals, plan.grace_seconds);
-  if (::waitpid(-1, nullptr, WNOHANG) >= 0) {
+  const auto [status, last_order] = await_program(program, signals, plan.grace_seconds);
+  if (has_children()) {
     [[maybe_unused]] const ssize_t written = ::write(kSurvivorsFd, "s", 1);
   }
-  while (::waitpid(-1, nullptr, WNOHANG) >= 0) {
-    kill_children();
+  if (last_order == Order::terminate) terminate_orphans(signals, plan.grace_seconds);
+  while (has_children()) {
+    for_each_child([](pid_t child) { ::kill(child, SIGKILL); });
     ::wait(nullptr);
   }
   if (WIFSIGNALED(status)) {
@@ -260,12 +303,12 @@ Program::Program(const std::vector<std::string>& command, const std::string& fol
 
 Program::~Program() {
   if (end_) return;
-  terminate();
+  ::kill(keeper_, SIGTERM);
   ::waitpid(keeper_, nullptr, 0);
 }
 
 void Program::terminate() const {
-  if (!end_) ::kill(keeper_, SIGTERM);
+  if (!end_) ::sigqueue(keeper_, SIGTERM, {});
 }
 
 void Program::quit() const {
@@ -318,6 +361,10 @@ void Program::collect_end() {
 std::string Program::End::text() const {
   return signal != 0 ? fmt::format("signal {} ({})", signal, ::strsignal(signal))
                      : fmt::format("exit code {}", exit_code);
+}
+
+bool Program::End::is_plain() const {
+  return exit_code == 0 || signal == SIGTERM || signal == SIGKILL;
 }
 
 // The program writes to the file itself, so a kill loses none of its lines.

@@ -26,21 +26,22 @@ struct ProgramOptions {
   };
   Errors errors = Errors::shared;
   std::map<std::string, std::string> environment{};  // in addition to the caller's
-  unsigned grace_seconds = 1;                        // from SIGTERM to SIGKILL; 0: SIGKILL at once
+  unsigned grace_seconds = 1;                        // in the destructor; 0: SIGKILL at once
   // If set, the program has this file in place of a shared stderr, and a process group of its own.
   std::string error_file{};
 };
 
 class Program {
  public:
-  // Runs `command` in `folder`, once the previous program there has ended. The program joins the
-  // process group of the caller. Call it in the main thread: the program ends with the thread.
+  // Runs `command` in `folder`. The program joins the process group of the caller. Call it in the
+  // main thread: the program ends with the thread.
   Program(const std::vector<std::string>& command, const std::string& folder,
           const ProgramOptions& options = {});
-  // Terminates the program, and waits for its end.
+  // Terminates the program, kills it after the grace, and waits for its end.
   ~Program();
 
-  // Sends SIGTERM, and SIGKILL after the grace.
+  // Sends SIGTERM to the program, and after its end to the processes that it has left. The
+  // orchestrator limits the time that they take.
   void terminate() const;
 
   // Sends SIGQUIT, on which Go and the JVM print their stacks, and SIGKILL a second later.
@@ -67,6 +68,8 @@ class Program {
     bool left_descendants = false;
 
     std::string text() const;  // "exit code 2", "signal 6 (Aborted)"
+    // Whether this end after terminate() needs no explanation from the program's output.
+    bool is_plain() const;
   };
   // Set once exchange() has read all output of a program that has ended.
   const std::optional<End>& end() const { return end_; }

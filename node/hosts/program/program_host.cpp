@@ -8,6 +8,7 @@
 #include "node/hosts/program/maelstrom.h"
 #include "node/hosts/program/numbering.h"
 #include "node/hosts/program/open_requests.h"
+#include "node/hosts/program/own_exit.h"
 #include "node/hosts/program/program.h"
 #include "node/hosts/program/reporting_host.h"
 #include "node/hosts/program/transcript.h"
@@ -72,9 +73,18 @@ class ProgramHost final : public ReportingHost {
       : ReportingHost(how, settings),
         plain_(how.plain),
         has_texts_(how.speaks.has_texts),
+        state_(std::filesystem::path(how.folder).parent_path()),
         program_(how.words, how.folder, options_of_program(how, settings)) {
     if (how.hears_losses) requests_.emplace();
     if (!how.lockstep_errors.empty()) lockstep_.emplace();
+  }
+
+  // The last lines of the log are written by now, however long the program takes to end.
+  ~ProgramHost() override {
+    if (!out_.stop || lockstep_) return;
+    program_.terminate();
+    const Program::End& end = await_end();
+    leave_own_exit(state_, {end.exit_code, end.signal, end.is_plain() ? "" : end.cause});
   }
 
   int descriptor() const override { return program_.descriptor(); }
@@ -166,11 +176,15 @@ class ProgramHost final : public ReportingHost {
     notice_end();
   }
 
-  [[noreturn]] void give_up_step() {
-    program_.quit();
+  const Program::End& await_end() {
     for (std::string ignored; !program_.end(); ignored.clear())
       program_.await_exchange(ignored, kPulse);
-    const std::string& place = program_.end()->place;
+    return *program_.end();
+  }
+
+  [[noreturn]] void give_up_step() {
+    program_.quit();
+    const std::string& place = await_end().place;
     throw std::runtime_error(
         fmt::format("the program did not end its step within {} s. It probably spins{}, and "
                     "virtual time passes only while a program waits. Run it on processes, without "
@@ -383,6 +397,7 @@ class ProgramHost final : public ReportingHost {
 
   const bool plain_;
   const bool has_texts_;
+  const std::filesystem::path state_;
   std::optional<OpenRequests> requests_;  // if it hears of losses
   std::optional<Lockstep> lockstep_;      // in the simulator
   Program program_;

@@ -50,7 +50,7 @@ std::string DriverProtocol::line_for(Pending pending, DriverJson body) {
   const DriverJson message{{"src", pending.client.empty() ? "c0" : pending.client},
                            {"dest", node_name(self_)},
                            {"body", std::move(body)}};
-  if (pending_.size() >= kMostPending) pending_.erase(pending_.begin());
+  if (pending_.size() >= kMostPending) forgotten_up_to_ = pending_.extract(pending_.begin()).key();
   pending_.emplace(last_id_, std::move(pending));
   return message.dump(-1, ' ', false, DriverJson::error_handler_t::replace);
 }
@@ -74,11 +74,10 @@ std::string DriverProtocol::request(const ClientRequest& request) {
     body["value"] = op.value;
   }
   const std::string_view type = kOperations.at(static_cast<std::size_t>(op.kind));
-  return line_for({type, request.client, request.request, op.kind}, std::move(body));
+  return line_for({type, request.client, request.request, op.kind, op.key}, std::move(body));
 }
 
 std::string DriverProtocol::status() {
-  pending_.erase(status_id_);
   status_id_ = last_id_ + 1;
   return line_for({"status"}, DriverJson::object());
 }
@@ -116,8 +115,11 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
   const auto type = body.at("type").get<std::string>();
   if (id == 0 || id > last_id_) throw BadReply("answers a msg_id that was never sent");
   const auto entry = pending_.extract(id);
+  if (entry.empty() && id > forgotten_up_to_)
+    throw BadReply("answers a request for the second time");
   if (entry.empty()) return {};
   const Pending& pending = entry.mapped();
+  if (pending.type == "status" && id != status_id_) return {};
   if (type == "error") return read_error(pending, body);
   if (type != fmt::format("{}_ok", pending.type))
     throw BadReply(fmt::format("answers {0} with neither {0}_ok nor error", pending.type));
@@ -136,7 +138,10 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   const DriverJson& number = body.at("code");
   const int code = number.is_number_unsigned() && number < 1000 ? number.get<int>() : 0;
   const DriverJson text = optional_field(body, "text");
-  std::string error = fmt::format("{} failed with code {}", pending.type, number.dump());
+  std::string error(pending.type);
+  if (!pending.client.empty())
+    error += fmt::format(" of {} ({}/{})", pending.key, pending.client, pending.id);
+  error += " failed with code " + number.dump();
   if (!text.is_null()) error += ": " + (text.is_string() ? text.get<std::string>() : text.dump());
   if (pending.type == "status") return {DriverStatus{}, error};
   if (pending.client.empty()) return {Answer{pending.id, refusal_of_error(code), {}}, error};
@@ -184,6 +189,7 @@ std::vector<FromNode> DriverProtocol::abandon() {
     }
   }
   pending_.clear();
+  forgotten_up_to_ = last_id_;
   return answers;
 }
 

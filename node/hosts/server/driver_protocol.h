@@ -51,6 +51,7 @@ class DriverProtocol {
     std::string client{};  // empty unless it is an operation
     std::uint64_t id = 0;  // of the client's request, or of the orchestrator's
     OpKind op = OpKind::get;
+    std::string key{};
   };
 
   std::string line_for(Pending pending, nlohmann::json body);
@@ -64,6 +65,7 @@ class DriverProtocol {
   std::map<std::uint64_t, Pending> pending_;  // by msg_id
   std::uint64_t last_id_ = 0;
   std::uint64_t status_id_ = 0;
+  std::uint64_t forgotten_up_to_ = 0;  // a later msg_id that is not pending has had its answer
 };
 
 }  // namespace node

@@ -113,7 +113,8 @@ void Flows::repeat(raft::Time now, Added& added) {
   }
 }
 
-void Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
+std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
+  std::size_t count = 0;
   for (auto& [key, flow] : flows_) {
     if (!flow.is_open || flow.is_reset) continue;
     if (port != 0 && port != key.own_port && port != key.peer_port) continue;
@@ -122,7 +123,9 @@ void Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
         .seq = flow.sent, .ack = flow.expected, .flags = Segment::kRst | Segment::kAck};
     added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, segment}));
     reset_own_end(key, flow, now, added);
+    ++count;
   }
+  return count;
 }
 
 void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {

@@ -28,8 +28,9 @@ class Flows {
 
   // Repeats the oldest segment of each connection that has waited kRepeatInterval for an answer.
   void repeat(raft::Time now, Added& added);
-  // Resets both ends of the open connections with this port at either end; 0: of all.
-  void reset(std::uint16_t port, raft::Time now, Added& added);
+  // Resets both ends of the open connections with this port at either end; 0: of all. Returns
+  // their number.
+  std::size_t reset(std::uint16_t port, raft::Time now, Added& added);
 
   std::size_t size() const { return flows_.size(); }
 

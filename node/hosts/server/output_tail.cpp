@@ -16,6 +16,25 @@ constexpr std::size_t kLastLines = 4;
 constexpr std::size_t kBytesOfLastLine = 300;
 constexpr std::size_t kBytesOfLastLines = 500;
 constexpr std::size_t kBytesOfFirstLine = 150;
+constexpr std::size_t kBytesOfCause = 400;
+constexpr std::size_t kBytesToFindCause = 40;
+
+// "a | b | c"
+std::string last_lines_of(std::string_view rest) {
+  std::vector<std::string> lines;  // the last one first
+  for (std::size_t bytes = 0; lines.size() < kLastLines;) {
+    rest = rest.substr(0, rest.find_last_not_of(" \t\r\n") + 1);
+    if (rest.empty()) break;
+    const std::string_view line = rest.substr(rest.find_last_of("\r\n") + 1);
+    rest.remove_suffix(line.size());
+    std::string shown(squall::first_bytes(line, kBytesOfLastLine));
+    bytes += shown.size();
+    if (bytes > kBytesOfLastLines) break;
+    if (shown.size() < line.size()) shown += "...";
+    lines.push_back(std::move(shown));
+  }
+  return fmt::format("{}", fmt::join(lines.rbegin(), lines.rend(), " | "));
+}
 
 }  // namespace
 
@@ -45,24 +64,26 @@ std::string OutputTail::cause() const {
   return cause_of_crash(tail_);
 }
 
+std::string OutputTail::cause_in_context() const {
+  const std::string whole = cause();
+  // A cause can be made of two lines, which "; " joins.
+  const std::size_t at =
+      tail_.rfind(whole.substr(0, std::min(whole.find("; "), kBytesToFindCause)));
+  const std::string_view above = std::string_view(tail_).substr(0, at);
+  const std::string before = last_lines_of(above.substr(0, above.find_last_of("\r\n") + 1));
+  if (before.empty()) return whole;
+  return fmt::format("{}; before that: {}", squall::first_bytes(whole, kBytesOfCause), before);
+}
+
+bool OutputTail::has_go_crash() const {
+  return !place_of_go_crash(tail_).empty();
+}
+
 std::string OutputTail::last_lines() const {
-  std::vector<std::string> lines;  // the last one first
-  std::size_t bytes = 0;
-  for (std::string_view rest = tail_; lines.size() < kLastLines;) {
-    rest = rest.substr(0, rest.find_last_not_of(" \t\r\n") + 1);
-    if (rest.empty()) break;
-    const std::string_view line = rest.substr(rest.find_last_of("\r\n") + 1);
-    rest.remove_suffix(line.size());
-    std::string shown(squall::first_bytes(line, kBytesOfLastLine));
-    bytes += shown.size();
-    if (bytes > kBytesOfLastLines) break;
-    if (shown.size() < line.size()) shown += "...";
-    lines.push_back(std::move(shown));
-  }
-  if (lines.empty()) return "; it printed nothing";
+  const std::string text = last_lines_of(tail_);
+  if (text.empty()) return "; it printed nothing";
   // A stack can push the reason out of sight.
   const std::string reason(squall::first_bytes(cause(), kBytesOfLastLine / 2));
-  const std::string text = fmt::format("{}", fmt::join(lines.rbegin(), lines.rend(), " | "));
   const bool is_hidden = text.find(reason) == std::string::npos;
   return fmt::format("; its last lines: {}{}", is_hidden ? reason + " | ... | " : "", text);
 }

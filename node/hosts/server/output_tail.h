@@ -17,6 +17,10 @@ class OutputTail {
   // Whether a watched text has been anywhere in the output. Never for the empty text.
   bool has_shown(const std::string& text) const;
   std::string cause() const;
+  // The cause, and after "; before that: " the lines above it. Empty without output.
+  std::string cause_in_context() const;
+  // Whether the output ends with the stack of a panic or fatal error of Go.
+  bool has_go_crash() const;
   // For the end of an error message of one line: "; its last lines: a | b".
   std::string last_lines() const;
   // The same, after "; its first line: ..." if they lack it. A wrong flag is often named there,

@@ -50,10 +50,11 @@ void Pump::repeat(Instant now) {
   pass_added(now);
 }
 
-void Pump::reset(std::uint16_t port, Instant now) {
+std::size_t Pump::reset(std::uint16_t port, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
-  flows_.reset(port, now.mono, added_);
+  const std::size_t count = flows_.reset(port, now.mono, added_);
   pass_added(now);
+  return count;
 }
 
 void Pump::flush() {

@@ -3,16 +3,18 @@
 
 #include <deque>
 #include <exception>
-#include <set>
 
 #include <fmt/format.h>
 
 #include "node/hosts/host.h"
+#include "node/hosts/program/own_exit.h"
 #include "node/hosts/server/driver_protocol.h"
+#include "node/hosts/server/output_limit.h"
 #include "node/hosts/server/placeholders.h"
 #include "node/hosts/server/pump.h"
 #include "node/hosts/server/server_machine.h"
 #include "node/hosts/server/watched_process.h"
+#include "node/protocol/reset_report.h"
 #include "node/protocol/server_spec.h"
 #include "node/server/exit_codes.h"
 #include "proxy/wire/utf8.h"
@@ -24,11 +26,11 @@ constexpr unsigned kPacketsBit = 1;
 constexpr unsigned kServerBit = 2;
 constexpr unsigned kDriverBit = 4;
 
-constexpr unsigned kServerGraceSeconds = 2;
+constexpr std::chrono::seconds kJoinPause{1};
 constexpr std::chrono::seconds kStatusPatience{1};
 // A server may open its port on one address after the other.
 constexpr std::chrono::seconds kOtherAddressPatience{1};
-constexpr std::size_t kErrorsPerSecond = 10;  // different ones, in the log
+constexpr std::size_t kErrorsPerSecond = 50;  // in the log
 constexpr std::size_t kQuotedReply = 200;     // bytes
 
 class ServerHost final : public Host {
@@ -53,6 +55,7 @@ class ServerHost final : public Host {
     awaiting_server,
     awaiting_driver,
     serving,
+    between_joins,  // the server has given up, and will try again
     stopping,
   };
   using Stage = Standing::Stage;
@@ -67,7 +70,7 @@ class ServerHost final : public Host {
     } catch (const std::exception&) {
       failure_ = std::current_exception();
       kind_wake_at_ = now_.mono;
-      if (has_open_line_) copy_to_stderr("\n");
+      copy_to_stderr(output_.finish());  // the last line must be the error alone
     }
   }
 
@@ -101,14 +104,17 @@ class ServerHost final : public Host {
   void on_pulse() {
     kind_wake_at_ = now_.mono + kPulse;
     awake_ += kPulse;
-    if (awake_ % std::chrono::seconds(1) < kPulse) logged_errors_.clear();
+    if (awake_ % std::chrono::seconds(1) < kPulse) log_further_errors();
     pump_.repeat(now_);
+    if (phase_ == Phase::between_joins && awake_ - phase_since_ >= kJoinPause) start_server();
     if (phase_ == Phase::awaiting_server) check_server();
     if (phase_ == Phase::serving) return ask_status();
-    if (phase_ != Phase::idle && phase_ != Phase::stopping &&
-        awake_ - phase_since_ > spec_.ready_timeout) {
+    const bool is_starting = phase_ == Phase::setting_up || phase_ == Phase::awaiting_server ||
+                             phase_ == Phase::awaiting_driver;
+    if (!is_starting || awake_ - phase_since_ <= spec_.ready_timeout) return;
+    if (phase_ != Phase::awaiting_server || !tries_to_join())
       throw std::runtime_error(why_not_ready());
-    }
+    become_ready(phase_);
   }
 
   void on_stop_request() override {
@@ -142,9 +148,17 @@ class ServerHost final : public Host {
     pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
   }
 
-  void on_reset(const ResetConnections& reset) override { pump_.reset(reset.port, now_); }
+  void on_reset(const ResetConnections& reset) override {
+    const std::size_t count = pump_.reset(reset.port, now_);
+    line("printed", "prints a line")
+        .field("text", fmt::format("{}{}", kConnectionsReset, count))
+        .end_line();
+  }
 
   void to_peer(const Packet& packet, std::string_view bytes) {
+    // The kernel answers for a closed port with a reset, or with ICMP, which has no ports.
+    if (packet.dst_port != 0 && !(packet.tcp && packet.tcp->has(Segment::kRst)))
+      has_called_peers_ = true;
     squall_message message{};
     message.peer = packet.dst.value;
     message.bytes = {bytes.data(), bytes.size()};
@@ -156,7 +170,8 @@ class ServerHost final : public Host {
 
   void begin(const Standing& standing) {
     const raft::Configuration& first = settings_.raft.first_configuration;
-    has_joined_ = standing.stage == Stage::joined;
+    is_joining_ = standing.stage == Stage::joining;
+    has_joined_ = is_joining_ || standing.stage == Stage::joined;
     if (standing.stage == Stage::left || (!has_joined_ && !first.contains(status_.node)))
       return become_ready(Phase::idle);
     placeholders_.members = has_joined_ ? standing.members : first.members();
@@ -175,11 +190,15 @@ class ServerHost final : public Host {
     guarded([&] {
       folder_.empty_work();
       folder_.sync_work();
-      const Standing standing{Stage::joined, join.members};
+      const Standing standing{Stage::joining, join.members};
       folder_.store(standing);
       begin(standing);
     });
   }
+
+  // A new member needs its cluster in order to start. While a fault keeps the two apart, the server
+  // may wait, or end on purpose. One that has called no peer is set up wrongly.
+  bool tries_to_join() const { return is_joining_ && has_called_peers_; }
 
   void continue_setup() {
     if (setup_.empty()) {
@@ -200,7 +219,6 @@ class ServerHost final : public Host {
   void run_in_work(std::string_view what, const ServerSpec::Command& command) {
     WatchedProcess::Plan plan = plan_for(what, command, folder_.work());
     plan.options.errors = ProgramOptions::Errors::in_output;
-    plan.options.grace_seconds = kServerGraceSeconds;
     plan.watched_texts = {spec_.ready_text, spec_.left_text};
     server_.emplace(plan, poller_, kServerBit);
   }
@@ -226,10 +244,7 @@ class ServerHost final : public Host {
 
   void read_server() {
     const WatchedProcess::News news = server_->read();
-    if (!news.log.empty() && !transcript_.is_full()) {
-      copy_to_stderr(news.log);
-      has_open_line_ = !news.log.ends_with('\n');
-    }
+    copy_to_stderr(output_.admit(news.log));
     for (const std::string& text : news.log_lines)
       log_printed(text);
     if (server_->program().end()) on_server_end(Program::End(*server_->program().end()));
@@ -238,6 +253,7 @@ class ServerHost final : public Host {
   void on_server_end(const Program::End& end) {
     const OutputTail tail = server_->tail();
     server_.reset();
+    copy_to_stderr(output_.finish());
     if (phase_ == Phase::setting_up) {
       if (end.exit_code != 0) {
         throw std::runtime_error(
@@ -248,16 +264,33 @@ class ServerHost final : public Host {
     }
     const bool has_left = tail.has_shown(spec_.left_text);
     if (has_left) folder_.store({Stage::left});
-    if (phase_ == Phase::stopping) return stop();
-    if (!has_left) throw_for_end(end, tail);
+    if (phase_ == Phase::stopping) {
+      leave_own_exit(folder_.work().parent_path(),
+                     {end.exit_code, end.signal, end.is_plain() ? "" : tail.cause_in_context()});
+      return stop();
+    }
+    if (!has_left) {
+      if (!tries_to_join() || is_crash(end, tail) || daemonizes(end)) throw_for_end(end, tail);
+      log_printed(fmt::format(
+          "squall: the server ended with {} before it had joined, and starts again in {} s",
+          end.text(), kJoinPause.count()));
+    }
     drop_driver();
     on_status({});
-    become_ready(Phase::idle);
+    become_ready(has_left ? Phase::idle : Phase::between_joins);
+  }
+
+  static bool is_crash(const Program::End& end, const OutputTail& tail) {
+    return end.signal != 0 || tail.has_go_crash();
+  }
+
+  static bool daemonizes(const Program::End& end) {
+    return end.exit_code == 0 && end.left_descendants;
   }
 
   // A server that has never been ready is taken to be set up wrongly, and is not accused.
   [[noreturn]] void throw_for_end(const Program::End& end, const OutputTail& tail) const {
-    if (end.exit_code == 0 && end.left_descendants) {
+    if (daemonizes(end)) {
       throw std::runtime_error(
           "the server daemonizes: its command ended and left a process behind; give it the "
           "option that keeps it in the foreground" +
@@ -266,11 +299,11 @@ class ServerHost final : public Host {
     const bool serves = phase_ == Phase::serving;
     const std::string text =
         fmt::format("the server ended with {}{}", end.text(), serves ? "" : " before it was ready");
-    const bool has_run = is_ready_ || settings_.incarnation > 1;
+    const bool has_run = is_joining_ ? has_called_peers_ : is_ready_ || settings_.incarnation > 1;
     const bool was_not_loaded = !serves && (end.exit_code == 126 || end.exit_code == 127);
     if (!has_run || was_not_loaded || (end.signal != 0 && ended_by_environment(-1, end.signal)))
       throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()));
-    const std::string cause = tail.cause();
+    const std::string cause = tail.cause_in_context();
     throw KindCrashed(cause.empty() ? text : fmt::format("{}: {}", text, cause));
   }
 
@@ -385,7 +418,8 @@ class ServerHost final : public Host {
     for (const std::string& text : news.replies) {
       auto reply = protocol_.read(text);
       if (!reply) {
-        throw std::runtime_error(fmt::format("a line on the driver's stdout {}: {}", reply.error(),
+        throw std::runtime_error(fmt::format("the driver wrote a line on stdout that {}: {}",
+                                             reply.error(),
                                              squall::first_bytes(text, kQuotedReply)));
       }
       on_reply(*std::move(reply));
@@ -413,11 +447,18 @@ class ServerHost final : public Host {
   }
 
   void log_error(const std::string& text) {
-    if (text.empty() || logged_errors_.size() >= kErrorsPerSecond) return;
-    if (logged_errors_.insert(text).second) log_printed("driver: " + text);
+    if (!text.empty() && ++errors_ <= kErrorsPerSecond) log_printed("driver: " + text);
+  }
+
+  void log_further_errors() {
+    const std::size_t all = std::exchange(errors_, 0);
+    if (all <= kErrorsPerSecond) return;
+    log_printed(fmt::format("driver: further errors in this second: {}", all - kErrorsPerSecond));
   }
 
   void on_status(const DriverStatus& status) {
+    if (status.leader != raft::NodeId{} && std::exchange(is_joining_, false))
+      folder_.store({Stage::joined, placeholders_.members});
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
     if (status.configuration) status_.configuration = *status.configuration;
@@ -435,13 +476,15 @@ class ServerHost final : public Host {
   std::optional<WatchedProcess> driver_;
   std::deque<ServerSpec::Command> setup_;
   Transcript transcript_;
+  OutputLimit output_;
   std::exception_ptr failure_;
 
   Phase phase_ = Phase::idle;
   bool is_ready_ = false;  // it has reported so
   bool has_go_ = false;
-  bool has_joined_ = false;
-  bool has_open_line_ = false;  // on stderr, whose last line must be the error alone
+  bool has_joined_ = false;  // it was added to a running cluster
+  bool is_joining_ = false;
+  bool has_called_peers_ = false;
 
   // Counts pulses, since the time of a pause is not the server's. The next three are on this clock.
   raft::Duration awake_{};
@@ -449,8 +492,8 @@ class ServerHost final : public Host {
   std::optional<raft::Duration> other_address_since_;
   std::optional<raft::Duration> status_asked_at_;
 
-  std::string status_error_;             // of the last reply
-  std::set<std::string> logged_errors_;  // in this second
+  std::string status_error_;  // of the last reply
+  std::size_t errors_ = 0;    // in this second
 };
 
 }  // namespace
@@ -458,6 +501,7 @@ class ServerHost final : public Host {
 std::unique_ptr<Node> host_server(const Launch& how, const ServerSettings& settings) {
   auto spec = decode_server_spec(how.words.at(0));
   if (!spec) throw std::runtime_error("the word after '--' describes no server: " + spec.error());
+  unset_proxy_variables();
   return std::make_unique<ServerHost>(how, settings, *std::move(spec));
 }
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/server/server_machine.h"
 
+#include <algorithm>
+#include <cctype>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <sstream>
 
@@ -17,7 +20,8 @@
 namespace node {
 namespace {
 
-constexpr std::array<std::string_view, 4> kStageNames{"fresh", "set_up", "joined", "left"};
+constexpr std::array<std::string_view, 5> kStageNames{"fresh", "set_up", "joining", "joined",
+                                                      "left"};
 
 // A kill leaves the old file or the new one.
 void replace_file(const std::filesystem::path& path, std::string_view text) {
@@ -97,6 +101,26 @@ std::string find_program(const std::string& name, const std::string& search_path
     if (is_executable_file(folder / one / name)) return folder / one / name;
   }
   return {};
+}
+
+bool is_proxy_variable(std::string_view name) {
+  constexpr std::array kEndings{"http_proxy", "https_proxy", "all_proxy",   "no_proxy",
+                                "ftp_proxy",  "grpc_proxy",  "socks_proxy", "socks5_proxy",
+                                "ws_proxy",   "wss_proxy"};
+  std::string lower = "_";  // npm_config_https_proxy counts, and windows_proxy does not
+  for (const char letter : name)
+    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return std::ranges::any_of(
+      kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
+}
+
+void unset_proxy_variables() {
+  std::vector<std::string> names;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    names.emplace_back(*entry, std::strcspn(*entry, "="));
+  for (const std::string& name : names) {
+    if (is_proxy_variable(name)) ::unsetenv(name.c_str());
+  }
 }
 
 std::vector<Listener> read_listeners() {

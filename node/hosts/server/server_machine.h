@@ -14,7 +14,8 @@ namespace node {
 
 // What a node remembers across restarts. A wipe removes it.
 struct Standing {
-  enum class Stage : std::uint8_t { fresh, set_up, joined, left };
+  // An added node is `joining` until its server first knows a leader.
+  enum class Stage : std::uint8_t { fresh, set_up, joining, joined, left };
   Stage stage = Stage::fresh;
   std::vector<raft::NodeId> members{};  // when it joined
   friend bool operator==(const Standing&, const Standing&) = default;
@@ -48,6 +49,11 @@ std::string search_path_with(const std::string& folders);
 // none.
 std::string find_program(const std::string& name, const std::string& search_path,
                          const std::filesystem::path& folder);
+
+// Whether libraries of HTTP or gRPC read a proxy, or its exceptions, from this variable.
+bool is_proxy_variable(std::string_view name);
+// Removes those from this process. No proxy can be reached from a node. Not safe with threads.
+void unset_proxy_variables();
 
 // Of this network namespace.
 std::vector<Listener> read_listeners();

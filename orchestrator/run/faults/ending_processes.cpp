@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/scenario/kinds.h"
 
 namespace run {
 
@@ -43,6 +44,11 @@ bool EndingProcesses::advance(RunContext& context, std::optional<StepResult>& ou
     return true;
   }
   for (;; end_next(context)) {
+    // The patience with the exits counts from the end of the time that the processes have.
+    if (exits_ && context.now() >= exits_->deadline() &&
+        exits_->deadline() < stopped_by_ + kConfirmPatience) {
+      exits_.emplace(step_.id, context);
+    }
     if (exits_ && !exits_->is_over(context, outcome)) return false;
     exits_.reset();
     if (outcome) return true;
@@ -86,6 +92,11 @@ void EndingProcesses::end_next(RunContext& context) {
   give_up(context);  // the points of the other disks
   context.faults().begin({step_.id, std::string(how.name), nodes}, {}, {});
   exits_.emplace(step_.id, context);
+  if (how.end != node::ProcessEnd::terminated) return;
+  for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
+    if (kind->speaks.has_own_files)
+      stopped_by_ = std::max(stopped_by_, context.now() + kind->stop_timeout);
+  }
 }
 
 // All disks lose their power before the first process ends, so no node outlives another one.

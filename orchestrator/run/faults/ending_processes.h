@@ -43,6 +43,7 @@ class EndingProcesses {
   raft::Time point_deadline_;
   std::map<raft::NodeId, std::uint32_t> ended_;  // incarnations
   std::optional<Confirming> exits_;
+  raft::Time stopped_by_{};  // the terminated processes may take until then
 };
 
 }  // namespace run

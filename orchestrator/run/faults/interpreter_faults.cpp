@@ -149,7 +149,8 @@ class RunningFault final : public RunningStep {
     const Nodes running = running_targets(context);
     for (const raft::NodeId node : running)
       context.send(node, node::ResetConnections{fault.port});
-    if (!running.empty()) context.record(FaultStarted{step_.id, "reset", running});
+    if (!running.empty())
+      context.record(FaultStarted{step_.id, "reset", running, {}, step_.may_not_match});
   }
 
   // With may_not_match, the fault waits for the next process of a node that is down.

@@ -51,7 +51,13 @@ TEST_F(DriverProtocolTest, MatchesRepliesInAnyOrderAndOnlyOnce) {
   const auto first = std::get<ClientReply>(reply(1, R"("type":"read_ok","value":"a")").content);
   EXPECT_EQ(first.request, 7U);
   EXPECT_EQ(std::get<OpResult>(first.outcome).value, "a");
-  EXPECT_EQ(reply(2, R"("type":"cas_ok")").content.index(), 0U);
+  EXPECT_THAT(refusal(reply_line(2, R"("type":"cas_ok")")), HasSubstr("for the second time"));
+}
+
+TEST_F(DriverProtocolTest, NamesTheOperationOfAnError) {
+  protocol_.request({"c2", 17, {OpKind::put, "k3", "a", ""}});
+  EXPECT_EQ(reply(1, R"("type":"error","code":13,"text":"timeout")").error,
+            "write of k3 (c2/17) failed with code 13: timeout");
 }
 
 TEST_F(DriverProtocolTest, TakesEveryUnknownErrorAsIndefinite) {

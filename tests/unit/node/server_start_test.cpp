@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "node/hosts/server/capture.h"
+#include "node/hosts/server/output_limit.h"
 #include "node/hosts/server/output_tail.h"
 #include "node/hosts/server/placeholders.h"
 #include "node/hosts/server/server_machine.h"
@@ -90,6 +91,26 @@ TEST(OutputTail, AddsTheFirstLineIfAUsageFollowsIt) {
   tail.add("Usage:\na\nb\nc\n");
   EXPECT_EQ(tail.first_and_last_lines(),
             "; its first line: no such flag; its last lines: Usage: | a | b | c");
+}
+
+TEST(OutputTail, QuotesTheLinesAboveTheCauseAndNotItsStack) {
+  OutputTail tail;
+  EXPECT_EQ(tail.cause_in_context(), "");
+  tail.add("no quorum\n");
+  EXPECT_EQ(tail.cause_in_context(), "no quorum");
+  tail.add("rolls back\npanic: lost\n\ngoroutine 1 [running]:\nmain.f()\n\t/db/f.go:3 +0x1\n");
+  EXPECT_EQ(tail.cause_in_context(), "panic: lost; before that: no quorum | rolls back");
+  EXPECT_TRUE(tail.has_go_crash());
+}
+
+TEST(OutputLimit, KeepsTheBeginningAndTheEndAndMarksTheCutOnce) {
+  OutputLimit limit(4, 3);
+  EXPECT_EQ(limit.admit("ab"), "ab");
+  EXPECT_EQ(limit.finish(), "\n");
+  EXPECT_EQ(limit.admit("cdef"), "cd\nsquall: the output is too long, and is cut here\n");
+  EXPECT_EQ(limit.admit("ghi"), "");
+  EXPECT_EQ(limit.finish(), "squall: 2 bytes are missing; the end of the output follows\nghi\n");
+  EXPECT_EQ(limit.finish(), "");
 }
 
 TEST(ServerFolder, RemembersTheStandingOutsideWork) {

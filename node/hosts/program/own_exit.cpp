@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/program/own_exit.h"
+
+#include <fstream>
+
+#include "node/protocol/exit_codes.h"
+
+namespace node {
+namespace {
+
+constexpr const char* kOwnExitFile = "exit";
+
+}  // namespace
+
+bool OwnExit::is_crash() const {
+  return signal != 0 && !ended_by_environment(exit_code, signal);
+}
+
+void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit) {
+  std::ofstream(state / kOwnExitFile) << exit.exit_code << ' ' << exit.signal << ' ' << exit.reason;
+}
+
+std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
+  std::ifstream file(state / kOwnExitFile);
+  std::error_code ignored;
+  std::filesystem::remove(state / kOwnExitFile, ignored);
+  OwnExit exit;
+  if (!(file >> exit.exit_code >> exit.signal)) return std::nullopt;
+  std::getline(file >> std::ws, exit.reason);
+  return exit;
+}
+
+}  // namespace node
