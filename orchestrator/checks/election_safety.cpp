@@ -89,12 +89,14 @@ class ElectionSafety final : public Check {
     voted(event, recovered.voted_for, true);
   }
   // One sync may cover several writes, and the line shows the state of the last one. Example: n2
-  // votes for n3 in term 8 and enters term 9; when term 9 is durable, so is the vote.
+  // votes for n3 in term 8 and enters term 9; when term 9 is durable, so is the vote. But term 8
+  // may become durable before the vote, which then still waits.
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Persisted& persisted) {
     voted(event, persisted.voted_for, true);
+    const bool has_vote = persisted.voted_for != raft::NodeId{};
     std::erase_if(server.unsynced, [&](raft::Term term) {
-      if (term >= event.term) return term == event.term;
+      if (term >= event.term) return term == event.term && has_vote;
       raft::Time& durable = votes_.at({term, event.node}).durable;
       durable = std::min(durable, event.at);
       return true;

@@ -86,6 +86,16 @@ TEST_F(ElectionSafetyTest, passes_if_the_sync_of_a_later_term_made_the_vote_dura
   EXPECT_EQ(run_.check("election_safety").verdict, Verdict::pass);
 }
 
+TEST_F(ElectionSafetyTest, passes_if_a_term_becomes_durable_while_its_vote_waits_for_the_disk) {
+  run_.node(3).enter_term(5).vote("n1");
+  run_.node(3).line("persisted", "\"write\":9,\"voted_for\":null,\"log_index\":4,\"digest\":\"" +
+                                     digest(14) + "\",\"snapshot_index\":0");
+  run_.node(3).enter_term(6).persist();
+  run_.node(1).enter_term(5).vote("n1").persist().lead({"n1", "n3"});
+  const CheckResult result = run_.check("election_safety");
+  EXPECT_EQ(result.verdict, Verdict::pass) << result.message;
+}
+
 TEST_F(ElectionSafetyTest, passes_if_a_restart_finds_a_vote_without_a_persisted_line) {
   run_.node(3).enter_term(5).vote("n2").persist_silently().start();
   EXPECT_EQ(run_.check("election_safety").verdict, Verdict::pass);
