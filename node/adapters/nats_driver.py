@@ -13,12 +13,14 @@ import sys
 import time
 
 from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Driver, Failure, Http, Json, choice,
-                           connect, harmless, serve, spawn)
+                           connect, describe, harmless, serve, spawn)
 
 READS = choice("READS", "fenced", "leader", "direct")
 
 STREAM = "KV_squall"
-NO_MESSAGE, NO_STREAM, WRONG_SEQUENCE = 10037, 10059, 10071
+NO_MESSAGE, NO_STREAM = 10037, 10059
+# "wrong last sequence". Since 2.11, the second one says that another write of the key is under way.
+CONFLICTS = (10071, 10164)
 MOST_REPLICAS = 5
 REVISIONS = 1_000_000  # of one key; a fenced read must find them without a gap
 LEADER_SECONDS = 0.2  # for so long, status reuses its answer; elections take seconds
@@ -178,23 +180,39 @@ class Nats(Driver):
         succeeded(await self.client.call(subject_of(key), value))
 
     async def cas(self, key: str, old: str | None, new: str) -> bool:
-        while True:
-            value, revision = await harmless(self.get_fresh(key))
-            if value != old:
-                return False
+        value, revision = await harmless(self.get_fresh(key))
+        while value == old:
             answer = await self.client.call(subject_of(key), new,
                                             f"Nats-Expected-Last-Subject-Sequence: {revision}")
-            if error_of(answer) != WRONG_SEQUENCE:
+            if error_of(answer) not in CONFLICTS:
                 succeeded(answer)
                 return True
+            value, revision = await self.get_after_conflict(key, revision, new)
+        return False
+
+    async def get_after_conflict(self, key: str, expected: int, new: str) -> tuple[str | None, int]:
+        """A write reaches every node that believes that it leads, and the first answer counts. So
+        an old leader may refuse what the new one stores, as the revision after the expected one."""
+        try:
+            value, revision = await self.get_fresh(key)
+            if revision > expected:
+                answer = await self.message(seq=expected + 1, next_by_subj=subject_of(key))
+                if value_of(succeeded(answer)["message"]) == new:
+                    raise Failure(UNKNOWN, "the write was refused, but the key got its value")
+        except TROUBLE as error:
+            raise Failure(UNKNOWN, describe(error)) from error
+        return value, revision
 
     async def status(self) -> Json:
         """The leader of the bucket's stream. The monitoring port answers without other nodes."""
         if time.monotonic() > self.leader_expires:
             status, content = await self.monitor.request("GET /jsz?accounts=true&streams=true")
             accounts = json.loads(content).get("account_details", []) if status == 200 else []
-            leaders = [stream.get("cluster", {}).get("leader") for account in accounts
-                       for stream in account.get("stream_detail", []) if stream["name"] == STREAM]
+            groups = [stream.get("cluster", {}) for account in accounts
+                      for stream in account.get("stream_detail", []) if stream["name"] == STREAM]
+            # Until a restarted server has joined the group, it names itself, without replicas.
+            leaders = [group.get("leader") for group in groups
+                       if group.get("replicas") or len(self.addresses) == 1]
             self.leader = next((name for name in leaders if name in self.addresses), None)
             self.leader_expires = time.monotonic() + LEADER_SECONDS
         return {"leader": self.leader}

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for NATS, with answers that a real server gives only at rare moments."""
+import base64
+import json
+import sys
+import unittest
+
+from kit import ROOT
+
+sys.path.insert(0, str(ROOT / "node/adapters"))
+from nats_driver import STREAM, Nats, subject_of  # noqa: E402
+from server_driver import NO_EFFECT, UNKNOWN, Failure  # noqa: E402
+
+
+class Stream:
+    """Holds "old" for the key k. It refuses the first conditional write with `code`, and stores
+    `meanwhile` then."""
+
+    def __init__(self, code, meanwhile=(), then_silent=False):
+        self.messages = [(subject_of("k"), "old")]
+        self.code, self.meanwhile, self.then_silent = code, meanwhile, then_silent
+
+    async def call(self, subject, body="", header=""):
+        if self.then_silent and not self.code:
+            raise Failure(NO_EFFECT, "no responders")
+        if subject.startswith("$JS.API"):
+            return self.find(**json.loads(body))
+        if header and self.code:
+            self.messages += [(subject, value) for value in self.meanwhile]
+            code, self.code = self.code, None
+            return {"error": {"err_code": code, "description": "wrong last sequence"}}
+        self.messages.append((subject, body))
+        return {"seq": len(self.messages)}
+
+    def find(self, seq=1, next_by_subj="", last_by_subj=""):
+        found = [{"seq": number, "subject": subject, "data": base64.b64encode(value.encode())}
+                 for number, (subject, value) in enumerate(self.messages, 1)
+                 if number >= seq and subject.startswith(last_by_subj or next_by_subj.rstrip("*"))]
+        return {"message": found[-1 if last_by_subj else 0]}
+
+
+class Monitor:
+    def __init__(self, cluster):
+        self.cluster = cluster
+
+    async def request(self, _):
+        streams = [{"name": STREAM, "cluster": self.cluster}]
+        return 200, json.dumps({"account_details": [{"stream_detail": streams}]})
+
+
+class NatsDriver(unittest.IsolatedAsyncioTestCase):
+    def driver(self, **parts):
+        names = ["n1", "n2", "n3"]
+        driver = Nats({"node_id": "n2", "address": "", "node_ids": names,
+                       "addresses": dict.fromkeys(names, "")})
+        vars(driver).update(parts)
+        return driver
+
+    async def swap(self, *stream):
+        return await self.driver(client=Stream(*stream)).cas("k", "old", "new")
+
+    async def test_a_conflict_is_tried_again_while_the_key_keeps_its_value(self):
+        for code in (10071, 10164):
+            self.assertTrue(await self.swap(code))
+            self.assertFalse(await self.swap(code, ["other"]))
+
+    async def test_a_refused_write_is_unknown_unless_the_stream_shows_that_it_had_no_effect(self):
+        for stream in [(10071, ["new"]), (10164, ["new", "later"]), (10071, [], True)]:
+            with self.assertRaises(Failure) as raised:
+                await self.swap(*stream)
+            self.assertEqual(raised.exception.code, UNKNOWN)
+
+    async def test_a_server_outside_the_group_is_not_its_leader(self):
+        for replicas, leader in [({}, None), ({"replicas": [{"name": "n1"}]}, "n2")]:
+            driver = self.driver(monitor=Monitor({"leader": "n2", **replicas}))
+            self.assertEqual(await driver.status(), {"leader": leader})
