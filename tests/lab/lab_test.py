@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+import unittest.mock
 
 from course import EDITIONS, SOURCE, lay_out
 from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case
@@ -51,6 +52,12 @@ class Solutions(LabCase):
         self.assertEqual(sorted(folder.parent.rglob("*")), before)
         self.squall(PASS, "run", "--kind", f"lab:{folder}", LAB / "persist3.yaml")
         self.squall(PASS, "soak", "--kind", f"lab:{folder.parent}", "--simulate", "--seeds", "4")
+
+    def test_it_builds_with_gocache_in_place_of_home(self):
+        with unittest.mock.patch.dict(os.environ):
+            for name in ("HOME", "GOPATH", "GOMODCACHE"):
+                os.environ.pop(name, None)
+            self.run_lab(PASS, "basic_agree", "--simulate", says="Building")
 
     def test_an_unfinished_solution_is_told_what_it_lacks(self):
         forgets = [("rf.persister.SaveRaftState(state)", "")]

@@ -14,6 +14,8 @@ if ! cache=$(go env GOCACHE) || ! mkdir -p "$cache" 2>/dev/null || [ "$cache" = 
   echo "Go has no folder for its cache: set HOME or GOCACHE." >&2
   exit 1
 fi
+# Without HOME, Go has no folder for modules, and then takes every folder for a part of it.
+[ -n "$(go env GOMODCACHE)" ] || export GOPATH="$cache/no-modules"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 trap 'exit 130' INT TERM
