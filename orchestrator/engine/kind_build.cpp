@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
+// A build starts compilers, and the kernel would end only squall's own child when squall is killed.
+// So the build runs under a keeper process, which inherits all orphans of the build and ends them.
 #include "orchestrator/engine/kind_build.h"
 
 #include <array>
 #include <cerrno>
+#include <chrono>
+#include <csignal>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -17,21 +23,83 @@ namespace commands {
 namespace {
 
 constexpr std::size_t kLongestBuildOutput = 1 << 20;
+constexpr std::chrono::milliseconds kBuildCleanUp{500};  // between SIGTERM and SIGKILL
 
-// Returns 0, or the error number.
-int spawn_build(std::vector<std::string> command, int output, pid_t& pid) {
+struct BuildPipe {
+  BuildPipe() {
+    std::array<int, 2> ends{-1, -1};
+    reader = proxy::Descriptor(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
+    writer = proxy::Descriptor(ends[1], "pipe");
+  }
+  proxy::Descriptor reader;
+  proxy::Descriptor writer;
+};
+
+// Returns whether /proc lists any.
+bool signal_build_descendants(pid_t parent, int signal) {
+  bool found = false;
+  std::error_code gone;
+  std::filesystem::directory_iterator task(fmt::format("/proc/{}/task", parent), gone);
+  for (; task != std::filesystem::directory_iterator(); task.increment(gone)) {
+    std::ifstream children(task->path() / "children");
+    for (pid_t child = 0; children >> child; found = true) {
+      signal_build_descendants(child, signal);
+      ::kill(child, signal);
+    }
+  }
+  return found;
+}
+
+// SIGTERM comes first, so that a script can remove its temporary files.
+void end_build_descendants(const sigset_t& blocked) {
+  constexpr timespec kLookAgain{.tv_sec = 0, .tv_nsec = 50'000'000};
+  const auto deadline = std::chrono::steady_clock::now() + kBuildCleanUp;
+  signal_build_descendants(::getpid(), SIGTERM);
+  for (pid_t ended = 0; (ended = ::waitpid(-1, nullptr, WNOHANG)) >= 0;) {
+    if (ended > 0) continue;
+    const bool is_late = std::chrono::steady_clock::now() > deadline;
+    if (is_late && !signal_build_descendants(::getpid(), SIGKILL)) return;
+    ::sigtimedwait(&blocked, nullptr, &kLookAgain);  // for SIGCHLD
+  }
+}
+
+// Writes the reason to `errors` if the program cannot be executed.
+[[noreturn]] void execute_build(std::vector<std::string> command, int output, int errors) {
   std::vector<char*> argv;
   argv.reserve(command.size() + 1);
   for (std::string& word : command)
     argv.push_back(word.data());
   argv.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-  const int error = ::posix_spawnp(&pid, argv[0], &actions, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  return error;
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  ::dup2(output, STDOUT_FILENO);
+  ::execvp(argv[0], argv.data());
+  const std::string_view reason = std::strerror(errno);
+  [[maybe_unused]] const ssize_t written = ::write(errors, reason.data(), reason.size());
+  ::_exit(EXIT_FAILURE);
+}
+
+// Exits with 0 if the build did.
+[[noreturn]] void keep_build(const std::vector<std::string>& command, pid_t squall, int output,
+                             int errors) {
+  sigset_t all;
+  sigset_t usual;
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_BLOCK, &all, &usual);
+  ::signal(SIGCHLD, SIG_DFL);
+  ::prctl(PR_SET_NAME, "build-keeper");
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  const pid_t build = ::fork();
+  if (build == 0) {
+    ::sigprocmask(SIG_SETMASK, &usual, nullptr);
+    execute_build(command, output, errors);
+  }
+  int status = -1;
+  while (build > 0 && ::getppid() == squall && ::waitpid(build, &status, WNOHANG) == 0)
+    ::sigwaitinfo(&all, nullptr);
+  end_build_descendants(all);
+  ::_exit(status == 0 ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
 std::string read_build_output(proxy::Descriptor pipe) {
@@ -48,17 +116,28 @@ std::string read_build_output(proxy::Descriptor pipe) {
 }  // namespace
 
 squall::Result<std::string> run_kind_build(const std::vector<std::string>& command) {
-  std::array<int, 2> ends{-1, -1};
-  proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
-  pid_t pid = 0;
-  if (const int error = spawn_build(command, proxy::Descriptor(ends[1], "pipe").get(), pid))
-    return squall::Error{fmt::format("cannot run {}: {}", command[0], std::strerror(error))};
-  std::string output = read_build_output(std::move(reader));
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+  const auto cannot_run = [&](std::string_view reason) {
+    return squall::Error{fmt::format("cannot run {}: {}", command[0], reason)};
+  };
+  BuildPipe output;
+  BuildPipe errors;
+  const pid_t squall = ::getpid();
+  const pid_t keeper = ::fork();
+  if (keeper < 0) return cannot_run(std::strerror(errno));
+  if (keeper == 0) {
+    output.reader = {};
+    keep_build(command, squall, output.writer.get(), errors.writer.get());
   }
+  output.writer = {};
+  errors.writer = {};
+  std::string text = read_build_output(std::move(output.reader));
+  const std::string reason = read_build_output(std::move(errors.reader));
+  int status = 0;
+  while (::waitpid(keeper, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (!reason.empty()) return cannot_run(reason);
   if (status != 0) return squall::Error{"the kind could not be built"};
-  return output;
+  return text;
 }
 
 }  // namespace commands
