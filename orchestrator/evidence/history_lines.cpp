@@ -35,7 +35,7 @@ void write_reply(proxy::JsonLine& line, const Operation& event) {
   if (event.op == node::OpKind::cas) line.field("swapped", event.swapped);
   if (returns_value(event)) line.field("value", event.value);
   if (event.log_index) line.field("log_index", event.log_index->value);
-  line.field("term", event.term.value).field("node", node::node_name(event.node));
+  line.field("term", event.term.value);
 }
 template <class Fields>
 void read_reply(Fields& f, Operation& event) {
@@ -43,7 +43,6 @@ void read_reply(Fields& f, Operation& event) {
   if (returns_value(event)) event.value = f.view("value");
   if (f.has("log_index")) event.log_index = f.index("log_index");
   if (f.has("term")) event.term = f.term("term");
-  event.node = f.node("node");
 }
 
 std::optional<Phase> phase_from(std::string_view name) {
@@ -88,6 +87,8 @@ squall::Result<void> read_operation(Fields& f, Operation& event) {
   event.error.reset();
   if (event.phase == Phase::invoke) read_request(f, event);
   if (event.phase == Phase::ok) read_reply(f, event);
+  // Earlier releases named only the node of a success.
+  if (event.phase == Phase::ok || f.has("node")) event.node = f.node("node");
   if (f.has("since")) event.since = f.index("since");
   const bool failed = event.phase == Phase::fail || event.phase == Phase::info;
   if (failed && f.has("error")) event.error = read_error(f);
@@ -122,6 +123,8 @@ void append_line(std::string& out, const Operation& event, raft::Duration wall_o
       .field("key", event.key);
   if (event.phase == Phase::invoke) write_request(line, event);
   if (event.phase == Phase::ok) write_reply(line, event);
+  if (event.phase == Phase::ok || event.node != raft::NodeId{})
+    line.field("node", node::node_name(event.node));
   if (event.since) line.field("since", event.since->value);
   if (event.error) line.field("error", node::name_of(*event.error));
   if (event.attempts > 1) line.field("attempts", event.attempts);
@@ -144,7 +147,6 @@ void copy_logged_fields(const Operation& event, Operation& logged) {
   if (is_ok) return;
   logged.log_index.reset();
   logged.term = {};
-  logged.node = {};
 }
 
 squall::Result<void> decode(const json::JsonRecord& line, Operation& event) {

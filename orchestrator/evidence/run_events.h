@@ -221,7 +221,7 @@ struct Operation {
   // ok: the command's index in the log, or the index of the state that a read saw.
   std::optional<raft::Index> log_index;
   raft::Term term;    // ok
-  raft::NodeId node;  // ok: the node that answered
+  raft::NodeId node;  // ok: the node that answered; else the receiver of the latest attempt
   // The highest log index that the client knew of when it sent the request (node::ClientRequest).
   // An outcome has it only if the client repeated the request with a higher one.
   std::optional<raft::Index> since;

@@ -39,6 +39,7 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
   back_off_ = kFirstBackOff;
   last_error_.reset();
   give_up_at_ = now + conduct_.give_up_after.value_or(settings_.give_up_after);
+  sent_to_ = target_;
   out.history.push_back(event(Phase::invoke, now));
   send_request(now, out);
 }
@@ -65,6 +66,7 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
   }
   state_ = State::waiting;
   deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
+  sent_to_ = target_;
   ++attempts_;
   ++pending_attempts_;
   last_number_ = settings_.numbers_attempts ? last_number_ + 1 : request_;
@@ -173,6 +175,7 @@ evidence::Operation Client::event(Phase phase, raft::Time now) const {
   event.request = request_;
   event.op = operation_.kind;
   event.key = operation_.key;
+  event.node = sent_to_;
   if (phase == Phase::invoke) {
     event.value = operation_.value;
     event.expected = operation_.expected;

@@ -93,6 +93,7 @@ class Client {
   State state_ = State::idle;
   raft::NodeId leader_;       // the node that answered last, or was named as leader
   raft::NodeId target_;       // the receiver of the current or next attempt
+  raft::NodeId sent_to_;      // the receiver of the latest attempt
   raft::NodeId round_robin_;  // the last target that the client chose without a redirect
   raft::Index known_;         // the highest log index in any reply
   raft::Index since_;         // known_ when the operation was first sent, see node::ClientRequest

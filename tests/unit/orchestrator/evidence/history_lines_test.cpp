@@ -50,13 +50,13 @@ std::string line(const Operation& event) {
 TEST(HistoryLines, have_the_request_of_an_invocation) {
   EXPECT_EQ(line(event(Phase::invoke, node::OpKind::cas)),
             R"("event":"invoke","client":"c3","request":17,"op":"cas","key":"k1",)"
-            R"("value":"c3.17","expected":"c1.2")");
+            R"("value":"c3.17","expected":"c1.2","node":"n2")");
   EXPECT_EQ(line(event(Phase::invoke, node::OpKind::get)),
-            R"("event":"invoke","client":"c3","request":17,"op":"get","key":"k1")");
+            R"("event":"invoke","client":"c3","request":17,"op":"get","key":"k1","node":"n2")");
   Operation put = event(Phase::invoke, node::OpKind::put);
   put.since = {{8}};
   EXPECT_EQ(line(put), R"("event":"invoke","client":"c3","request":17,"op":"put","key":"k1",)"
-                       R"("value":"c3.17","since":8)");
+                       R"("value":"c3.17","node":"n2","since":8)");
 }
 
 TEST(HistoryLines, have_the_answer_of_a_successful_operation) {
@@ -70,14 +70,15 @@ TEST(HistoryLines, have_the_answer_of_a_successful_operation) {
 
 TEST(HistoryLines, have_the_last_error_of_an_operation_without_an_answer) {
   Operation end = event(Phase::info, node::OpKind::put);
-  EXPECT_EQ(line(end), R"("event":"info","client":"c3","request":17,"op":"put","key":"k1")");
+  EXPECT_EQ(line(end),
+            R"("event":"info","client":"c3","request":17,"op":"put","key":"k1","node":"n2")");
   end.error = node::ClientError::truncated;
   EXPECT_EQ(line(end), R"("event":"info","client":"c3","request":17,"op":"put","key":"k1",)"
-                       R"("error":"truncated")");
+                       R"("node":"n2","error":"truncated")");
   end = event(Phase::fail, node::OpKind::get);
   end.error = node::ClientError::not_leader;
   EXPECT_EQ(line(end), R"("event":"fail","client":"c3","request":17,"op":"get","key":"k1",)"
-                       R"("error":"not_leader")");
+                       R"("node":"n2","error":"not_leader")");
 }
 
 }  // namespace

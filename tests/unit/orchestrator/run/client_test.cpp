@@ -84,6 +84,17 @@ TEST_F(ClientTest, behind_a_proxy_no_operation_is_certain_to_fail) {
   }
 }
 
+TEST_F(ClientTest, an_operation_without_an_answer_names_the_receiver_of_its_last_attempt) {
+  for (const bool sessions : {false, true}) {
+    client_ = Client({.name = "c1", .nodes = 3, .seed = 7, .sessions = sessions});
+    invoke();
+    EXPECT_EQ(last().node, asked());
+    stay_silent();
+    EXPECT_EQ(last().phase, Phase::info);
+    EXPECT_EQ(last().node, asked());
+  }
+}
+
 TEST_F(ClientTest, an_operation_is_ok_only_after_a_successful_reply) {
   invoke();
   EXPECT_EQ(out_.history.size(), 1u);
