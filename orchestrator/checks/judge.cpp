@@ -9,6 +9,7 @@
 #include "orchestrator/checks/consistency/comparison.h"
 #include "orchestrator/checks/disk/faults_of_disks.h"
 #include "orchestrator/checks/disk/files.h"
+#include "orchestrator/checks/disks_before.h"
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
@@ -21,7 +22,7 @@ namespace checks {
 class Judge::Impl final : public evidence::Observer {
  public:
   Impl(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
-      : reader_(folder), replay_(remembered) {
+      : folder_(folder), reader_(folder), replay_(remembered) {
     if (depth == Depth::files) mandatory_.push_back({"files", files(folder)});
   }
 
@@ -89,7 +90,8 @@ class Judge::Impl final : public evidence::Observer {
       CheckResult result = excuse_amnesia(
           c.check->finish(c.name, {unsound.empty(), c.rests_on_absence ? unsound : contradiction}));
       if (result.verdict == Verdict::fail && !c.rests_on_absence)
-        name_disk_causes(result, replay_.disks());
+        name_disk_causes(result,
+                         folder_.empty() ? replay_.disks() : disks_before(folder_, result.lines));
       return result;
     };
     Result result;
@@ -200,6 +202,7 @@ class Judge::Impl final : public evidence::Observer {
     if (mandatory.verdict != Verdict::not_applicable) result.checks.push_back(std::move(mandatory));
   }
 
+  std::filesystem::path folder_;  // empty: the logs are in memory
   evidence::RunReader reader_;
   RunFacts facts_;
   replay::Replay replay_;

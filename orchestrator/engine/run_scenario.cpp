@@ -16,10 +16,12 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
+#include "orchestrator/engine/empty_state.h"
 #include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
@@ -70,6 +72,16 @@ bool can_hold_runs(const fs::path& out) {
   return ::access((nearest_existing(out) / ".").c_str(), W_OK) == 0;
 }
 
+// "4.2 GB", in the largest unit that has a digit before the point.
+std::string size_text(std::uint64_t bytes) {
+  for (const auto& [size, unit] :
+       {std::pair(1e9, "GB"), std::pair(1e6, "MB"), std::pair(1e3, "kB")}) {
+    const double amount = static_cast<double>(bytes) / size;
+    if (amount >= 1) return fmt::format("{:.1f} {}", amount, unit);
+  }
+  return evidence::count(bytes, "byte");
+}
+
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected
 // size if the run is long, else nothing.
 std::string check_room(const scenario::Scenario& scenario, const fs::path& out) {
@@ -79,17 +91,14 @@ std::string check_room(const scenario::Scenario& scenario, const fs::path& out) 
   std::error_code error;
   const fs::space_info space = fs::space(existing, error);
   if (error) return {};  // creating the run's folder reports it
-  const auto gigabytes = [](std::uint64_t bytes) {
-    return fmt::format("{:.1f} GB", static_cast<double>(bytes) / 1e9);
-  };
   if (space.available < needed) {
     throw evidence::HarnessError(fmt::format("the run needs about {} in {}, which has {} left",
-                                             gigabytes(needed), existing.string(),
-                                             gigabytes(space.available)));
+                                             size_text(needed), existing.string(),
+                                             size_text(space.available)));
   }
   if (needed < kLong) return {};
-  return fmt::format("The evidence will need about {}; {} are free.\n", gigabytes(needed),
-                     gigabytes(space.available));
+  return fmt::format("The evidence will need about {}; {} are free.\n", size_text(needed),
+                     size_text(space.available));
 }
 
 // Plays the scenario and stops the cluster. Returns the signal that interrupted the run, or 0.
@@ -309,8 +318,10 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
-    if (scenario::kind_of(scenario.cluster.settings).speaks.is_program())
-      run.stuck = stuck_nodes_text(run.folder);
+    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+    if (kind.speaks.is_program()) run.stuck = stuck_nodes_text(run.folder);
+    if (kind.speaks.has_own_files && kind.program.has_disk)
+      run.stuck += empty_state_text(run.folder);
   }
   console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);

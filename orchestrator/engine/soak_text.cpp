@@ -42,9 +42,14 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
   };
   // A kind may not report these, so 0 is no fact.
   std::string reported;
-  for (const std::string noun : {"election", "term", "commit"}) {
-    if (activity[noun + 's'] > 0) reported += of(noun) + ", ";
+  if (activity["elections"] > 0) reported += of("election") + ", ";
+  if (const std::uint64_t leaders = activity["terms"]; leaders > 0) {
+    // A server shows no elections, and squall sees only those leaders that its polls meet.
+    reported +=
+        activity["elections"] > 0 ? of("term") : evidence::count(leaders, "leader") + " seen";
+    reported += ", ";
   }
+  if (activity["commits"] > 0) reported += of("commit") + ", ";
   return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
           fmt::format("{}{} checked", reported, of("operation"))};
 }

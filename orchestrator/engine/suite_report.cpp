@@ -287,10 +287,13 @@ std::string progress_row(std::string_view scenario, const RunProgress& progress)
   const RunProgress::Phase now = progress.phase;
   std::string phase = kPhases[static_cast<std::size_t>(now)];
   if (now == RunProgress::Phase::steps) phase += fmt::format(" {}", progress.step.load());
+  const auto reported = [](std::uint64_t number) {
+    return number == 0 ? "-" : std::to_string(number);
+  };
   const raft::NodeId leader{progress.leader.load()};
   return fmt::format(kProgressColumns, name_cell(scenario, kProgressName), phase,
-                     leader == raft::NodeId{} ? "-" : node::node_name(leader), progress.term.load(),
-                     progress.committed.load(), progress.faults.load(),
+                     leader == raft::NodeId{} ? "-" : node::node_name(leader),
+                     reported(progress.term), reported(progress.committed), progress.faults.load(),
                      fmt::format("{:.1f}s", progress.seconds.load()));
 }
 

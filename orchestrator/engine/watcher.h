@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <ctime>
 
 #include "orchestrator/engine/read_ahead.h"
@@ -29,7 +30,7 @@ class Watcher final : public run::RunObserver {
     if (since_start < next_look_) return;
     next_look_ = since_start + std::chrono::milliseconds(50);
     progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
-    progress_->committed = view_->commit_index().value;
+    if (!is_polled_) progress_->committed = view_->commit_index().value;
     progress_->seconds = std::chrono::duration<double>(since_start).count();
   }
   void on_evidence_written(raft::Time before) override {
@@ -70,7 +71,9 @@ class Watcher final : public run::RunObserver {
       progress_->step = step->number;
       progress_->phase = Phase::steps;
     }
-    if (const auto* leader = run::get_event<run::LeaderSeen>(event))
+    if (const auto* started = run::get_event<evidence::RunStarted>(event))
+      is_polled_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
+    if (const auto* leader = run::get_event<run::LeaderSeen>(event); leader && !is_polled_)
       progress_->term = leader->term.value;
     if (run::get_event<run::FaultStarted>(event)) ++progress_->faults;
     if (run::get_event<run::Finishing>(event)) progress_->phase = Phase::finishing;
@@ -92,6 +95,7 @@ class Watcher final : public run::RunObserver {
 
   const std::filesystem::path& folder_;
   evidence::MemoryLogs* memory_;
+  bool is_polled_ = false;  // terms and indexes are squall's own numbers (run/polled_roles.h)
   const ScenarioRunOptions& options_;
   report::ConsoleLog& console_;
   RunProgress* progress_ = nullptr;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/excerpt.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -66,7 +67,7 @@ std::vector<Problem> problems(const checks::Result& result, const std::filesyste
     if (!check->lines.empty()) lines.push_back(check->lines.front());
   }
   if (!folder.empty()) {
-    const auto times = times_of(folder, lines);
+    const auto times = evidence::times_of(folder, lines);
     for (Problem& problem : found) {
       if (problem.check->lines.empty()) continue;
       const auto time = times.find(problem.check->lines.front());

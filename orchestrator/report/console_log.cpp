@@ -292,11 +292,11 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeKilled& killed) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::NodeExited& ended) {
-  if (ended.expected) return {};
+  if (ended.expected && !ended.hung) return {};
   return {fmt::format("{} ended{}, {}{}{}", node::node_name(ended.node), why_ended(ended),
                       evidence::how_ended(ended.exit_code, ended.signal),
                       ended.reason.empty() ? "" : ": ", ended.reason),
-          ended.disk == node::DiskExcuse::none ? Colour::bad : Colour::plain};
+          !ended.expected && ended.disk == node::DiskExcuse::none ? Colour::bad : Colour::plain};
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const evidence::DiskEvent& disk) {
@@ -383,7 +383,8 @@ ConsoleLog::Line ConsoleLog::line_for(const run::RunEnded& ended) {
 
 ConsoleLog::Line ConsoleLog::line_for(const run::LeaderSeen& leader) {
   last_leader_ = node::node_name(leader.node) + " leads";
-  if (shows_terms_) last_leader_ += fmt::format(" term {}", leader.term.value);
+  if (shows_terms_ && leader.term != raft::Term{})
+    last_leader_ += fmt::format(" term {}", leader.term.value);
   return {last_leader_, Colour::strong};
 }
 

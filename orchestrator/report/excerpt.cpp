@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
@@ -18,12 +18,6 @@ namespace {
 
 using evidence::NodeEvent;
 using evidence::Where;
-
-raft::Time start_of(const std::filesystem::path& folder) {
-  evidence::EventReader<evidence::FaultEvent> reader(folder, Where::kFaults);
-  const evidence::FaultEvent* first = reader.next();
-  return first ? first->at : raft::Time{};
-}
 
 // The last line that the node wrote until `time`; line 0 if it had written none.
 Where last_line_until(const std::filesystem::path& folder, raft::NodeId node, raft::Time time) {
@@ -37,14 +31,6 @@ Where last_line_until(const std::filesystem::path& folder, raft::NodeId node, ra
   return last;
 }
 
-// Calls `visit` with each event of the file until it returns false.
-template <class Event, class Visit>
-void each_event(const std::filesystem::path& folder, std::uint32_t file, const Visit& visit) {
-  evidence::EventReader<Event> reader(folder, file);
-  for (const Event* event; (event = reader.next()) != nullptr && visit(*event);) {
-  }
-}
-
 }  // namespace
 
 // The lines around `centre` in its file.
@@ -54,14 +40,17 @@ struct Excerpts::Section {
 };
 
 Excerpts::Excerpts(const std::filesystem::path& folder, const Context& context)
-    : folder_(folder), context_(context), start_(start_of(folder)) {}
+    : folder_(folder),
+      context_(context),
+      start_(evidence::start_of(folder)),
+      offers_(evidence::offers_of(folder)) {}
 
 template <class Event>
 std::string Excerpts::text_of_events(const Section& section) {
   const Where centre = section.centre;
   std::string out;
   NodeContext node;
-  each_event<Event>(folder_, centre.file, [&](const Event& event) {
+  evidence::each_event<Event>(folder_, centre.file, [&](const Event& event) {
     const std::uint32_t line = event.where.line;
     if (line > centre.line + context_.after) return false;
     const auto& marked = section.marked;
@@ -75,19 +64,20 @@ std::string Excerpts::text_of_events(const Section& section) {
         text = printable(sentence(event, node));
         const std::string cause = mark ? message_text(event.cause) : "";
         if (!cause.empty()) text += "\non " + cause;
+      } else if constexpr (std::is_same_v<Event, evidence::Operation>) {
+        text = printable(evidence::request_name(event.client, event.request) + ' ' +
+                         sentence(event, offers_));
       } else {
-        text = sentence(event);
-        if constexpr (std::is_same_v<Event, evidence::Operation>) {
-          text = evidence::request_name(event.client, event.request) + ' ' + text;
-        }
-        text = printable(text);
+        text = printable(sentence(event));
       }
       out += head + hanging(text, head.size()) + '\n';
       shown_.insert(event.where);
     }
     if constexpr (std::is_same_v<Event, NodeEvent>) node.on_event(event);
     if constexpr (std::is_same_v<Event, evidence::Operation>) {
-      if (mark && event.node != raft::NodeId{}) involved_.emplace(event.node, event.at);
+      const bool is_outcome = event.phase != evidence::Operation::Phase::invoke;
+      if (mark && is_outcome && event.node != raft::NodeId{})
+        involved_.emplace(event.node, event.at);
     }
     return true;
   });
@@ -134,34 +124,6 @@ std::string Excerpts::text_for(const checks::CheckResult& result) {
     if (centre.line > 0) out += text_of(Section{centre, {}});
   }
   return out;
-}
-
-std::map<Where, raft::Duration> times_of(const std::filesystem::path& folder,
-                                         const std::vector<Where>& lines) {
-  const raft::Time start = start_of(folder);
-  std::map<std::uint32_t, std::set<std::uint32_t>> wanted;
-  for (const Where& line : lines)
-    wanted[line.file].insert(line.line);
-  std::map<Where, raft::Duration> times;
-  for (const auto& entry : wanted) {
-    const std::uint32_t file = entry.first;
-    const std::set<std::uint32_t>& numbers = entry.second;
-    const auto note = [&](const auto& event) {
-      const std::uint32_t line = event.where.line;
-      if (numbers.contains(line)) times[event.where] = event.at - start;
-      return line < *numbers.rbegin();
-    };
-    if (file == Where::kFaults) {
-      each_event<evidence::FaultEvent>(folder, file, note);
-    } else if (file == Where::kHistory) {
-      each_event<evidence::Operation>(folder, file, note);
-    } else if (file == Where::kNetwork) {
-      each_event<evidence::NetworkEvent>(folder, file, note);
-    } else {
-      each_event<NodeEvent>(folder, file, note);
-    }
-  }
-  return times;
 }
 
 }  // namespace report

@@ -42,13 +42,9 @@ class Excerpts {
   const std::filesystem::path& folder_;
   Context context_;
   raft::Time start_;
+  unsigned offers_;
   std::set<evidence::Where> shown_;
   std::map<raft::NodeId, raft::Time> involved_;  // and the time of each node's part
 };
-
-// The times of these lines, measured from the run's first event. A line that can't be read is
-// missing. Reads each file once, up to the last of its lines.
-std::map<evidence::Where, raft::Duration> times_of(const std::filesystem::path& folder,
-                                                   const std::vector<evidence::Where>& lines);
 
 }  // namespace report

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/report/sentence.h"
 
+#include <csignal>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -202,8 +204,8 @@ struct FaultSentence {
     const bool has_roles = (e.offers() & evidence::offer::kRoles) != 0;
     const bool is_asked = e.offered && std::ranges::count(*e.offered, "leader") > 0;
     return fmt::format(
-        "{} starts: {} nodes ({}), seed {}{}", e.scenario, e.nodes, e.cluster, e.seed,
-        has_roles || is_asked ? "" : "; the kind reports no roles, terms or entries");
+        "{} starts: {} ({}), seed {}{}", e.scenario, evidence::count(e.nodes, "node"), e.cluster,
+        e.seed, has_roles || is_asked ? "" : "; the kind reports no roles, terms or entries");
   }
   std::string operator()(const evidence::NodeStarted& e) const {
     return fmt::format("{} started, incarnation {}", node::node_name(e.node), e.incarnation);
@@ -217,7 +219,9 @@ struct FaultSentence {
   std::string operator()(const evidence::DiskEvent& e) const { return e.sentence(); }
   std::string operator()(const evidence::NodeExited& e) const {
     std::string how = evidence::how_ended(e.exit_code, e.signal);
-    if (!e.reason.empty()) how += ": " + e.reason;
+    // The reason is then only the last line of the process, and no cause of its end.
+    const bool is_as_asked = e.expected && !e.hung && (e.signal == SIGKILL || e.exit_code == 0);
+    if (!e.reason.empty() && !is_as_asked) how += ": " + e.reason;
     return fmt::format("{} ended{}, {}", node::node_name(e.node), why_ended(e), how);
   }
   std::string operator()(const evidence::StepFired& e) const {
@@ -274,9 +278,22 @@ std::string sentence(const evidence::FaultEvent& event) {
   return std::visit(FaultSentence{}, event.detail);
 }
 
-std::string sentence(const evidence::Operation& event) {
+std::string error_text(const evidence::Operation& event, unsigned offers) {
+  const node::ClientError error = event.error.value();
+  const bool gives_reasons = (offers & evidence::offer::kStore) != 0;
+  const std::string text = error == node::ClientError::not_leader && !gives_reasons
+                               ? "refused"
+                               : evidence::words(node::name_of(error));
+  // The outcome is then open because of another attempt, perhaps on another node.
+  const bool is_of_one_attempt = event.phase == evidence::Operation::Phase::info &&
+                                 node::is_certain(error) && event.attempts > 1;
+  return is_of_one_attempt ? text + " in one attempt" : text;
+}
+
+std::string sentence(const evidence::Operation& event, unsigned offers) {
   using Phase = evidence::Operation::Phase;
   std::string text = fmt::format("{} of {}", node::name_of(event.op), event.key);
+  if (event.node != raft::NodeId{}) text += " on " + node::node_name(event.node);
   switch (event.phase) {
     case Phase::invoke:
       text = "invokes " + text;
@@ -292,7 +309,7 @@ std::string sentence(const evidence::Operation& event) {
       break;
   }
   if (event.log_index) text += fmt::format(" at {}", event.log_index->value);
-  if (event.error) text += fmt::format(": {}", evidence::words(node::name_of(*event.error)));
+  if (event.error) text += ": " + error_text(event, offers);
   if (!event.value.empty()) text += ", " + end_of(event.value);
   return text;
 }

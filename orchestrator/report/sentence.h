@@ -15,7 +15,10 @@ namespace report {
 std::string sentence(const evidence::NodeEvent& event, const NodeContext& context = {});
 // "n3 killed"
 std::string sentence(const evidence::FaultEvent& event);
-// "invokes cas of k3", without the client.
-std::string sentence(const evidence::Operation& event);
+// "invokes cas of k3 on n2", without the client. `offers` is that of the run's RunStarted.
+std::string sentence(const evidence::Operation& event, unsigned offers = evidence::offer::kAll);
+// "not leader", of an operation that has an error. A kind with a store of its own gives no reasons,
+// and the history has this error for each of its refusals: then "refused".
+std::string error_text(const evidence::Operation& event, unsigned offers);
 
 }  // namespace report

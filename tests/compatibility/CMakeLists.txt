@@ -7,4 +7,4 @@ foreach(name runs_test.Whole runs_test.OtherKindsAndDisks runs_test.Damaged node
   set_tests_properties(compatibility.${name} PROPERTIES LABELS suite TIMEOUT 300
     ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;CXX=${CMAKE_CXX_COMPILER};PYTHONPATH=../kinds")
 endforeach()
-squall_script_test(compatibility interface_test Servers suite RUN_SERIAL ON)
+squall_script_test(compatibility interface_test Servers all RUN_SERIAL ON)

@@ -27,6 +27,7 @@ endfunction()
 kinds_test(files_test quick)
 kinds_test(traces_test quick)
 kinds_test(histories_test quick)
+kinds_test(surroundings_test suite RUN_SERIAL ON)
 kinds_test(libraries_test.WrongServers quick)
 if(NOT SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
   figure2_kind(log)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages in headless Chromium, on real runs. run.sh starts this.
 import assert from "node:assert/strict";
-import {readFileSync, rmSync, statSync} from "node:fs";
+import {readdirSync, readFileSync, rmSync, statSync} from "node:fs";
 
 import {browser, execute, folder, latest, pageTest, pictures, program, report, root, simulate} from "./browser.mjs";
 
@@ -45,6 +45,17 @@ await pageTest("a stale read: the page shows the operations that no order explai
   assert.ok(core.length >= 2 && core.every((text) => /^c\d+\/\d+ (get|append)/.test(text)), core.join());
   await t.accessible();
 }, {colorScheme: "dark"});
+
+await pageTest("a server: the page opens with its output, and shows no entries", async (t) => {
+  execute("tar", ["-xf", `${root}tests/compatibility/6794225/stored.tar.xz`, "runs/server_failing"]);
+  const [run] = readdirSync(`${folder}/runs/server_failing`);
+  await t.open(report(`${folder}/runs/server_failing/${run}`));
+  rmSync(`${folder}/runs/server_failing`, {recursive: true});
+  assert.match((await t.texts(".output li")).at(-1), /^n1 prints: listening with/);
+  assert.deepEqual(await t.texts(".film td"), ["leader", "7", "follower", "7"]);
+  assert.doesNotMatch((await t.texts("main")).join(), /term 0|entries committed|Each cell/);
+  await t.accessible();
+});
 
 await pageTest("pointer and filter: a timeout leads to the lost message and its fault", async (t) => {
   await t.open(report(simulate("tests/page/stormy.yaml")));

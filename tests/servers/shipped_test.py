@@ -36,7 +36,7 @@ class EtcdFindings(ServerCase):
     def test_writes_without_a_sync_are_lost(self):
         self.finds("linearizable", "--kind", "etcd:--unsafe-no-fsync",
                    SERVERS / "etcd/power_loss.yaml", tries=3)
-        self.assertIn("A power loss lies between", self.checks("fail")["no_stale_read"])
+        self.assertRegex(self.checks("fail")["no_stale_read"], "^Lost write.*had a power loss")
 
     def test_serializable_reads_are_stale(self):
         self.finds("linearizable", "--kind", "etcd:READS=serializable",
@@ -52,6 +52,14 @@ class EtcdFindings(ServerCase):
 class Nats(ServerCase):
     def test_a_kill_loses_nothing(self):
         self.squall(PASS, "run", SERVERS / "nats/kill_all.yaml")
+
+    def test_a_restarted_follower_does_not_lead(self):
+        restart = ("{fault: kill, target: first+1}, restart: first+1, sleep: 30ms, "
+                   "expect: {leader: one, is: first}, sleep: 500ms")
+        steps = ("wait_for: {leader: stable, timeout: 30s}, sleep: 2s, "
+                 "wait_for: {leader: stable, as: first, timeout: 30s}, "
+                 f"repeat: {{times: 3, steps: [{restart}]}}")
+        self.squall(PASS, "run", self.scenario("nats", steps, "scaled_by: 1\nworkload: {rate: 10}"))
 
     def test_a_power_loss_does_and_that_is_documented(self):
         output = self.finds("linearizable", SERVERS / "nats/power_loss.yaml", tries=2)

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/clients/from_clients.h"
+#include "orchestrator/checks/clients/node_ends.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
@@ -51,6 +52,7 @@ class ByValues : public Check {
     bool failed = false;
     raft::NodeId node{};
     evidence::Where where{};
+    raft::Time invoked_at{};
     raft::Time answered_at{};
   };
   using Writes = std::vector<const Write*>;
@@ -82,6 +84,7 @@ class ByValues : public Check {
     key.ambiguous = key.ambiguous || !is_new;
     if (appends) key.appended_sizes.insert(event.value.size());
     place->second.where = event.where;
+    place->second.invoked_at = event.at;
     open_[event.client] = &place->second;
   }
 
@@ -110,43 +113,82 @@ class ByValues : public Check {
   std::map<std::string, Write*> open_;  // by client: its write, or `newest` for its read
 };
 
-// A read misses a write. During the run the read is stale; at its end the write is lost.
+// A read misses a write. At the end of the run the write is lost. An earlier miss ends the run
+// before the final reads could tell a loss from a stale read, so the write counts as lost only
+// if faults have hit the disks of a majority since then.
 class NothingMissed final : public ByValues {
  public:
-  NothingMissed(const char* rule, bool at_the_end) : rule_(rule), at_the_end_(at_the_end) {}
+  explicit NothingMissed(bool at_the_end) : at_the_end_(at_the_end) {}
 
-  void on_fault(const evidence::FaultEvent& event) override {
-    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
-    if (killed && killed->how == node::ProcessEnd::power_lost) power_losses_.insert(event.at);
-  }
+  void on_fault(const evidence::FaultEvent& event) override { ends_.on_fault(event); }
 
  private:
+  static constexpr const char* kLostWrite =
+      "Lost write (section 5.3): an acknowledged write is never lost.";
+  static constexpr const char* kStaleOrLost =
+      "Stale read or lost write (sections 8 and 5.3): a read sees every acknowledged write.";
+
+  // The last line of the history that shows a write.
+  struct Sighting {
+    const Write* write = nullptr;
+    raft::Time at{};
+    evidence::Where where{};
+  };
+
   void on_read(const evidence::Operation& read, const Writes& writes,
                const Write* newest) override {
-    if ((read.client == kFinalReader) != at_the_end_ || writes.empty()) return;
-    ++reads_;
+    if (writes.empty()) return;
+    const bool is_judged = (read.client == kFinalReader) == at_the_end_;
+    if (is_judged) ++reads_;
+    if (newest == nullptr) return;
     const Write& seen = *writes.front();
-    if (newest == nullptr || seen.acknowledged > newest->invoked) return;
-    violated(
+    if (&seen == newest && !ends_.empty()) sightings_[read.key] = {newest, read.at, read.where};
+    if (!missing_.empty()) {
+      for (const Write* write : writes)
+        missing_.erase(write->name);
+    }
+    if (seen.acknowledged <= newest->invoked) on_miss(read, seen, *newest, is_judged);
+  }
+
+  void on_miss(const evidence::Operation& read, const Write& seen, const Write& missed,
+               bool is_judged) {
+    Sighting last = sightings_[read.key];
+    if (last.write != &missed) last = {&missed, missed.answered_at, missed.where};
+    const auto cause = ends_.cause_in({missed.invoked_at, last.at, read.at});
+    const bool follows_loss = cause && cause->hit_most_disks;
+    if (follows_loss) missing_.insert(missed.name);
+    if (!is_judged) return;
+    std::string message =
         fmt::format("{} {} acknowledged the write {} to {}. Later {} answered the read {} with {}.",
-                    rule_, node::node_name(newest->node), newest->name, read.key,
-                    node::node_name(read.node), evidence::request_name(read.client, read.request),
-                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name) +
-            hint(*newest, read),
-        {read.where, newest->where, seen.where});
+                    at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
+                    node::node_name(missed.node), missed.name, read.key, node::node_name(read.node),
+                    evidence::request_name(read.client, read.request),
+                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name);
+    std::vector<evidence::Where> lines{read.where, missed.where, seen.where};
+    if (cause) {
+      message += fmt::format(" Between the two, {}.", cause->sentence);
+      if (last.where != missed.where) lines.push_back(last.where);
+      lines.push_back(cause->where);
+    }
+    violated(std::move(message), std::move(lines));
   }
 
-  // The run ends at this read, before the final ones could show a loss.
-  std::string hint(const Write& missed, const evidence::Operation& read) const {
-    const auto loss = power_losses_.lower_bound(missed.answered_at);
-    if (at_the_end_ || loss == power_losses_.end() || *loss > read.at) return {};
-    return " A power loss lies between the two, so the write may be lost.";
+  // Later writes may hide a loss from the final reads.
+  Conclusion conclude(const Ending&) override {
+    Conclusion conclusion = judged_reads();
+    if (at_the_end_ && !missing_.empty()) {
+      conclusion.unknown = fmt::format(
+          "a read missed the write {} after most disks were hit by a fault, and no later read "
+          "shows it",
+          *missing_.begin());
+    }
+    return conclusion;
   }
-  Conclusion conclude(const Ending&) override { return judged_reads(); }
 
-  const char* rule_;
   bool at_the_end_;
-  std::set<raft::Time> power_losses_;
+  NodeEnds ends_;
+  std::map<std::string, Sighting> sightings_;  // by key
+  std::set<std::string> missing_;              // names of writes that were missed after a loss
 };
 
 class OnceInValues final : public ByValues {
@@ -215,13 +257,11 @@ class SameEverywhere final : public ByValues {
 }  // namespace
 
 std::unique_ptr<Check> acknowledged_writes_survive() {
-  return std::make_unique<NothingMissed>(
-      "Durability (section 5.3): an acknowledged write is never lost.", true);
+  return std::make_unique<NothingMissed>(true);
 }
 
 std::unique_ptr<Check> no_stale_read() {
-  return std::make_unique<NothingMissed>(
-      "Read-only operations (section 8): reads must not return stale data.", false);
+  return std::make_unique<NothingMissed>(false);
 }
 
 std::unique_ptr<Check> exactly_once() {

@@ -5,6 +5,7 @@
 
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/html/table.h"
+#include "orchestrator/report/sentence.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
@@ -112,6 +113,7 @@ void PageData::on(const evidence::Operation& event) {
   if (event.phase != Phase::invoke && !open_.contains(client)) return;
   OperationRow& row = open_[client];
   if (proof_.contains(event.where)) row.is_detail = false;
+  row.sent_to = event.node.value;
   if (event.phase == Phase::invoke) {
     row.at = now_;
     row.client = client;
@@ -125,11 +127,11 @@ void PageData::on(const evidence::Operation& event) {
   const bool reads =
       event.op == node::OpKind::get || (event.op == node::OpKind::cas && !event.swapped);
   if (event.phase == Phase::ok && reads) row.text += " finds " + quoted_end(event.value);
-  if (event.error) row.text += std::string(" (") + node::name_of(*event.error) + ')';
+  if (event.error) row.text += " (" + error_text(event, narrator_.offers()) + ')';
   if (event.log_index) row.log_index = static_cast<std::int64_t>(event.log_index->value);
   row.took = now_ - row.at;
   row.outcome = event.phase;
-  row.node = event.node.value;
+  if (event.phase == Phase::ok) row.node = event.node.value;
   row.end_line = event.where.line;
   if (!row.is_detail || !details_to_) operations_.push_back(std::move(row));
   open_.erase(client);
@@ -221,6 +223,7 @@ void PageData::write_operations(proxy::JsonLine& json, bool packed) const {
   table.numbers("took", Delta::none, of(&OperationRow::took));
   table.numbers("outcome", Delta::none, of(&OperationRow::outcome));
   table.numbers("node", Delta::none, of(&OperationRow::node));
+  table.numbers("sent_to", Delta::none, of(&OperationRow::sent_to));
   table.numbers("log_index", Delta::row, of(&OperationRow::log_index));
   table.numbers("line", Delta::row, of(&OperationRow::line));
   table.numbers("end_line", Delta::row, of(&OperationRow::end_line));

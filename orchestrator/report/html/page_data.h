@@ -63,7 +63,8 @@ class PageData {
     std::int64_t log_index = -1;
     std::int64_t end_line = -1;
     std::uint64_t request = 0;
-    std::uint64_t node = 0;
+    std::uint64_t node = 0;  // that answered
+    std::uint64_t sent_to = 0;
     std::uint32_t client = 0;
     std::uint32_t line = 0;
     evidence::Operation::Phase outcome = evidence::Operation::Phase::invoke;

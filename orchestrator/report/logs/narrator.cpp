@@ -85,9 +85,10 @@ void Narrator::fill(const evidence::FaultEvent& event, LogLine& line) const {
 
 void Narrator::fill(const evidence::Operation& event, LogLine& line) const {
   line.who = printable(evidence::request_name(event.client, event.request));
-  line.node = event.node;
+  // The node has no part in the operation yet, and its column has the outcome.
+  if (event.phase != evidence::Operation::Phase::invoke) line.node = event.node;
   line.topic = Topic::client;
-  line.text = sentence(event);
+  line.text = sentence(event, offers_);
 }
 
 void Narrator::fill(const evidence::NetworkEvent& event, LogLine& line) const {
@@ -148,6 +149,12 @@ void Narrator::note(const evidence::NodeEvent& event) {
   if (typed_.size() <= kMostTypes) return;
   types_.erase(typed_.front());
   typed_.pop_front();
+}
+
+void Narrator::note(const evidence::FaultEvent& event) {
+  if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+    offers_ = started->offers();
+  silence_.on_fault(event);
 }
 
 void Narrator::note(const evidence::NetworkEvent& event) {

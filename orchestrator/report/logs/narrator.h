@@ -34,6 +34,8 @@ class Narrator {
   raft::Duration since_start(const LogEvent& event) const {
     return start_ ? time_of(event) - *start_ : raft::Duration{};
   }
+  // The evidence that the run's kinds offer.
+  unsigned offers() const { return offers_; }
   // The term that the node is in; 0 if it has not logged any.
   raft::Term term_of(raft::NodeId node) const;
   // "append_entries_reply", or the type in the body of a program's message.
@@ -56,11 +58,12 @@ class Narrator {
   std::string fate_of(const evidence::MessageEvent& message) const;
 
   void note(const evidence::NodeEvent& event);
-  void note(const evidence::FaultEvent& event) { silence_.on_fault(event); }
+  void note(const evidence::FaultEvent& event);
   void note(const evidence::Operation&) {}
   void note(const evidence::NetworkEvent& event);
 
   std::optional<raft::Time> start_;
+  unsigned offers_ = evidence::offer::kAll;
   std::map<raft::NodeId, Node> nodes_;
   Silence silence_;
   std::map<Message, raft::Time> held_;    // messages that the network holds, and since when

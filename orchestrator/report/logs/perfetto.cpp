@@ -137,9 +137,12 @@ class Perfetto final : public Export {
     if (starts || std::holds_alternative<evidence::RoleChanged>(event.detail) ||
         std::holds_alternative<evidence::TermAdvanced>(event.detail)) {
       end_role(event.node);
-      roles_[event.node] = {fmt::format("{}, term {}", raft::name_of(event.role), event.term.value),
-                            now_};
-      counter("term", event.node, event.term.value);
+      std::string name = raft::name_of(event.role);
+      if (starts || event.term != raft::Term{}) {  // a server may report no terms
+        name += fmt::format(", term {}", event.term.value);
+        counter("term", event.node, event.term.value);
+      }
+      roles_[event.node] = {std::move(name), now_};
     }
     if (const auto* advanced = std::get_if<evidence::CommitAdvanced>(&event.detail)) {
       return counter("commit_index", event.node, advanced->commit_index.value);

@@ -34,6 +34,8 @@ struct ShortWords {
     return fmt::format("term {}", event.term.value);
   }
   std::string operator()(const evidence::RoleChanged&) const {
+    if (event.term == raft::Term{} && event.role != raft::Role::pre_candidate)  // it reports none
+      return event.role == raft::Role::leader ? "LEADER" : raft::name_of(event.role);
     switch (event.role) {
       case raft::Role::leader:
         return fmt::format("LEADER t{}", event.term.value);

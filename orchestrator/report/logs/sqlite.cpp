@@ -144,8 +144,10 @@ class SQLite final : public Export {
         .add(node::name_of(invoked.op))
         .add(invoked.key)
         .add(at);
-    if (!outcome) return row.add("").add("").add("").add("").add(invoked.value).end();
-    row.add(ended).add(evidence::name_of(outcome->phase)).add(node::node_name(outcome->node));
+    const raft::NodeId node = outcome ? outcome->node : invoked.node;
+    const std::string name = node == raft::NodeId{} ? "" : node::node_name(node);
+    if (!outcome) return row.add("").add("").add(name).add("").add(invoked.value).end();
+    row.add(ended).add(evidence::name_of(outcome->phase)).add(name);
     if (outcome->log_index) {
       row.add(outcome->log_index->value);
     } else {

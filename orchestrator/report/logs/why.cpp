@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/protocol.h"
-#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/logs/why_parts.h"
 
 namespace report {
@@ -23,10 +23,7 @@ std::optional<std::uint64_t> number_from(std::string_view text) {
 }  // namespace
 
 bool run_offers(const std::filesystem::path& run, unsigned bits) {
-  evidence::EventReader<evidence::FaultEvent> faults(run, evidence::Where::kFaults);
-  const evidence::FaultEvent* first = faults.next();
-  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
-  return started == nullptr || (started->offers() & bits) == bits;
+  return (evidence::offers_of(run) & bits) == bits;
 }
 
 squall::Result<Question> read_question(const std::string& text) {

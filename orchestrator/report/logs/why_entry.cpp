@@ -144,9 +144,14 @@ class Life {
   static constexpr std::size_t kMostOutputLines = 40;
 
   void visit(const LogEvent& event, const evidence::FaultEvent& fault) {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&fault.detail);
+    if (killed && harmed_.contains(killed->node)) is_past_loss_ = true;
+    if (is_past_loss_) return;
     const auto* disk = std::get_if<evidence::DiskEvent>(&fault.detail);
-    if (disk && may_undo_the_write(*disk) && harmed_.insert(disk->node).second)
+    if (disk && may_undo_the_write(*disk) && harmed_.insert(disk->node).second) {
+      if (harmed_.size() == 1) harmed_at_ = narrator_.since_start(event);
       return story_.add(event, narrator_);
+    }
     if (topic_of(fault) == Topic::fault) story_.add_context(event, narrator_);
   }
 
@@ -159,7 +164,21 @@ class Life {
             effect == DiskEffect::torn);
   }
 
+  // The first read after a loss shows whether the write has survived it. If the write is gone, no
+  // later loss can have taken it.
+  void note_read_after_loss(const LogEvent& event, const evidence::Operation& read) {
+    if (harmed_.empty() || is_gone_ || read.op != node::OpKind::get || read.key != key_) return;
+    if (read.phase == evidence::Operation::Phase::invoke) readers_.insert(read.client);
+    if (read.phase != evidence::Operation::Phase::ok || !readers_.contains(read.client)) return;
+    story_.add(event, narrator_);
+    readers_.clear();
+    is_gone_ = appends_ ? read.value.find(value_) == std::string::npos : read.value != value_;
+    is_past_loss_ = is_gone_;
+    if (!is_gone_) harmed_.clear();
+  }
+
   void visit(const LogEvent& event, const evidence::Operation& operation) {
+    note_read_after_loss(event, operation);
     if (subject_.client.empty() || operation.client != subject_.client ||
         operation.request != subject_.request) {
       return;
@@ -168,10 +187,14 @@ class Life {
     if (operation.phase == evidence::Operation::Phase::invoke) {
       invoked_ = narrator_.since_start(event);
       writes_ = operation.op != node::OpKind::get;
+      appends_ = operation.op == node::OpKind::append;
+      key_ = operation.key;
+      value_ = operation.value;
       operation_ = fmt::format("{} of {}", node::name_of(operation.op), operation.key);
     } else {
       ended_ = narrator_.since_start(event);
       outcome_ = operation.phase;
+      if (operation.op == node::OpKind::cas && !operation.swapped) writes_ = false;
     }
   }
 
@@ -284,8 +307,10 @@ class Life {
     }
     text += outcome();
     if (!harmed_.empty()) {
-      text += fmt::format(" Later, disk faults took data from {}, which may have held the write.",
-                          evidence::names_of_nodes({harmed_.begin(), harmed_.end()}));
+      text +=
+          fmt::format(" At {:.3f} s a disk fault took data from {}, which may have held the write.",
+                      std::chrono::duration<double>(harmed_at_).count(),
+                      evidence::names_of_nodes({harmed_.begin(), harmed_.end()}));
     }
     if (!retries_.empty()) {
       text += fmt::format(" The log has the request again at {}: it was repeated.",
@@ -354,7 +379,14 @@ class Life {
   std::vector<raft::NodeId> quorum_;
   std::set<raft::NodeId> applied_;
   bool writes_ = false;
-  std::set<raft::NodeId> harmed_;  // by a disk fault after the answer
+  bool appends_ = false;
+  std::string key_;
+  std::string value_;
+  std::set<raft::NodeId> harmed_;  // by a disk fault since the write was last seen
+  raft::Duration harmed_at_{};
+  bool is_past_loss_ = false;      // later faults are no part of the story
+  std::set<std::string> readers_;  // the clients that began to read the key since then
+  bool is_gone_ = false;           // a read has missed the write
 };
 
 template <class Asked>

@@ -73,7 +73,7 @@ function silence(run, row) {
   const reignOf = (one) => run.roles[one].find((span) => span.role === kLeader && span.term === term);
   const leader = role === 0 && run.nodes.find((one) => one !== node && reignOf(one));
   const death = leader && run.lives[leader].find(({to}) => to === reignOf(leader).to && to <= at);
-  if (death) return item("marks", death.end);
+  if (death?.end >= 0) return item("marks", death.end);
   const {src, dst, at: sent} = run.messages;
   const first = lowerBound(sent, at - waited);
   for (let i = first; sent[i] < at && i < first + 50 * kReach; i++) {

@@ -30,14 +30,19 @@ function cell(state, index) {
 export function filmStrip(run, time, width) {
   const states = run.nodes.map((node) => run.stateOf(node, time));
   const digits = Math.max(3, ...states.map(({last}) => String(last).length));
-  const indexes = indexesOf(states, Math.max(6, Math.floor((width - 330) / (digits * 7 + 8))));
+  const indexes = !run.hasEntries ? [] : indexesOf(states, Math.max(6, Math.floor((width - 330) / (digits * 7 + 8))));
   const cells = (tag, content) => indexes.map((index, i) =>
     element(`${tag}.entry${index - (indexes[i - 1] ?? 0) > 1 ? ".gap" : ""}`, content(index)));
   const roleOf = ({life, role}) => !life ? "td.role.down" : role === kLeader ? "td.role.leader" : "td.role";
+  const hasTerms = run.hasEntries || states.some(({term}) => term > 0);
+  // Without the log, only a running process tells its term.
+  const termOf = ({role, term}) => run.hasEntries || (role !== undefined && term > 0) ? term : null;
+  const heads = ["node", run.notable.length ? "role" : "process", hasTerms && "term"].filter(Boolean);
   return element("table.film",
-    element("caption", element("b", `Logs at ${clock(time)} s`), " Each cell has the term of its entry. Filled: committed."),
-    element("thead", element("tr", ["node", "role", "term"].map((text) => element("th", text)), cells("th", (index) => index))),
+    element("caption", element("b", `${run.hasEntries ? "Logs" : "Nodes"} at ${clock(time)} s`),
+      run.hasEntries && " Each cell has the term of its entry. Filled: committed."),
+    element("thead", element("tr", heads.map((text) => element("th", text)), cells("th", (index) => index))),
     element("tbody", states.map((state) => element("tr",
-      element("th", {scope: "row"}, `n${state.node}`), element(roleOf(state), state.life ? kRoles[state.role] : "down"),
-      element("td", state.term), cells("td", (index) => cell(state, index))))));
+      element("th", {scope: "row"}, `n${state.node}`), element(roleOf(state), state.life ? kRoles[state.role] ?? "up" : "down"),
+      hasTerms && element("td", termOf(state)), cells("td", (index) => cell(state, index))))));
 }

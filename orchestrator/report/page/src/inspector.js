@@ -10,6 +10,7 @@ import {lowerBound} from "./table.js";
 import {clock} from "./view.js";
 
 const kMost = 200;  // lines of a list
+const kOutputLines = 6;
 
 function turningPoints(run) {
   const isOne = (row) => run.kindOf(row) === "role_changed" ? run.events.role[row] === kLeader
@@ -29,6 +30,16 @@ function linesAround(run, {table, row}) {
   return Array.from(rows.slice(Math.max(0, at - 4), at + 4), (other) => item(table, other));
 }
 
+// What a program had printed until this item: the node that the item names, or else every node.
+export function outputBefore(run, one) {
+  const {table, row} = one;
+  if (table === "events" || table === "messages") return {nodes: [], lines: []};
+  const node = table === "marks" ? run.marks[row].node : run.operations.node[row] || run.operations.sent_to[row];
+  const nodes = node ? [node] : run.nodes;
+  const lines = nodes.flatMap((each) => run.outputOf(each, run.timeOf(one), Math.ceil(kOutputLines / nodes.length)));
+  return {nodes, lines: lines.sort((a, b) => a.row - b.row)};
+}
+
 export function inspector(panel) {
   const {run, selected, chain, filter} = panel;
   // A live panel has a newer run by the time of the click, in which rows have moved.
@@ -43,12 +54,14 @@ export function inspector(panel) {
       element("p.soft", found.length > kMost ? `The list ends after ${kMost}. Try a filter: term:40.` : "Select anything to see why it happened.")];
   }
   const effects = effectsOf(run, selected);
+  const output = outputBefore(run, selected);
   const steps = story(run, chain);
   const place = selected.table === "messages" ? `${clock(run.timeOf(selected))} --messages` : run.placeOf(selected);
   return [
     element("p.tools", button("← Cause", () => panel.back(), {title: "b"}), button("Effect →", () => panel.forth(), {title: "f"}),
       button("Zoom in", () => panel.closeUp(), {title: "z"}), button("Close", () => panel.select(null), {title: "Escape"})),
     list("chain", "Why: each line happened because of the next", chain, (one) => panel.walkTo(one)),
+    output.lines.length > 0 && list("output", `The last output of ${output.nodes.map((node) => `n${node}`).join(" ")}`, output.lines),
     effects.length > 0 && list("effects", "Its effects", effects),
     list("lines", `Log lines around ${run.placeOf(selected)}`, linesAround(run, selected)),
     element("p", element("code", `squall logs RUN --around ${place}`)),

@@ -9,6 +9,7 @@ export const kRoles = ["follower", "pre-candidate", "candidate", "leader"];
 export const kLeader = 3;
 export const kOk = 1;
 const kOutcomes = ["no answer", "ok", "failed", "outcome unknown"];
+const kOutputReach = 20000;  // rows that the search for printed lines looks at
 
 // Events that are shown at any zoom.
 const kNotable = new Set([
@@ -32,6 +33,8 @@ export class Run {
     this.operations = readTable(data.operations);
     this.byNode = rowsBy(this.events.node, data.nodes + 1);
     this.byClient = rowsBy(this.operations.client, data.clients.length);
+    // Many kinds keep their logs to themselves.
+    this.hasEntries = Object.values(data.terms).some((versions) => versions.some(({length}) => length > 0));
     this.#findNotable();
     this.#readMarks();
     this.#findRoles();
@@ -58,8 +61,9 @@ export class Run {
     if (table === "events") return this.events.text.at(row);
     if (table === "messages") return this.#messageText(row);
     if (table === "marks") return this.marks[row].text;
-    const {text, outcome, took, node, log_index} = this.operations;
-    return `${text.at(row)}: ${kOutcomes[outcome[row]]}` + (node[row] ? ` from n${node[row]}` : "") +
+    const {text, outcome, took, node, sent_to, log_index} = this.operations;
+    const sent = !node[row] && sent_to[row] ? `, sent to n${sent_to[row]}` : "";
+    return `${text.at(row)}${sent}: ${kOutcomes[outcome[row]]}` + (node[row] ? ` from n${node[row]}` : "") +
       (log_index[row] >= 0 ? ` at index ${log_index[row]}` : "") + (took[row] >= 0 ? ` after ${duration(took[row])}` : "");
   }
   sentenceOf(one) { return `${this.subjectOf(one)} ${this.textOf(one)}`.trim(); }
@@ -104,12 +108,22 @@ export class Run {
     const [rows, {at}] = [this.byNode[node], this.events];
     return search(rows.length, (i) => at[rows[i]], Math.floor(time) + 1) - 1;
   }
-  // `terms` is [[first index, term], ...] for the end of the log. `life` is missing if the node is down.
+  // `terms` is [[first index, term], ...] for the end of the log. `life` is missing if the node is down,
+  // and `role` if this process has reported none.
   stateOf(node, time) {
     const row = this.byNode[node][this.latest(node, time)];
-    const [role, term, last, commit, terms] = ["role", "term", "log_index", "commit_index", "terms"].map((name) => this.events[name][row] ?? 0);
-    const life = this.lives[node].findLast(({from, to}) => from <= time && time < to);
-    return {node, life, role, term, last, commit, terms: this.data.terms[`n${node}`]?.[terms] ?? []};
+    const [term, last, commit, terms] = ["term", "log_index", "commit_index", "terms"].map((name) => this.events[name][row] ?? 0);
+    const [life, span] = [this.lives, this.roles].map((spans) => spans[node].findLast(({from, to}) => from <= time && time < to));
+    return {node, life, role: span?.role, term, last, commit, terms: this.data.terms[`n${node}`]?.[terms] ?? []};
+  }
+
+  // The last lines that the node has printed until `time`.
+  outputOf(node, time, most) {
+    const [rows, last, found] = [this.byNode[node], this.latest(node, time), []];
+    for (let i = last; i >= 0 && i > last - kOutputReach && found.length < most; i--) {
+      if (this.kindOf(rows[i]) === "printed") found.unshift(item("events", rows[i]));
+    }
+    return found;
   }
 
   #findNotable() {
@@ -119,13 +133,17 @@ export class Run {
     for (let row = 0; row < kind.length; row++) if (notable[kind[row]]) this.notable.push(row);
   }
 
-  // Faults and incarnations as spans. One that lasts until the end of the run ends at Infinity.
+  // Faults and incarnations as spans. One that has no end in the evidence ends at Infinity.
+  // `end` is the mark that ended a life before the run was over.
   #readMarks() {
     this.faults = [];
     this.lives = this.byNode.map(() => []);
     const lasting = new Map();
+    const last = this.marks.findIndex(({event}) => event === "run_ended");
+    this.ended = this.marks[last]?.at ?? this.duration;
     for (const [row, mark] of this.marks.entries()) {
-      if (mark.event === "run_ended") break;
+      const isOver = last >= 0 && row > last;
+      if (isOver && mark.event !== "node_exited") continue;
       if (mark.event === "fault_started" || mark.event === "fault_ended") {
         if (lasting.has(mark.id)) lasting.get(mark.id).to = mark.at;
         lasting.delete(mark.id);
@@ -137,7 +155,7 @@ export class Run {
         this.lives[mark.node].push({from: mark.at, to: Infinity, inc: mark.inc, row});
       } else if (mark.event === "node_killed" || mark.event === "node_exited") {
         const life = this.lives[mark.node].findLast(({inc}) => inc === mark.inc);
-        if (life?.to === Infinity) Object.assign(life, {to: mark.at, end: row});
+        if (life?.to === Infinity) Object.assign(life, isOver ? {to: mark.at + 1} : {to: mark.at, end: row});
       }
     }
   }
@@ -152,6 +170,7 @@ export class Run {
         last.to = at[row];
       }
       const life = this.lives[node[row]].findLast(({from}) => from <= at[row]);
+      if (life?.to < at[row]) continue;  // a process may log until its signal arrives
       this.roles[node[row]].push({from: at[row], to: life?.to ?? Infinity, role: role[row], term: term[row]});
     }
   }

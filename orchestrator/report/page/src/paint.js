@@ -58,6 +58,12 @@ export function faults(f) {
   }
 }
 
+// A kind that reports no terms has term 0 throughout.
+export function labelOf({role, term}, width) {
+  if (!term) return kRoles[role];
+  return width > 150 ? `${kRoles[role]}, term ${term}` : width > 64 ? `term ${term}` : `t${term}`;
+}
+
 export function lanes(f) {
   for (const node of f.run.nodes) {
     const y = f.y(node);
@@ -68,12 +74,11 @@ export function lanes(f) {
       const [x, width] = f.across(span);
       if (span.role) f.box(span.role === kLeader ? "leader" : "candidate", x, y - kHalf, width, 2 * kHalf, [0, 0.25, 0.5, 1][span.role]);
       f.box("card", f.x(span.from), y - kHalf, 1, 2 * kHalf);
-      const text = width > 150 ? `${kRoles[span.role]}, term ${span.term}` : width > 64 ? `term ${span.term}` : `t${span.term}`;
-      f.text(span.role === kLeader ? "card" : "ink", text, x + 7, y, width - 9);
+      f.text(span.role === kLeader ? "card" : "ink", labelOf(span, width), x + 7, y, width - 9);
     }
     for (const {from, to, inc, end} of lives) {
       if (inc > 1) f.text("good", `#${inc}`, f.x(from) - 9 - 7 * String(inc).length, y - kHalf - 6);
-      if (to === Infinity) continue;
+      if (end === undefined) continue;
       f.cross(f.x(to), y, 6, 2.5);
       f.points.push([f.x(to), y, item("marks", end)]);
     }

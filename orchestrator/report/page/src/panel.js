@@ -87,7 +87,7 @@ export class Panel {
     this.select(violation.proof[0]);
   }
 
-  scrub(time = this.selected ? this.run.timeOf(this.selected) : this.run.duration) {
+  scrub(time = this.selected ? this.run.timeOf(this.selected) : this.run.ended) {
     fill(this.film, this.run.events.count > 0 && filmStrip(this.run, time, this.film.clientWidth));
   }
 

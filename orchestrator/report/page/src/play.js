@@ -26,8 +26,9 @@ function nodeCard(node, act) {
   const box = element("div.card.node", element("p", element("b", name), " ", state), element("p.tools", ofRunning, restart));
   return {box, update(run) {
     const {life, role, term} = run.stateOf(node, run.duration);
-    box.dataset.role = life ? kRoles[role] : "down";
-    setText(state, life ? `${kRoles[role]}, term ${term}` : "down");
+    const doing = life ? kRoles[role] ?? "up" : "down";
+    box.dataset.role = doing;
+    setText(state, role !== undefined && (term > 0 || run.hasEntries) ? `${doing}, term ${term}` : doing);
     for (const one of ofRunning) one.hidden = !life;
     restart.hidden = Boolean(life);
   }};

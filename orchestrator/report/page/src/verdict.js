@@ -34,8 +34,8 @@ function violationCard(panel) {
 export function verdictOf(panel) {
   const {result, data, violations, marks, duration: length} = panel.run;
   const {numbers, checks = []} = result;
-  const facts = [`seed ${result.seed}`, result.cluster, `${data.nodes} nodes`, duration(length),
-    numbers && `${grouped(numbers.messages)} messages`, numbers && `${grouped(numbers.committed)} entries committed`];
+  const facts = [`seed ${result.seed}`, result.cluster, `${data.nodes} ${data.nodes === 1 ? "node" : "nodes"}`, duration(length),
+    numbers && `${grouped(numbers.messages)} messages`, numbers?.committed > 0 && `${grouped(numbers.committed)} entries committed`];
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),

@@ -8,7 +8,9 @@ import {firstDifference} from "../src/compare.js";
 import {Density} from "../src/density.js";
 import {indexesOf, termAt} from "../src/film.js";
 import {Filter} from "../src/filter.js";
-import {item, Run} from "../src/model.js";
+import {outputBefore} from "../src/inspector.js";
+import {item, kLeader, Run} from "../src/model.js";
+import {labelOf} from "../src/paint.js";
 import {series} from "../src/plots.js";
 import {byCommit, interval} from "../src/runs.js";
 import {mermaid, story, svg} from "../src/snippet.js";
@@ -42,7 +44,7 @@ const data = () => ({
     [110, 20, 1, 1, 1, 2, 0, 0, 1, 0, 0, 1, 0, -1],
     [171, 19, 2, 1, 1, 1, 1, 0, 1, 1, -1, -1, -1, 1],
     [400, 0, 1, 1, 2, 2, 0, 1, -1, -1, -1, -1, -1, -1]]),
-  operations: table("at took client request outcome node log_index line end_line text", [[90, 110, 0, 1, 1, 1, 1, 1, 2, "put k1"]]),
+  operations: table("at took client request outcome node sent_to log_index line end_line text", [[90, 110, 0, 1, 1, 1, 1, 1, 1, 2, "put k1"]]),
 });
 const run = new Run(data());
 const [answer, timeout] = [item("operations", 0), item("events", 7)].map((one) => chainOf(run, one));
@@ -118,4 +120,37 @@ test("a commit's likelihood of failure counts only decided runs", () => {
   const runs = [["b", "pass", "4"], ["a", "fail", "1"], ["a", "unknown", "2"], ["a", "pass", "3"]].map(([commit, verdict, time]) => ({commit, verdict, time}));
   assert.deepEqual(byCommit(runs).map(({commit, failed, decided}) => [commit, failed, decided]), [["a", 1, 2], ["b", 0, 1]]);
   assert.deepEqual(interval(1, 10).map((share) => share.toFixed(3)), ["0.018", "0.404"]);
+});
+
+// A server without terms leads, is killed, prints after its restart, and leads until the run's end.
+const server = () => new Run({...data(), result: {}, terms: {n1: [[]], n2: [[]]},
+  marks: [{at: 0, event: "node_started", node: 1, inc: 1}, {at: 200, event: "node_killed", node: 1, inc: 1},
+    {at: 300, event: "node_started", node: 1, inc: 2}, {at: 800, event: "run_ended"}, {at: 850, event: "node_exited", node: 1, inc: 2}],
+  kinds: ["role_changed", "printed"],
+  events: table("at node line kind role term log_index commit_index terms cause message took text", [
+    [100, 1, 1, 0, 3, 0, 0, 0, 0, 0, -1, -1, "is leader"],
+    [400, 1, 2, 1, 0, 0, 0, 0, 0, 0, -1, -1, "prints: no data"],
+    [410, 2, 1, 1, 0, 0, 0, 0, 0, 0, -1, -1, "prints: waiting"],
+    [600, 1, 3, 0, 3, 0, 0, 0, 0, 0, -1, -1, "is leader"],
+    [700, 1, 4, 1, 3, 0, 0, 0, 0, 0, -1, -1, "prints: later"]]),
+  operations: table("at took client request outcome node sent_to log_index line end_line text", [[350, 100, 0, 1, 3, 0, 1, -1, 1, 2, "put k1"]]),
+});
+
+test("only a running process that has said so is the leader", () => {
+  const run = server();
+  assert.deepEqual([50, 150, 250, 350, 650, run.ended, 900].map((time) => run.stateOf(1, time).role),
+    [undefined, kLeader, undefined, undefined, kLeader, kLeader, undefined]);
+});
+
+test("a kind without terms and entries shows none", () => {
+  assert.deepEqual([server().hasEntries, new Run(data()).hasEntries], [false, true]);
+  assert.deepEqual([200, 100, 20].map((width) => labelOf(server().roles[1][0], width)), ["leader", "leader", "leader"]);
+});
+
+test("an operation without an answer names its node, and comes with that node's output", () => {
+  const run = server();
+  const textsBefore = (one) => outputBefore(run, one).lines.map((line) => run.sentenceOf(line));
+  assert.match(run.textOf(item("operations", 0)), /^put k1, sent to n1: outcome unknown/);
+  assert.deepEqual(textsBefore(item("operations", 0)), ["n1 prints: no data"]);
+  assert.deepEqual(textsBefore(item("marks", 3)), ["n1 prints: no data", "n2 prints: waiting", "n1 prints: later"]);
 });
