@@ -148,7 +148,7 @@ bool needs_time_scale(const scenario::Scenario& scenario, const RunOptions& opti
          (has_other_kind(options) && scenario::knows_leader(scenario));
 }
 
-// Measures each kind once. Returns the signal that interrupted that, or 0.
+// Measures each kind once. Returns the exit code if that fails, or 0.
 int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& options,
                        report::ConsoleLog& console) {
   unsigned nodes = 0;
@@ -161,7 +161,7 @@ int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& optio
     for (const scenario::NodeKind* kind : scenario::kinds_of_unknown_time_scale(file.scenario)) {
       if (!scales.contains(kind->source)) {
         const Calibration measured = calibrate({kind}, nodes, options.simulate, console);
-        if (measured.signal != 0) return measured.signal;
+        if (measured.exit_code != 0) return measured.exit_code;
         scales[kind->source] = measured.time_scale;
       }
       largest = std::max(largest, scales[kind->source]);
@@ -338,7 +338,7 @@ int run(const RunOptions& options) {
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = write_output(options.junit, "");
-  if (const int signal = fit_to_time_scales(*files, options, console)) return kSignalled + signal;
+  if (const int exit_code = fit_to_time_scales(*files, options, console)) return exit_code;
   const SuiteResult result = Rounds(*files, options, style).run_all();
   if (result.runs.size() > 1) print_caveats(*files, result, console);
   if (options.annotate) {

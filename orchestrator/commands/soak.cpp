@@ -80,7 +80,7 @@ class Soak {
                     options_.simulate ? "simulated" : "on processes"),
         0));
     spare_disks_if_needed();
-    if (const int signal = fit_to_time_scale()) return kSignalled + signal;
+    if (const int exit_code = fit_to_time_scale()) return exit_code;
     const std::uint64_t first = campaign_.seeds;
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     if (options_.guided) series.window = search::Campaign::kLag;
@@ -123,14 +123,14 @@ class Soak {
   }
 
   // A measured scale is no part of the campaign's id: each shard measures another. Returns the
-  // signal that interrupted the measurement, or 0.
+  // exit code if the measurement fails, or 0.
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
     if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
       const std::vector<unsigned>& sizes = options_.limits.nodes;
       const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);
       const Calibration measured = calibrate(kinds, nodes, options_.simulate, console_);
-      if (measured.signal != 0) return measured.signal;
+      if (measured.exit_code != 0) return measured.exit_code;
       options_.limits.time_scale = measured.time_scale;
     }
     return 0;

@@ -9,11 +9,12 @@ namespace commands {
 
 struct Calibration {
   unsigned time_scale = 1;
-  int signal = 0;  // that interrupted the run
+  int exit_code = 0;  // unless 0, no scale is known, and the command ends with this code
 };
 
-// Prints the scale of each kind, and returns the largest. A kind that fails here gets the scale 1:
-// the runs that follow say why. `nodes` is the size of the largest cluster that will run.
+// Prints the scale of each kind, and returns the largest. A wrong scale would let a wrong system
+// pass, so there is no guess: if the run shows none, its folder is kept, and the user is asked for
+// the scale. `nodes` is the size of the largest cluster that will run.
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
                       bool simulate, report::ConsoleLog& console);
 

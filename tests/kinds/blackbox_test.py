@@ -33,7 +33,7 @@ class Simulated(Case):
     def test_without_a_failover_the_first_election_gives_the_scale(self):
         self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--nodes", 2, "--kind",
                     self.server(SLOW_SERVER),
-                    says=r"no failover was seen. The first success .* time scale [1-9]\d")
+                    says=r"the first success .* time scale is [1-9]\d")
 
     def test_a_stated_scale_stretches_a_scenario_once(self):
         file = self.scenario(self.server(time_scale=10), "sleep: 300ms", "workload: {rate: 100}")
