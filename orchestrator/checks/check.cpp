@@ -61,6 +61,7 @@ constexpr Maker kMandatory[] = {
     {"expectations", expectations, kAnyKind, true},
     {"faults_took_effect", faults_took_effect, kAnyKind},
     {"disk_faults_took_effect", disk_faults_took_effect, kAnyKind},
+    {"service_met_faults", from_clients::service_met_faults, kAnyKind},
     {"conservation", conservation, kAnyKind},
 };
 

@@ -5,6 +5,7 @@
 // If that order doesn't fit, it searches for another one, because only the clients' history
 // decides.
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 #include <utility>
 
@@ -57,13 +58,14 @@ class Linearizable final : public Check {
     Place& place = places_[run().requests().latest()];
     if (event.phase == evidence::Operation::Phase::invoke) return invoked(event, place);
     if (!std::exchange(place.open, false)) return;
-    const auto operation = find(place);
+    const auto operation = find(place.call);
     if (operation == history_.operations.end()) return;
     if (event.phase == evidence::Operation::Phase::ok) return answered(event, *operation, place);
     const bool failed = event.phase == evidence::Operation::Phase::fail;
-    // lin-kv also refuses a cas on an absent key, although its value counts as empty here.
+    if (!failed && event.op == node::OpKind::put)
+      given_up_[operation->client] = {event.at, operation->call};
     if (failed && event.op == node::OpKind::cas && event.error == node::ClientError::mismatch &&
-        operation->expected != history_.values.intern("")) {
+        refusal_shows_a_value(*operation)) {
       operation->ret = now_;
       operation->outcome = Outcome::cas_failed_without_output;
       operation->answer_line = event.where.line;
@@ -123,6 +125,7 @@ class Linearizable final : public Check {
     for (const KeyResult& key : result.keys) {
       if (key.log_order_flaw && ending.whole) no_witness(key);
     }
+    if (!failed() && conclusion.unknown.empty()) conclusion.unknown = doubt_by_copies(options);
     return conclusion;
   }
 
@@ -135,13 +138,60 @@ class Linearizable final : public Check {
     raft::Index effective;                // its first entry that took effect
   };
 
+  struct GivenUp {
+    raft::Time at{};
+    linearizability::Timestamp call = 0;
+  };
+
   // Sorted by call, so that this finds the operation unless it was settled.
-  Operations::iterator find(const Place& place) {
+  Operations::iterator find(linearizability::Timestamp invoked_at) {
     Operations& all = history_.operations;
     const auto found =
-        std::lower_bound(all.begin(), all.end(), place.call,
+        std::lower_bound(all.begin(), all.end(), invoked_at,
                          [](const auto& operation, auto call) { return operation.call < call; });
-    return found != all.end() && found->call == place.call ? found : all.end();
+    return found != all.end() && found->call == invoked_at ? found : all.end();
+  }
+
+  // An absent key has the empty value here. lin-kv refuses each cas on an absent key, and a server
+  // refuses one from "" if the key holds an empty text.
+  bool refusal_shows_a_value(const linearizability::Operation& cas) {
+    return cas.expected != history_.values.intern("") ||
+           (run().offers(evidence::offer::kCreates) && !written_empty_.contains(cas.key));
+  }
+
+  // Without sessions, the step `put` repeats an attempt whose outcome is unknown as a new write of
+  // the same value.
+  void note_copy(const evidence::Operation& event, const linearizability::Operation& operation) {
+    const auto earlier = given_up_.extract(operation.client);
+    if (!earlier || earlier.mapped().at != event.at || run().offers(evidence::offer::kSessions))
+      return;
+    const auto first = find(earlier.mapped().call);
+    if (first != history_.operations.end() && operation.kind == Kind::write &&
+        first->key == operation.key && first->argument == operation.argument)
+      copies_.emplace_back(first->call, operation.call);
+  }
+
+  // An unanswered attempt may take effect at any later time, which explains many a wrong read. A
+  // history that needs this explanation shows nothing. Changes the history.
+  std::string doubt_by_copies(const linearizability::CheckOptions& options) {
+    if (copies_.empty()) return {};
+    for (auto pair = copies_.rbegin(); pair != copies_.rend(); ++pair) {
+      const auto first = find(pair->first);
+      const auto copy = find(pair->second);
+      if (copy == history_.operations.end()) continue;  // it has failed
+      first->ret = copy->ret;
+      first->outcome = copy->outcome;
+      void_calls_.push_back(copy->call);
+    }
+    remove_void();
+    for (const KeyResult& key : linearizability::check(history_, options).keys) {
+      if (key.verdict != KeyVerdict::not_linearizable) continue;
+      return fmt::format(
+          "the answers for {} are linearizable only if a `put` that squall had to repeat took "
+          "effect twice",
+          history_.keys[key.key]);
+    }
+    return {};
   }
 
   // Removes many operations at once: each removal moves all later ones.
@@ -165,6 +215,8 @@ class Linearizable final : public Check {
     operation.expected = history_.values.intern(event.expected);
     operation.log_index = place.effective.value;
     operation.line = event.where.line;
+    if (event.op != node::OpKind::get && event.value.empty()) written_empty_.insert(operation.key);
+    note_copy(event, operation);
   }
 
   void answered(const evidence::Operation& event, linearizability::Operation& operation,
@@ -198,7 +250,7 @@ class Linearizable final : public Check {
       if (place.effective != raft::Index{}) continue;
       place.effective = read_to_;
       if (place.call == 0) continue;
-      const auto operation = find(place);
+      const auto operation = find(place.call);
       if (operation != history_.operations.end()) operation->log_index = read_to_.value;
     }
   }
@@ -261,6 +313,10 @@ class Linearizable final : public Check {
   raft::Index read_to_;  // the committed entries up to here are in places_
   std::unordered_map<std::string, std::uint32_t> clients_;
   std::unordered_map<std::string, std::uint32_t> keys_;
+  std::set<std::uint32_t> written_empty_;                // keys
+  std::unordered_map<std::uint32_t, GivenUp> given_up_;  // by client: its put, until its next call
+  // The calls of an attempt and of its copy.
+  std::vector<std::pair<linearizability::Timestamp, linearizability::Timestamp>> copies_;
 };
 
 }  // namespace

@@ -80,6 +80,9 @@ class Cluster {
   // In effect when the call returns, also for a node that is down. A PowerLoss or CorruptFile must
   // be followed by the end() of the same name.
   virtual void order_disk(NodeId node, const node::DiskOrder& order) = 0;
+  // All changes of the nodes' files so far become durable, as when the kernel writes its cache
+  // back. Only clusters that run servers need it.
+  virtual void write_back() {}
 
   // A message to a node that is down is lost without notice. The cluster itself carries out a
   // pause, with SIGSTOP and SIGCONT, and then sends MachineChanged in the name of the node.

@@ -291,7 +291,6 @@ void ProcessCluster::on_node_message(Node& node, const ControlSocket::Received& 
   // Ready is the first message of each connection, and the messages of the previous incarnation
   // arrive before it. So this message is from the incarnation that sent the last Ready.
   if (node.connected == 0) return reject(received.peer, "not ready yet", received.bytes);
-  if (!has_served_) write_back_at_first_answer(*message);
   add(NodeMessage{node.id, node.connected, std::move(*message)});
 }
 

@@ -42,6 +42,7 @@ class ProcessCluster final : public Cluster {
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
   void order_disk(NodeId node, const node::DiskOrder& order) override;
+  void write_back() override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;
   void command(const proxy::Command& command) override;
@@ -89,7 +90,6 @@ class ProcessCluster final : public Cluster {
   void settle_disk(Node& node);
   // No disk waits any longer, so that the nodes can stop in order.
   void heal_disks();
-  void write_back_at_first_answer(const node::FromNode& message);
 
   void read_messages();
   void on_message(const ControlSocket::Received& received);
@@ -133,7 +133,6 @@ class ProcessCluster final : public Cluster {
   std::uint64_t client_requests_ = 0;  // that went through the proxy
   bool proxy_ready_ = false;
   bool proxy_stopping_ = false;
-  bool has_served_ = false;                    // a client has got a result
   std::deque<std::pair<Time, Event>> events_;  // for next(), with the times of their arrival
   Time happened_{};                            // the time of the last event that next() returned
   std::optional<ChildProcess> proxy_;

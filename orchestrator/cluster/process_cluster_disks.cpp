@@ -47,13 +47,7 @@ void ProcessCluster::settle_disk(Node& node) {
   read_disk_reports();
 }
 
-// In production a cluster is days old when it loses power, and the kernel has long written its
-// first files. A server that never syncs would otherwise forget even its members, and no client
-// would see the writes that it has lost.
-void ProcessCluster::write_back_at_first_answer(const node::FromNode& message) {
-  const auto* reply = std::get_if<node::ClientReply>(&message);
-  has_served_ = reply != nullptr && std::holds_alternative<node::OpResult>(reply->outcome);
-  if (!has_served_ || !scenario::kind_of(scenario_.cluster.settings).speaks.sends_packets) return;
+void ProcessCluster::write_back() {
   for (Node& node : nodes_) {
     if (node.disk) node.disk->write_back();
   }

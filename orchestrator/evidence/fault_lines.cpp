@@ -422,7 +422,8 @@ unsigned RunStarted::offers() const {
   if (!offered) return kind.empty() || is_squall_node() ? offer::kAll : 0;
   unsigned bits = 0;
   unsigned bit = 1;
-  for (const char* word : {"roles", "applied", "commits", "causes", "store", "sessions"}) {
+  for (const char* word :
+       {"roles", "applied", "commits", "causes", "store", "sessions", "creates"}) {
     if (std::find(offered->begin(), offered->end(), word) != offered->end()) bits |= bit;
     bit *= 2;
   }

@@ -35,7 +35,9 @@ struct Stalled {
 namespace offer {
 inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, kStore = 16,
                           kSessions = 32, kAll = 63;
-}
+// A cas from the empty value succeeds on an absent key, so that its refusal shows a value.
+inline constexpr unsigned kCreates = 64;
+}  // namespace offer
 
 struct RunStarted {
   static constexpr std::string_view kName = "run_started";

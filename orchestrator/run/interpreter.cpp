@@ -8,6 +8,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/forming.h"
 #include "orchestrator/scenario/kinds.h"
 
 namespace run {
@@ -26,7 +27,8 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     : scenario_(scenario),
       origin_(std::move(origin)),
       context_(scenario),
-      ready_timeout_(kReadyTimeout) {
+      ready_timeout_(kReadyTimeout),
+      forming_limit_(forming_limit(scenario)) {
   reports_causes_ = scenario::offers(scenario, "causes");
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (!kind->speaks.sends_packets) continue;
@@ -34,7 +36,6 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     // The host of the server says better why it is not ready.
     ready_timeout_ = std::max(ready_timeout_, kReadyTimeout + 2 * kind->server.ready_timeout);
   }
-  add_steps(scenario.steps);
 }
 
 void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
@@ -102,6 +103,10 @@ std::optional<raft::Time> Interpreter::wake_at() const {
   for (const auto& [node, since] : starting_)
     earliest = earlier(earliest, since + ready_timeout_);
   return earliest;
+}
+
+raft::Duration Interpreter::time_to_form() const {
+  return phase_ == Phase::forming ? *forming_limit_ : context_.formed.took;
 }
 
 Counts Interpreter::counts() {
@@ -206,8 +211,7 @@ void Interpreter::advance() {
   check_invariants();
   if (context_.now() < next_steps_at_) return;
   context_.turns_left = kTurnsAtOnce;
-  while (phase_ != Phase::over) {
-    if (!(phase_ == Phase::booting ? advance_boot() : advance_step())) break;
+  while (advance_phase()) {
   }
   if (context_.turns_left == 0) next_steps_at_ = context_.now() + kBreather;
 }
@@ -227,14 +231,52 @@ void Interpreter::check_invariants() {
   }
 }
 
+bool Interpreter::advance_phase() {
+  switch (phase_) {
+    case Phase::booting:
+      return advance_boot();
+    case Phase::forming:
+      return advance_forming();
+    case Phase::stepping:
+    case Phase::finishing:
+      return advance_step();
+    case Phase::over:
+      break;
+  }
+  return false;
+}
+
 bool Interpreter::advance_boot() {
   if (!starting_.empty()) return false;
   for (raft::NodeId node : context_.view().all())
     context_.send(node, node::Go{});
+  if (forming_limit_) {
+    phase_ = Phase::forming;
+    running_ = begin_forming(*forming_limit_, context_);
+  } else {
+    begin_stepping();
+  }
+  return true;
+}
+
+bool Interpreter::advance_forming() {
+  if (!running_->advance(context_)) return false;
+  const Running over = std::move(running_);
+  conclude(*over->outcome);
+  if (phase_ == Phase::over) return false;
+  // In production a cluster is days old when it loses power, and the kernel has long written its
+  // first files. A server that never syncs would otherwise forget even its members, and no client
+  // would see the writes that it has lost.
+  context_.write_back();
+  begin_stepping();
+  return true;
+}
+
+void Interpreter::begin_stepping() {
+  add_steps(scenario_.steps);
   if (context_.workload()) context_.workload()->run(context_.now());
   phase_ = Phase::stepping;
   context_.mark("");
-  return true;
 }
 
 bool Interpreter::advance_step() {

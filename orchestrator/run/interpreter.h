@@ -44,13 +44,16 @@ class Interpreter {
   // True once the cluster can be shut down.
   bool finished() const { return phase_ == Phase::over; }
 
+  // The time that the scenario's time_limit does not count: its limit until the cluster has formed.
+  raft::Duration time_to_form() const;
+
   const ClusterView& view() const { return context_.view(); }
   // The outcomes of the workload's operations so far.
   Counts counts();
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
 
  private:
-  enum class Phase : std::uint8_t { booting, stepping, finishing, over };
+  enum class Phase : std::uint8_t { booting, forming, stepping, finishing, over };
 
   void on_node_message(const cluster::NodeMessage& event);
   void note_late_answer(raft::NodeId node, const node::ClientReply& reply, bool ended_operation);
@@ -60,9 +63,12 @@ class Interpreter {
   void on_client_reply(raft::NodeId node, const node::ClientReply& reply);
 
   void advance();
-  // Both return false if they wait for an event.
+  // These return false if they wait for an event.
+  bool advance_phase();
   bool advance_boot();
+  bool advance_forming();
   bool advance_step();
+  void begin_stepping();
   void check_invariants();
   void check_readiness() const;
   // Records it, and ends the run if it is not met.
@@ -74,6 +80,7 @@ class Interpreter {
   RunContext context_;
   std::optional<PolledRoles> polled_roles_;  // of servers
   raft::Duration ready_timeout_;
+  std::optional<raft::Duration> forming_limit_;
   bool reports_causes_ = true;
   raft::Time served_at_{};  // when the history or an AnsweredLate last showed a served operation
   Phase phase_ = Phase::booting;
@@ -81,7 +88,7 @@ class Interpreter {
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet
   raft::Time next_steps_at_{};                   // no step begins or ends before
-  Running running_;                              // the sequence of all steps, then the finish
+  Running running_;  // the forming, the sequence of all steps, then the finish
 };
 
 }  // namespace run

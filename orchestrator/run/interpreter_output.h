@@ -83,7 +83,9 @@ struct OrderDisk {
   raft::NodeId node;
   node::DiskOrder order;
 };
-using Action = std::variant<Record, StartNode, KillNode, SendToNode, proxy::Command, OrderDisk>;
+struct WriteBack {};  // see Cluster::write_back
+using Action =
+    std::variant<Record, StartNode, KillNode, SendToNode, proxy::Command, OrderDisk, WriteBack>;
 
 struct Output {
   std::vector<evidence::Operation> history;  // written before any action

@@ -84,6 +84,12 @@ void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_a
   }
   record(NodeKilled{node, view_.at(node).incarnation, how});
   out_.actions.push_back(KillNode{node, how});
+  look_for_lost_writes();
+}
+
+// If the nodes report no entries, the next put of a key would hide that its last write is lost.
+void RunContext::look_for_lost_writes() {
+  if (workload_ && !scenario::offers(scenario_, "applied")) workload_->read_before_next_puts();
 }
 
 void RunContext::order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match) {
@@ -99,6 +105,7 @@ void RunContext::order_disk(raft::NodeId node, const node::DiskOrder& order, boo
 void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& report) {
   using Effect = node::DiskEffect;
   if (report.effect == Effect::halted) view_.set_disk_halted(node, true);
+  if (report.effect == Effect::failed || report.effect == Effect::full) view_.on_disk_error(node);
   const bool missed = report.effect == Effect::unseen || report.effect == Effect::undamaged;
   record(evidence::DiskEvent{node, report, missed && disk_may_not_match_.contains(node)});
 }
@@ -114,6 +121,7 @@ void RunContext::on_ready(raft::NodeId node) {
 void RunContext::on_exited(raft::NodeId node) {
   view_.on_exited(node);
   faults_.on_exited(node);
+  look_for_lost_writes();
   if (const auto after = restart_after_.extract(node)) restart_at_[node] = now_ + after.mapped();
 }
 

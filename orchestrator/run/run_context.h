@@ -28,6 +28,13 @@ struct Moment {
   std::vector<std::string> commands{};  // of a `start`: the clients whose commands were accepted
 };
 
+// How a cluster of servers came to serve clients before the first step (steps/forming.h).
+struct Formed {
+  raft::Duration took{};
+  std::vector<raft::NodeId> serving{};
+  bool is_presumed = false;  // the other nodes refused, and nothing showed that they follow
+};
+
 class RunContext {
  public:
   explicit RunContext(const scenario::Scenario& scenario);
@@ -49,6 +56,12 @@ class RunContext {
   // A time limit of the interpreter itself, stretched like those of the scenario.
   raft::Duration scaled(raft::Duration limit) const {
     return limit * scenario::factor_of_limits(scenario_);
+  }
+
+  Formed formed;
+  // A server that was slow to serve after its first start may be as slow after each other one.
+  raft::Duration finish_timeout() const {
+    return scenario_.finish.timeout + 2 * std::chrono::floor<std::chrono::seconds>(formed.took);
   }
 
   // Gives the next numbers to these steps and to all inside them.
@@ -83,6 +96,7 @@ class RunContext {
   void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how);
   // `may_not_match` concerns the effects of a PowerLoss or a CorruptFile.
   void order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match = false);
+  void write_back() { out_.actions.emplace_back(WriteBack{}); }
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
@@ -134,6 +148,7 @@ class RunContext {
 
  private:
   void append(ClientOutput out);
+  void look_for_lost_writes();
 
   const scenario::Scenario& scenario_;
   std::optional<node::Watch> watch_;  // sent to each process when it is ready

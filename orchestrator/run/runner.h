@@ -88,6 +88,7 @@ class Runner {
   void act(const KillNode& kill);
   void act(const SendToNode& send);
   void act(const OrderDisk& disk) { cluster_.order_disk(disk.node, disk.order); }
+  void act(const WriteBack&) { cluster_.write_back(); }
   void act(const proxy::Command& command) { cluster_.command(command); }
 
   const scenario::Scenario& scenario_;

@@ -22,6 +22,7 @@ void ClusterView::on_started(raft::NodeId node, std::uint32_t incarnation) {
   NodeView& view = of(node);
   view.up = true;
   view.stopped_by = node::DiskExcuse::none;
+  view.met_disk_error = false;
   view.ready = false;
   view.incarnation = incarnation;
   view.status.reset();

@@ -24,6 +24,7 @@ struct NodeView {
   std::uint32_t incarnation = 0;
   node::DiskExcuse stopped_by = node::DiskExcuse::none;  // the disk, while the node is down
   bool disk_halted = false;                              // at the point that was ordered last
+  bool met_disk_error = false;                           // an injected one, in this incarnation
   std::optional<node::Status> status;                    // the latest status of this incarnation
   std::optional<node::Status> answer;         // the latest status sent in reply to a status request
   raft::Index applied;                        // the highest index that any incarnation has applied
@@ -52,6 +53,7 @@ class ClusterView {
   void on_exited(raft::NodeId node);
   void set_stopped_by(raft::NodeId node, node::DiskExcuse why) { of(node).stopped_by = why; }
   void set_disk_halted(raft::NodeId node, bool halted) { of(node).disk_halted = halted; }
+  void on_disk_error(raft::NodeId node) { of(node).met_disk_error = true; }
   // Returns true if the status reports the first leader of a term.
   bool on_status(const node::Status& status);
   void on_acknowledged(raft::NodeId node, raft::Time now);

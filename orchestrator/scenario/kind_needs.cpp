@@ -254,6 +254,7 @@ bool offers(const Scenario& scenario, std::string_view word) {
   return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
     return word == "store"      ? k->has_store()
            : word == "sessions" ? k->sessions
+           : word == "creates"  ? k->speaks.sends_packets
                                 : lists(k->evidence, word);
   });
 }
@@ -274,7 +275,7 @@ bool numbers_attempts(const Scenario& scenario) {
 
 std::vector<std::string> offered_by(const Scenario& scenario) {
   std::vector<std::string> words{"roles", "applied",  "commits", "causes",
-                                 "store", "sessions", "leader"};
+                                 "store", "sessions", "leader",  "creates"};
   std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
   return words;
 }

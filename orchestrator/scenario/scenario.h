@@ -321,6 +321,7 @@ struct RepeatStep {
   std::optional<unsigned> most_times{};  // if set: a random number from `times` to this one
   std::optional<Duration> duration{};
   std::optional<Condition> until{};
+  bool required = false;  // the run cannot pass if a limit ends the step before `until` holds
   bool operator==(const RepeatStep&) const;
 };
 

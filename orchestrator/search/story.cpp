@@ -95,9 +95,12 @@ void Story::on_node(const evidence::NodeEvent& event) {
     note(event.at, evidence::name_of_node(event.node) + ' ' + action);
   };
   if (const auto* changed = std::get_if<evidence::RoleChanged>(&event.detail)) {
-    if (event.role == raft::Role::leader)
-      does(fmt::format("wins term {} with a log up to index {}", event.term.value,
-                       changed->log_index.value));
+    if (event.role == raft::Role::leader) {
+      does(changed->reason == "unreported"
+               ? "leads"
+               : fmt::format("wins term {} with a log up to index {}", event.term.value,
+                             changed->log_index.value));
+    }
     if (changed->from_role == raft::Role::leader) does("steps down");
   } else if (const auto* cut = std::get_if<evidence::LogTruncated>(&event.detail)) {
     does(fmt::format("removes its entries from index {} on", cut->first.value));

@@ -40,8 +40,20 @@ rules:
 motif_count: 2..4
 first:
   - mark: begun
-  - repeat: {duration: 10T, until: {acknowledged: {by: all, since: begun, at_least: 20}}, steps: [{sleep: 0.2T}]}
-between: {one_of: [{sleep: 0.5T..1T}, $settle]}
+  - repeat:
+      duration: 50T
+      until: {acknowledged: {by: all, since: begun, at_least: 20}}
+      required: true
+      steps: [{sleep: 0.2T}]
+# The next motif waits for a cluster that is slow to come back. Its service is not required, since
+# a fault of this motif may still be in force.
+between:
+  - mark: struck
+  - {one_of: [{sleep: 0.4T..0.9T}, $settle]}
+  - repeat:
+      duration: 30T
+      until: {acknowledged: {by: all, since: struck, at_least: 3}}
+      steps: [{sleep: 0.1T}]
 last: [{sleep: 1T}]
 
 motifs:

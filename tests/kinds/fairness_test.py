@@ -42,6 +42,12 @@ class Habits(Case):
         self.assertIn("convergence", self.checks("pass"))
         self.squall(PASS, "logs", says="n1 served c. after it had given up")
 
+    def test_faults_that_meet_no_service_are_no_pass(self):
+        script = """read l; echo '{"dest":"c0","body":{"type":"init_ok"}}'; cat >/dev/null"""
+        kind = self.kind(speaks="maelstrom", command=["sh", "-c", script])
+        rest = "workload: {}\nfinish: {converge: false}"
+        self.squall(UNKNOWN, "run", self.scenario(kind, rest=rest), says="no operation succeeded")
+
     def test_its_stderr_and_its_messages_are_the_log_of_a_plain_node(self):
         self.squall(PASS, "run", self.scenario(self.node("typed"), *CALM))
         logs = self.squall(PASS, "logs", "--messages", says=r"n2 stderr prints: n2 is up")

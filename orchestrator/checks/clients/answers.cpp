@@ -19,6 +19,7 @@ class AnswersCome final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     const bool was_calm = disturbances_.empty();
     std::visit([this](const auto& detail) { note(detail); }, event.detail);
+    note_start_up(event);
     if (was_calm != disturbances_.empty()) changes_.push_back({event.at, was_calm ? 1 : -1});
     if (std::holds_alternative<evidence::AnsweredLate>(event.detail))
       changes_.push_back({event.at, 0, 0, true, event.where});
@@ -52,17 +53,31 @@ class AnswersCome final : public Check {
     if (e.rule || e.machine || e.fault == "slow") disturbances_.insert("fault " + e.id);
   }
   void note(const evidence::FaultEnded& e) { disturbances_.erase("fault " + e.id); }
+  // A server may refuse writes after an error of its disk, until it is restarted.
+  void note(const evidence::DiskEvent& e) {
+    if (e.report.effect == node::DiskEffect::failed || e.report.effect == node::DiskEffect::full)
+      disturbances_.insert(node::node_name(e.node));
+  }
   void note(const evidence::NodeExited& e) { disturbances_.insert(node::node_name(e.node)); }
   void note(const evidence::NodeReady& e) { disturbances_.erase(node::node_name(e.node)); }
   template <class Other>
   void note(const Other&) {}
 
+  void note_start_up(const evidence::FaultEvent& event) {
+    if (first_step_) return;
+    if (std::holds_alternative<evidence::NodeReady>(event.detail)) all_ready_ = event.at;
+    if (std::holds_alternative<evidence::StepFired>(event.detail)) first_step_ = event.at;
+  }
+
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
     const replay::ElectionSettings& settings = run().course().settings();
     if (settings.spread() < settings.heartbeat_interval) return {{}, {}, false};  // votes may split
-    // Twice the ten timeouts of liveness.cpp, since clients must also find the leader.
-    const raft::Duration patience = 20 * settings.longest_timeout + std::chrono::seconds(2);
+    // Twice the ten timeouts of liveness.cpp, since clients must also find the leader. A server
+    // that was slow to serve after its first start may be as slow after each other one.
+    const raft::Duration start_up = first_step_.value_or(all_ready_) - all_ready_;
+    const raft::Duration patience =
+        20 * settings.longest_timeout + std::chrono::seconds(2) + 2 * start_up;
     std::stable_sort(changes_.begin(), changes_.end(),
                      [](const Change& a, const Change& b) { return a.at < b.at; });
     Change sum;
@@ -96,6 +111,8 @@ class AnswersCome final : public Check {
 
   std::set<std::string> disturbances_;  // faults in force, and nodes that are down
   std::vector<Change> changes_;
+  raft::Time all_ready_{};
+  std::optional<raft::Time> first_step_;
 };
 
 }  // namespace

@@ -12,5 +12,7 @@ std::unique_ptr<Check> no_stale_read();
 std::unique_ptr<Check> exactly_once();
 std::unique_ptr<Check> convergence();
 std::unique_ptr<Check> liveness();
+// Mandatory. It shows in a result only if it objects.
+std::unique_ptr<Check> service_met_faults();
 
 }  // namespace checks::from_clients

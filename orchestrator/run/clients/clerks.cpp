@@ -56,6 +56,7 @@ void Clerks::on_history(const evidence::Operation& event) {
   if (!find(event.client)) return;
   Clerk& clerk = named(event.client);
   if (event.phase == evidence::Operation::Phase::invoke) {
+    if (event.op != node::OpKind::get) written_keys_.insert(event.key);
     clerk.accepted.reset();
     clerk.end.reset();
   } else {

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "orchestrator/run/clients/client.h"
@@ -42,10 +43,12 @@ class Clerks {
 
   // If not, a write is never sent again under its old number.
   bool have_sessions() const { return settings_.sessions; }
+  const std::set<std::string>& written_keys() const { return written_keys_; }
 
  private:
   ClientSettings settings_;  // of the next new clerk
   std::map<std::string, Clerk> clerks_;
+  std::set<std::string> written_keys_;
 };
 
 // The earlier of two times, if there is one.

@@ -65,7 +65,8 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
     return give_up(now, out);
   }
   state_ = State::waiting;
-  deadline_ = conduct_.retry ? now + settings_.request_timeout : give_up_at_;
+  const raft::Duration timeout = conduct_.request_timeout.value_or(settings_.request_timeout);
+  deadline_ = conduct_.retry ? now + timeout : give_up_at_;
   sent_to_ = target_;
   ++attempts_;
   ++pending_attempts_;

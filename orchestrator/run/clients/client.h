@@ -35,6 +35,7 @@ struct Conduct {
   // False: an attempt without an answer ends as `info`, and the next is a new request.
   bool session = true;
   std::optional<raft::Duration> give_up_after{};
+  std::optional<raft::Duration> request_timeout{};
 };
 
 class Client {

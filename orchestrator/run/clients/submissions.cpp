@@ -30,6 +30,7 @@ std::string Submissions::put(const std::string& prefix, raft::NodeId to, raft::T
   evidence::Operation invoked = event(client, prefix, Phase::invoke, now);
   const std::string value = fmt::format("{:_<{}}", client, bytes);
   invoked.value = value;
+  invoked.node = to;
   if (known_ != raft::Index{}) invoked.since = known_;
   out.history.push_back(std::move(invoked));
   const node::Operation put{
@@ -55,6 +56,7 @@ void Submissions::on_reply(raft::NodeId from, const node::ClientReply& reply, ra
   if (!found->second.is_open()) return;
   Submission& command = found->second;
   evidence::Operation end = event(reply.client, command.key, Phase::ok, now);
+  end.node = from;
   if (const auto* error = std::get_if<node::ClientError>(&reply.outcome)) {
     command.error = *error;
     end.phase = node::is_certain(*error) ? Phase::fail : Phase::info;
@@ -63,14 +65,14 @@ void Submissions::on_reply(raft::NodeId from, const node::ClientReply& reply, ra
     command.applied_at = reply.log_index;
     end.log_index = reply.log_index;
     end.term = reply.term;
-    end.node = from;
   }
   out.history.push_back(std::move(end));
 }
 
 void Submissions::give_up(raft::Time now, ClientOutput& out) {
   for (auto& [client, command] : submissions_) {
-    if (command.is_open()) out.history.push_back(event(client, command.key, Phase::info, now));
+    if (command.is_open())
+      out.history.emplace_back(event(client, command.key, Phase::info, now)).node = command.to;
   }
   submissions_.clear();
 }

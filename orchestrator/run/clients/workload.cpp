@@ -66,6 +66,14 @@ bool Workload::has_client(const std::string& name) const {
                              [&](const ClientState& state) { return state.client.name() == name; });
 }
 
+std::vector<std::string> Workload::written_keys() const {
+  std::vector<std::string> keys;
+  keys.reserve(written_.size());
+  for (const std::size_t key : written_)
+    keys.push_back(keys_[key]);
+  return keys;
+}
+
 bool Workload::is_finished() const {
   return idle() && std::none_of(clients_.begin(), clients_.end(),
                                 [this](const ClientState& state) { return has_work(state); });
@@ -146,6 +154,8 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
   if (operation.kind == node::OpKind::cas && state.unknown_keys.contains(state.key))
     operation.kind = node::OpKind::put;
+  if (operation.kind == node::OpKind::put && unread_.contains(state.key))
+    operation.kind = node::OpKind::get;
   if (operation.kind == node::OpKind::append) {
     operation.value = padded(id, spec_.value_bytes > 0 ? spec_.value_bytes - 1 : 0) + ' ';
     std::size_t& appended = appended_[state.key];
@@ -181,6 +191,11 @@ void Workload::on_operation_end(ClientState& state, const evidence::Operation& e
       return;
   }
   const node::Operation& operation = state.client.operation();
+  if (operation.kind == node::OpKind::get) {
+    unread_.erase(state.key);
+  } else {
+    written_.insert(state.key);
+  }
   if (operation.kind == node::OpKind::append) return;  // the reply does not contain the whole value
   const bool stored =
       operation.kind == node::OpKind::put || (operation.kind == node::OpKind::cas && end.swapped);

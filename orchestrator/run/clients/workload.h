@@ -41,6 +41,8 @@ class Workload {
   void hold() { ++holds_; }
   void release(raft::Time now);
   void set_rate(double rate, raft::Time now);
+  // The next put of each key that was written so far becomes a read, until one is answered.
+  void read_before_next_puts() { unread_ = written_; }
   // Ends every open operation, as Client::give_up() does.
   void give_up(raft::Time now, ClientOutput& out);
 
@@ -62,6 +64,8 @@ class Workload {
   const WorkloadModel& model() const { return model_; }
   const Counts& counts() const { return counts_; }
   const std::vector<std::string>& keys() const { return keys_; }
+  // Those with an acknowledged write.
+  std::vector<std::string> written_keys() const;
 
  private:
   struct ClientState {
@@ -106,6 +110,8 @@ class Workload {
   // By key: the bytes appended since the last put of this kind, whether the appends succeeded or
   // not.
   std::vector<std::size_t> appended_;
+  std::set<std::size_t> written_;
+  std::set<std::size_t> unread_;
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes_;
   std::size_t open_ = 0;
   Counts counts_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "orchestrator/run/conditions/condition_rules.h"
+#include "orchestrator/run/run_context.h"
 #include "orchestrator/scenario/kinds.h"
 
 namespace run {
@@ -41,7 +42,11 @@ ConditionResult two_leaders(const Facts& facts) {
   for (const raft::NodeId node : facts.view.all()) {
     const node::Status* status = facts.status(node);
     if (!status || status->role != raft::Role::leader) continue;
-    append(observed, fmt::format("{} leads term {}", node::node_name(node), status->term.value));
+    // The terms of a server are squall's own numbers (polled_roles.h).
+    const bool is_polled =
+        facts.bound.run && scenario::offers(facts.bound.run->scenario(), "leader");
+    append(observed, node::node_name(node) + " leads" +
+                         (is_polled ? "" : fmt::format(" term {}", status->term.value)));
     ++leaders;
   }
   return {leaders >= 2, leaders == 0 ? "no node leads" : observed};

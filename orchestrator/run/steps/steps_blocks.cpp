@@ -176,7 +176,8 @@ class Repetition final : public Chain {
   Running next(const Ended& last, RunContext& context) override {
     if (std::exchange(is_looking_, false)) {
       if (last->met) return nullptr;
-    } else if (has_failed(last) || is_at_limit(context)) {
+      if (step_.required && is_at_limit(context)) return end_unmet(*last, context);
+    } else if (has_failed(last) || (is_at_limit(context) && !step_.required)) {
       return end(last);
     } else if (rounds_ > 0 && step_.until) {
       if (context.now() < next_look_)
@@ -188,6 +189,15 @@ class Repetition final : public Chain {
     }
     ++rounds_;
     return begin_steps(step_.steps);
+  }
+
+  // The steps go on: they, or the finish, may still show a violation.
+  Running end_unmet(const StepResult& look, RunContext& context) const {
+    const std::string waited = measured_text(context.now() - began_);
+    context.record(Expectation{number_, 0, look.text, false,
+                               fmt::format("{}, after {}", look.observed, waited),
+                               Expectation::About::scenario});
+    return nullptr;
   }
 
   bool is_at_limit(const RunContext& context) const {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operations of clerks, the step `clients`, and the thresholds.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
@@ -12,6 +14,24 @@ namespace {
 
 raft::NodeId known_leader(const RunContext& context) {
   return context.view().leader().value_or(raft::NodeId{});
+}
+
+// A put that gets no answer is sent to another node about three times within the step's timeout.
+raft::Duration time_until_copy(raft::Duration timeout, const RunContext& context) {
+  constexpr raft::Duration kLongestUsual{4'000'000};
+  return std::clamp(timeout / 3, context.scaled(std::chrono::milliseconds(500)),
+                    std::max(kLongestUsual, context.scaled(std::chrono::seconds(1))));
+}
+
+// Without a fault, the clerk stays with the node that has answered last.
+raft::NodeId any_connected(const ClusterView& view) {
+  const Nodes connected = view.connected();
+  return connected.empty() || connected == view.all() ? raft::NodeId{} : connected.front();
+}
+
+bool has_met_disk_error(const ClusterView& view) {
+  return std::ranges::any_of(view.all(),
+                             [&](raft::NodeId node) { return view.at(node).met_disk_error; });
 }
 
 Running without_receiver(const scenario::Target& at) {
@@ -39,6 +59,12 @@ class RunningOperation final : public RunningStep {
                  step_.kind == node::OpKind::cas &&
                  clerk_.end->phase == evidence::Operation::Phase::info) {
         outcome = impossible(describe(step_), "it cannot be repeated; " + clerk_.state());
+      } else if (!outcome->met && !clerk_.succeeded() && !context.clerks().have_sessions() &&
+                 has_met_disk_error(context.view())) {
+        outcome = impossible(describe(step_),
+                             "a server may refuse clients after an error of its disk, until it is "
+                             "restarted; " +
+                                 clerk_.state());
       }
       return true;
     }
@@ -61,7 +87,12 @@ class RunningOperation final : public RunningStep {
     // Without sessions, a put is repeated as a new operation, and a cas not at all.
     const bool session =
         step_.session && (context.clerks().have_sessions() || step_.kind != node::OpKind::put);
-    const Conduct conduct{at_, known_leader(context), step_.retry, session, step_.timeout};
+    Conduct conduct{at_, known_leader(context), step_.retry, session, step_.timeout};
+    if (!context.clerks().have_sessions() && step_.session && step_.kind != node::OpKind::get) {
+      // An attempt that is given up may take effect at any later time, so the clerk waits long.
+      conduct.request_timeout = session ? step_.timeout : time_until_copy(step_.timeout, context);
+      if (conduct.first == raft::NodeId{}) conduct.first = any_connected(context.view());
+    }
     context.with_clients(
         [&](ClientOutput& out) { clerk_.client.invoke(operation, context.now(), out, conduct); });
   }

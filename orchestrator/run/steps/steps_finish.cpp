@@ -9,76 +9,12 @@
 #include "orchestrator/run/election_time.h"
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/final_reads.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds.h"
 
 namespace run {
 namespace {
-
-// Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
-// states cover all keys.
-constexpr std::size_t kMostFinalReads = 1'000;
-
-// A client that retries until the finish itself times out.
-class Caller {
- public:
-  Caller(const char* name, const RunContext& context)
-      : client_({.name = name,
-                 .nodes = context.view().size(),
-                 .request_timeout =
-                     context.scenario().workload.value_or(scenario::WorkloadSpec{}).request_timeout,
-                 .give_up_after = context.scenario().finish.timeout,
-                 .seed = context.scenario().seed,
-                 .sessions = scenario::offers(context.scenario(), "sessions"),
-                 .numbers_attempts = scenario::numbers_attempts(context.scenario())}),
-        sessions_(scenario::offers(context.scenario(), "sessions")) {}
-
-  bool idle() const { return client_.idle(); }
-  raft::Time wake_at() const { return client_.wake_at().value_or(raft::Time::max()); }
-  // The outcome of the latest operation, if it is over and took effect.
-  const std::optional<evidence::Operation>& ok() const { return ok_; }
-
-  // A node has served an operation after this client had given it up.
-  bool was_answered_late() const { return answered_late_; }
-
-  void invoke(const node::Operation& operation, RunContext& context) {
-    act(context, [&](ClientOutput& out) { client_.invoke(operation, context.now(), out); });
-  }
-  void prefer(raft::NodeId node) { client_.prefer(node); }
-  void wake(RunContext& context) {
-    if (context.now() < wake_at()) return;
-    act(context, [&](ClientOutput& out) { client_.on_wake(context.now(), out); });
-  }
-  void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) {
-    if (reply.client != client_.name()) return;
-    // Without sessions a write gets one attempt, so that must last long enough for this kind.
-    const bool served = std::holds_alternative<node::OpResult>(reply.outcome);
-    if (!sessions_ && served && !ok_ && client_.is_outdated(reply)) {
-      answered_late_ = true;
-      client_.double_timeout();
-    }
-    act(context, [&](ClientOutput& out) { client_.on_reply(from, reply, context.now(), out); });
-  }
-  void give_up(RunContext& context) {
-    act(context, [&](ClientOutput& out) { client_.give_up(context.now(), out); });
-  }
-
- private:
-  template <class Act>
-  void act(RunContext& context, Act&& action) {
-    context.with_clients([&](ClientOutput& out) {
-      action(out);
-      if (out.history.empty()) return;
-      ok_.reset();
-      if (out.history.back().phase == evidence::Operation::Phase::ok) ok_ = out.history.back();
-    });
-  }
-
-  Client client_;
-  bool sessions_;
-  bool answered_late_ = false;
-  std::optional<evidence::Operation> ok_;
-};
 
 // A removed server may never learn that its removal is committed. Without PreVote and leader
 // stickiness it then deposes each leader, so nothing that takes longer than a term is owed.
@@ -98,10 +34,7 @@ std::optional<raft::NodeId> disturbing_outsider(const RunContext& context) {
 class RunningFinish final : public RunningStep {
  public:
   explicit RunningFinish(RunContext& context)
-      : probe_("probe", context),
-        reader_("final", context),
-        sees_entries_(scenario::offers(context.scenario(), "applied")),
-        sees_store_(scenario::offers(context.scenario(), "store")) {
+      : probe_("probe", context), sees_entries_(scenario::offers(context.scenario(), "applied")) {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
@@ -125,9 +58,9 @@ class RunningFinish final : public RunningStep {
       const Phase before = phase_;
       advance_phase(context);
       if (phase_ == Phase::over) return true;
-      if (phase_ != Phase::restarting && phase_ != Phase::draining && context.now() >= deadline_) {
-        return not_converged(context);
-      }
+      const bool has_deadline =
+          phase_ != Phase::restarting && phase_ != Phase::draining && !insists_on_a_node();
+      if (has_deadline && context.now() >= deadline_) return not_converged(context);
       if (phase_ == before) return false;
     }
   }
@@ -141,20 +74,21 @@ class RunningFinish final : public RunningStep {
       default:
         break;
     }
+    const raft::Time read = reads_ ? reads_->reader().wake_at() : raft::Time::max();
+    if (insists_on_a_node()) return read;
     const bool is_looking = phase_ == Phase::converging && probe_.idle();
     const raft::Time look = asked_ ? answers_due_ : next_ask_;
-    return std::min(
-        {deadline_, probe_.wake_at(), reader_.wake_at(), is_looking ? look : deadline_});
+    return std::min({deadline_, probe_.wake_at(), read, is_looking ? look : deadline_});
   }
 
   void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) override {
     probe_.on_reply(from, reply, context);
-    reader_.on_reply(from, reply, context);
+    if (reads_) reads_->reader().on_reply(from, reply, context);
   }
 
   void give_up(RunContext& context) override {
     probe_.give_up(context);
-    reader_.give_up(context);
+    if (reads_) reads_->reader().give_up(context);
   }
 
  private:
@@ -190,14 +124,15 @@ class RunningFinish final : public RunningStep {
       case Phase::restarting:
         // A node that never confirms the end of a fault will not converge either.
         healed_ = healed_ || context.faults().is_settled("") || context.now() >= healed_by_;
-        if (restart_->advance(context) && healed_) phase_ = Phase::draining;
+        if (restart_->advance(context) && healed_ && !restart_after_disk_errors(context))
+          phase_ = Phase::draining;
         return;
       case Phase::draining:
         if (context.workload() && !context.workload()->idle() && context.now() < clients_until_)
           return;
         context.give_up_clients();
         phase_ = Phase::probing;
-        deadline_ = context.now() + context.scenario().finish.timeout;
+        deadline_ = context.now() + context.finish_timeout();
         catching_up_.emplace(deadline_);
         return;
       case Phase::probing:
@@ -252,34 +187,28 @@ class RunningFinish final : public RunningStep {
     return !is_new && probe_.idle();
   }
 
-  // Reads the keys, so that the history shows whether each acknowledged write survived. A read
-  // that was not answered is repeated. The time of an answered one does not count: the number of
-  // keys is the scenario's choice. If squall cannot see the nodes' stores, it asks each node for
-  // each key, that of the probe too.
   void read_next_key(RunContext& context) {
-    reader_.wake(context);
-    if (!reader_.idle()) return;
-    if (reader_.ok()) {
-      ++reads_;
-      deadline_ += context.now() - read_at_;
+    if (!reads_) reads_.emplace(context);
+    if (const auto took = reads_->advance(context)) {
+      deadline_ += *took;
       catching_up_.emplace(deadline_);
     }
-    read_at_ = context.now();
-    const std::size_t keys =
-        context.workload() ? std::min(context.workload()->keys().size(), kMostFinalReads) : 0;
-    const std::size_t nodes = sees_store_ ? 1 : context.view().size();
-    const std::size_t key = reads_ / nodes;
-    const raft::NodeId asked{reads_ % nodes + 1};
-    if (!sees_store_ && !context.view().is_given_up(asked)) reader_.prefer(asked);
-    if (key == keys + (sees_store_ ? 0 : 1)) {
-      phase_ = Phase::converging;
-      return;
+    if (reads_->is_over()) phase_ = Phase::converging;
+  }
+
+  bool insists_on_a_node() const { return reads_ && reads_->insists(); }
+
+  // A foreign node may stay up after an error of its disk, and refuse writes until an operator
+  // restarts it. Returns true if there was such a node.
+  static bool restart_after_disk_errors(RunContext& context) {
+    if (scenario::offers(context.scenario(), "store")) return false;
+    bool found = false;
+    for (const raft::NodeId node : context.view().all()) {
+      if (!context.view().is_running(node) || !context.view().at(node).met_disk_error) continue;
+      context.kill(node, raft::Duration{}, node::ProcessEnd::killed);
+      found = true;
     }
-    reader_.invoke({.kind = node::OpKind::get,
-                    .key = key < keys ? context.workload()->keys()[key] : "probe",
-                    .value = {},
-                    .expected = {}},
-                   context);
+    return found;
   }
 
   void check_convergence(RunContext& context) {
@@ -331,7 +260,7 @@ class RunningFinish final : public RunningStep {
     }
     outcome = StepResult{false,
                          fmt::format("all members have the same state within {}",
-                                     scenario::duration_text(context.scenario().finish.timeout)),
+                                     scenario::duration_text(context.finish_timeout())),
                          end.observed, result_.about};
     if (end.catching_up) {
       outcome->observed += "; they were still catching up";
@@ -354,15 +283,12 @@ class RunningFinish final : public RunningStep {
   raft::Time deadline_{};  // covers the probe and convergence
   Caller probe_;
   std::string no_probe_ = "the probe was not committed";
-  Caller reader_;
+  std::optional<FinalReads> reads_;
   bool sees_entries_;
-  bool sees_store_;
   unsigned probes_ = 0;
   std::optional<raft::Term> probed_;  // the term of the last committed probe
   raft::Term asked_in_;               // the highest term with a leader when a further probe began
   raft::Index probe_index_;
-  std::size_t reads_ = 0;  // that were answered
-  raft::Time read_at_{};   // when the latest read began
   scenario::Condition converged_ = scenario::ConvergedCondition{};
   BoundCondition bound_;
   ConditionResult result_;

@@ -270,8 +270,7 @@ class RunningTransfer final : public LeaderRequest {
   std::string state(const ClusterView& view) const override {
     const auto& leaders = view.leaders();
     if (leaders.empty()) return "no node has led";
-    const auto& [term, node] = *leaders.rbegin();
-    return fmt::format("{} leads term {}", node::node_name(node), term.value);
+    return node::node_name(leaders.rbegin()->second) + " leads";
   }
 
   const scenario::TransferStep& step_;

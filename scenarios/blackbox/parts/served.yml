@@ -1,6 +1,8 @@
-# Waits until the cluster serves clients. The check `convergence` judges one that never does.
+# Waits until the cluster serves clients. If it does not, the next fault tests nothing, and the run
+# cannot pass. The check `convergence` judges a cluster that never serves.
 - mark: asked
 - repeat:
-    duration: 3s
+    duration: 15s
     until: {acknowledged: {by: all, since: asked, at_least: 20}}
+    required: true
     steps: [{sleep: 50ms}]

@@ -8,8 +8,6 @@ scaled_by: 1
 cluster: {kind: nats, nodes: 3}
 steps:
   - wait_for: {leader: stable, timeout: 30s}
-  - {name: squall takes the files as written back at the first result, put: {key: x, value: "0"}}
-  - sleep: 500ms
   - put: {key: x, value: "1"}
   - {fault: power_loss, target: all, loses: all, restart_after: 0ms}
   - get: {key: x, timeout: 40s}

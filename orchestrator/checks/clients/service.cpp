@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+// A working cluster met the faults, and clients could have seen their damage. The other checks of
+// a black box have only the history to judge, and an empty history contradicts nothing.
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/clients/from_clients.h"
+
+namespace checks::from_clients {
+namespace {
+
+class ServiceMetFaults final : public Check {
+ public:
+  void on_fault(const evidence::FaultEvent& event) override {
+    std::visit([&](const auto& detail) { note(detail, event.at); }, event.detail);
+  }
+
+  void on_operation(const evidence::Operation& event) override {
+    using Phase = evidence::Operation::Phase;
+    if (event.phase == Phase::invoke && !first_invoked_) first_invoked_ = event.at;
+    const bool is_ok = event.phase == Phase::ok;
+    if (!is_ok && event.error != node::ClientError::mismatch) return;
+    note_service(event.at);
+    const bool is_cas = event.op == node::OpKind::cas;
+    if (event.op == node::OpKind::get || is_cas) last_observed_ = event.at;
+    const bool wrote = is_ok && event.op != node::OpKind::get && (!is_cas || event.swapped);
+    if (wrote && !first_written_) first_written_ = event.at;
+  }
+
+ private:
+  using Moment = std::optional<raft::Time>;
+
+  void note(const evidence::RunStarted& started, raft::Time) {
+    judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0;
+  }
+  void note(const evidence::StepFired&, raft::Time) { has_stepped_ = true; }
+  void note(const evidence::Expectation& expectation, raft::Time) {
+    if (!has_stepped_ && expectation.met) has_formed_ = true;
+  }
+  void note(const evidence::FaultStarted& fault, raft::Time at) {
+    if (!first_fault_) first_fault_ = at;
+    last_fault_ = at;
+    if (fault.rule || fault.machine) in_force_.insert(fault.id);
+    if (fault.machine && !node::disk_order_of(*fault.machine)) holding_up_.emplace(fault.id, at);
+  }
+  void note(const evidence::FaultEnded& fault, raft::Time at) {
+    if (finishing_) return;
+    last_fault_ = at;
+    in_force_.erase(fault.id);
+    holding_up_.erase(fault.id);
+  }
+  void note(const evidence::NodeKilled& killed, raft::Time at) {
+    if (killed.how == node::ProcessEnd::power_lost) last_power_loss_ = at;
+  }
+  void note(const evidence::DiskEvent& disk, raft::Time) {
+    if (disk.report.effect == node::DiskEffect::halted) struck_at_a_call_ = true;
+  }
+  void note(const evidence::AnsweredLate&, raft::Time at) { note_service(at); }
+  void note(const evidence::Finishing& finishing, raft::Time at) {
+    finishing_ = at;
+    converges_ = finishing.converge;
+  }
+  template <class Other>
+  void note(const Other&, raft::Time) {}
+
+  void note_service(raft::Time at) { first_served_ = std::min(first_served_.value_or(at), at); }
+
+  Conclusion conclude(const Ending&) override {
+    // The other checks say why a run ended early.
+    if (run().offers(evidence::offer::kApplied) || !finishing_) return {{}, {}, false};
+    for (const std::string& gap : {lack_of_service(), lack_of_writes(), fault_without_time()}) {
+      if (!gap.empty()) return cannot_tell(gap);
+    }
+    return {{}, {}, false};
+  }
+
+  std::string lack_of_service() const {
+    if (!first_invoked_ || *first_invoked_ >= *finishing_) return {};
+    if (!first_served_ && !converges_) return "no operation succeeded, so nothing was judged";
+    // A server has shown before the first step that it serves.
+    if (!last_fault_ || has_formed_) return {};
+    const raft::Time needed_by = in_force_.empty() ? *last_fault_ : *finishing_;
+    if (first_served_ && *first_served_ <= needed_by) return {};
+    // A scenario may strike at the start-up, before anybody can expect service.
+    if (needed_by - *first_invoked_ < run().course().settings().longest_timeout) return {};
+    return "no operation succeeded before the faults were over, so they met no working cluster";
+  }
+
+  std::string lack_of_writes() const {
+    if (!judges_history_ || !first_fault_) return {};
+    const bool was_written = first_written_ && *first_written_ <= last_power_loss_;
+    if (last_power_loss_ && !was_written && !struck_at_a_call_)
+      return "no write was acknowledged before a power loss, so none could be lost";
+    const raft::Time harm = last_power_loss_.value_or(*first_fault_);
+    if (!first_written_ || last_observed_ >= harm) return {};
+    return fmt::format("no read was answered after the {}, so a lost write would not have shown",
+                       last_power_loss_ ? "last power loss" : "first fault");
+  }
+
+  // A fault's step does not wait for its duration.
+  std::string fault_without_time() const {
+    for (const auto& [id, began] : holding_up_) {
+      if (*finishing_ - began >= run().course().settings().heartbeat_interval) continue;
+      return fmt::format(
+          "the steps ended as soon as the fault '{}' had begun, so it tested nothing; add a "
+          "`sleep` after it",
+          id);
+    }
+    return {};
+  }
+
+  bool judges_history_ = true;
+  bool has_stepped_ = false;
+  bool has_formed_ = false;
+  bool converges_ = true;
+  bool struck_at_a_call_ = false;  // a power loss may then test a write that is under way
+  Moment first_invoked_, first_served_, first_written_, last_observed_;
+  Moment first_fault_, last_fault_, last_power_loss_, finishing_;
+  std::set<std::string> in_force_;                // at the end of the last step
+  std::map<std::string, raft::Time> holding_up_;  // those of them that act on a process, since when
+};
+
+}  // namespace
+
+std::unique_ptr<Check> service_met_faults() {
+  return std::make_unique<ServiceMetFaults>();
+}
+
+}  // namespace checks::from_clients

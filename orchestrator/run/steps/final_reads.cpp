@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/steps/final_reads.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds.h"
+
+namespace run {
+namespace {
+
+// Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
+// states cover all keys.
+constexpr std::size_t kMostFinalReads = 1'000;
+
+// Without digests, a write is judged only if its key is read.
+std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
+  std::vector<std::string> keys;
+  if (const Workload* workload = context.workload()) {
+    const bool has_many = !sees_store && workload->keys().size() > kMostFinalReads;
+    keys = has_many ? workload->written_keys() : workload->keys();
+    keys.resize(std::min(keys.size(), kMostFinalReads));
+  }
+  if (sees_store) return keys;
+  std::set<std::string> others = context.clerks().written_keys();
+  for (const std::string& key : keys)
+    others.erase(key);
+  keys.insert(keys.end(), others.begin(), others.end());
+  keys.emplace_back("probe");
+  return keys;
+}
+
+}  // namespace
+
+FinalReads::FinalReads(RunContext& context)
+    : reader_("final", context),
+      sees_store_(scenario::offers(context.scenario(), "store")),
+      keys_(final_keys(context, sees_store_)),
+      nodes_(sees_store_ ? 1 : context.view().size()) {
+  // A single one was the leader of a system whose followers serve nobody.
+  if (context.formed.serving.size() < 2) return;
+  for (const raft::NodeId node : context.formed.serving) {
+    if (context.view().configuration().contains(node)) owing_.insert(node);
+  }
+}
+
+std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
+  reader_.wake(context);
+  if (!reader_.idle()) return std::nullopt;
+  const bool has_insisted = std::exchange(insists_, false);
+  const bool is_answered = reader_.ok().has_value();
+  const raft::Duration took = context.now() - std::exchange(read_at_, context.now());
+  if (is_answered) {
+    answering_.insert(reader_.ok()->node);
+    key_is_read_ = true;
+    next_node();
+  } else if (has_insisted) {
+    gone_.insert(node_);
+  }
+  // The last node's turn is not left out if nobody has answered for this key.
+  while (key_ < keys_.size() && is_left_out(node_) && (key_is_read_ || node_.value < nodes_))
+    next_node();
+  if (key_ < keys_.size()) {
+    read(context);
+  } else {
+    record_gaps(context);
+  }
+  return is_answered || has_insisted ? std::optional(took) : std::nullopt;
+}
+
+void FinalReads::next_node() {
+  if (node_.value < nodes_) {
+    ++node_;
+    return;
+  }
+  node_ = raft::NodeId{1};
+  key_is_read_ = false;
+  ++key_;
+}
+
+// Each read of such a node would cost a timeout.
+bool FinalReads::is_left_out(raft::NodeId node) const {
+  return gone_.contains(node) || (reader_.is_silent(node) && !owing_.contains(node));
+}
+
+void FinalReads::read(RunContext& context) {
+  const bool can_answer = !sees_store_ && !context.view().is_given_up(node_) && !is_left_out(node_);
+  if (can_answer) reader_.prefer(node_);
+  insists_ = can_answer && owing_.contains(node_);
+  Conduct conduct;
+  if (insists_) conduct.only = {node_};
+  reader_.invoke({node::OpKind::get, keys_[key_], {}, {}}, context, std::move(conduct));
+}
+
+void FinalReads::record_gaps(RunContext& context) const {
+  std::vector<raft::NodeId> gone(gone_.begin(), gone_.end());
+  std::erase_if(gone, [&](raft::NodeId node) { return context.view().is_given_up(node); });
+  if (!gone.empty()) {
+    record_outcome(impossible("each node that served clients before the faults does so after them",
+                              fmt::format("{} answered no final read within {}", describe(gone),
+                                          scenario::duration_text(context.finish_timeout()))),
+                   context);
+  }
+  if (context.formed.is_presumed && answering_.size() == nodes_) {
+    record_outcome(
+        impossible("the cluster has formed before the first step",
+                   fmt::format("only {} served then, and all nodes do now. `ready: "
+                               "{{serves_within: ...}}` in the kind's file gives them more time",
+                               describe(context.formed.serving))),
+        context);
+  }
+}
+
+}  // namespace run

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The reads at the end of a run. They make the history show whether each acknowledged write has
+// survived. If squall cannot see the nodes' stores, it asks each node for each key.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "orchestrator/run/steps/caller.h"
+
+namespace run {
+
+class FinalReads {
+ public:
+  explicit FinalReads(RunContext& context);
+
+  // Begins the next read if none is open, and repeats one that was not answered. Returns the time
+  // that the read before it took, if that does not count against the finish's timeout: the number
+  // of keys is the scenario's choice.
+  std::optional<raft::Duration> advance(RunContext& context);
+  bool is_over() const { return key_ == keys_.size() && reader_.idle(); }
+  // The open read waits for one node, with a time limit of its own.
+  bool insists() const { return insists_; }
+  Caller& reader() { return reader_; }
+  const Caller& reader() const { return reader_; }
+
+ private:
+  void next_node();
+  bool is_left_out(raft::NodeId node) const;
+  void read(RunContext& context);
+  void record_gaps(RunContext& context) const;
+
+  Caller reader_;
+  bool sees_store_;
+  std::vector<std::string> keys_;
+  std::size_t nodes_;  // the number of reads of each key
+  std::size_t key_ = 0;
+  raft::NodeId node_{1};
+  bool key_is_read_ = false;
+  raft::Time read_at_{};  // when the latest read began
+  bool insists_ = false;
+  std::set<raft::NodeId> owing_;  // members that served before the first step
+  std::set<raft::NodeId> gone_;   // those of them that serve no more
+  std::set<raft::NodeId> answering_;
+};
+
+}  // namespace run

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/steps/forming.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/steps/describe.h"
+#include "orchestrator/scenario/kinds.h"
+
+namespace run {
+namespace {
+
+constexpr const char* kFormingClient = "forming";
+constexpr const char* kFormingKey = "squall_formed";
+constexpr raft::Duration kLeastFormingLimit{30'000'000};
+constexpr raft::Duration kFormingLimitPerScale{5'000'000};
+constexpr raft::Duration kPauseAfterRefusal{50'000};
+// It doubles each time, so that requests do not pile up at a slow node.
+constexpr raft::Duration kFirstPatience{1'000'000};
+// So many refusals in a row show that a node leaves its clients to the leader.
+constexpr unsigned kSteadyRefusals = 5;
+
+class RunningForming final : public RunningStep {
+ public:
+  RunningForming(raft::Duration limit, const RunContext& context)
+      : began_(context.now()), limit_(limit) {
+    for (const raft::NodeId node : context.view().configuration().members())
+      members_[node].ask_at = began_;
+  }
+
+  bool advance(RunContext& context) override {
+    const bool is_formed = has_formed(context);
+    if (is_formed || context.now() >= began_ + limit_) {
+      conclude(is_formed, context);
+      return true;
+    }
+    for (auto& [node, member] : members_) {
+      if (!member.serves && context.now() >= member.ask_at) ask(node, member, context);
+    }
+    return false;
+  }
+
+  std::optional<raft::Time> wake_at() const override {
+    raft::Time next = began_ + limit_;
+    for (const auto& [node, member] : members_) {
+      if (!member.serves) next = std::min(next, member.ask_at);
+    }
+    return next;
+  }
+
+  void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) override {
+    if (reply.client != kFormingClient || !members_.contains(from)) return;
+    Member& member = members_.at(from);
+    const auto* error = std::get_if<node::ClientError>(&reply.outcome);
+    if (error == nullptr && !written_at_) return begin_reading(context.now());
+    if (reply.request < first_read_) return;
+    member.serves = member.serves || error == nullptr;
+    if (error == nullptr || reply.request != member.request) return;
+    member.error = *error;
+    member.refusals = node::is_certain(*error) ? member.refusals + 1 : 0;
+    member.ask_at = context.now() + kPauseAfterRefusal;
+    member.patience = kFirstPatience;
+  }
+
+ private:
+  struct Member {
+    raft::Time ask_at{};
+    raft::Duration patience = kFirstPatience;
+    std::uint64_t request = 0;  // the latest one
+    std::optional<node::ClientError> error{};
+    unsigned refusals = 0;
+    bool serves = false;  // it has answered a read
+  };
+
+  void ask(raft::NodeId node, Member& member, RunContext& context) {
+    member.request = ++requests_;
+    member.ask_at = context.now() + member.patience;
+    member.patience *= 2;
+    node::Operation operation{node::OpKind::get, kFormingKey, {}, {}};
+    if (!written_at_) operation = {node::OpKind::put, kFormingKey, std::to_string(requests_), {}};
+    context.send(node, node::ClientRequest{kFormingClient, requests_, std::move(operation), {}});
+  }
+
+  void begin_reading(raft::Time now) {
+    written_at_ = now;
+    first_read_ = requests_ + 1;
+    for (auto& [node, member] : members_)
+      member = {.ask_at = now};
+  }
+
+  std::vector<raft::NodeId> serving() const {
+    std::vector<raft::NodeId> nodes;
+    for (const auto& [node, member] : members_) {
+      if (member.serves) nodes.push_back(node);
+    }
+    return nodes;
+  }
+
+  // In some systems only the leader serves. A node that refuses clients belongs to the cluster if
+  // it names a leader that serves. If drivers name no leader, such a node looks like one that is
+  // late, so it gets a third of the limit, and the finish looks at it again.
+  bool has_formed(const RunContext& context) const {
+    const std::vector<raft::NodeId> nodes = serving();
+    const bool is_alone = nodes.size() == 1 && !scenario::knows_leader(context.scenario()) &&
+                          context.now() >= *written_at_ + limit_ / 3;
+    return std::ranges::all_of(members_, [&](const auto& entry) {
+      const auto& [node, member] = entry;
+      const std::optional<node::Status>& status = context.view().at(node).status;
+      const bool follows = status && contains(nodes, status->leader);
+      return member.serves || (member.refusals >= kSteadyRefusals && (follows || is_alone));
+    });
+  }
+
+  std::string what_is_missing() const {
+    std::string text = written_at_ ? "" : "no write was acknowledged";
+    for (const auto& [node, member] : members_) {
+      if (member.serves) continue;
+      const char* const how = !member.error                     ? "answered no"
+                              : node::is_certain(*member.error) ? "refused each"
+                                                                : "failed each";
+      text += fmt::format("{}{} {} {}", text.empty() ? "" : "; ", node::node_name(node), how,
+                          written_at_ ? "read" : "write");
+    }
+    return text + ". No fault was injected. `ready: {serves_within: ...}` in the kind's file " +
+           "gives the cluster more time";
+  }
+
+  void conclude(bool is_formed, RunContext& context) {
+    const std::string text = "the cluster serves clients within " + scenario::duration_text(limit_);
+    if (!is_formed) {
+      outcome = impossible(text, what_is_missing());
+      return;
+    }
+    const std::vector<raft::NodeId> nodes = serving();
+    const bool is_presumed =
+        nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
+    context.formed = {context.now() - began_, nodes, is_presumed};
+    std::string observed =
+        fmt::format("{} served after {}", describe(nodes), measured_text(context.formed.took));
+    if (is_presumed) observed += "; the others refuse. `evidence: [leader]` would save this wait";
+    outcome = StepResult{true, text, std::move(observed), Expectation::About::scenario};
+  }
+
+  raft::Time began_;
+  raft::Duration limit_;
+  std::map<raft::NodeId, Member> members_;
+  std::uint64_t requests_ = 0;
+  std::optional<raft::Time> written_at_;
+  std::uint64_t first_read_ = 0;  // the number of that request
+};
+
+}  // namespace
+
+std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) {
+  const raft::Duration usual =
+      std::max(kLeastFormingLimit, kFormingLimitPerScale * scenario::factor_of_limits(scenario));
+  std::optional<raft::Duration> limit;
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+    if (kind->speaks.sends_packets)
+      limit = std::max(limit, std::optional(kind->serves_within.value_or(usual)));
+  }
+  return limit;
+}
+
+Running begin_forming(raft::Duration limit, RunContext& context) {
+  return std::make_unique<RunningForming>(limit, context);
+}
+
+}  // namespace run

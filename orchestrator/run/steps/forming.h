@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// The time before the first step of a cluster of servers. A server opens its port long before it
+// has found its peers, and a fault in that time tests nothing. So squall writes one key, and reads
+// it from every member. These operations are no part of the history: no check may count them as
+// its input.
+#pragma once
+
+#include <optional>
+
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+
+// How long the cluster may take to serve clients; nullopt if its runs do not wait for that.
+std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
+
+// Sets RunContext::formed if its outcome is met.
+Running begin_forming(raft::Duration limit, RunContext& context);
+
+}  // namespace run
