@@ -14,7 +14,7 @@ std::optional<std::uint64_t> written_byte(Medium& medium, FileId file, std::uint
   constexpr std::uint64_t kPart = 1 << 16;
   std::optional<std::uint64_t> chosen;
   std::uint64_t seen = 0;
-  for (std::uint64_t at = begin; at < end; at += kPart) {
+  for (std::uint64_t at = begin; at < end; at = medium.skip_hole(file, at + kPart)) {
     const std::string bytes = medium.read(file, at, std::min(kPart, end - at));
     const auto written = bytes.size() - static_cast<std::size_t>(std::ranges::count(bytes, '\0'));
     if (written == 0) continue;

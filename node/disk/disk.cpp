@@ -52,15 +52,25 @@ void Disk::order(const DiskOrder& order) {
   }
 }
 
+void Disk::lose_power(Medium& medium, PowerLoss how) {
+  const UndoLog::Unsynced unsynced = undo_.release();
+  for (DiskReport& lost : make_crash_image(medium, unsynced, how, random_.next())) {
+    lost_stale_pages_ = lost_stale_pages_ || lost.call == DiskCall::sync;
+    report(std::move(lost));
+  }
+  if (halted_) order(HaltAt{});
+  const bool has_changes =
+      !unsynced.files.empty() || !unsynced.names.empty() || !unsynced.unseen.empty();
+  if (has_changes || changed_ == Changed::lately) return;
+  const bool is_idle = changed_ == Changed::before_write_back;
+  report({is_idle ? DiskEffect::idle : DiskEffect::unwritten, DiskCall::write, ".",
+          fmt::format("state folder had no write {}, so the power loss could remove nothing",
+                      is_idle ? "since the cluster was formed" : "at all")});
+}
+
 bool Disk::process_ended(Medium& medium) {
   const std::optional<PowerLoss> loss = std::exchange(power_loss_, std::nullopt);
-  if (loss) {
-    for (DiskReport& lost : make_crash_image(medium, undo_.release(), *loss, random_.next())) {
-      lost_stale_pages_ = lost_stale_pages_ || lost.call == DiskCall::sync;
-      report(std::move(lost));
-    }
-    if (halted_) order(HaltAt{});
-  }
+  if (loss) lose_power(medium, *loss);
   if (const auto corruption = std::exchange(corruption_, std::nullopt)) {
     undo_.all_synced();  // or a later power loss could repair the damage
     report(corrupt_file(medium, undo_, *corruption, random_));
@@ -71,6 +81,12 @@ bool Disk::process_ended(Medium& medium) {
 
 void Disk::process_started() {
   stopping_ = disturbed_ = false;
+}
+
+void Disk::write_back() {
+  if (is_halted()) return;
+  undo_.all_synced();
+  if (changed_ == Changed::lately) changed_ = Changed::before_write_back;
 }
 
 void Disk::wiped() {
@@ -122,6 +138,7 @@ bool Disk::fails(DiskCall call) {
 }
 
 Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes) {
+  if (is_among(DiskCalls::write, call) && call != DiskCall::remove) changed_ = Changed::lately;
   if (reports_calls_ && call != DiskCall::read) {
     report({DiskEffect::called, call, std::string(path),
             call_text(call, path) + (bytes > 0 ? fmt::format(", {} bytes", bytes) : "")});

@@ -40,6 +40,8 @@ class Disk {
   // Also call it after an order for a node that is down. Returns whether the power was lost.
   bool process_ended(Medium& medium);
   void process_started();
+  // All changes so far become durable, as when the kernel writes its cache back.
+  void write_back();
   // All files are gone. The faults stay.
   void wiped();
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
@@ -63,6 +65,9 @@ class Disk {
   std::vector<DiskReport> pop_reports() { return std::exchange(reports_, {}); }
 
  private:
+  enum class Changed : std::uint8_t { never, before_write_back, lately };
+
+  void lose_power(Medium& medium, PowerLoss how);
   bool is_at_point(DiskCall call, std::string_view path) const;
   void halt(DiskCall call, std::string_view path);
   bool fails(DiskCall call);
@@ -89,6 +94,7 @@ class Disk {
   std::optional<PowerLoss> power_loss_;
   std::optional<CorruptFile> corruption_;
 
+  Changed changed_ = Changed::never;  // by a call that stores something
   bool stopping_ = false;
   bool disturbed_ = false;  // a call of the current process has failed or hung
   bool damaged_ = false;

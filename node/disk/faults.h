@@ -172,10 +172,19 @@ enum class DiskEffect : std::uint8_t {
   undamaged,  // corrupt_file found nothing to damage
   unseen,     // a power loss spared writes that the disk model cannot follow
   refused,    // a call that the disk model cannot follow, and that programs can do without
+  unwritten,  // a power loss met a state folder that the node has never changed
+  idle,       // the same, since squall made the first files durable
+  differed,   // the node has met a behaviour that Linux does not have
 };
-constexpr std::array<std::string_view, 11> words_of(DiskEffect) {
-  return {"called",  "delayed", "failed",    "full",   "halted", "lost",
-          "damaged", "torn",    "undamaged", "unseen", "refused"};
+constexpr std::array<std::string_view, 14> words_of(DiskEffect) {
+  return {"called", "delayed",   "failed", "full",    "halted",    "lost", "damaged",
+          "torn",   "undamaged", "unseen", "refused", "unwritten", "idle", "differed"};
+}
+
+// Whether the effect says that a power_loss or corrupt_file has missed the node's data.
+constexpr bool is_miss(DiskEffect effect) {
+  return effect == DiskEffect::undamaged || effect == DiskEffect::unseen ||
+         effect == DiskEffect::unwritten || effect == DiskEffect::idle;
 }
 
 struct DiskReport {

@@ -34,6 +34,8 @@ class Medium {
   virtual std::uint64_t size(FileId file) = 0;
   // Returns fewer bytes at the end of the file.
   virtual std::string read(FileId file, std::uint64_t offset, std::uint64_t length) = 0;
+  // The first offset from this one on that is not known to be in a hole.
+  virtual std::uint64_t skip_hole(FileId, std::uint64_t offset) { return offset; }
   // Extends the file if needed.
   virtual void write(FileId file, std::uint64_t offset, std::string_view bytes) = 0;
   virtual void resize(FileId file, std::uint64_t size) = 0;

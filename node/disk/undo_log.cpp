@@ -34,6 +34,10 @@ void commit_up_to_last(std::vector<NameChange>& names, const Concerns& concerns)
 std::uint64_t end_of_data(Medium& medium, FileId file, std::uint64_t begin, std::uint64_t end) {
   constexpr std::uint64_t kPart = 1 << 16;
   static const std::string kZeros(kPart, '\0');
+  std::uint64_t last = begin;  // only a hole follows it
+  for (auto at = medium.skip_hole(file, begin); at < end; at = medium.skip_hole(file, last))
+    last = at + kPart;
+  end = std::min(end, last);
   while (end > begin) {
     const std::uint64_t from = end - std::min(kPart, end - begin);
     const std::string bytes = medium.read(file, from, end - from);
@@ -101,6 +105,8 @@ void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, s
   if (unsynced == nullptr) return;
   const std::uint64_t size = medium.size(file);
   revive_stale_pages(*unsynced, offset, offset + length, size);
+  if (offset + length > size) unsynced->resized_after = name_changes_;
+  if (offset < size && std::min(length, size - offset) > kMostUndoBytes) return all_synced();
   add(*unsynced, {offset, length, size, offset < size ? medium.read(file, offset, length) : ""});
 }
 
@@ -109,11 +115,14 @@ void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
   const std::uint64_t old_size = medium.size(file);
   UnsyncedFile* unsynced = size == old_size ? nullptr : changing(file, path);
   if (unsynced == nullptr) return;
+  unsynced->resized_after = name_changes_;
   std::string cut_off;
   if (size < old_size) {
     revive_stale_pages(*unsynced, size, old_size, old_size);
     // Undoing it extends the file with zeros.
-    cut_off = medium.read(file, size, end_of_data(medium, file, size, old_size) - size);
+    const std::uint64_t length = end_of_data(medium, file, size, old_size) - size;
+    if (length > kMostUndoBytes) return all_synced();
+    cut_off = medium.read(file, size, length);
   }
   add(*unsynced, {size, 0, old_size, std::move(cut_off)});
 }
@@ -123,7 +132,10 @@ void UndoLog::name_changed(NameChange change) {
   if (unsynced != files_.end() && change.to) unsynced->second.path = change.path;
   if (unsynced == files_.end() || !change.to) tails_.erase(change.file);
   if (change.replaced) tails_.erase(*change.replaced);
+  if (!change.to) moved_in_.erase(change.file);
+  if (change.replaced) moved_in_.erase(*change.replaced);
   if (blind_) return;
+  change.number = ++name_changes_;
   if (names_.size() == kMostUndoNames) names_.erase(names_.begin());
   names_.push_back(std::move(change));
 }
@@ -136,8 +148,11 @@ void UndoLog::forget_changes(FileId file) {
   if (found->second.stale_pages.empty()) files_.erase(found);
 }
 
+// The sync commits the journal up to the last record that the file needs: that of its name or size.
 void UndoLog::file_synced(FileId file) {
+  std::uint64_t resized_after = 0;
   if (const auto found = files_.find(file); found != files_.end()) {
+    resized_after = found->second.resized_after;
     std::uint64_t first = UINT64_MAX;
     for (const FileChange& change : found->second.changes) {
       if (change.length > 0) first = std::min(first, change.offset);
@@ -145,7 +160,10 @@ void UndoLog::file_synced(FileId file) {
     if (first != UINT64_MAX) tails_[file] = {first, true};
   }
   forget_changes(file);
-  commit_up_to_last(names_, [file](const NameChange& change) { return change.file == file; });
+  moved_in_.erase(file);
+  commit_up_to_last(names_, [=](const NameChange& change) {
+    return change.file == file || change.number <= resized_after;
+  });
 }
 
 // Sizes are in the file system's journal, and stay. The writes since the last shortening are lost.
@@ -180,6 +198,7 @@ void UndoLog::folder_synced(FileId folder) {
 
 void UndoLog::all_synced() {
   names_.clear();
+  moved_in_.clear();
   for (auto file = files_.begin(); file != files_.end();)
     forget_changes((file++)->first);
 }
@@ -200,6 +219,10 @@ void UndoLog::lose_sight(std::string_view how) {
   if (!blind_) blind_ = Unseen{{}, std::string(how)};
 }
 
+void UndoLog::moved_in(FileId file, std::string_view path) {
+  moved_in_[file] = {std::string(path), "from before its move into the state folder"};
+}
+
 bool UndoLog::mentions(FileId file) const {
   const auto has_it = [file](const NameChange& change) {
     return change.file == file || change.replaced == file || is_in_folder(change, file);
@@ -218,6 +241,8 @@ UndoLog::Unsynced UndoLog::release() {
     file_synced(file);  // the node may have called msync
     all.unseen.push_back(std::move(unseen));
   }
+  for (auto& [file, unseen] : std::exchange(moved_in_, {}))
+    all.unseen.push_back(std::move(unseen));
   if (blind_) all.unseen.push_back(*std::exchange(blind_, std::nullopt));
   all.files = std::exchange(files_, {});
   all.names = std::exchange(names_, {});

@@ -33,6 +33,7 @@ struct UnsyncedFile {
   // By offset: the content on disk of pages that a failed sync has left unwritten. Linux marks
   // them clean, so no later sync writes them unless they are changed again.
   std::map<std::uint64_t, std::string> stale_pages;
+  std::uint64_t resized_after = 0;  // the number of the last NameChange before its last new size
 };
 
 // A name appears, disappears or moves.
@@ -42,7 +43,8 @@ struct NameChange {
   std::optional<FolderEntry> to{};    // none: a removal
   std::optional<FileId> replaced{};   // had the name `to` before
   std::string path{};                 // of `to`, or else of `from`; for reports
-  bool durable_on_linux = false;      // the log sets these two
+  std::uint64_t number = 0;           // from 1; the log sets it and the next two
+  bool durable_on_linux = false;
   bool durable_in_posix = false;
 };
 
@@ -68,6 +70,8 @@ class UndoLog {
   void lose_sight_of(FileId file, std::string_view path, std::string_view how);
   // The same for all files and names.
   void lose_sight(std::string_view how);
+  // The file has come into the state folder with content that may not be durable.
+  void moved_in(FileId file, std::string_view path);
 
   // Whether the log still needs the medium to know this id.
   bool mentions(FileId file) const;
@@ -106,9 +110,11 @@ class UndoLog {
   std::map<FileId, UnsyncedFile> files_;
   std::vector<NameChange> names_;
   std::map<FileId, Unseen> unseen_;
+  std::map<FileId, Unseen> moved_in_;  // until their next sync
   std::optional<Unseen> blind_;
   std::map<FileId, Tail> tails_;
   std::uint64_t bytes_ = 0;
+  std::uint64_t name_changes_ = 0;
 };
 
 // Marks the change with this index, and the earlier ones in its folders, which it may depend on.

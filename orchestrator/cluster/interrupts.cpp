@@ -66,7 +66,7 @@ void kill_children() {
     }
   }
   ::close(list);
-  while (::waitpid(-1, nullptr, 0) > 0) {
+  while (::waitpid(-1, nullptr, __WNOTHREAD) > 0) {  // not those that a supervisor traces
   }
 }
 

@@ -6,7 +6,6 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -76,16 +75,13 @@ TEST_F(Supervised, PowerLossSparesAllOfAProcessThatForbidsTracing) {
 }
 
 TEST_F(Supervised, RefusesCallsThatProgramsCanDoWithout) {
-  put_file(state_ + "/from", "data");
   EXPECT_EQ(run([] {
-              const int from = open_file("from");
-              say(::copy_file_range(from, nullptr, open_file("to"), nullptr, 4, 0));
-              say(::sendfile(open_file("to"), from, nullptr, 4));
-              say(::sendfile(open_file("../state2/to"), from, nullptr, 4));
-              say(::fallocate(from, FALLOC_FL_INSERT_RANGE, 0, 4096));
+              say(::fallocate(open_file("file"), FALLOC_FL_INSERT_RANGE, 0, 4096));
               say(::syscall(SYS_openat2, AT_FDCWD, "to", nullptr, 0));
             }),
-            "EXDEV EINVAL 4 EOPNOTSUPP ENOSYS");
+            "EOPNOTSUPP ENOSYS");
+  EXPECT_THAT(lose_power(),
+              ElementsAre(HasSubstr("fallocate"), HasSubstr("openat2"), HasSubstr("creation")));
 }
 
 TEST_F(Supervised, RefusesIoUringWithOneReport) {
@@ -96,7 +92,7 @@ TEST_F(Supervised, RefusesIoUringWithOneReport) {
               set_up();
             }),
             "ENOSYS ENOSYS");
-  EXPECT_THAT(lose_power(), ElementsAre(HasSubstr("io_uring")));
+  EXPECT_THAT(lose_power(), ElementsAre(HasSubstr("io_uring"), HasSubstr("no write at all")));
 }
 
 TEST_F(Supervised, BadArgumentsGetTheErrorsOfTheKernel) {

@@ -38,13 +38,18 @@ Status status_of(int folder, const std::string& path) {
 }
 
 // What is durable in the current folder. A sync makes the names durable as they were after the last
-// change that concerns the synced file or folder, as a journal does.
+// change of the synced folder, or of the synced file's name or size, as a journal does.
 class Durable {
  public:
   Durable() { look(); }
 
   // Call it after each system call.
   void look() {
+    for (auto& [inode, file] : files_) {
+      const Status status = status_of(file.fd, "");
+      if (S_ISREG(status.st_mode) && std::exchange(file.size, status.st_size) != status.st_size)
+        last_change_[inode] = history_.size() - 1;
+    }
     Snapshot now;
     for (const auto& entry : fs::recursive_directory_iterator(".")) {
       const ino_t file = status_of(AT_FDCWD, entry.path()).st_ino;
@@ -102,6 +107,7 @@ class Durable {
   };
   struct File {
     int fd = -1;
+    off_t size = 0;
     std::string synced;
   };
 
@@ -179,7 +185,7 @@ class RandomCalls {
     const std::uint64_t kind = random_.below(12);
     const bool is_synchronous =
         (::fcntl(fd, F_GETFL) & O_DSYNC) != 0 || (flags == RWF_DSYNC && (kind == 4 || kind == 5));
-    syncs_ = (kind < 6 && is_synchronous && !bytes.empty()) || kind == 11 ? fd : -1;
+    syncs_ = ((kind < 6 || kind == 7) && is_synchronous && !bytes.empty()) || kind == 11 ? fd : -1;
     opens_ = kind == 10;
     return [=]() mutable -> long {
       const std::size_t half = bytes.size() / 2;

@@ -2,6 +2,7 @@
 // One trapped system call on its way through the disk model.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -11,6 +12,7 @@
 #include "node/disk/disk.h"
 #include "orchestrator/cluster/supervisor/caller.h"
 #include "orchestrator/cluster/supervisor/filter.h"
+#include "orchestrator/cluster/supervisor/signal_tracer.h"
 #include "orchestrator/cluster/supervisor/state_folder.h"
 
 namespace cluster::supervision {
@@ -18,9 +20,20 @@ namespace cluster::supervision {
 // The calls of one started process and of its descendants arrive here.
 struct Listener {
   proxy::Descriptor descriptor;
-  bool is_cut_off = false;    // by a power loss
-  bool maps_files = false;    // of the folder, in a way that mprotect could make writable
-  std::set<pid_t> refused{};  // the processes whose io_uring was reported
+  SignalTracer tracer;
+  bool guards_answers = false;  // see Request::guard_answer()
+  bool may_see_eintr = false;   // a process that needs the tracer has none
+  bool is_cut_off = false;      // by a power loss
+  bool maps_files = false;      // of the folder, in a way that mprotect could make writable
+  std::optional<std::uint64_t> next_id{};      // of a notification, if the kernel withdraws none
+  std::optional<FileStatus> synced_outside{};  // the file of the last sync outside the folder
+  std::set<std::string> reported{};            // the texts of report_once()
+};
+
+// The first half of a synchronous write, whose sync is still to come.
+struct Written {
+  std::int64_t bytes = 0;
+  std::optional<off_t> moved_from{};  // the offset of the descriptor before, if the write used it
 };
 
 // All that is kept of a call while it waits. It is decoded anew for each attempt, because its
@@ -28,13 +41,19 @@ struct Listener {
 struct Request {
   // Whether the caller still waits. If so, its thread id has not been reused.
   bool is_alive() const;
+  // Makes sure that the caller gets the answer, whatever signal arrives. Returns false if the
+  // kernel does not react as expected.
+  bool guard_answer() const;
+  std::chrono::microseconds wake_at() const { return std::min(due, looks_again); }
 
   Listener* listener = nullptr;
   seccomp_notif notification{};
   std::chrono::microseconds due = node::kHangs;  // on the monotonic clock
   bool needs_delay = true;                       // from the disk; it can only bring `due` forward
   bool has_waited = false;
-  std::optional<std::int64_t> written{};  // by a synchronous write, whose sync is still to come
+  bool is_guarded = false;
+  std::chrono::microseconds looks_again = node::kHangs;  // for the data of an empty pipe
+  std::optional<Written> written{};
 };
 
 struct Answer {
@@ -43,8 +62,8 @@ struct Answer {
   static Answer pass() { return {Kind::pass}; }  // the kernel performs the call
   static Answer hold() { return {Kind::hold}; }  // until it is due, or the next order
   static Answer error(int number) { return {Kind::result, -number}; }
-  // From the result of a system call, and errno.
-  static Answer of(std::int64_t result) { return {Kind::result, result < 0 ? -errno : result}; }
+  // From the result of a system call, and errno. Throws if the machine's own disk is full.
+  static Answer of(std::int64_t result);
 
   Kind kind = Kind::pass;
   std::int64_t value = 0;  // negative: an errno value
@@ -53,6 +72,7 @@ struct Answer {
 struct InsideFile {
   Handle handle;
   std::string path;  // within the state folder
+  int flags = 0;     // O_*
 };
 
 // One attempt to serve a request.
@@ -65,12 +85,26 @@ struct Call {
   std::optional<std::string> path_inside(node::FileId file, const std::string& path) const;
   // The caller's descriptor, if it is a regular file or a folder that the model covers.
   std::optional<InsideFile> file_inside(int fd) const;
+  // The same, if it is open for writing.
+  std::optional<InsideFile> writable_inside(int fd) const;
+  // Whether the caller's RLIMIT_FSIZE forbids this new size. The kernel then rejects the call, and
+  // sends SIGXFSZ.
+  bool is_too_large(const Handle& file, off_t size) const;
 
   // These return nothing if the call may go on now. The second one also waits, and sets `bytes` to
   // the number admitted.
   std::optional<Answer> wait(node::DiskCall call, const std::string& path);
   std::optional<Answer> admit(node::DiskCall call, const std::string& path,
                               std::uint64_t* bytes = nullptr);
+
+  // Returns nothing if the sync has succeeded in the model.
+  std::optional<Answer> sync(const Handle& file, const std::string& path);
+  void note_sync(const Handle& file);
+
+  // Reports each text once for all processes of the listener.
+  void report_once(node::DiskEffect effect, const std::string& path, const std::string& text);
+  // Fails a call that the model cannot follow, as a system without that feature does.
+  Answer refuse(const std::string& name, int error);
 
   // Changes the size of a regular file by `act`, which returns the result of its system call.
   template <class Act>
@@ -90,8 +124,11 @@ struct Call {
   Caller caller{0};
 };
 
-// These throw Unreachable and std::system_error.
+// These throw Unreachable and std::system_error. The first one chooses among the others.
+Answer serve_call(Call& call);
+Answer serve_write_call(Call& call);
 Answer serve_descriptor_call(Call& call);
+Answer serve_mapping_call(Call& call);
 Answer serve_path_call(Call& call);
 
 }  // namespace cluster::supervision

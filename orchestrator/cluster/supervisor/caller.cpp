@@ -10,8 +10,10 @@
 
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <sys/resource.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 namespace cluster::supervision {
@@ -23,6 +25,12 @@ constexpr int kMostLinksInPath = 40;    // as in the kernel
 [[noreturn]] void give_up(const std::string& detail) {
   if (errno == EMFILE || errno == ENFILE || errno == ENOMEM) checked(-1, detail.c_str());
   throw Unreachable(detail + ": " + std::generic_category().message(errno));
+}
+
+bool is_in_proc(int folder) {
+  struct statfs system {};
+  checked(::fstatfs(folder, &system), "fstatfs");
+  return system.f_type == PROC_SUPER_MAGIC;
 }
 
 // Moves the first name of `rest` into `place`. Returns whether it is the last one.
@@ -50,12 +58,58 @@ std::optional<Handle> Caller::open_proc(const std::string& entry) const {
   return file;
 }
 
-unsigned long Caller::status_field(std::string_view key, int base) const {
-  std::ifstream status(proc("status"));
-  for (std::string line; std::getline(status, line);) {
-    if (line.starts_with(key)) return std::stoul(line.substr(key.size()), nullptr, base);
+// The text after the key.
+std::string Caller::status_line(std::string_view key) const {
+  if (status_.empty()) std::getline(std::ifstream(proc("status")), status_, '\0');
+  const std::size_t line = status_.find("\n" + std::string(key));
+  if (line == std::string::npos) give_up("read the status in /proc");
+  const std::size_t begin = line + 1 + key.size();
+  return status_.substr(begin, status_.find('\n', begin) - begin);
+}
+
+std::uint64_t Caller::status_field(std::string_view key, int base) const {
+  return std::stoull(status_line(key), nullptr, base);
+}
+
+pid_t Caller::parent() const {
+  return static_cast<pid_t>(status_field("PPid:", 10));
+}
+
+pid_t Caller::tracer() const {
+  return static_cast<pid_t>(status_field("TracerPid:", 10));
+}
+
+Identity Caller::identity() const {
+  // The real, effective and saved ids come before the one for files.
+  const auto last_of = [](const std::string& ids) {
+    return std::stoul(ids.substr(ids.rfind('\t')));
+  };
+  Identity identity{.user = static_cast<uid_t>(last_of(status_line("Uid:"))),
+                    .group = static_cast<gid_t>(last_of(status_line("Gid:"))),
+                    .capabilities = status_field("CapEff:", 16)};
+  std::istringstream groups(status_line("Groups:"));
+  for (gid_t group = 0; groups >> group;)
+    identity.groups.push_back(group);
+  return identity;
+}
+
+std::uint64_t Caller::file_size_limit() const {
+  if (rlimit limit{}; ::prlimit(thread_, RLIMIT_FSIZE, nullptr, &limit) == 0) return limit.rlim_cur;
+  // For another user's process that call needs CAP_SYS_RESOURCE, which containers lack.
+  constexpr std::string_view kKey = "Max file size";
+  std::ifstream limits(proc("limits"));
+  for (std::string line; std::getline(limits, line);) {
+    if (!line.starts_with(kKey)) continue;
+    std::uint64_t bytes = 0;
+    return std::istringstream(line.substr(kKey.size())) >> bytes ? bytes : RLIM_INFINITY;
   }
-  give_up("read the status in /proc");
+  give_up("read the limits in /proc");
+}
+
+// After a signal the kernel waits for the answer in a state that only SIGKILL interrupts.
+bool Caller::is_signalled() const {
+  const std::uint64_t pending = status_field("SigPnd:", 16) | status_field("ShdPnd:", 16);
+  return (pending & ~status_field("SigBlk:", 16)) != 0 && status_line("State:\t").starts_with('D');
 }
 
 pid_t Caller::process() const {
@@ -76,6 +130,14 @@ std::size_t Caller::read(std::span<const iovec> parts, void* into, std::size_t b
 bool Caller::read(std::uint64_t address, void* into, std::size_t bytes) const {
   const iovec part = remote_part(address, bytes);
   return read({&part, 1}, into, bytes) == bytes;
+}
+
+bool Caller::write(std::uint64_t address, const void* from, std::size_t bytes) const {
+  const iovec local{const_cast<void*>(from), bytes};
+  const iovec part = remote_part(address, bytes);
+  const ssize_t written = ::process_vm_writev(thread_, &local, 1, &part, 1, 0);
+  if (written < 0 && errno != EFAULT) give_up("process_vm_writev");
+  return std::cmp_equal(written, bytes);
 }
 
 std::optional<std::string> Caller::read_path(std::uint64_t address) const {
@@ -125,19 +187,32 @@ Place Caller::locate(int folder, std::uint64_t address, bool follows, bool may_b
 // Nothing for a link that only the kernel can follow, such as /proc/1/fd/3.
 std::optional<std::string> Caller::target_of(const Place& link) const {
   const int folder = link.folder.value().get();
-  struct statfs system {};
-  checked(::fstatfs(folder, &system), "fstatfs");
-  if (system.f_type != PROC_SUPER_MAGIC) return link_text(folder, link.name);
+  if (!is_in_proc(folder)) return link_text(folder, link.name);
   if (link.name == "self") return std::to_string(process());
   if (link.name != "thread-self") return std::nullopt;
   return std::to_string(process()) + "/task/" + std::to_string(thread_);
+}
+
+// With the caller's right to search the folder, and within the caller's root.
+std::optional<Handle> Caller::look_up(const Handle& folder, const std::string& name) const {
+  if (name == "..") {
+    std::optional<Handle> root = open_proc("root");
+    if (root && root->id() == folder.id()) return root;
+  }
+  {
+    const ActingAs caller(identity());
+    std::optional<Handle> file = Handle::find(folder.get(), name, O_NOFOLLOW);
+    if (file || errno != EACCES || !is_in_proc(folder.get())) return file;
+  }
+  // A process may search its own folder in /proc, whoever owns that.
+  return Handle::find(folder.get(), name, O_NOFOLLOW);
 }
 
 // It goes name by name, because the kernel would take /proc/self for the supervisor.
 Place Caller::walk(Place place, std::string rest, bool follows) const {
   for (int links = 0; place.folder;) {
     const bool is_last = take_name(rest, place);
-    place.file = Handle::find(place.folder->get(), place.name, O_NOFOLLOW);
+    place.file = look_up(*place.folder, place.name);
     if (place.file && place.file->is_link() && (follows || !is_last)) {
       if (++links > kMostLinksInPath) return {.folder = std::move(place.folder), .error = ELOOP};
       if (const std::optional<std::string> target = target_of(place)) {
@@ -155,21 +230,36 @@ Place Caller::walk(Place place, std::string rest, bool follows) const {
   return {.error = ENOENT};
 }
 
-std::vector<std::string> Caller::shared_files(std::uint64_t address, std::uint64_t length) const {
+std::vector<SharedFile> Caller::shared_files(std::uint64_t address, std::uint64_t length) const {
   std::ifstream maps(proc("maps"));
   if (!maps) give_up("read the mappings in /proc");
-  std::vector<std::string> paths;
+  std::vector<SharedFile> files;
+  // "FROM-TO RIGHTS OFFSET MAJOR:MINOR INODE PATH"
   for (std::string line; std::getline(maps, line);) {
     std::uint64_t from = 0;
     std::uint64_t to = 0;
-    char dash = 0;
+    char separator = 0;
     std::string rights;
-    std::istringstream(line) >> std::hex >> from >> dash >> to >> rights;
+    std::istringstream fields(line);
+    fields >> std::hex >> from >> separator >> to >> rights;
+    if (from >= address + length) break;
     const std::size_t path = line.find('/');
-    if (rights.ends_with('s') && from < address + length && address < to && path < line.size())
-      paths.push_back(line.substr(path));
+    if (!rights.ends_with('s') || to <= address || path == std::string::npos) continue;
+
+    std::uint64_t offset = 0;
+    unsigned major_number = 0;
+    unsigned minor_number = 0;
+    FileStatus file{};
+    fields >> offset >> major_number >> separator >> minor_number >> std::dec >> file.st_ino;
+    file.st_dev = makedev(major_number, minor_number);
+    // The mode of this link is that in which the file was opened.
+    std::ostringstream name;
+    name << "map_files/" << std::hex << from << '-' << to;
+    FileStatus link{};
+    const bool is_known = ::lstat(proc(name.str()).c_str(), &link) == 0;
+    files.push_back({line.substr(path), id_of(file), !is_known || (link.st_mode & S_IWUSR) != 0});
   }
-  return paths;
+  return files;
 }
 
 }  // namespace cluster::supervision

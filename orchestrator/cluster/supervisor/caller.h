@@ -12,6 +12,7 @@
 #include <sys/uio.h>
 
 #include "orchestrator/cluster/supervisor/handle.h"
+#include "orchestrator/cluster/supervisor/identity.h"
 
 namespace cluster::supervision {
 
@@ -35,18 +36,34 @@ struct Place {
   std::string spelled() const { return ends_in_slash ? name + "/" : name; }
 };
 
-// The functions throw Unreachable.
+// A mapping of a file with MAP_SHARED.
+struct SharedFile {
+  std::string path;
+  node::FileId id = 0;       // as /proc has it, which on some file systems is not that of stat()
+  bool is_writable = false;  // the file was opened so, whatever the rights of the pages are
+};
+
+// The functions throw Unreachable. It reads the thread's status once, so make one for each look.
 class Caller {
  public:
   explicit Caller(pid_t thread) : thread_(thread) {}
 
   pid_t process() const;
+  pid_t parent() const;
+  pid_t tracer() const;  // 0: none
   mode_t umask() const;
+  Identity identity() const;
+  // RLIMIT_FSIZE
+  std::uint64_t file_size_limit() const;
+  // Whether a signal has woken the thread, and waits for the end of its call.
+  bool is_signalled() const;
 
   // Returns the number of bytes that could be read, from the first part on.
   std::size_t read(std::span<const iovec> parts, void* into, std::size_t bytes) const;
   // Returns whether all bytes could be read.
   bool read(std::uint64_t address, void* into, std::size_t bytes) const;
+  // Returns whether all bytes could be written.
+  bool write(std::uint64_t address, const void* from, std::size_t bytes) const;
   // Nothing if the kernel would reject it as a path.
   std::optional<std::string> read_path(std::uint64_t address) const;
 
@@ -59,17 +76,19 @@ class Caller {
   // Resolves the path at `address` as the caller would. An empty path is `folder` itself, if
   // allowed.
   Place locate(int folder, std::uint64_t address, bool follows, bool may_be_empty = false) const;
-  // The paths of the files that are mapped with MAP_SHARED in this range.
-  std::vector<std::string> shared_files(std::uint64_t address, std::uint64_t length) const;
+  std::vector<SharedFile> shared_files(std::uint64_t address, std::uint64_t length) const;
 
  private:
   std::string proc(const std::string& entry) const;
   std::optional<Handle> open_proc(const std::string& entry) const;
-  unsigned long status_field(std::string_view key, int base) const;
+  std::string status_line(std::string_view key) const;
+  std::uint64_t status_field(std::string_view key, int base) const;
+  std::optional<Handle> look_up(const Handle& folder, const std::string& name) const;
   Place walk(Place place, std::string rest, bool follows) const;
   std::optional<std::string> target_of(const Place& link) const;
 
   pid_t thread_;
+  mutable std::string status_;  // from /proc; empty until it is needed
 };
 
 // An address in the caller's memory.

@@ -12,6 +12,7 @@
 #include <seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/ptrace.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -48,13 +49,20 @@ constexpr Trap kTraps[] = {
     {"copy_file_range", Syscall::copy_file_range},
     {"sendfile", Syscall::sendfile},
     {"splice", Syscall::splice},
-    {"ioctl", Syscall::clone_file, 1, ~0U, FICLONE},
-    {"ioctl", Syscall::clone_file, 1, ~0U, FICLONERANGE},
+    {"ioctl", Syscall::ioctl, 1, ~0U, FICLONE},
+    {"ioctl", Syscall::ioctl, 1, ~0U, FICLONERANGE},
+    {"ioctl", Syscall::ioctl, 1, ~0U, FS_IOC_SETFLAGS},
     {"mmap", Syscall::mmap, 3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED},
     {"mprotect", Syscall::mprotect, 2, PROT_WRITE, PROT_WRITE},
     {"pkey_mprotect", Syscall::mprotect, 2, PROT_WRITE, PROT_WRITE},
+    {"msync", Syscall::msync, 2, MS_SYNC, MS_SYNC},
     {"io_submit", Syscall::io_submit},
     {"io_uring_setup", Syscall::io_uring_setup},
+    {"openat2", Syscall::openat2},
+    {"rt_sigaction", Syscall::sigaction},
+    {"ptrace", Syscall::ptrace, 0, ~0U, PTRACE_TRACEME},
+    {"ptrace", Syscall::ptrace, 0, ~0U, PTRACE_ATTACH},
+    {"ptrace", Syscall::ptrace, 0, ~0U, PTRACE_SEIZE},
     {"open", Syscall::open, 1, O_CREAT, O_CREAT},
     {"open", Syscall::open, 1, O_TRUNC, O_TRUNC},
     {"openat", Syscall::openat, 2, O_CREAT, O_CREAT},
@@ -107,6 +115,12 @@ struct Parcel {
 
 }  // namespace
 
+bool is_file_request(std::uint32_t request) {
+  return std::ranges::any_of(kTraps, [request](const Trap& trap) {
+    return trap.call == Syscall::ioctl && trap.value == request;
+  });
+}
+
 Filter::Filter(bool sees_reads) : architecture_(::seccomp_arch_native()) {
   const std::unique_ptr<void, void (*)(void*)> rules(::seccomp_init(SCMP_ACT_ALLOW),
                                                      ::seccomp_release);
@@ -122,9 +136,6 @@ Filter::Filter(bool sees_reads) : architecture_(::seccomp_arch_native()) {
     by_number_.resize(std::max(by_number_.size(), index + 1), Syscall::foreign);
     by_number_[index] = trap.call;
   }
-  // Its flags are in memory, where a filter cannot see them. Programs fall back on openat.
-  check_libseccomp(::seccomp_rule_add_array(rules.get(), SCMP_ACT_ERRNO(ENOSYS),
-                                            ::seccomp_syscall_resolve_name("openat2"), 0, nullptr));
   program_ = exported(rules.get());
 
   int ends[2] = {-1, -1};
@@ -136,13 +147,18 @@ Filter::Filter(bool sees_reads) : architecture_(::seccomp_arch_native()) {
 bool Filter::enter() const noexcept {
   // If the supervisor dies now, this copy must not keep the listener alive in the socket.
   ::close(receiver_.get());
-  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return false;
   const sock_fprog program{static_cast<unsigned short>(program_.size()),
                            const_cast<sock_filter*>(program_.data())};
-  // Without the second flag, a signal would restart a call that the supervisor has performed.
-  const auto listener = static_cast<int>(::syscall(
-      SYS_seccomp, SECCOMP_SET_MODE_FILTER,
-      SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program));
+  const auto install = [&program] {
+    // Without the second flag, a signal would restart a call that the supervisor has performed.
+    return static_cast<int>(::syscall(
+        SYS_seccomp, SECCOMP_SET_MODE_FILTER,
+        SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program));
+  };
+  int listener = install();
+  // Only a process without CAP_SYS_ADMIN must give up the programs that have a setuid bit.
+  if (listener < 0 && errno == EACCES && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0)
+    listener = install();
   if (listener < 0) return false;
 
   Parcel parcel;

@@ -30,12 +30,15 @@ enum class Syscall : std::uint8_t {
   copy_file_range,
   sendfile,
   splice,
-  clone_file,
+  ioctl,  // only the requests of is_file_request()
   mmap,
   mprotect,
+  msync,
   io_submit,
   io_uring_setup,
-  // The rest take paths.
+  openat2,
+  sigaction,
+  ptrace,
   open,
   openat,
   creat,
@@ -53,6 +56,9 @@ enum class Syscall : std::uint8_t {
   unlinkat,
   rmdir,
 };
+
+// Whether the filter hands over an ioctl with this request.
+bool is_file_request(std::uint32_t request);
 
 // The functions throw std::system_error.
 class Filter {

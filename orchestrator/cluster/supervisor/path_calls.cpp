@@ -46,6 +46,13 @@ void note_removal(Call& call, const Name& name) {
                                  .path = name.path.value()});
 }
 
+// Makes the system call of `act` with the caller's rights. A new file belongs to the caller.
+template <class Act>
+int as_caller(const Call& call, const Act& act) {
+  const ActingAs caller(call.caller.identity());
+  return act();
+}
+
 // Makes a new name by `act`, which returns the result of its system call. With `mode`, the new file
 // gets those rights although the supervisor's own umask has taken some away.
 template <class Act>
@@ -54,7 +61,8 @@ Answer create_name(Call& call, const Name& name, std::optional<mode_t> mode, con
   if (name.place.error != 0) return Answer::error(name.place.error);
   if (name.place.file) return Answer::error(EEXIST);
   if (const std::optional<Answer> answer = call.admit(DiskCall::create, *name.path)) return *answer;
-  const Answer answer = Answer::of(act(name.folder(), name.place.spelled().c_str()));
+  const Answer answer =
+      Answer::of(as_caller(call, [&] { return act(name.folder(), name.place.spelled().c_str()); }));
   if (answer.value < 0) return answer;
   const std::optional<Handle> file = Handle::find(name.folder(), name.place.name, O_NOFOLLOW);
   if (!file || !is_journaled(file)) return answer;
@@ -89,9 +97,13 @@ std::optional<std::string> regular_inside(const Call& call, const Place& place) 
 
 Answer truncate_file(Call& call, const Handle& file, const std::string& path, off_t size) {
   const std::string name = file.proc_path();
-  if (::faccessat(AT_FDCWD, name.c_str(), W_OK, AT_EACCESS) != 0) return Answer::error(errno);
+  if (as_caller(call, [&] { return ::faccessat(AT_FDCWD, name.c_str(), W_OK, AT_EACCESS); }) != 0)
+    return Answer::error(errno);
+  if (call.is_too_large(file, size)) return Answer::pass();
   if (const std::optional<Answer> answer = call.admit(DiskCall::resize, path)) return *answer;
-  return call.resize(file, path, size, [&] { return ::truncate(name.c_str(), size); });
+  return call.resize(file, path, size, [&] {
+    return as_caller(call, [&] { return ::truncate(name.c_str(), size); });
+  });
 }
 
 Answer open_existing(Call& call, const Place& place, int flags) {
@@ -99,8 +111,9 @@ Answer open_existing(Call& call, const Place& place, int flags) {
   const std::optional<std::string> path = regular_inside(call, place);
   if (!path || !place.file) return Answer::pass();
   const bool truncates = (flags & O_TRUNC) != 0 && place.file->status().st_size > 0;
-  const int fd = ::open(place.file->proc_path().c_str(),
-                        (flags & ~(O_CREAT | O_NOFOLLOW | (truncates ? O_TRUNC : 0))) | O_CLOEXEC);
+  const int own_flags = (flags & ~(O_CREAT | O_NOFOLLOW | (truncates ? O_TRUNC : 0))) | O_CLOEXEC;
+  const std::string name = place.file->proc_path();
+  const int fd = as_caller(call, [&] { return ::open(name.c_str(), own_flags); });
   if (fd < 0) return Answer::error(errno);
   const proxy::Descriptor opened(fd, "open");
   if (truncates) {
@@ -172,9 +185,18 @@ Answer serve_unlink(Call& call, const Name& name, int flags) {
   if (name.place.file->is_folder() == ((flags & AT_REMOVEDIR) != 0)) {
     if (const auto answer = call.admit(DiskCall::remove, *name.path)) return *answer;
   }
-  const Answer answer = Answer::of(::unlinkat(name.folder(), name.place.spelled().c_str(), flags));
+  const Answer answer = Answer::of(as_caller(
+      call, [&] { return ::unlinkat(name.folder(), name.place.spelled().c_str(), flags); }));
   if (answer.value == 0) note_removal(call, name);
   return answer;
+}
+
+// For a file from outside the state folder, whose writes the log has not followed.
+bool may_be_unsynced(const Call& call, const Handle& file) {
+  const FileStatus& now = file.status();
+  if (!file.is_regular() || now.st_size == 0) return false;
+  const std::optional<FileStatus>& synced = call.request.listener->synced_outside;
+  return !synced || id_of(*synced) != file.id() || synced->st_size != now.st_size;
 }
 
 void note_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
@@ -183,6 +205,7 @@ void note_rename(Call& call, const Name& from, const Name& to, unsigned flags) {
   if (to.place.file && to.place.file->id() == file.id()) return;  // the kernel does nothing
   if (!from.path || !to.path || (flags & ~unsigned{RENAME_NOREPLACE}) != 0) {
     undo.names_synced();
+    if (!from.path && may_be_unsynced(call, file)) undo.moved_in(file.id(), to.path.value());
     if (to.path) return;
     // What has left the folder is no longer on the node's disk.
     return file.is_folder() ? undo.all_synced() : undo.file_synced(file.id());
@@ -210,8 +233,10 @@ Answer serve_rename(Call& call, const Name& from, const Name& to, unsigned flags
   if (!from.place.file) return Answer::error(ENOENT);
   if (const auto answer = call.admit(DiskCall::rename, to.path ? *to.path : from.path.value()))
     return *answer;
-  const Answer answer = Answer::of(::renameat2(from.folder(), from.place.spelled().c_str(),
-                                               to.folder(), to.place.spelled().c_str(), flags));
+  const Answer answer = Answer::of(as_caller(call, [&] {
+    return ::renameat2(from.folder(), from.place.spelled().c_str(), to.folder(),
+                       to.place.spelled().c_str(), flags);
+  }));
   if (answer.value == 0) note_rename(call, from, to, flags);
   return answer;
 }

@@ -2,16 +2,18 @@
 // Finds out whether this machine allows a supervisor, by trying each step on a child.
 #include <cerrno>
 #include <csignal>
+#include <sstream>
 #include <system_error>
+#include <utility>
 
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "orchestrator/cluster/supervisor/caller.h"
-#include "orchestrator/cluster/supervisor/filter.h"
+#include "orchestrator/cluster/supervisor/call.h"
 #include "orchestrator/cluster/supervisor/supervisor.h"
 
 namespace cluster {
@@ -50,7 +52,7 @@ void try_supervision() {
     ::_exit(::write(errors_in_child.get(), &error, sizeof error) < 0 ? 1 : 0);
   }
   await_either(filter.descriptor(), errors.get());
-  const std::optional<proxy::Descriptor> listener = filter.take_listener();
+  std::optional<proxy::Descriptor> listener = filter.take_listener();
   if (!listener) {
     [[maybe_unused]] const ssize_t got = ::read(errors.get(), &error, sizeof error);
     throw std::system_error(error, std::generic_category(), "seccomp");
@@ -64,6 +66,9 @@ void try_supervision() {
   caller.status_of(errors_in_child.get());
   caller.fetch(errors_in_child.get());
   caller.read(reinterpret_cast<std::uintptr_t>(&error), &error, sizeof error);
+  Listener guarded{std::move(*listener), SignalTracer(filter)};
+  if (kernel_may_drop_answers() && !Request{&guarded, call}.guard_answer())
+    checked(-1, "guard an answer against signals");
 }
 
 std::string probe_machine() {
@@ -83,6 +88,20 @@ std::string probe_machine() {
 
 }  // namespace
 }  // namespace supervision
+
+// The race is too narrow to provoke within a probe. Linux 6.18 has the commit, and so have the
+// stable kernels from October 2025 on, but distributions number those in their own ways.
+bool may_drop_answers(std::string_view release) {
+  std::pair version(0, 0);
+  char dot = 0;
+  std::istringstream(std::string(release)) >> version.first >> dot >> version.second;
+  return version < std::pair(6, 18);
+}
+
+bool kernel_may_drop_answers() {
+  utsname system{};
+  return ::uname(&system) != 0 || may_drop_answers(system.release);
+}
 
 const std::string& why_no_supervisor() {
   static const std::string kReason = supervision::probe_machine();

@@ -54,22 +54,37 @@ void remove_tree(const std::string& path) {
   std::filesystem::remove(path);
 }
 
+void copy_with_holes(int from, int to, off_t size) {
+  constexpr const char* kDetail = "restore a file";
+  checked(::ftruncate(to, size), kDetail);
+  for (off_t at = 0; (at = ::lseek(from, at, SEEK_DATA)) >= 0;) {
+    const off_t hole = checked(::lseek(from, at, SEEK_HOLE), kDetail);
+    checked(::lseek(to, at, SEEK_SET), kDetail);
+    if (checked(::sendfile(to, from, &at, static_cast<std::size_t>(hole - at)), kDetail) == 0)
+      return;
+  }
+  if (errno != ENXIO) checked(-1, kDetail);
+}
+
 // The kernel gives no name back to a file that has lost its last one.
 void make_copy(const Handle& file, const std::string& path) {
+  const FileStatus status = file.status_now();
   if (file.is_link()) {
     checked(::symlink(link_text(file.get(), "").c_str(), path.c_str()), "restore a link");
-    return;
-  }
-  if (file.is_folder()) {
+  } else if (file.is_folder()) {
     checked(::mkdir(path.c_str(), S_IRWXU), "restore a folder");
   } else {
     const proxy::Descriptor from = reopened(file, O_RDONLY);
     const proxy::Descriptor to(
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR), "restore a file");
-    while (checked(::sendfile(to.get(), from.get(), nullptr, 1 << 30), "restore a file") > 0) {
-    }
+    copy_with_holes(from.get(), to.get(), status.st_size);
   }
-  checked(::chmod(path.c_str(), file.status_now().st_mode & ALLPERMS), "restore a mode");
+  // Without root there is no other owner, and a group that cannot be given is that of the folder.
+  if (::lchown(path.c_str(), status.st_uid, status.st_gid) != 0 && errno != EPERM)
+    checked(-1, "restore an owner");
+  if (!file.is_link()) checked(::chmod(path.c_str(), status.st_mode & ALLPERMS), "restore a mode");
+  const timespec times[] = {status.st_atim, status.st_mtim};
+  checked(::utimensat(AT_FDCWD, path.c_str(), times, AT_SYMLINK_NOFOLLOW), "restore a time");
 }
 
 }  // namespace
@@ -135,6 +150,13 @@ std::string StateFolder::read(node::FileId file, std::uint64_t offset, std::uint
     if (got == 0) bytes.resize(done);
   }
   return bytes;
+}
+
+std::uint64_t StateFolder::skip_hole(node::FileId file, std::uint64_t offset) {
+  const proxy::Descriptor from = reopened(handle(file), O_RDONLY);
+  const off_t data = ::lseek(from.get(), static_cast<off_t>(offset), SEEK_DATA);
+  if (data >= 0) return static_cast<std::uint64_t>(data);
+  return errno == ENXIO ? std::max(offset, size(file)) : offset;
 }
 
 void StateFolder::write(node::FileId file, std::uint64_t offset, std::string_view bytes) {

@@ -33,6 +33,7 @@ class StateFolder final : public node::Medium {
 
   std::uint64_t size(node::FileId file) override;
   std::string read(node::FileId file, std::uint64_t offset, std::uint64_t length) override;
+  std::uint64_t skip_hole(node::FileId file, std::uint64_t offset) override;
   void write(node::FileId file, std::uint64_t offset, std::string_view bytes) override;
   void resize(node::FileId file, std::uint64_t size) override;
   void link(const node::FolderEntry& entry, node::FileId file) override;

@@ -34,6 +34,12 @@ void clear_event(const proxy::Descriptor& event) {
   ::eventfd_read(event.get(), &count);
 }
 
+// The frequent calls.
+bool moves_data(Syscall call) {
+  return call == Syscall::write || call == Syscall::pwrite || call == Syscall::writev ||
+         call == Syscall::pwritev || call == Syscall::pwritev2 || call == Syscall::read;
+}
+
 void send_answer(const Request& request, const Answer& answer) {
   seccomp_notif_resp response{};
   response.id = request.notification.id;
@@ -53,6 +59,7 @@ class Supervisor::Impl {
  public:
   explicit Impl(const SupervisorSettings& settings)
       : name_("the disk supervisor of " + settings.folder.string()),
+        guards_answers_(settings.guards_answers),
         filter_(settings.sees_reads),
         folder_(settings.folder),
         disk_(settings.seed, settings.reports_calls) {
@@ -173,7 +180,8 @@ class Supervisor::Impl {
   void accept_listeners() {
     while (std::optional<proxy::Descriptor> listener = filter_.take_listener()) {
       ::ioctl(listener->get(), supervision::kSetListenerFlags, supervision::kSyncWakeUp);
-      listeners_.push_back({std::move(*listener)});
+      listeners_.push_back(
+          {std::move(*listener), supervision::SignalTracer(filter_), guards_answers_});
     }
   }
 
@@ -184,7 +192,19 @@ class Supervisor::Impl {
       if (errno != ENOENT && errno != EINTR) supervision::checked(-1, "receive a system call");
       return;
     }
+    note_interruption(listener, request.notification.id);
     if (!attempt(request)) held_.push_back(request);
+  }
+
+  // The kernel numbers the calls, so a gap shows that a signal has interrupted one.
+  void note_interruption(supervision::Listener& listener, std::uint64_t id) {
+    const bool has_gap = std::exchange(listener.next_id, id + 1).value_or(id) != id;
+    if (!has_gap || listener.is_cut_off || !listener.may_see_eintr) return;
+    const std::string text =
+        "call may have failed with EINTR, which Linux would not give: a signal handler lacks "
+        "SA_RESTART, and squall cannot trace its process";
+    if (listener.reported.insert(text).second)
+      disk_.report({node::DiskEffect::differed, node::DiskCall::any, ".", text});
   }
 
   void retry_held() {
@@ -193,7 +213,7 @@ class Supervisor::Impl {
     const std::chrono::microseconds now = proxy::monotonic_now();
     for (auto request = held_.begin(); request != held_.end();) {
       const bool is_over =
-          (all || request->due <= now) && (!request->is_alive() || attempt(*request));
+          (all || request->wake_at() <= now) && (!request->is_alive() || attempt(*request));
       request = is_over ? held_.erase(request) : std::next(request);
     }
   }
@@ -201,7 +221,7 @@ class Supervisor::Impl {
   void set_timer() {
     std::chrono::microseconds due = node::kHangs;
     for (const supervision::Request& request : held_)
-      due = std::min(due, request.due);
+      due = std::min(due, request.wake_at());
     return due == node::kHangs ? timer_.disarm() : timer_.arm(due);
   }
 
@@ -209,9 +229,10 @@ class Supervisor::Impl {
   bool attempt(supervision::Request& request) {
     const supervision::Syscall syscall = filter_.syscall_of(request.notification.data);
     const std::size_t held_files = folder_.held();
+    request.looks_again = node::kHangs;
     const supervision::Answer answer = serve(request, syscall);
     // Pruning searches the log, and a plain write ends no mention.
-    const bool is_plain = syscall <= supervision::Syscall::read && !request.written;
+    const bool is_plain = supervision::moves_data(syscall) && !request.written;
     if (!is_plain || folder_.held() != held_files) folder_.prune(disk_.undo());
     if (answer.kind == supervision::Answer::Kind::hold) return false;
     supervision::send_answer(request, answer);
@@ -223,13 +244,12 @@ class Supervisor::Impl {
     try {
       supervision::Call call{disk_, folder_, request, syscall,
                              supervision::Caller(static_cast<pid_t>(request.notification.pid))};
-      if (syscall >= supervision::Syscall::open) return serve_path_call(call);
-      if (syscall != supervision::Syscall::foreign) return serve_descriptor_call(call);
+      if (syscall != supervision::Syscall::foreign) return serve_call(call);
     } catch (const supervision::Unreachable&) {
       how = "by a process that forbids tracing";
     }
     if (request.is_alive()) disk_.undo().lose_sight(how);
-    return request.written ? supervision::Answer::of(*request.written)
+    return request.written ? supervision::Answer::of(request.written->bytes)
                            : supervision::Answer::pass();
   }
 
@@ -239,6 +259,7 @@ class Supervisor::Impl {
   }
 
   const std::string name_;
+  const bool guards_answers_;
   const proxy::Descriptor wake_ = supervision::new_event();  // for the thread
   const proxy::Descriptor news_ = supervision::new_event();  // for the main thread
   supervision::Filter filter_;
@@ -293,9 +314,7 @@ void Supervisor::process_ended() {
 }
 
 void Supervisor::write_back() {
-  impl_->locked([](node::Disk& disk) {
-    if (!disk.is_halted()) disk.undo().all_synced();
-  });
+  impl_->locked([](node::Disk& disk) { disk.write_back(); });
 }
 
 void Supervisor::wipe() {

@@ -8,17 +8,25 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "node/disk/faults.h"
 
 namespace cluster {
 
+// Whether a kernel of this release, such as "6.12.9-1-amd64", may lack Linux commit cce436aafc2a.
+// A signal can then make it repeat a call that the supervisor has performed.
+bool may_drop_answers(std::string_view release);
+// The same for the running kernel.
+bool kernel_may_drop_answers();
+
 struct SupervisorSettings {
   std::filesystem::path folder;  // absolute; the supervisor creates it
   std::uint64_t seed = 0;
   bool reports_calls = false;
-  bool sees_reads = false;  // only disk_error needs them, and they are many
+  bool sees_reads = false;                          // only disk_error needs them, and they are many
+  bool guards_answers = kernel_may_drop_answers();  // it costs each call one more round trip
 };
 
 // Why this machine allows no supervisor, with the remedy; empty if it does.

@@ -99,6 +99,51 @@ TEST(PowerLoss, keeps_the_name_of_a_synced_file_on_linux_alone) {
   }
 }
 
+TEST(PowerLoss, keeps_the_names_from_before_a_synced_change_of_size_on_linux_alone) {
+  for (const FileSystem model : {FileSystem::common, FileSystem::posix}) {
+    DiskBench bench("old");
+    bench.folder.create("before");
+    bench.file->write_at(3, "appended");
+    bench.folder.create("after");
+    bench.file->write_at(0, "new");
+    bench.file->sync();
+    bench.suffer(PowerLoss{Loses::all, model});
+    EXPECT_EQ(bench.folder.exists("before"), model == FileSystem::common);
+    EXPECT_FALSE(bench.folder.exists("after"));
+  }
+}
+
+TEST(PowerLoss, never_reads_appended_bytes_into_memory) {
+  struct CountingMedium final : Medium {
+    std::uint64_t size(FileId) override { return length; }
+    std::string read(FileId, std::uint64_t, std::uint64_t bytes) override {
+      bytes_read += bytes;
+      return std::string(bytes, 'x');
+    }
+    void write(FileId, std::uint64_t, std::string_view) override {}
+    void resize(FileId, std::uint64_t size) override { length = size; }
+    void link(const FolderEntry&, FileId) override {}
+    void unlink(const FolderEntry&) override {}
+    void rename(const FolderEntry&, const FolderEntry&) override {}
+    bool is_own(FileId) override { return true; }
+    std::vector<NamedFile> files() override { return {}; }
+
+    std::uint64_t length = 0;
+    std::uint64_t bytes_read = 0;
+  };
+  for (const Loses loses : {Loses::all, Loses::suffix, Loses::sectors}) {
+    CountingMedium medium;
+    Disk disk;
+    for (; medium.length < 10'000'000; medium.length += 100'000)
+      disk.undo().before_write(medium, 1, "f", medium.length, 100'000);
+    disk.undo().before_write(medium, 1, "f", 0, 8);
+    disk.order(PowerLoss{loses});
+    disk.process_ended(medium);
+    EXPECT_LT(medium.length, 10'000'000U);
+    EXPECT_EQ(medium.bytes_read, 8U);
+  }
+}
+
 TEST(PowerLoss, names_the_write_that_it_removes) {
   DiskBench bench("");
   bench.file->write_at(0, std::string(96, 'x'));
