@@ -89,6 +89,7 @@ class Judge::Impl final : public evidence::Observer {
       }
       CheckResult result = excuse_amnesia(
           c.check->finish(c.name, {unsound.empty(), c.rests_on_absence ? unsound : contradiction}));
+      doubt_failure(result, replay_.disks());
       if (result.verdict == Verdict::fail && !c.rests_on_absence)
         name_disk_causes(result,
                          folder_.empty() ? replay_.disks() : disks_before(folder_, result.lines));

@@ -17,6 +17,7 @@
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/engine/empty_state.h"
+#include "orchestrator/engine/full_disk.h"
 #include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/stuck_nodes.h"
@@ -190,6 +191,10 @@ void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions&
       evidence::RunFolder{run.folder}.result(),
       error_json("squall was interrupted before it had judged the run", scenario, options));
   const int signal = play(scenario, options, console, run);
+  if (signal == 0 && !options.simulate && run.result.verdict != checks::Verdict::pass) {
+    const bool is_supervised = options.player || scenario::disk_needs_of(scenario).changes;
+    throw_if_disk_was_full({run.folder}, scenario.cluster.nodes, is_supervised);
+  }
   report::write_result(run.folder, run.result);
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
 }

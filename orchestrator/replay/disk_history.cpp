@@ -8,6 +8,7 @@
 namespace replay {
 
 void DiskHistory::on_fault(const evidence::FaultEvent& event) {
+  note_difference(event);
   if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
     on_report(*disk, event.where);
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
@@ -21,6 +22,27 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
   }
 }
 
+// Most programs only probe for a call that the supervisor refuses, and go on without it. One that
+// needs the call ends soon after the first refusal.
+void DiskHistory::note_difference(const evidence::FaultEvent& event) {
+  constexpr std::chrono::seconds kSoon{2};
+  if (difference_) return;
+  if (const auto* report = std::get_if<evidence::DiskEvent>(&event.detail)) {
+    const node::DiskEffect effect = report->report.effect;
+    if (effect == node::DiskEffect::differed) difference_ = {report->sentence(), event.where};
+    if (effect != node::DiskEffect::refused) return;
+    Disk& disk = disks_[report->node];
+    disk.refusals.try_emplace(report->report.text,
+                              Refusal{{report->sentence(), event.where}, event.at, disk.round});
+  }
+  const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
+  if (exited == nullptr || exited->expected || excuses(exited->node, exited->disk)) return;
+  const Disk& disk = of(exited->node);
+  for (const auto& [text, refusal] : disk.refusals) {
+    if (refusal.round == disk.round && event.at - refusal.at < kSoon) difference_ = refusal.effect;
+  }
+}
+
 void DiskHistory::on_report(const evidence::DiskEvent& event, evidence::Where where) {
   using node::DiskEffect;
   const DiskEffect effect = event.report.effect;
@@ -30,6 +52,7 @@ void DiskHistory::on_report(const evidence::DiskEvent& event, evidence::Where wh
   const bool lost = effect == DiskEffect::lost;
   disk.disturbed = disk.disturbed || failed || effect == DiskEffect::delayed;
   disk.damaged = disk.damaged || damaged;
+  was_filled_ = was_filled_ || effect == DiskEffect::full;
   disk.has_stale_loss = disk.has_stale_loss || (lost && event.report.call == node::DiskCall::sync);
   if (effect == DiskEffect::torn && torn_.empty()) torn_ = event.sentence();
   // A power loss reports the loss of data first, and that says the most.

@@ -106,7 +106,7 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
   using Effect = node::DiskEffect;
   if (report.effect == Effect::halted) view_.set_disk_halted(node, true);
   if (report.effect == Effect::failed || report.effect == Effect::full) view_.on_disk_error(node);
-  const bool missed = report.effect == Effect::unseen || report.effect == Effect::undamaged;
+  const bool missed = node::is_miss(report.effect);
   record(evidence::DiskEvent{node, report, missed && disk_may_not_match_.contains(node)});
 }
 

@@ -4,7 +4,8 @@ import json
 import pathlib
 import subprocess
 
-from kit import FAIL, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case
+from kit import (FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case,
+                 needs_namespaces)
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOME_ENTRIES = "agree: {nodes: 3, times: 5}"
@@ -94,13 +95,59 @@ class Programs(Case):
         put = next(line for line in map(json.loads, history)
                    if line["event"] == "ok" and line["op"] == "put")
         self.squall(PASS, "logs", "--why", f"{put['client']}/{put['request']}",
-                    says="Later, disk faults took data from n1 n2 n3")
+                    says="took data from n1 n2 n3")
 
     def test_a_program_may_die_of_an_error(self):
         steps = ("wait_for: {leader: stable}, {fault: disk_error, target: n1, calls: sync}, "
                  "sleep: 1s")
         self.squall(PASS, "run", self.scenario(self.python_raft("os.fdatasync"), steps),
                     says="n1 ended on its failing disk")
+
+
+@needs_namespaces
+class Servers(Case):
+    OUTAGE = "{fault: power_loss, target: all, restart_after: 0ms%s}, get: {key: x, value: b}"
+    WRITES = "put: {key: x, value: a}, put: {key: x, value: b}, "
+
+    def store(self, habit):
+        python = ["/usr/bin/python3", "-SB", str(HERE / "store.py")]
+        return self.kind(speaks="ip", command=[*python, "serve", habit, "{members:{address}}"],
+                         ready={"port": 7000},
+                         driver=[*python, "drive", str(self.folder / "data"), habit],
+                         operations=["read", "put"], ignores=["all"], time_scale=1)
+
+    def alone(self, habit, steps):
+        return self.scenario(self.store(habit), steps, "", "nodes: 1")
+
+    def test_a_power_loss_beside_the_data_is_unknown_unless_that_is_allowed(self):
+        for habit, says in (("nothing", "no write at all"), ("pid_file", "no write since")):
+            self.squall(UNKNOWN, "run", self.alone(habit, self.WRITES + self.OUTAGE % ""),
+                        says=says)
+        self.squall(UNKNOWN, "check")
+        allowed = self.WRITES + self.OUTAGE % ", may_not_match: true"
+        self.squall(PASS, "run", self.alone("pid_file", allowed))
+
+    def test_verify_notices_data_outside_the_state_folder(self):
+        self.squall(UNKNOWN, "kinds", "--verify", self.store("pid_file"),
+                    says="FAILED step 5: the servers write their data into their state folders")
+
+    def test_verify_quotes_the_answers(self):
+        self.squall(FAIL, "kinds", "--verify", self.store("forgets"),
+                    says="FAILED step 2.*put of k1 on n. succeeds get of k1 on n. succeeds, absent")
+
+    def test_a_crash_after_a_refused_call_is_unknown(self):
+        steps = "put: {key: wake, value: a}, sleep: 10s, " + self.OUTAGE % ""
+        self.squall(UNKNOWN, "run", self.alone("needs_io_uring", steps),
+                    says="io_uring_setup failed with ENOSYS.* This followed: No crash")
+
+    def test_a_full_disk_of_the_machine_is_a_harness_error(self):
+        small = 'mkdir -p runs && mount -t tmpfs -o size=200m none runs && exec "$@"'
+        for later in ("", ", " + self.OUTAGE % ""):
+            scenario = self.alone("allocates", "put: {key: wake, value: a}, sleep: 10s" + later)
+            done = subprocess.run(["unshare", "-rm", "sh", "-c", small, "sh", SQUALL, "run",
+                                   scenario], cwd=self.folder, text=True, capture_output=True)
+            self.assertEqual(done.returncode, HARNESS_ERROR, done.stdout + done.stderr)
+            self.assertIn("machine's own disk", " ".join(done.stderr.split()))
 
 
 class Mutants(Case):

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
 #include <fmt/format.h>
 
@@ -11,16 +12,27 @@
 namespace checks {
 namespace {
 
+using node::DiskEffect;
+
 class DiskFaultsTookEffect final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
-    if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
-      if (started->fault == "power_loss" || started->fault == "corrupt_file") ++at_ends_;
-      if (started->machine && node::disk_order_of(*started->machine))
-        lasting_.push_back({*started, false});
+    if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
+      nodes_ = run->nodes;
+    } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
+      if (node::changes_disk(killed->how)) blows_[killed->node].push_back({event.at});
+    } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
+      on_start(*started);
     } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
       on_effect(*disk);
     }
+  }
+
+  void on_operation(const evidence::Operation& event) override {
+    const bool writes =
+        event.op == node::OpKind::put || event.op == node::OpKind::append || event.swapped;
+    if (writes && event.phase == evidence::Operation::Phase::ok)
+      first_write_ = std::min(first_write_, event.at);
   }
 
  private:
@@ -28,12 +40,28 @@ class DiskFaultsTookEffect final : public Check {
     evidence::FaultStarted fault;
     bool had_effect = false;
   };
+  // What a power_loss or corrupt_file has done to one node.
+  struct Blow {
+    raft::Time at{};
+    std::optional<evidence::DiskEvent> miss{};
+  };
+  // A power_loss or corrupt_file: its targets, each with the index of its blow.
+  using Strike = std::map<raft::NodeId, std::size_t>;
+
+  void on_start(const evidence::FaultStarted& fault) {
+    if (fault.machine && node::disk_order_of(*fault.machine)) lasting_.push_back({fault, false});
+    if (fault.fault != "power_loss" && fault.fault != "corrupt_file") return;
+    Strike& strike = strikes_.emplace_back();
+    for (const raft::NodeId node : fault.targets) {
+      if (!blows_[node].empty()) strike[node] = blows_[node].size() - 1;
+    }
+  }
 
   void on_effect(const evidence::DiskEvent& disk) {
-    using node::DiskEffect;
     const DiskEffect effect = disk.report.effect;
-    const bool missed = effect == DiskEffect::unseen || effect == DiskEffect::undamaged;
-    if (missed && !disk.may_not_match && missed_.empty()) missed_ = disk.sentence();
+    if (node::is_miss(effect) && !blows_[disk.node].empty()) blows_[disk.node].back().miss = disk;
+    const bool hides = effect == DiskEffect::unseen || effect == DiskEffect::undamaged;
+    if (hides && !disk.may_not_match && missed_.empty()) missed_ = disk.sentence();
     const std::string_view name = effect == DiskEffect::delayed  ? node::SlowDisk::kName
                                   : effect == DiskEffect::failed ? node::FailingDisk::kName
                                   : effect == DiskEffect::full   ? node::FullDisk::kName
@@ -44,21 +72,45 @@ class DiskFaultsTookEffect final : public Check {
     if (latest != lasting_.rend()) latest->had_effect = true;
   }
 
+  // The report that shows that the fault has met no node's data. A node may be idle because it
+  // lags, or because nobody writes. But each acknowledged write is on one node of every majority.
+  const evidence::DiskEvent* miss_of(const Strike& strike) const {
+    const evidence::DiskEvent* first = nullptr;
+    for (const auto& [node, index] : strike) {
+      const auto& [at, miss] = blows_.at(node)[index];
+      if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
+      const bool must_have_data = 2 * strike.size() > nodes_ && first_write_ <= at;
+      if (miss->report.effect == DiskEffect::idle && !must_have_data) return nullptr;
+      if (first == nullptr) first = &*miss;
+    }
+    return first;
+  }
+
   Conclusion conclude(const Ending&) override {
-    if (lasting_.empty() && at_ends_ == 0) return {{}, {}, false};
-    std::uint64_t effective = at_ends_;
+    if (lasting_.empty() && strikes_.empty()) return {{}, {}, false};
+    std::uint64_t effective = 0;
+    for (const Strike& strike : strikes_) {
+      const evidence::DiskEvent* miss = miss_of(strike);
+      effective += miss == nullptr ? 1 : 0;
+      if (miss == nullptr || miss->may_not_match || !missed_.empty()) continue;
+      missed_ = miss->sentence() + " (is the node's data outside its state folder?)";
+    }
     for (const auto& [fault, had_effect] : lasting_) {
       effective += had_effect ? 1 : 0;
       if (had_effect || fault.may_not_match || !missed_.empty()) continue;
       missed_ = fmt::format("the fault '{}' affected no call, so it tested nothing", fault.id);
     }
-    return having_seen(fmt::format("{} of {} met a disk", effective,
-                                   evidence::count(lasting_.size() + at_ends_, "disk fault")),
-                       missed_.empty() ? "" : missed_ + "; `may_not_match: true` allows this");
+    const std::size_t all = lasting_.size() + strikes_.size();
+    return having_seen(
+        fmt::format("{} of {} met a disk", effective, evidence::count(all, "disk fault")),
+        missed_.empty() ? "" : missed_ + "; `may_not_match: true` allows this");
   }
 
   std::vector<Lasting> lasting_;
-  std::uint64_t at_ends_ = 0;  // faults that end processes
+  std::vector<Strike> strikes_;
+  std::map<raft::NodeId, std::vector<Blow>> blows_;
+  std::size_t nodes_ = 0;
+  raft::Time first_write_ = raft::Time::max();  // that was acknowledged
   std::string missed_;
 };
 
@@ -75,6 +127,25 @@ bool names_node(std::string_view text, raft::NodeId node) {
 
 std::unique_ptr<Check> disk_faults_took_effect() {
   return std::make_unique<DiskFaultsTookEffect>();
+}
+
+bool tells_of_a_full_disk(std::string_view text) {
+  const auto has = [text](std::string_view words) {
+    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
+    return !std::ranges::search(text, words, {}, lower, lower).empty();
+  };
+  return has("no space left on device") || has("disk quota exceeded");
+}
+
+void doubt_failure(CheckResult& result, const replay::DiskHistory& disks) {
+  if (result.verdict != Verdict::fail) return;
+  const bool was_full = !disks.was_filled() && tells_of_a_full_disk(result.message);
+  const auto& difference = disks.difference();
+  if (!difference && !was_full) return;
+  result.verdict = Verdict::unknown;
+  result.message = fmt::format(
+      "{}. This followed: {}",
+      difference ? difference->sentence : "The machine's own disk was full", result.message);
 }
 
 void name_disk_causes(CheckResult& failure, const replay::DiskHistory& disks) {
