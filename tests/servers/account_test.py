@@ -31,7 +31,7 @@ class Account(Case):
         self.assertEqual([faults[line - 1]["event"] for line in cited], ["node_killed", "disk"])
         self.assertTrue(ends[0] <= min(cited) and max(cited) < ends[1], (cited, ends))
         self.assertNotIn("acknowledged_writes_survive", self.checks("pass"))
-        self.assertEqual(self.lines("logs", "--why", "clerk/2").count("was not synced"), 1)
+        self.assertEqual(self.lines("logs", "--why", "clerk/2").count(" not synced"), 1)
 
     def test_an_operation_names_its_node_whatever_its_outcome(self):
         steps = ("wait_for: {leader: stable}, {fault: kill, target: n1}, "
