@@ -17,7 +17,7 @@ node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
 node_part(hosts FOLDERS node/kind
   PUBLIC node_server PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::MNL)
-target_sources(node_hosts PRIVATE adapters/squall_raft.cpp)
+target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
   PUBLIC node_hosts proxy_edge PRIVATE Threads::Threads)

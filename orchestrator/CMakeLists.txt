@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # One library per folder, each with the folders that it may know. Data flows
-# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> commands.
+# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> search, web ->
+# commands.
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$|/cluster/supervisor/")
+  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$|/cluster/supervisor/|/history/traces/")
   squall_library(${name} FOLDERS orchestrator/${name} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
@@ -12,6 +13,7 @@ endfunction()
 squall_part(text PUBLIC proxy_wire)
 squall_part(json PRIVATE simdjson::simdjson)
 squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
+squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
 file(GLOB sources CONFIGURE_DEPENDS cluster/supervisor/*.cpp)
@@ -22,10 +24,13 @@ squall_part(cluster PUBLIC scenario evidence node_hosts proxy
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
-squall_part(report PUBLIC checks run linearizability text scenario PRIVATE json ZLIB::ZLIB)
+file(GLOB sources CONFIGURE_DEPENDS history/traces/*.cpp)
+squall_library(traces FOLDERS orchestrator/history/traces SOURCES ${sources}
+  PUBLIC checks json PRIVATE text)
+squall_part(report PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
 # The default kind needs no file at run time.
-set(kind_file ${CMAKE_SOURCE_DIR}/node/adapters/squall-node.yaml)
+set(kind_file ${CMAKE_SOURCE_DIR}/node/adapters/squall/squall-node.yaml)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${kind_file})
 file(READ ${kind_file} kind_text)
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/include/scenario/default_kind.h
@@ -39,19 +44,21 @@ configure_file(report/page/dist/page.html ${page} COPYONLY)
 set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(search PUBLIC scenario evidence)
+squall_part(engine PUBLIC report PRIVATE cluster Threads::Threads)
+
+squall_part(search PUBLIC engine)
 foreach(name default programs blackbox servers)
   set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
   file(READ ${grammar} ${name}_text)
 endforeach()
-configure_file(search/default_grammar.cpp.in default_grammar.cpp @ONLY)
+configure_file(search/grammar/default_grammar.cpp.in default_grammar.cpp @ONLY)
 set(built_in ${CMAKE_CURRENT_BINARY_DIR}/default_grammar.cpp)
 target_sources(search PRIVATE ${built_in})
 set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # A compiler cache does not see the embedded pages of the reference, but it sees their hashes.
-set(docs ${CMAKE_SOURCE_DIR}/docs)
+set(docs ${CMAKE_SOURCE_DIR}/docs/reference)
 set(hashes "")
 foreach(name scenario-keys steps conditions faults)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/${name}.md)
@@ -61,18 +68,18 @@ endforeach()
 set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "SQUALL_DOCS=\"${docs}\";SQUALL_REFERENCE_HASH=\"${hashes}\"")
 
-squall_part(engine PUBLIC report search PRIVATE cluster)
-target_link_libraries(engine PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
+squall_part(web PUBLIC engine)
+target_link_libraries(web PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
 # The limits on requests need the library's stream interface, which later versions change.
 if(HTTPLIB_FOUND AND HTTPLIB_VERSION VERSION_LESS 0.19)
   list(APPEND HTTPLIB_CFLAGS -DSQUALL_HTTPLIB_STREAMS)
 endif()
 # The flags must be those that the library was compiled with: they change its classes.
-set_source_files_properties(engine/web_server.cpp engine/limited_server.cpp
-  TARGET_DIRECTORY engine PROPERTIES
+set_source_files_properties(web/web_server.cpp web/limited_server.cpp
+  TARGET_DIRECTORY web PROPERTIES
   COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(commands PUBLIC engine)
+squall_part(commands PUBLIC search web traces)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
@@ -96,7 +103,7 @@ endif()
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
-squall_cold(scenario search report engine commands squall)
+squall_cold(scenario search report engine web traces commands squall)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

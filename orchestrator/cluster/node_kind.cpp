@@ -5,7 +5,7 @@
 
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/random.h"
 
 namespace cluster {

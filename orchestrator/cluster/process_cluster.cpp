@@ -14,8 +14,8 @@
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/scenario/kinds.h"
-#include "orchestrator/scenario/typed_paths.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 #include "proxy/edge/diagnostics.h"
 #include "proxy/wire/envelope.h"
 

@@ -3,7 +3,7 @@
 #include <sys/resource.h>
 
 #include "orchestrator/cluster/process_cluster.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace cluster {
 

@@ -14,7 +14,7 @@
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/cluster/serialize_round_trip.h"
 #include "orchestrator/evidence/describe.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace cluster {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace cluster {
 

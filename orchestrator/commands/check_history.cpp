@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/log_bytes.h"

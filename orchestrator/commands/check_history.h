@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <vector>
 
+#include "orchestrator/history/read_history.h"
 #include "orchestrator/linearizability/check.h"
-#include "orchestrator/linearizability/read_history.h"
 
 namespace commands {
 

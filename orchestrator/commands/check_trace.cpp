@@ -7,13 +7,13 @@
 
 #include "orchestrator/checks/foreign_trace.h"
 #include "orchestrator/commands/kinds.h"
-#include "orchestrator/commands/page.h"
-#include "orchestrator/commands/trace_lines.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/history/traces/trace_lines.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 

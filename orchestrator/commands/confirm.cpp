@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/soak_text.h"
-#include "orchestrator/engine/trials.h"
-#include "orchestrator/search/failure.h"
+#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trials.h"
 
 namespace commands {
 namespace {

@@ -3,7 +3,7 @@
 // a chance of 99%.
 #pragma once
 
-#include "orchestrator/engine/investigation.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace commands {
 

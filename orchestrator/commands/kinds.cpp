@@ -6,11 +6,11 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/page.h"
-#include "orchestrator/commands/verify_server.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/verify_server.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 
 namespace commands {

@@ -9,8 +9,8 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/export.h"

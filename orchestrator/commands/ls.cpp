@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/format.h"

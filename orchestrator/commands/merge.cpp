@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/soak_text.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trials.h"
 
 namespace commands {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "orchestrator/built_from.h"
 #include "orchestrator/scenario/files.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/edge/diagnostics.h"

@@ -6,8 +6,8 @@
 #include <functional>
 #include <string>
 
-#include "orchestrator/engine/investigation.h"
 #include "orchestrator/engine/suite.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace CLI {
 class App;

@@ -4,7 +4,7 @@
 
 #include "orchestrator/built_from.h"
 #include "orchestrator/commands/options.h"
-#include "orchestrator/commands/play.h"
+#include "orchestrator/web/play.h"
 
 namespace command_line {
 

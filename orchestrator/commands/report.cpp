@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "orchestrator/commands/page.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/page.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"

@@ -11,7 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/calibration.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/suite.h"
@@ -20,10 +19,11 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/files.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"

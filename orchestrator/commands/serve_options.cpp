@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "orchestrator/commands/options.h"
-#include "orchestrator/commands/serve.h"
+#include "orchestrator/web/serve.h"
 
 namespace command_line {
 

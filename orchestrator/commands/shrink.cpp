@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/soak_text.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/search/failure.h"
+#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trials.h"
 
 namespace commands {
 

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "orchestrator/engine/investigation.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace commands {
 

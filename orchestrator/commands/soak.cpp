@@ -8,17 +8,17 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/calibration.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/soak_text.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/time_scale.h"
-#include "orchestrator/search/failure.h"
+#include "orchestrator/search/campaign/calibration.h"
+#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 

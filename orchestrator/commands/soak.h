@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <optional>
 
-#include "orchestrator/engine/investigation.h"
-#include "orchestrator/search/campaign.h"
+#include "orchestrator/search/campaign/campaign.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace commands {
 

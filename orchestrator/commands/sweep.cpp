@@ -7,12 +7,12 @@
 
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/soak_text.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/sweep.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/sweep.h"
+#include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 

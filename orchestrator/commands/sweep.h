@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/investigation.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace commands {
 

@@ -7,9 +7,9 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/files.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <fstream>
 #include <system_error>
 
 #include <fcntl.h>
@@ -12,7 +13,6 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/terminal.h"
@@ -158,6 +158,17 @@ squall::Result<void> write_output(const fs::path& path, std::string_view text) {
   if (error == 0) return {};
   if (is_new) fs::remove(link_target(path), none);  // a reader would take the part for the whole
   return squall::Error{cannot_write(path, error)};
+}
+
+std::optional<std::string> text_of_file(const std::filesystem::path& file) {
+  constexpr std::uintmax_t kMostBytes = 16 << 20;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(file, error);
+  if (error) return std::nullopt;
+  std::string text(std::min(size, kMostBytes), '\0');
+  std::ifstream in(file, std::ios::binary);
+  if (!in.read(text.data(), static_cast<std::streamsize>(text.size()))) return std::nullopt;
+  return text;
 }
 
 }  // namespace commands

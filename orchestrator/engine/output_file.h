@@ -28,4 +28,7 @@ squall::Result<void> write_output(const std::filesystem::path& path, std::string
 // Whether the path leads to this open file, as /dev/stdout does to descriptor 1.
 bool is_open_as(const std::filesystem::path& path, int descriptor);
 
+// The first megabytes of a regular file; nullopt if it cannot be read.
+std::optional<std::string> text_of_file(const std::filesystem::path& file);
+
 }  // namespace commands

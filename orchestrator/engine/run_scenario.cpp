@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "node/hosts/server/network_namespace.h"
+#include "node/hosts/binary/network_namespace.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
@@ -28,8 +28,8 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
-#include "orchestrator/scenario/kinds.h"
-#include "orchestrator/scenario/server_kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/wire/json.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "orchestrator/linearizability/history.h"
-#include "orchestrator/linearizability/models/model_result.h"
+#include "orchestrator/linearizability/model_result.h"
 
 namespace linearizability {
 

@@ -13,7 +13,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/fault_text.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 

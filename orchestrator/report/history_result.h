@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "orchestrator/checks/verdict.h"
+#include "orchestrator/history/read_history.h"
 #include "orchestrator/linearizability/check.h"
-#include "orchestrator/linearizability/read_history.h"
 
 namespace report {
 

@@ -9,7 +9,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/forming.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/run/steps/describe.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

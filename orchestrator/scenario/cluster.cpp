@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 

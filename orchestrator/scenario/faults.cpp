@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/language.h"
-#include "orchestrator/scenario/server_kinds.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {

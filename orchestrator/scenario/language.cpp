@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/check_names.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"

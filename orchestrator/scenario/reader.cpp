@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/time_scale.h"
 

@@ -15,7 +15,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
-#include "orchestrator/scenario/kind.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/target.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "proxy/wire/utf8.h"
 

@@ -20,7 +20,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-KINDS = ROOT / "node/adapters"
+KINDS = ROOT / "node/adapters/etcd"
 ADDRESSES = {f"n{number}": f"127.77.0.{number}" for number in (1, 2, 3)}
 GOALS = {1: 0.75, 64: 0.9}  # by the number of clients: the share of the direct rate
 WARM_UP_SECONDS = 1

@@ -12,9 +12,9 @@
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/files.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 
 namespace benchmark {
 namespace {

@@ -112,7 +112,7 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
     record_runs(work, stored, RUNS)
     if (checkout / "node/kind").is_dir():
         record_kind_and_campaign(work, checkout, stored)
-    if (checkout / "node/hosts/server").is_dir():
+    if (checkout / "scenarios/servers").is_dir():
         record_servers_and_lab(work, checkout, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 

@@ -39,7 +39,7 @@ endfunction()
 
 fuzz_target(command MAX_LENGTH 512 LIBRARIES node_server)
 fuzz_target(envelope MAX_LENGTH 256 LIBRARIES node_server)
-fuzz_target(history MAX_LENGTH 2048 LIBRARIES linearizability)
+fuzz_target(history MAX_LENGTH 2048 LIBRARIES history)
 fuzz_target(message_codec MAX_LENGTH 1024 LIBRARIES node_server)
 fuzz_target(network_control MAX_LENGTH 1024 LIBRARIES proxy)
 fuzz_target(protocol MAX_LENGTH 1024 LIBRARIES node_server)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A client history in any supported file format. The first byte chooses the model, or none; the
 // rest is the file. A short history is also checked for linearizability, with a small budget.
+#include "orchestrator/history/read_history.h"
 #include "orchestrator/linearizability/check.h"
-#include "orchestrator/linearizability/read_history.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

@@ -15,7 +15,7 @@
 #include "orchestrator/run/runner.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/shrinker.h"
+#include "orchestrator/search/shrink/shrinker.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 

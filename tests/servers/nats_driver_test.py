@@ -7,7 +7,7 @@ import unittest
 
 from kit import ROOT
 
-sys.path.insert(0, str(ROOT / "node/adapters"))
+sys.path.insert(0, str(ROOT / "node/adapters/nats"))
 from nats_driver import STREAM, Nats, subject_of  # noqa: E402
 from server_driver import NO_EFFECT, UNKNOWN, Failure  # noqa: E402
 

@@ -10,7 +10,7 @@
 
 namespace node {
 
-// The table of squall's own Raft (node/adapters/squall_raft.cpp). Its path is "builtin".
+// The table of squall's own Raft (node/adapters/squall/squall_raft.cpp). Its path is "builtin".
 extern const squall_kind kSquallRaft;
 
 // The object stays loaded. Throws std::runtime_error if it is no kind of this version.

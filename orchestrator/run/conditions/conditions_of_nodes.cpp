@@ -4,7 +4,7 @@
 
 #include "orchestrator/run/conditions/condition_rules.h"
 #include "orchestrator/run/run_context.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/run/steps/describe.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/run/steps/describe.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

@@ -11,7 +11,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/final_reads.h"
 #include "orchestrator/run/steps/running_step.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

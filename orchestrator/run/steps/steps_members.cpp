@@ -7,7 +7,7 @@
 
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
-#include "orchestrator/scenario/kinds.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {

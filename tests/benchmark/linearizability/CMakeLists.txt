@@ -3,7 +3,7 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(linearizability_benchmark ${sources})
 target_link_libraries(linearizability_benchmark PRIVATE
-  linearizability proxy_edge benchmark_tables CLI11::CLI11)
+  history proxy_edge benchmark_tables CLI11::CLI11)
 
 # Only tests that the benchmark works, not its results.
 add_test(NAME linearizability_benchmark COMMAND linearizability_benchmark

@@ -9,7 +9,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "orchestrator/linearizability/read_history.h"
+#include "orchestrator/history/read_history.h"
 #include "tests/benchmark/linearizability/generate.h"
 #include "tests/benchmark/linearizability/measure.h"
 #include "tests/benchmark/linearizability/porcupine.h"

@@ -4,11 +4,11 @@
 
 #include <gmock/gmock.h>
 
-#include "node/hosts/server/capture.h"
-#include "node/hosts/server/output_limit.h"
-#include "node/hosts/server/output_tail.h"
-#include "node/hosts/server/placeholders.h"
-#include "node/hosts/server/server_machine.h"
+#include "node/hosts/binary/capture.h"
+#include "node/hosts/binary/output_limit.h"
+#include "node/hosts/binary/output_tail.h"
+#include "node/hosts/binary/placeholders.h"
+#include "node/hosts/binary/server_machine.h"
 #include "tests/unit/node/temporary_folder.h"
 
 namespace node {

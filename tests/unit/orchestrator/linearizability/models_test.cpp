@@ -9,9 +9,9 @@
 
 #include <gmock/gmock.h>
 
+#include "orchestrator/history/models/list_append.h"
+#include "orchestrator/history/models/set.h"
 #include "orchestrator/linearizability/check.h"
-#include "orchestrator/linearizability/models/list_append.h"
-#include "orchestrator/linearizability/models/set.h"
 #include "raft/random.h"
 #include "tests/unit/orchestrator/linearizability/brute_force.h"
 #include "tests/unit/orchestrator/linearizability/histories.h"

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/linearizability/read_history.h"
+#include "orchestrator/history/read_history.h"
 
 namespace linearizability {
 

@@ -10,8 +10,8 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "orchestrator/history/read_history.h"
 #include "orchestrator/linearizability/check.h"
-#include "orchestrator/linearizability/read_history.h"
 
 namespace linearizability {
 namespace {

@@ -6,8 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/shrink.h"
-#include "orchestrator/engine/trials.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/campaign/trials.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

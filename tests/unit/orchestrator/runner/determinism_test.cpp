@@ -13,7 +13,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 

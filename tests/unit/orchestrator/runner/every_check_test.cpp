@@ -11,7 +11,7 @@
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

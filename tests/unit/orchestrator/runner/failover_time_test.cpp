@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/failover_time.h"
+#include "orchestrator/search/campaign/failover_time.h"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/bench.h"
 

@@ -6,9 +6,9 @@
 
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/search/coverage.h"
-#include "orchestrator/search/generator.h"
-#include "orchestrator/search/tree.h"
+#include "orchestrator/search/campaign/coverage.h"
+#include "orchestrator/search/grammar/generator.h"
+#include "orchestrator/search/grammar/tree.h"
 
 namespace commands {
 namespace {

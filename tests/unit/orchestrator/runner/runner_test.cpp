@@ -11,7 +11,7 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/reader.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
 

@@ -21,8 +21,8 @@
 namespace scenario {
 namespace {
 
-constexpr std::array kPages = {"docs/scenario-keys.md", "docs/steps.md", "docs/conditions.md",
-                               "docs/faults.md"};
+constexpr std::array kPages = {"docs/reference/scenario-keys.md", "docs/reference/steps.md",
+                               "docs/reference/conditions.md", "docs/reference/faults.md"};
 
 std::string reference() {
   std::string text;
@@ -41,7 +41,8 @@ std::string regenerated(const std::string& page) {
   Reference sections = reference_of(text_of(SQUALL_SOURCE_DIR "/" + page));
   std::erase_if(sections, is_added);
   for (const Section& section : reference_of(reference())) {
-    const char* home = section.title.starts_with("fault: ") ? "docs/faults.md" : "docs/steps.md";
+    const char* home = section.title.starts_with("fault: ") ? "docs/reference/faults.md"
+                                                            : "docs/reference/steps.md";
     if (is_added(section) && page == home) sections.push_back(section);
   }
   return page_of(sections);

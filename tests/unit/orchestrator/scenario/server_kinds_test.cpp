@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/server_kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 
 #include <gmock/gmock.h>
 

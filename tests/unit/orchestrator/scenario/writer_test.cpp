@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/scenario/language.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/campaign.h"
+#include "orchestrator/search/campaign/campaign.h"
 
 #include <gtest/gtest.h>
 
-#include "orchestrator/search/failure.h"
+#include "orchestrator/search/campaign/failure.h"
 
 namespace search {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 
 #include <set>
 

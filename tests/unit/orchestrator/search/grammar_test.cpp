@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/draw.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/draw.h"
+#include "orchestrator/search/grammar/generator.h"
 
 namespace search {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/coverage.h"
-#include "orchestrator/search/generator.h"
-#include "orchestrator/search/story.h"
+#include "orchestrator/search/campaign/coverage.h"
+#include "orchestrator/search/grammar/generator.h"
+#include "orchestrator/search/shrink/story.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace search {

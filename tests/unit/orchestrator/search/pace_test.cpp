@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/pace.h"
+#include "orchestrator/search/campaign/pace.h"
 
 #include <gtest/gtest.h>
 

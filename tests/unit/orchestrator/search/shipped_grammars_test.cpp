@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/scenario/language.h"
-#include "orchestrator/search/generator.h"
+#include "orchestrator/search/grammar/generator.h"
 
 namespace search {
 namespace {

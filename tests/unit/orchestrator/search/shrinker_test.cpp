@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrinker.h"
+#include "orchestrator/search/shrink/shrinker.h"
 
 #include <gtest/gtest.h>
 

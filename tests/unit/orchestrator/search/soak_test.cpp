@@ -8,7 +8,7 @@
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/merge.h"
 #include "orchestrator/commands/shrink.h"
-#include "orchestrator/engine/trials.h"
+#include "orchestrator/search/campaign/trials.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

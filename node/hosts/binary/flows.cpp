@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/flows.h"
+
+namespace node {
+namespace {
+
+// The kernel waits 120 s at most before it repeats a segment, and 1 s before the second SYN.
+constexpr std::chrono::seconds kLongestSilence{130};
+constexpr std::chrono::milliseconds kSilenceAfterSyn{1500};
+constexpr std::chrono::seconds kMemoryOfReset{5};
+
+// Sequence numbers wrap around.
+bool is_after(std::uint32_t one, std::uint32_t other) {
+  return static_cast<std::int32_t>(one - other) > 0;
+}
+
+}  // namespace
+
+bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added) {
+  if (!packet.tcp) return true;
+  const Segment& segment = *packet.tcp;
+  const Key key{packet.dst.value, packet.src_port, packet.dst_port};
+  if (segment.has(Segment::kRst)) {
+    flows_.erase(key);
+    return true;
+  }
+  auto found = flows_.find(key);
+  const bool is_known = found != flows_.end();
+  if (!is_known && segment.end == segment.seq) return true;
+  if (!is_known || (segment.has(Segment::kSyn) && segment.end != found->second.sent)) {
+    const Flow fresh{.sent = segment.seq, .acknowledged = segment.seq, .begun_at = now};
+    found = flows_.insert_or_assign(key, fresh).first;
+  }
+  Flow& flow = found->second;
+  if (flow.is_reset) {
+    // The kernel takes a reset only with the exact number, and has now told it.
+    flow.expected = segment.ack;
+    reset_own_end(key, flow, now, added);
+    return false;
+  }
+  if (segment.has(Segment::kAck)) {
+    if (!flow.is_open || is_after(segment.ack, flow.expected)) flow.expected = segment.ack;
+    flow.is_open = true;
+  }
+  flow.has_own_fin = flow.has_own_fin || segment.has(Segment::kFin);
+  flow.active_at = now;
+  if (segment.end != segment.seq) remember(flow, segment, bytes, now);
+  return true;
+}
+
+void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now) {
+  if (!is_after(segment.end, flow.acknowledged)) return;
+  std::deque<Unacknowledged>& waiting = flow.waiting;
+  if (waiting.empty() || !is_after(segment.seq, waiting.front().segment.seq)) {
+    // The kernel may merge segments when it repeats them, and then waits for the answer to all.
+    while (!waiting.empty() && !is_after(waiting.front().segment.end, segment.end))
+      waiting.pop_front();
+    waiting.push_front({segment, std::string(bytes)});
+    flow.repeat_at = now + kRepeatInterval;
+  } else if (is_after(segment.end, flow.sent)) {
+    waiting.push_back({segment, std::string(bytes)});
+  }
+  if (is_after(segment.end, flow.sent)) flow.sent = segment.end;
+}
+
+bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now,
+                        Added& added) {
+  std::uint32_t& newest = incarnations_[packet.src.value];
+  if (incarnation < newest) return false;
+  if (incarnation > newest) {
+    newest = incarnation;
+    for (auto& [key, flow] : flows_) {
+      if (key.peer == packet.src.value && flow.is_open && !flow.is_reset)
+        reset_own_end(key, flow, now, added);
+    }
+  }
+  if (!packet.tcp) return true;
+  const auto found = flows_.find({packet.src.value, packet.dst_port, packet.src_port});
+  if (found == flows_.end() || found->second.is_reset) return true;
+  const Segment& segment = *packet.tcp;
+  Flow& flow = found->second;
+  if (segment.has(Segment::kAck) && is_after(segment.ack, flow.acknowledged) &&
+      !is_after(segment.ack, flow.sent)) {
+    flow.acknowledged = segment.ack;
+    flow.repeat_at = now + kRepeatInterval;
+    while (!flow.waiting.empty() && !is_after(flow.waiting.front().segment.end, segment.ack))
+      flow.waiting.pop_front();
+  }
+  if (flow.is_open && !is_after(segment.seq, flow.expected) && is_after(segment.end, flow.expected))
+    flow.expected = segment.end;
+  flow.has_peer_fin = flow.has_peer_fin || segment.has(Segment::kFin);
+  if (segment.has(Segment::kRst) || (flow.has_own_fin && flow.has_peer_fin && flow.waiting.empty()))
+    flows_.erase(found);
+  return true;
+}
+
+// No packet tells that a server has given up on a connection attempt, or the kernel on a segment.
+// It shows when the kernel misses its next repetition.
+bool Flows::is_abandoned(const Flow& flow, raft::Time now) {
+  const raft::Duration silence = now - flow.active_at;
+  if (flow.is_reset) return silence > kMemoryOfReset;
+  if (flow.waiting.empty()) return !flow.is_open && silence > kLongestSilence;
+  if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kLongestSilence;
+  return silence > (flow.active_at - flow.begun_at) * 5 / 4 + kSilenceAfterSyn;
+}
+
+void Flows::repeat(raft::Time now, Added& added) {
+  std::erase_if(flows_, [now](const auto& entry) { return is_abandoned(entry.second, now); });
+  for (auto& [key, flow] : flows_) {
+    if (flow.waiting.empty() || now < flow.repeat_at) continue;
+    added.push_back(flow.waiting.front().bytes);
+    flow.repeat_at = now + kRepeatInterval;
+  }
+}
+
+std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
+  std::size_t count = 0;
+  for (auto& [key, flow] : flows_) {
+    if (!flow.is_open || flow.is_reset) continue;
+    if (port != 0 && port != key.own_port && port != key.peer_port) continue;
+    // If the peer has missed a segment, it answers with an ACK, and the kernel with a second reset.
+    const Segment segment{
+        .seq = flow.sent, .ack = flow.expected, .flags = Segment::kRst | Segment::kAck};
+    added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, segment}));
+    reset_own_end(key, flow, now, added);
+    ++count;
+  }
+  return count;
+}
+
+void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+  const Segment segment{.seq = flow.expected, .flags = Segment::kRst};
+  added.push_back(tcp_packet({{key.peer}, self_, key.peer_port, key.own_port, segment}));
+  flow.is_reset = true;
+  flow.active_at = now;
+  flow.waiting.clear();
+}
+
+}  // namespace node

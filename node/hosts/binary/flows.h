@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows the TCP connections between a node and its peers, to reset them and to repeat what they
+// have lost. The kernel doubles its wait after each loss, so a connection would stay silent long
+// after a partition has healed, and the server would get the blame.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/hosts/binary/packet.h"
+
+namespace node {
+
+class Flows {
+ public:
+  // Packets that squall adds. Each goes to the node of its address, which may be this one.
+  using Added = std::vector<std::string>;
+
+  static constexpr raft::Duration kRepeatInterval{200'000};
+
+  explicit Flows(raft::NodeId self) : self_(self) {}
+
+  // These two return whether the packet goes on. `added` goes before it.
+  bool on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added);
+  bool on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now, Added& added);
+
+  // Repeats the oldest segment of each connection that has waited kRepeatInterval for an answer.
+  void repeat(raft::Time now, Added& added);
+  // Resets both ends of the open connections with this port at either end; 0: of all. Returns
+  // their number.
+  std::size_t reset(std::uint16_t port, raft::Time now, Added& added);
+
+  std::size_t size() const { return flows_.size(); }
+
+ private:
+  struct Key {
+    std::uint64_t peer = 0;
+    std::uint16_t own_port = 0;
+    std::uint16_t peer_port = 0;
+    friend auto operator<=>(const Key&, const Key&) = default;
+  };
+  struct Unacknowledged {
+    Segment segment;
+    std::string bytes;
+  };
+  struct Flow {
+    std::uint32_t sent = 0;          // the next sequence number of this node
+    std::uint32_t acknowledged = 0;  // by the peer
+    std::uint32_t expected = 0;      // the next sequence number of the peer, if is_open
+    bool is_open = false;
+    bool is_reset = false;
+    bool has_own_fin = false;
+    bool has_peer_fin = false;
+    std::deque<Unacknowledged> waiting{};  // the oldest first
+    raft::Time begun_at{};
+    raft::Time active_at{};  // when the kernel last sent, or the flow was reset
+    raft::Time repeat_at{};
+  };
+
+  static void remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now);
+  static bool is_abandoned(const Flow& flow, raft::Time now);
+  void reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const;
+
+  raft::NodeId self_;
+  std::map<Key, Flow> flows_;
+  std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
+};
+
+}  // namespace node

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/network_namespace.h"
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <fstream>
+#include <stdexcept>
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <libmnl/libmnl.h>
+#include <linux/capability.h>
+#include <linux/ethtool.h>
+#include <linux/if_ether.h>
+#include <linux/if_link.h>
+#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
+#include <linux/sockios.h>
+#include <linux/veth.h>
+#include <net/if.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "node/hosts/binary/packet.h"
+
+// The probe runs the setup in the child of a process with threads. So the functions up to
+// make_namespace() do not allocate or throw: they return false, with errno.
+namespace node {
+namespace {
+
+constexpr const char* kNodeDevice = "eth0";
+constexpr const char* kFarDevice = "squall";
+constexpr int kPacketBuffer = 8 << 20;
+
+// Each belongs to the namespace. A kernel may lack one, and a container may refuse all.
+constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
+    {"/proc/sys/net/ipv6/conf/default/disable_ipv6", "1"},
+    {"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
+    {"/proc/sys/net/ipv4/tcp_rto_max_ms", "1000"},
+    // With that limit, the default of 15 would end a connection after as many seconds.
+    {"/proc/sys/net/ipv4/tcp_retries2", "255"},
+    {"/proc/sys/net/ipv4/tcp_no_metrics_save", "1"},
+    // The answer to a segment that Flows repeats must not count as a round trip of many seconds,
+    // by which other algorithms would pace the connection.
+    {"/proc/sys/net/ipv4/tcp_timestamps", "0"},
+    {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
+}};
+
+enum class SetupStep : std::uint8_t { unshare, map_user, loopback, veth, address, socket, done };
+constexpr std::array kSetupSteps{
+    "make a network namespace",      "map the user in a user namespace",
+    "configure a network namespace", "make a veth pair",
+    "configure a veth pair",         "open a packet socket"};
+
+struct SetupResult {
+  SetupStep failed = SetupStep::unshare;
+  int error = 0;
+  int socket = -1;
+};
+
+struct IdMaps {
+  std::string user = fmt::format("{0} {0} 1", ::geteuid());
+  std::string group = fmt::format("{0} {0} 1", ::getegid());
+};
+
+bool write_setting(const char* path, std::string_view text) {
+  const int file = ::open(path, O_WRONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  const bool written = ::write(file, text.data(), text.size()) >= 0;
+  const int error = errno;
+  ::close(file);
+  errno = error;
+  return written;
+}
+
+bool has_network_capabilities() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> data{};
+  constexpr std::uint32_t kNeeded = 1U << CAP_SYS_ADMIN | 1U << CAP_NET_ADMIN | 1U << CAP_NET_RAW;
+  return ::syscall(SYS_capget, &header, data.data()) == 0 &&
+         (data[0].effective & kNeeded) == kNeeded;
+}
+
+// Uses a plain socket, because that of libmnl allocates.
+class Netlink {
+ public:
+  Netlink() : socket_(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {}
+  ~Netlink() { ::close(socket_); }
+  Netlink(const Netlink&) = delete;
+
+  bool set_up(const char* device) {
+    put_link(begin(RTM_NEWLINK, 0), device, IFF_UP);
+    return request();
+  }
+
+  // Without ARP, the node's device sends to its own MAC address. The far end has another one, so
+  // the kernel leaves those packets to the packet socket.
+  bool add_veth() {
+    nlmsghdr* message = begin(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+    put_link(message, kNodeDevice, IFF_NOARP);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    mnl_attr_put(message, IFLA_ADDRESS, kNodeMac.size(), kNodeMac.data());
+    nlattr* info = mnl_attr_nest_start(message, IFLA_LINKINFO);
+    mnl_attr_put_strz(message, IFLA_INFO_KIND, "veth");
+    nlattr* data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
+    nlattr* peer = mnl_attr_nest_start(message, VETH_INFO_PEER);
+    put_link(message, kFarDevice, IFF_NOARP);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    for (nlattr* nest : {peer, data, info})
+      mnl_attr_nest_end(message, nest);
+    return request();
+  }
+
+  bool add_address(std::uint32_t ip) {
+    nlmsghdr* message = begin(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL);
+    *static_cast<ifaddrmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifaddrmsg))) = {
+        AF_INET, kSubnetBits, 0, RT_SCOPE_UNIVERSE, ::if_nametoindex(kNodeDevice)};
+    mnl_attr_put_u32(message, IFA_LOCAL, htonl(ip));
+    return request();
+  }
+
+  // With the offload, packets would leave without their checksums.
+  bool compute_checksums() const {
+    ethtool_value off{ETHTOOL_STXCSUM, 0};
+    ifreq device{};
+    std::strncpy(device.ifr_name, kNodeDevice, IFNAMSIZ - 1);
+    device.ifr_data = reinterpret_cast<char*>(&off);
+    return ::ioctl(socket_, SIOCETHTOOL, &device) == 0;
+  }
+
+ private:
+  nlmsghdr* begin(std::uint16_t type, std::uint16_t flags) {
+    bytes_.fill(0);
+    nlmsghdr* message = mnl_nlmsg_put_header(bytes_.data());
+    message->nlmsg_type = type;
+    message->nlmsg_flags = flags | NLM_F_REQUEST | NLM_F_ACK;
+    return message;
+  }
+
+  static void put_link(nlmsghdr* message, const char* device, unsigned flags) {
+    auto* link = static_cast<ifinfomsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifinfomsg)));
+    link->ifi_flags = link->ifi_change = flags;
+    mnl_attr_put_strz(message, IFLA_IFNAME, device);
+  }
+
+  bool request() {
+    const auto* message = reinterpret_cast<const nlmsghdr*>(bytes_.data());
+    if (::send(socket_, message, message->nlmsg_len, 0) < 0) return false;
+    const ssize_t size = ::recv(socket_, bytes_.data(), bytes_.size(), 0);
+    return size > 0 && mnl_cb_run(bytes_.data(), static_cast<std::size_t>(size), 0, 0, nullptr,
+                                  nullptr) != MNL_CB_ERROR;
+  }
+
+  int socket_;
+  alignas(nlmsghdr) std::array<char, 2048> bytes_{};
+};
+
+int open_packet_socket() {
+  const int socket = ::socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (socket < 0) return -1;
+  // Only the machine's root may exceed net.core.rmem_max.
+  if (::setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, &kPacketBuffer, sizeof kPacketBuffer) != 0)
+    ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kPacketBuffer, sizeof kPacketBuffer);
+  ::setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &kPacketBuffer, sizeof kPacketBuffer);
+  sockaddr_ll far_end{};
+  far_end.sll_family = AF_PACKET;
+  far_end.sll_protocol = htons(ETH_P_IP);
+  far_end.sll_ifindex = static_cast<int>(::if_nametoindex(kFarDevice));
+  return ::bind(socket, reinterpret_cast<sockaddr*>(&far_end), sizeof far_end) == 0 ? socket : -1;
+}
+
+SetupResult make_namespace(raft::NodeId self, const IdMaps& maps) {
+  const bool needs_user = !has_network_capabilities();
+  if (::unshare(CLONE_NEWNET | (needs_user ? CLONE_NEWUSER : 0)) != 0)
+    return {SetupStep::unshare, errno};
+  if (needs_user && !(write_setting("/proc/self/setgroups", "deny") &&
+                      write_setting("/proc/self/uid_map", maps.user) &&
+                      write_setting("/proc/self/gid_map", maps.group))) {
+    return {SetupStep::map_user, errno};
+  }
+  for (const auto& [path, value] : kNamespaceSettings)
+    write_setting(path, value);
+  Netlink netlink;
+  if (!netlink.set_up("lo")) return {SetupStep::loopback, errno};
+  if (!netlink.add_veth()) return {SetupStep::veth, errno};
+  if (!netlink.compute_checksums() || !netlink.add_address(ip_of(self)) ||
+      !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice)) {
+    return {SetupStep::address, errno};
+  }
+  const int socket = open_packet_socket();
+  return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
+}
+
+bool setting_is(const char* path, std::string_view value) {
+  std::string text;
+  std::ifstream(path) >> text;
+  return text == value;
+}
+
+// The root of a chroot is usually no mount point, and then the list of mounts lacks it.
+bool is_in_chroot() {
+  std::ifstream mounts("/proc/self/mounts");
+  if (!mounts) return true;
+  for (std::string mount; std::getline(mounts, mount);) {
+    if (mount.find(" / ") != std::string::npos) return false;
+  }
+  return true;
+}
+
+const char* remedy_for(const SetupResult& result) {
+  if (result.failed == SetupStep::veth && result.error == EOPNOTSUPP)
+    return "the kernel has no veth devices: run `sudo modprobe veth`";
+  if (result.failed == SetupStep::socket && result.error == EAFNOSUPPORT)
+    return "the kernel has no packet sockets: run `sudo modprobe af_packet`";
+  if (result.error == ENOSPC) {
+    return "the limit is reached: run `sudo sysctl user.max_user_namespaces=10000 "
+           "user.max_net_namespaces=10000`";
+  }
+  if (::access("/.dockerenv", F_OK) == 0 || ::access("/run/.containerenv", F_OK) == 0)
+    return "start the container with `--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add NET_RAW`, "
+           "and run squall in it as root";
+  if (setting_is("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1"))
+    return "run `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
+  if (setting_is("/proc/sys/kernel/unprivileged_userns_clone", "0"))
+    return "run `sudo sysctl kernel.unprivileged_userns_clone=1`";
+  if (is_in_chroot()) return "a chroot allows no user namespace: run squall as root";
+  return "run squall as root, with the capabilities SYS_ADMIN, NET_ADMIN and NET_RAW";
+}
+
+std::string explain_setup(const SetupResult& result) {
+  return fmt::format("cannot {} ({}); {}", kSetupSteps.at(static_cast<std::size_t>(result.failed)),
+                     std::generic_category().message(result.error), remedy_for(result));
+}
+
+std::string probe_namespaces() {
+  std::array<int, 2> ends{-1, -1};
+  const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
+  proxy::Descriptor writer(ends[1], "pipe");
+  const IdMaps maps;
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const SetupResult result = make_namespace(raft::NodeId{1}, maps);
+    ::_exit(::write(writer.get(), &result, sizeof result) < 0 ? 1 : 0);
+  }
+  // A seccomp filter may kill the child instead of refusing its call.
+  SetupResult result{SetupStep::unshare, child < 0 ? errno : EPERM};
+  writer = proxy::Descriptor();
+  if (child > 0) {
+    while (::read(reader.get(), &result, sizeof result) < 0 && errno == EINTR) {
+    }
+    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
+    }
+  }
+  return result.failed == SetupStep::done ? "" : explain_setup(result);
+}
+
+}  // namespace
+
+proxy::Descriptor enter_network_namespace(raft::NodeId self) {
+  if (self.value > kMostAddresses)
+    throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMostAddresses));
+  // A change of credentials can clear the signal.
+  int death_signal = 0;
+  ::prctl(PR_GET_PDEATHSIG, &death_signal);
+  const pid_t parent = ::getppid();
+  const SetupResult result = make_namespace(self, IdMaps{});
+  if (result.failed != SetupStep::done) throw std::runtime_error(explain_setup(result));
+  ::prctl(PR_SET_PDEATHSIG, death_signal);
+  if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);
+  return {result.socket, "packet socket"};
+}
+
+std::string why_no_namespaces() {
+  static const std::string why = probe_namespaces();
+  return why;
+}
+
+}  // namespace node

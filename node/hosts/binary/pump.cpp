@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/pump.h"
+
+#include "node/hosts/binary/network_namespace.h"
+
+namespace node {
+namespace {
+
+constexpr int kMostForwardCalls = 64;  // a server may never stop sending
+
+}  // namespace
+
+Pump::Pump(raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer)
+    : self_(self),
+      nodes_(nodes),
+      to_peer_(std::move(to_peer)),
+      socket_(enter_network_namespace(self)),
+      flows_(self) {
+  if (!pcap.empty()) capture_.emplace(pcap);
+}
+
+bool Pump::forward(Instant now) {
+  const auto packets = socket_.receive();
+  for (const std::string_view bytes : packets) {
+    const auto packet = parse_packet(bytes);
+    if (!packet || packet->dst.value == 0 || packet->dst.value > nodes_ || packet->dst == self_)
+      continue;
+    const bool goes_on = flows_.on_sent(*packet, bytes, now.mono, added_);
+    pass_added(now);
+    if (goes_on) pass(*packet, bytes, now);
+  }
+  return !packets.empty();
+}
+
+void Pump::forward_all(Instant now) {
+  for (int calls = 0; calls < kMostForwardCalls && forward(now); ++calls) {
+  }
+}
+
+void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
+  const auto packet = parse_packet(bytes);
+  if (!packet || packet->dst != self_) return;
+  const bool goes_on = flows_.on_received(*packet, incarnation, now.mono, added_);
+  pass_added(now);
+  if (goes_on) pass(*packet, bytes, now);
+}
+
+void Pump::repeat(Instant now) {
+  flows_.repeat(now.mono, added_);
+  pass_added(now);
+}
+
+std::size_t Pump::reset(std::uint16_t port, Instant now) {
+  forward_all(now);  // a reset needs the newest sequence numbers
+  const std::size_t count = flows_.reset(port, now.mono, added_);
+  pass_added(now);
+  return count;
+}
+
+void Pump::flush() {
+  if (capture_) capture_->flush();
+}
+
+void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
+  if (capture_) capture_->add(now.wall, bytes);
+  if (packet.dst == self_) return socket_.send(bytes);
+  to_peer_(packet, bytes);
+}
+
+void Pump::pass_added(Instant now) {
+  for (const std::string& bytes : added_)
+    pass(parse_packet(bytes).value(), bytes, now);
+  added_.clear();
+}
+
+}  // namespace node

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries IP packets between the node's network namespace and its peers.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "node/hosts/binary/capture.h"
+#include "node/hosts/binary/flows.h"
+#include "node/hosts/binary/packet_socket.h"
+#include "node/server/server.h"
+
+namespace node {
+
+class Pump {
+ public:
+  using ToPeer = std::function<void(const Packet& packet, std::string_view bytes)>;
+
+  // Moves the process into a new namespace. `pcap` may be empty.
+  Pump(raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
+
+  // Readable when forward() has something to do.
+  int descriptor() const { return socket_.descriptor(); }
+  // Passes some waiting packets to the peers. Returns false if there were none.
+  bool forward(Instant now);
+  void forward_all(Instant now);
+  void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
+  // As those of Flows.
+  void repeat(Instant now);
+  std::size_t reset(std::uint16_t port, Instant now);
+  // Writes the captured packets.
+  void flush();
+
+ private:
+  void pass(const Packet& packet, std::string_view bytes, Instant now);
+  void pass_added(Instant now);
+
+  raft::NodeId self_;
+  std::uint64_t nodes_;
+  ToPeer to_peer_;
+  PacketSocket socket_;
+  Flows flows_;
+  Flows::Added added_;
+  std::optional<Capture> capture_;
+};
+
+}  // namespace node

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/server_machine.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "node/protocol/protocol.h"
+#include "proxy/edge/descriptor.h"
+
+namespace node {
+namespace {
+
+constexpr std::array<std::string_view, 5> kStageNames{"fresh", "set_up", "joining", "joined",
+                                                      "left"};
+
+// A kill leaves the old file or the new one.
+void replace_file(const std::filesystem::path& path, std::string_view text) {
+  const std::string next = path.string() + ".new";
+  std::filesystem::create_directories(path.parent_path());
+  std::filesystem::remove(next);
+  proxy::AppendFile(next).append(text);
+  std::filesystem::rename(next, path);
+}
+
+bool is_executable_file(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+}
+
+}  // namespace
+
+ServerFolder::ServerFolder(const std::string& work)
+    : work_(std::filesystem::absolute(work)),
+      config_(work_.parent_path() / "config"),
+      standing_(work_.parent_path() / "standing") {
+  std::filesystem::create_directories(work_);
+  std::filesystem::create_directories(config_);
+}
+
+// "joined n1 n2 n4"
+Standing ServerFolder::standing() const {
+  Standing standing;
+  std::ifstream file(standing_);
+  for (std::string word; file >> word;) {
+    if (const auto member = node_from_name(word)) standing.members.push_back(*member);
+    for (std::size_t stage = 0; stage < kStageNames.size(); ++stage) {
+      if (word == kStageNames[stage]) standing.stage = static_cast<Standing::Stage>(stage);
+    }
+  }
+  return standing;
+}
+
+void ServerFolder::store(const Standing& standing) const {
+  std::string text(kStageNames.at(static_cast<std::size_t>(standing.stage)));
+  for (const raft::NodeId member : standing.members)
+    text += ' ' + node_name(member);
+  replace_file(standing_, text + '\n');
+}
+
+void ServerFolder::write_config(const std::string& name, std::string_view text) const {
+  replace_file(config_ / name, text);
+}
+
+// The folder itself stays: the supervisor of the disk has it open.
+void ServerFolder::empty_work() const {
+  for (const auto& entry : std::filesystem::directory_iterator(work_))
+    std::filesystem::remove_all(entry.path());
+}
+
+void ServerFolder::sync_work() const {
+  // Without a supervisor there is no power loss, and the real call would wait for all files of the
+  // machine.
+  if (::prctl(PR_GET_SECCOMP) <= 0) return;
+  const proxy::Descriptor folder(::open(work_.c_str(), O_RDONLY | O_CLOEXEC), work_);
+  if (::syncfs(folder.get()) != 0)
+    throw std::system_error(errno, std::generic_category(), "sync " + work_.string());
+}
+
+std::string search_path_with(const std::string& folders) {
+  const char* set = std::getenv("PATH");
+  const std::string path = set != nullptr ? set : "/usr/local/bin:/usr/bin:/bin";
+  return folders.empty() ? path : path + ':' + folders;
+}
+
+std::string find_program(const std::string& name, const std::string& search_path,
+                         const std::filesystem::path& folder) {
+  if (name.find('/') != std::string::npos)
+    return is_executable_file(folder / name) ? (folder / name).string() : "";
+  std::istringstream folders(search_path);
+  for (std::string one; std::getline(folders, one, ':');) {
+    if (is_executable_file(folder / one / name)) return folder / one / name;
+  }
+  return {};
+}
+
+bool is_proxy_variable(std::string_view name) {
+  constexpr std::array kEndings{"http_proxy", "https_proxy", "all_proxy",   "no_proxy",
+                                "ftp_proxy",  "grpc_proxy",  "socks_proxy", "socks5_proxy",
+                                "ws_proxy",   "wss_proxy"};
+  std::string lower = "_";  // npm_config_https_proxy counts, and windows_proxy does not
+  for (const char letter : name)
+    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return std::ranges::any_of(
+      kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
+}
+
+void unset_proxy_variables() {
+  std::vector<std::string> names;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    names.emplace_back(*entry, std::strcspn(*entry, "="));
+  for (const std::string& name : names) {
+    if (is_proxy_variable(name)) ::unsetenv(name.c_str());
+  }
+}
+
+std::vector<Listener> read_listeners() {
+  std::vector<Listener> listeners;
+  for (const char* path : {"/proc/self/net/tcp", "/proc/self/net/tcp6"}) {
+    std::ifstream table(path);
+    for (std::string line; std::getline(table, line);) {
+      if (auto listener = parse_listener(line)) listeners.push_back(std::move(*listener));
+    }
+  }
+  return listeners;
+}
+
+void copy_to_stderr(std::string_view bytes) {
+  std::fwrite(bytes.data(), 1, bytes.size(), stderr);
+}
+
+}  // namespace node

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the host of a server reads and changes on the machine, besides processes and packets.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/hosts/binary/listeners.h"
+
+namespace node {
+
+// What a node remembers across restarts. A wipe removes it.
+struct Standing {
+  // An added node is `joining` until its server first knows a leader.
+  enum class Stage : std::uint8_t { fresh, set_up, joining, joined, left };
+  Stage stage = Stage::fresh;
+  std::vector<raft::NodeId> members{};  // when it joined
+  friend bool operator==(const Standing&, const Standing&) = default;
+};
+
+// The state folder of the node. Disk faults reach only `work`. The functions throw
+// std::system_error.
+class ServerFolder {
+ public:
+  explicit ServerFolder(const std::string& work);
+
+  const std::filesystem::path& work() const { return work_; }
+  const std::filesystem::path& config() const { return config_; }
+
+  Standing standing() const;
+  void store(const Standing& standing) const;
+  void write_config(const std::string& name, std::string_view text) const;
+  void empty_work() const;
+  // From now on, a power loss leaves the present content of `work`.
+  void sync_work() const;
+
+ private:
+  std::filesystem::path work_;
+  std::filesystem::path config_;
+  std::filesystem::path standing_;
+};
+
+// PATH, and behind it these folders. All are separated by colons.
+std::string search_path_with(const std::string& folders);
+// The executable file for the first word of a command that runs in `folder`; empty if there is
+// none.
+std::string find_program(const std::string& name, const std::string& search_path,
+                         const std::filesystem::path& folder);
+
+// Whether libraries of HTTP or gRPC read a proxy, or its exceptions, from this variable.
+bool is_proxy_variable(std::string_view name);
+// Removes those from this process. No proxy can be reached from a node. Not safe with threads.
+void unset_proxy_variables();
+
+// Of this network namespace.
+std::vector<Listener> read_listeners();
+
+void copy_to_stderr(std::string_view bytes);
+
+}  // namespace node

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/verify_server.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/report/sentence.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/reader.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kIndent = 9;  // of the text below a step
+
+struct Trying {
+  std::string_view title;
+  std::string_view word;  // the kind must list it among its operations, evidence or services
+  std::string_view steps;
+  std::string_view advice;
+  bool needs_supervisor = false;
+};
+
+// The times suit any time scale.
+constexpr Trying kTryings[] = {
+    {"three nodes get ready, their drivers answer init, and they form a cluster", "",
+     "- sleep: 1ms",
+     "Check `command`, `setup`, `ready` and `driver`. Do the nodes find each other at their "
+     "addresses? Does each driver answer write and read?"},
+    {"a write is acknowledged, and a read returns it", "", R"(
+- get: {key: absent, value: "", timeout: 1m}
+- put: {key: k1, value: one, timeout: 1m}
+- get: {key: k1, value: one, timeout: 1m})",
+     "Is an absent key null? Does a read return the value as it was written?"},
+    {"cas replaces the expected value, and no other", "cas", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- cas: {key: k1, from: other, to: wrong}
+- cas: {key: k1, from: one, to: two, swapped: true}
+- cas: {key: k2, from: "", to: new, swapped: true}
+- get: {key: k1, value: two})",
+     "A mismatch is the error 22. `from` is null for a key that must be absent."},
+    {"all drivers name the same leader", "leader", "- wait_for: {leader: stable, timeout: 1m}",
+     "status_ok must name the leader as n1, n2, ..."},
+    {"two nodes serve while the third is cut off", "", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- {fault: partition, isolate: n1}
+- sleep: 2s
+- put: {key: k1, value: two, timeout: 1m}
+- get: {key: k1, value: two, timeout: 1m})",
+     "Each driver must talk to the server of its own node, and must not wait for ever."},
+    {"all nodes restart from their state folders", "", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- {fault: kill, target: all}
+- restart: n1
+- restart: all
+- get: {key: k1, value: one, timeout: 1m})",
+     "The data must be in {state}. A node must get ready without the others."},
+    {"the servers write their data into their state folders", "", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- put: {key: k1, value: two, timeout: 1m}
+- sleep: 200ms
+- {fault: power_loss, target: all})",
+     "Disk faults reach only {state}. Give the server that folder for all its data.", true},
+    {"the leadership moves to a follower", "transfer", R"(
+- wait_for: {leader: stable, timeout: 1m}
+- transfer: {to: follower, timeout: 1m})",
+     "Check the driver's answer to `transfer`."},
+    {"a node leaves the cluster and joins it again", "members", R"(
+- wait_for: {leader: stable, timeout: 1m}
+- {mark: leaving, nodes: follower}
+- remove: {nodes: leaving, timeout: 1m}
+- put: {key: k1, value: one, timeout: 1m}
+- sleep: 2s
+- add: {nodes: leaving, timeout: 1m}
+- get: {key: k1, value: one, at: leaving, timeout: 1m})",
+     "Check `left`, `join`, and the driver's answers to `change_members` and `status`."},
+};
+
+// Keeps the end of what the clients and the drivers were told in one run.
+class Witness final : public evidence::Observer {
+ public:
+  void on_operation(const evidence::Operation& event) override {
+    using Phase = evidence::Operation::Phase;
+    if (event.phase == Phase::invoke) return;
+    std::string text = report::sentence(event);
+    const bool is_ok = event.phase == Phase::ok;
+    if (is_ok && event.op == node::OpKind::get && event.value.empty()) text += ", absent";
+    if (is_ok && event.op == node::OpKind::cas)
+      text += event.swapped ? ", swapped" : ", not swapped";
+    keep(answers_, text);
+  }
+
+  void on_node(const evidence::NodeEvent& event) override {
+    const std::string name = node::node_name(event.node);
+    const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+    if (printed != nullptr && printed->text.starts_with("driver: "))
+      keep(of_drivers_, name + ": " + printed->text);
+    if (std::holds_alternative<evidence::RoleChanged>(event.detail))
+      keep(of_drivers_, name + " " + report::sentence(event));
+  }
+
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
+    if (disk != nullptr && disk->report.effect == node::DiskEffect::unseen) hides_writes_ = true;
+  }
+
+  // The server writes into its state folder in a way that the supervisor cannot follow.
+  bool hides_writes() const { return hides_writes_; }
+
+  std::string quotes() const {
+    std::string text = report::indented(
+        answers_.empty() ? "No operation of the step has ended." : "The last answers:", kIndent);
+    for (const std::string& answer : answers_)
+      text += report::indented(answer, kIndent + 2);
+    if (!of_drivers_.empty()) text += report::indented("The drivers' last reports:", kIndent);
+    for (const std::string& line : of_drivers_)
+      text += report::indented(line, kIndent + 2);
+    return text;
+  }
+
+ private:
+  static void keep(std::vector<std::string>& lines, const std::string& line) {
+    constexpr std::size_t kMostLines = 6;
+    std::erase(lines, line);
+    if (lines.size() == kMostLines) lines.erase(lines.begin());
+    lines.push_back(line);
+  }
+
+  std::vector<std::string> answers_;
+  std::vector<std::string> of_drivers_;
+  bool hides_writes_ = false;
+};
+
+bool applies(const Trying& trying, const scenario::NodeKind& kind) {
+  const auto lists_it = [&trying](const scenario::NodeKind::Words* words) {
+    return std::ranges::count(*words, trying.word) > 0;
+  };
+  return trying.word.empty() ||
+         std::ranges::any_of(std::array{&kind.operations, &kind.evidence, &kind.serves}, lists_it);
+}
+
+scenario::Scenario scenario_for(const Trying& trying, const scenario::NodeKind& kind) {
+  const std::string text = fmt::format(
+      "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
+      "steps:\n{}\n",
+      trying.steps);
+  auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
+  scenario.cluster.settings.kind = kind;
+  scenario.scaled_by = kind.time_scale.value_or(10);  // the clerks wait so much longer
+  return scenario;
+}
+
+}  // namespace
+
+int verify_server(const scenario::NodeKind& kind, Page& page) {
+  std::string out = std::filesystem::temp_directory_path() / "squall-verify-XXXXXX";
+  if (::mkdtemp(out.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), out);
+  ScenarioRunOptions options;
+  options.out = out;
+  options.keep = Keep::failed;
+  report::ConsoleLog silent({.prose = false});
+  page.print(report::indented(kind.name + ':', 0));
+  unsigned number = 0;
+  for (const Trying& trying : kTryings) {
+    if (!applies(trying, kind)) continue;
+    const auto announce = [&](std::string_view outcome) {
+      page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, trying.title));
+      page.flush();
+    };
+    if (const std::string why = trying.needs_supervisor ? why_no_disk_faults(kind, false) : "";
+        !why.empty()) {
+      announce("skip");
+      page.print(report::indented(why, kIndent));
+      continue;
+    }
+    Witness witness;
+    options.observer = &witness;
+    const FinishedRun run = run_scenario(scenario_for(trying, kind), options, silent);
+    if (run.exit_code > kSignalled) return run.exit_code;
+    const bool is_ok =
+        run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
+    announce(is_ok ? "ok" : "FAILED");
+    if (is_ok) continue;
+    const auto check =
+        std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
+    page.print(
+        report::indented(check == run.result.checks.end() ? run.error : check->message, kIndent));
+    if (run.folder.empty()) return run.exit_code;
+    page.print(witness.quotes());
+    page.print(report::indented(std::string(trying.advice), kIndent));
+    page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
+                           shell_quoted_path(run.folder)));
+    return run.exit_code;
+  }
+  std::filesystem::remove_all(out);
+  return kPass;
+}
+
+}  // namespace commands

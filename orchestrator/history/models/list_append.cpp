@@ -1,0 +1,372 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/history/models/list_append.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/history/models/dependencies.h"
+#include "orchestrator/linearizability/flat_map.h"
+#include "orchestrator/text/printable.h"
+
+namespace linearizability {
+namespace {
+
+constexpr std::uint32_t kUnread = ~0U;
+
+// The read of a list as other transactions left it: without the reader's own appends.
+struct Read {
+  std::uint32_t transaction = 0;
+  std::vector<std::uint32_t> list;
+};
+
+struct Append {
+  std::uint32_t transaction = kUnread;
+  bool last = true;  // the transaction's last append to the key
+};
+
+class ListChecker {
+ public:
+  ListChecker(const Transactions& history, Consistency consistency)
+      : history_(history),
+        consistency_(consistency),
+        reads_(history.keys.size()),
+        longest_(history.keys.size()),
+        happened_(history.transactions.size()) {}
+
+  std::vector<Anomaly> check() {
+    collect_appends();
+    for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
+      happened_[i] = history_.transactions[i].completed();
+      if (happened_[i]) collect_reads(i);
+    }
+    for (std::uint32_t key = 0; key < reads_.size(); ++key)
+      order_versions(key);
+    for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
+      if (happened_[i]) check_own_order(i);
+    }
+    if (anomalies_.empty()) find_cycle();
+    std::vector<Anomaly> found;
+    for (auto& [name, anomaly] : anomalies_)
+      found.push_back(std::move(anomaly));
+    return found;
+  }
+
+ private:
+  const Transaction& at(std::uint32_t transaction) const {
+    return history_.transactions[transaction];
+  }
+  std::uint32_t line(std::uint32_t transaction) const { return at(transaction).line; }
+  std::string shown_element(std::uint32_t element) const {
+    return report::brief(history_.elements[element]);
+  }
+  std::string shown_key(std::uint32_t key) const { return report::brief(history_.keys[key]); }
+
+  // Keeps the first anomaly of each kind.
+  void report_anomaly(const char* name, std::string account, std::vector<std::uint32_t> lines) {
+    anomalies_.try_emplace(name, Anomaly{name, std::move(account), std::move(lines)});
+  }
+
+  void collect_appends() {
+    for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
+      std::unordered_map<std::uint32_t, Append*> last;  // by key
+      for (const Transaction::Step& step : at(i).steps) {
+        if (!step.appends) continue;
+        Append& append = appends_[pair_of(step.key, step.element)];
+        append.transaction = i;
+        if (const auto [before, first] = last.try_emplace(step.key, &append); !first) {
+          before->second->last = false;
+          before->second = &append;
+        }
+      }
+    }
+  }
+
+  // Within a transaction each read must return the list before it and the appends since.
+  void collect_reads(std::uint32_t transaction) {
+    struct Known {
+      bool whole = false;  // `list` is the whole list, not only its end
+      std::vector<std::uint32_t> list{};
+    };
+    std::unordered_map<std::uint32_t, Known> known;  // by key
+    for (const Transaction::Step& step : at(transaction).steps) {
+      Known& before = known[step.key];
+      if (step.appends) {
+        before.list.push_back(step.element);
+        continue;
+      }
+      if (!step.answered) continue;
+      const std::size_t size = before.list.size();
+      const bool fits = (before.whole ? step.list.size() == size : step.list.size() >= size) &&
+                        std::equal(before.list.rbegin(), before.list.rend(), step.list.rbegin());
+      if (!fits) {
+        report_anomaly(
+            "internal inconsistency",
+            fmt::format("the transaction of line {} reads key {} and does not see its own "
+                        "earlier reads or appends",
+                        line(transaction), shown_key(step.key)),
+            {line(transaction)});
+        return;
+      }
+      if (!before.whole) {
+        reads_[step.key].push_back(
+            {transaction,
+             {step.list.begin(), step.list.end() - static_cast<std::ptrdiff_t>(size)}});
+      }
+      before = {true, step.list};
+    }
+  }
+
+  // Every read must return a prefix of the longest list. Its elements need to have been appended.
+  void order_versions(std::uint32_t key) {
+    std::vector<Read>& reads = reads_[key];
+    std::stable_sort(reads.begin(), reads.end(),
+                     [](const Read& a, const Read& b) { return a.list.size() < b.list.size(); });
+    for (std::size_t i = 0; i < reads.size(); ++i) {
+      const std::vector<std::uint32_t>& list = reads[i].list;
+      const std::size_t known = i == 0 ? 0 : reads[i - 1].list.size();
+      if (i > 0 && !std::equal(list.begin(), list.begin() + static_cast<std::ptrdiff_t>(known),
+                               reads[i - 1].list.begin())) {
+        incompatible_orders(key, reads[i - 1], reads[i]);
+        return;
+      }
+      for (std::size_t version = known; version < list.size(); ++version) {
+        if (!check_element(key, reads[i], list[version])) return;
+      }
+      check_last_element(key, reads[i]);
+    }
+    if (reads.empty()) return;
+    longest_[key] = reads.back().list;
+    for (std::uint32_t version = 0; version < longest_[key].size(); ++version) {
+      if (version_.try_emplace(pair_of(key, longest_[key][version]), version).second) continue;
+      const std::uint32_t reader = line(reads.back().transaction);
+      report_anomaly("duplicate element",
+                     fmt::format("line {} read {} twice in key {}", reader,
+                                 shown_element(longest_[key][version]), shown_key(key)),
+                     {reader});
+    }
+  }
+
+  // The elements of one transaction must be in the order of its appends.
+  void check_own_order(std::uint32_t transaction) {
+    std::unordered_map<std::uint32_t, std::uint32_t> last;  // by key, the version or kUnread
+    for (const Transaction::Step& step : at(transaction).steps) {
+      if (!step.appends) continue;
+      const auto seen = version_.find(pair_of(step.key, step.element));
+      const std::uint32_t version = seen == version_.end() ? kUnread : seen->second;
+      const auto [before, first] = last.try_emplace(step.key, version);
+      if (!first && version < before->second) {
+        report_anomaly(
+            "reordered appends",
+            fmt::format("key {} has {} without the transaction's earlier append before it, "
+                        "which line {} made",
+                        shown_key(step.key), shown_element(step.element), line(transaction)),
+            {line(transaction)});
+      }
+      before->second = version;
+    }
+  }
+
+  void incompatible_orders(std::uint32_t key, const Read& a, const Read& b) {
+    const auto [in_a, in_b] = std::mismatch(a.list.begin(), a.list.end(), b.list.begin());
+    report_anomaly("incompatible orders",
+                   fmt::format("key {} has {} in line {}, but {} in line {}, after the same {} "
+                               "elements",
+                               shown_key(key), shown_element(*in_a), line(a.transaction),
+                               shown_element(*in_b), line(b.transaction), in_a - a.list.begin()),
+                   {line(a.transaction), line(b.transaction)});
+  }
+
+  bool check_element(std::uint32_t key, const Read& read, std::uint32_t seen) {
+    const auto append = appends_.find(pair_of(key, seen));
+    const std::uint32_t reader = line(read.transaction);
+    if (append == appends_.end()) {
+      report_anomaly("unexpected element",
+                     fmt::format("line {} read {} in key {}, which no transaction appended", reader,
+                                 shown_element(seen), shown_key(key)),
+                     {reader});
+      return false;
+    }
+    const std::uint32_t writer = append->second.transaction;
+    happened_[writer] = true;
+    if (writer == read.transaction) {
+      report_anomaly("internal inconsistency",
+                     fmt::format("line {} read {} in key {} before it appended it", reader,
+                                 shown_element(seen), shown_key(key)),
+                     {reader});
+      return false;
+    }
+    if (at(writer).failed) {
+      report_anomaly("G1a, an aborted read",
+                     fmt::format("line {} read {} in key {}, but the transaction of line {} that "
+                                 "appended it failed",
+                                 reader, shown_element(seen), shown_key(key), line(writer)),
+                     {reader, line(writer)});
+      return false;
+    }
+    return true;
+  }
+
+  void check_last_element(std::uint32_t key, const Read& read) {
+    if (read.list.empty()) return;
+    const Append& append = appends_.at(pair_of(key, read.list.back()));
+    if (append.last || append.transaction == read.transaction) return;
+    report_anomaly(
+        "G1b, an intermediate read",
+        fmt::format("line {} read key {} between two appends of the transaction of line {}",
+                    line(read.transaction), shown_key(key), line(append.transaction)),
+        {line(read.transaction), line(append.transaction)});
+  }
+
+  std::uint32_t writer(std::uint32_t key, std::size_t version) const {
+    return appends_.at(pair_of(key, longest_[key][version])).transaction;
+  }
+
+  // Appends that no read returned come after the longest list, in any order.
+  void add_dependencies(std::uint32_t key, Dependencies& dependencies) {
+    const std::size_t versions = longest_[key].size();
+    const std::uint32_t unseen = dependencies.add_hub();
+    for (std::size_t version = 1; version < versions; ++version)
+      dependencies.add(writer(key, version - 1), writer(key, version), kWriteWrite);
+    if (versions > 0) dependencies.add(writer(key, versions - 1), unseen, kWriteWrite);
+    for (const Read& read : reads_[key]) {
+      const std::size_t size = read.list.size();
+      if (size > 0) dependencies.add(writer(key, size - 1), read.transaction, kWriteRead);
+      dependencies.add(read.transaction, size < versions ? writer(key, size) : unseen, kReadWrite);
+    }
+    hubs_.push_back(unseen);
+  }
+
+  void add_unseen_appends(Dependencies& dependencies) {
+    for (const auto& [element, append] : appends_) {
+      if (!happened_[append.transaction] || version_.contains(element)) continue;
+      dependencies.leave_hub(hubs_[element >> 32], append.transaction);
+    }
+  }
+
+  void find_cycle() {
+    Dependencies dependencies(static_cast<std::uint32_t>(history_.transactions.size()));
+    for (std::uint32_t key = 0; key < longest_.size(); ++key)
+      add_dependencies(key, dependencies);
+    add_unseen_appends(dependencies);
+    if (consistency_ == Consistency::strict_serializable) {
+      std::vector<Dependencies::Interval> intervals;
+      for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
+        if (happened_[i]) intervals.push_back({i, at(i).call, at(i).ret});
+      }
+      dependencies.add_real_time(std::move(intervals));
+    }
+    constexpr unsigned kWrites = kWriteWrite | kWriteRead;
+    constexpr unsigned kAll = kWrites | kReadWrite;
+    struct Kind {
+      const char* name;
+      unsigned first;
+      unsigned others;
+    };
+    // From the worst to the mildest. The names are Adya's, and Elle's for those in real time.
+    constexpr Kind kKinds[] = {
+        {"G0, a write cycle", kWriteWrite, kWriteWrite},
+        {"G1c, circular information flow", kWrites, kWrites},
+        {"G-single, a read skew or lost update", kReadWrite, kWrites},
+        {"G2, an anti-dependency cycle", kAll, kAll},
+        {"G0 in real time", kWriteWrite, kWriteWrite | kRealTime},
+        {"G1c in real time", kWrites, kWrites | kRealTime},
+        {"G-single in real time, a stale read", kReadWrite, kWrites | kRealTime},
+        {"G2 in real time", kAll | kRealTime, kAll | kRealTime},
+    };
+    for (const Kind& kind : kKinds) {
+      const auto cycle = dependencies.find_cycle(kind.first, kind.others);
+      if (cycle.empty()) continue;
+      report_cycle(kind.name, cycle);
+      return;
+    }
+  }
+
+  void report_cycle(const char* name, const std::vector<Dependencies::Step>& cycle) {
+    std::string account = "each of these transactions must come before the next one:";
+    std::vector<std::uint32_t> lines;
+    for (std::size_t i = 0; i < cycle.size(); ++i) {
+      const std::uint32_t from = cycle[i].transaction;
+      const std::uint32_t to = cycle[(i + 1) % cycle.size()].transaction;
+      account += fmt::format("\nline {} before line {}: {}", line(from), line(to),
+                             reason(from, to, cycle[i].to_next));
+      lines.push_back(line(from));
+    }
+    report_anomaly(name, std::move(account), std::move(lines));
+  }
+
+  std::string reason(std::uint32_t from, std::uint32_t to, Dependency dependency) const {
+    if (dependency == kRealTime) return "it returned before the other was called";
+    for (std::uint32_t key = 0; key < longest_.size(); ++key) {
+      if (auto text = reason_in(key, from, to, dependency); !text.empty()) return text;
+    }
+    return "its results require it";
+  }
+
+  // The reason if the key gives one.
+  std::string reason_in(std::uint32_t key, std::uint32_t from, std::uint32_t to,
+                        Dependency dependency) const {
+    const std::vector<std::uint32_t>& list = longest_[key];
+    if (dependency == kReadWrite) {
+      for (const Read& read : reads_[key]) {
+        if (read.transaction != from) continue;
+        const auto missed = missed_append(key, to, read.list.size());
+        if (missed) {
+          return fmt::format("it read key {} without the other's {}", shown_key(key),
+                             shown_element(*missed));
+        }
+      }
+      return {};
+    }
+    for (std::size_t version = 0; version < list.size(); ++version) {
+      if (writer(key, version) != from) continue;
+      if (dependency == kWriteRead) {
+        const bool read = std::any_of(reads_[key].begin(), reads_[key].end(), [&](const Read& it) {
+          return it.transaction == to && it.list.size() == version + 1;
+        });
+        if (read) {
+          return fmt::format("it appended {} to key {}, which the other read",
+                             shown_element(list[version]), shown_key(key));
+        }
+      } else if (const auto later = missed_append(key, to, version + 1)) {
+        return fmt::format("it appended {} to key {}, and the other {} after it",
+                           shown_element(list[version]), shown_key(key), shown_element(*later));
+      }
+    }
+    return {};
+  }
+
+  // An element that the transaction appended to the key behind the first `size` elements.
+  std::optional<std::uint32_t> missed_append(std::uint32_t key, std::uint32_t transaction,
+                                             std::size_t size) const {
+    const auto begin = longest_[key].begin();
+    const auto seen = begin + static_cast<std::ptrdiff_t>(std::min(size, longest_[key].size()));
+    for (const Transaction::Step& step : at(transaction).steps) {
+      if (step.appends && step.key == key && std::find(begin, seen, step.element) == seen)
+        return step.element;
+    }
+    return std::nullopt;
+  }
+
+  const Transactions& history_;
+  Consistency consistency_;
+  std::unordered_map<std::uint64_t, Append> appends_;         // by key and element
+  std::vector<std::vector<Read>> reads_;                      // by key, sorted by size
+  std::vector<std::vector<std::uint32_t>> longest_;           // by key
+  std::unordered_map<std::uint64_t, std::uint32_t> version_;  // by key and element, in the list
+  std::vector<bool> happened_;  // completed transactions, and others with an element that was read
+  std::vector<std::uint32_t> hubs_;  // by key: before the appends that no read returned
+  std::map<std::string, Anomaly> anomalies_;
+};
+
+}  // namespace
+
+std::vector<Anomaly> check_transactions(const Transactions& history, Consistency consistency) {
+  return ListChecker(history, consistency).check();
+}
+
+}  // namespace linearizability

@@ -1,0 +1,351 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "default_kind.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/scenario/values.h"
+#include "proxy/edge/diagnostics.h"
+
+namespace scenario {
+namespace {
+
+constexpr std::size_t kLongestKindText = 4096;
+
+bool is_present(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(path, ignored);
+}
+
+Value some_of(NodeKind::Words& field, const std::vector<std::string_view>& words) {
+  return list<std::string>(field, "words", [words](std::string& one) { return word(one, words); });
+}
+
+void start_fields(Form& f, NodeKind& k) {
+  std::vector<std::string_view> names(node::kWaysIn.size());
+  std::ranges::transform(node::kWaysIn, names.begin(), &node::WayIn::name);
+  std::string speaks;
+  f.required("speaks", word(speaks, names));
+  if (const node::WayIn* way = node::find_way_in(speaks)) k.speaks = *way;
+  f.optional("library", text(k.library, kLongestKindText));
+  f.optional("command", command_value(k.command));
+  const bool is_library = k.speaks.is_library();
+  f.check(speaks.empty() || (f.has("library") == is_library && f.has("command") != is_library),
+          {"speaks", "library", "command"},
+          fmt::format("speaks: {} needs {}", speaks,
+                      is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
+  f.optional("package", text(k.package, kLongestKindText));
+  if (k.speaks.sends_packets) server_fields(f, k);
+  if (k.speaks.is_program()) program_fields(f, k);
+  if (k.speaks.has_own_files) {
+    f.optional("stop_timeout",
+               duration(k.stop_timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
+  }
+  caveat_fields(f, k);
+}
+
+void evidence_fields(Form& f, NodeKind& k) {
+  if (k.speaks.sends_packets) {
+    f.optional("evidence", some_of(k.evidence, {"leader"}));
+    k.server.tells_leader = !k.evidence.empty();
+    f.check(k.server.tells_leader || k.serves.empty(), {"serves"},
+            "changes of members and transfers go to the leader: add 'evidence: [leader]'");
+    return;
+  }
+  if (k.has_store()) k.evidence = {"roles", "applied"};
+  std::vector<std::string_view> words{"roles", "applied", "commits", "causes"};
+  if (k.speaks.is_program()) words.emplace_back("sizes");
+  f.optional("evidence", some_of(k.evidence, words));
+  const auto has = [&](const char* one) {
+    return std::count(k.evidence.begin(), k.evidence.end(), one) > 0;
+  };
+  // The header demands the reports, and the host sees terms and votes in the writes.
+  if (k.has_store() && !has("roles")) k.evidence.insert(k.evidence.begin(), "roles");
+  f.check(!k.has_store() || has("applied"), {"evidence"}, "a log kind always offers 'applied'");
+  f.check(k.has_store() || !has("commits"), {"evidence"}, "only a log kind can offer 'commits'");
+  f.check(has("roles") || !has("commits"), {"evidence"}, "'commits' needs 'roles'");
+  f.check(has("roles") || !has("applied"), {"evidence"}, "'applied' needs 'roles'");
+  f.check(has("commits") || !has("causes"), {"evidence"}, "'causes' needs 'commits'");
+}
+
+void kind_fields(Form& f, NodeKind& k) {
+  f.required("name", text(k.name, 100));
+  f.optional("description", text(k.description, kLongestKindText));
+  start_fields(f, k);
+  k.messages = k.name;
+  f.optional("messages", text(k.messages, 100));
+  const std::vector<std::string> keys = kind_settings();
+  std::vector<std::string_view> settings(keys.begin(), keys.end());
+  settings.emplace_back("all");
+  f.optional("settings", some_of(k.settings, settings));
+  f.optional("ignores", some_of(k.ignores, settings));
+  k.operations = {"read", "put", "cas"};
+  if (k.speaks.has_texts) k.operations.emplace_back("append");
+  NodeKind::Words possible = k.operations;
+  if (k.speaks.sends_packets) possible.emplace_back("append");
+  f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
+  for (const char* needed : {"read", "put"}) {
+    f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
+            fmt::format("every kind needs '{}': a run ends with it", needed));
+  }
+  k.sessions = k.has_store();
+  if (!k.speaks.sends_packets) f.optional("sessions", flag(k.sessions));
+  f.optional("persists", flag(k.persists));
+  f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
+               return number(scale, 1, kMostTimeScale);
+             }));
+  f.optional("names_from", number(k.names_from, 0, 1));
+  f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
+          "only the nodes of a program can have other names");
+  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
+                                         "duplicates"};
+  if (k.speaks.sends_packets) servable.clear();
+  if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
+  f.optional("serves", some_of(k.serves, servable));
+  evidence_fields(f, k);
+}
+
+// The parser reports a list that it cannot finish at its first line, and the mistake may be in one
+// of the indented lines after that.
+void add_advice_on_placeholders(Error& error) {
+  std::ifstream file(error.file);
+  std::string line;
+  for (int number = 1; std::getline(file, line); ++number) {
+    if (number < error.at.line) continue;
+    if (number > error.at.line && !line.starts_with(' ')) return;
+    const std::string advice = advice_on_placeholders(line);
+    error.message += advice;
+    if (!advice.empty()) return;
+  }
+}
+
+std::variant<NodeKind, Errors> read_kind(Document document, const std::string& source,
+                                         const std::filesystem::path& path) {
+  Reading reading{.file = path.string(), .errors = std::move(document.errors)};
+  NodeKind kind{.source = source, .folder = path.parent_path().string()};
+  if (document.complete) {
+    map("the kind", [&](Form& f) { kind_fields(f, kind); }).read(document.root, reading);
+  }
+  // `speaks` decides which keys exist, so a wrong one makes right keys look unknown.
+  if (kind.speaks.name.empty() && document.root.find("speaks") != nullptr) {
+    std::erase_if(reading.errors,
+                  [](const Error& error) { return error.message.starts_with("unknown key"); });
+  }
+  for (Error& error : reading.errors) {
+    // The position 1:1 also stands for a file that cannot be read, such as a pipe.
+    const bool is_of_syntax = !document.complete && error.at != Position{1, 1};
+    if (is_of_syntax || error.message.find("found a map") != std::string::npos)
+      add_advice_on_placeholders(error);
+  }
+  if (!reading.errors.empty()) return std::move(reading.errors);
+  expand_tildes(kind);
+  if (!kind.library.empty() && kind.library != "builtin")
+    kind.library = path.parent_path() / kind.library;
+  return kind;
+}
+
+std::variant<NodeKind, Errors> read_and_build(const std::string& source,
+                                              const std::filesystem::path& path,
+                                              const std::string& argument) {
+  Document document = parse_yaml_file(path.string());
+  auto found = read_kind(document, source, path);
+  const auto* kind = std::get_if<NodeKind>(&found);
+  if (kind == nullptr) return found;
+  const squall::Result<std::string> keys = built_keys(*kind, argument);
+  if (!keys) return Errors{{{}, {}, keys.error()}};
+  if (keys->empty()) return found;
+  Document built = parse_yaml(*keys, "the output of its build");
+  if (!built.errors.empty()) return std::move(built.errors);
+  for (YamlNode& entry : built.root.children) {
+    std::erase_if(document.root.children,
+                  [&](const YamlNode& old) { return old.key == entry.key; });
+    const bool only_removes = entry.kind == YamlNode::Kind::sequence && entry.children.empty();
+    if (!only_removes) document.root.children.push_back(std::move(entry));
+  }
+  return read_kind(std::move(document), source, path);
+}
+
+std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
+                                              const std::filesystem::path& beside,
+                                              const std::string& argument = {}) {
+  if (source == default_kind().name) return default_kind();
+  const bool is_name = source.find_first_of("/.") == source.npos;
+  std::filesystem::path path = is_name ? shipped_folder() / (source + ".yaml") : beside / source;
+  if (!is_name && !is_present(path)) path = source;
+  if (is_present(path)) {
+    path = std::filesystem::absolute(path).lexically_normal();
+    proxy::diagnostics::info(fmt::format("reads the kind {:?}", path.string()));
+    return read_and_build(is_name ? source : path.string(), path, argument);
+  }
+  const std::vector<std::string> names = shipped_kinds();
+  std::string hint = did_you_mean(source, {names.begin(), names.end()});
+  if (hint.empty()) hint = fmt::format("; use a YAML file or one of {}", fmt::join(names, ", "));
+  return Errors{{{}, {}, fmt::format("there is no kind '{}'{}", source, hint)}};
+}
+
+// The path after the colon in `lab:PATH`, made absolute: seen from `beside`, or else from the
+// working directory.
+std::string absolute_argument(const std::string& text, const std::filesystem::path& beside) {
+  if (const std::string expanded = with_home(text); expanded != text) return expanded;
+  std::error_code ignored;
+  const bool is_beside = std::filesystem::exists(beside / text, ignored);
+  return std::filesystem::absolute(is_beside ? beside / text : std::filesystem::path(text))
+      .lexically_normal();
+}
+
+std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::size_t colon,
+                                                const std::filesystem::path& beside) {
+  auto found = find_kind_file(source.substr(0, colon), beside);
+  auto* kind = std::get_if<NodeKind>(&found);
+  if (kind == nullptr) return found;
+  if (!kind->argument.empty()) {
+    if (colon + 1 == source.size()) return found;
+    const std::string argument = absolute_argument(source.substr(colon + 1), beside);
+    found = find_kind_file(source.substr(0, colon), beside, argument);
+    if (auto* built = std::get_if<NodeKind>(&found)) {
+      built->source += ':' + argument;
+      built->argument.clear();
+    }
+    return found;
+  }
+  if (!kind->speaks.sends_packets)
+    return Errors{{{}, {}, fmt::format("the kind {} takes nothing after a colon", kind->name)}};
+  const auto changes =
+      vary_server(*kind, source.substr(colon + 1), std::filesystem::absolute(beside / "."));
+  if (!changes) return Errors{{{}, {}, fmt::format("'{}': {}", source, changes.error())}};
+  kind->source += ':' + *changes;
+  return found;
+}
+
+// The colon that ends the kind's name or file. The path of a file may have colons itself.
+std::size_t colon_after_kind(const std::string& source, const std::filesystem::path& beside) {
+  const auto is_file = [&](const std::string& path) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(beside / path, ignored) ||
+           std::filesystem::is_regular_file(path, ignored);
+  };
+  if (is_file(source)) return std::string::npos;
+  for (auto at = source.find(':'); at != std::string::npos; at = source.find(':', at + 1)) {
+    if (is_file(source.substr(0, at))) return at;
+  }
+  return source.find(':');
+}
+
+bool is_program(const std::string& name) {
+  if (name.find('{') != std::string::npos) return true;  // the host fills in placeholders
+  if (name.find('/') != std::string::npos) return is_present(name);
+  const char* path = std::getenv("PATH");
+  std::vector<std::filesystem::path> folders = extra_program_folders();
+  std::istringstream listed(path != nullptr ? path : "");
+  for (std::string folder; std::getline(listed, folder, ':');)
+    folders.emplace_back(folder);
+  return std::ranges::any_of(folders, [&](const auto& one) { return is_present(one / name); });
+}
+
+}  // namespace
+
+std::vector<std::string> kind_settings() {
+  ClusterSpec any;
+  Listing listing;
+  cluster_value(any).list(listing);
+  const std::set<std::string_view> of_every_kind{"nodes", "profile", "kind", "node_settings"};
+  std::vector<std::string> keys;
+  for (const Word& one : listing.words) {
+    if (one.map == "cluster" && !of_every_kind.contains(one.key)) keys.push_back(one.key);
+  }
+  return keys;
+}
+
+const NodeKind& default_kind() {
+  static const NodeKind kind =
+      std::get<NodeKind>(read_kind(parse_yaml(kDefaultKindFile, ""), "squall-node", {}));
+  return kind;
+}
+
+std::filesystem::path shipped_folder() {
+  return std::filesystem::read_symlink("/proc/self/exe").parent_path().parent_path() /
+         "lib/squall/kinds";
+}
+
+// The script `squall` unpacks servers beside the build's programs, so that no service starts.
+std::vector<std::filesystem::path> extra_program_folders() {
+  const std::filesystem::path own = (shipped_folder() / "../../../programs/usr").lexically_normal();
+  return {own / "bin", own / "sbin", "/usr/sbin"};
+}
+
+std::vector<std::string> shipped_kinds() {
+  std::set<std::string> names{default_kind().name};
+  std::error_code ignored;
+  for (const auto& file : std::filesystem::directory_iterator(shipped_folder(), ignored)) {
+    if (file.path().extension() == ".yaml") names.insert(file.path().stem());
+  }
+  return {names.begin(), names.end()};
+}
+
+std::variant<NodeKind, Errors> find_kind(const std::string& source,
+                                         const std::filesystem::path& beside) {
+  const std::string expanded = with_home(source);
+  const std::size_t colon = colon_after_kind(expanded, beside);
+  return colon == std::string::npos ? find_kind_file(expanded, beside)
+                                    : find_varied_kind(expanded, colon, beside);
+}
+
+bool runs_in_simulator(const NodeKind& kind) {
+  return !kind.library.empty() || kind.program.lockstep || kind == default_kind();
+}
+
+std::string why_unavailable(const NodeKind& kind, bool simulated) {
+  if (!kind.argument.empty())
+    return fmt::format("the kind {0} needs {1}: --kind {0}:PATH", kind.name, kind.argument);
+  if (simulated && !runs_in_simulator(kind)) {
+    return fmt::format("the kind {} is a program, and only libraries run in the simulator{}",
+                       kind.name,
+                       kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
+  }
+  if (kind.speaks.sends_packets && !is_program(kind.command.front())) {
+    return fmt::format(
+        "the kind {} needs the program {}, which is not there{}{}", kind.name, kind.command.front(),
+        kind.package.empty() ? "" : ": install " + kind.package, advice_on_relative_paths(kind));
+  }
+  if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
+  return fmt::format("the kind {} needs {}{}", kind.name, kind.library,
+                     kind.package.empty() ? ", which does not exist"
+                                          : ": install " + kind.package + " and build again");
+}
+
+Value kind_value(std::optional<NodeKind>& field) {
+  Value value{.expected = "the name or the file of a kind"};
+  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::scalar) return reading.refuse(node, expected);
+    auto found = find_kind(node.text, std::filesystem::path(reading.file).parent_path());
+    if (const NodeKind* kind = std::get_if<NodeKind>(&found)) {
+      field = *kind == default_kind() ? std::nullopt : std::optional(*kind);
+      return;
+    }
+    for (const Error& error : std::get<Errors>(found))
+      reading.errors.push_back(error.file.empty() ? Error{reading.file, node.at, error.message}
+                                                  : error);
+  };
+  value.write = [&field] {
+    return YamlNode{.kind = YamlNode::Kind::scalar,
+                    .text = field ? field->source : "squall-node",
+                    .quoted = true};
+  };
+  value.sample = [](Sampler& sampler) {
+    return sampler.edited(R"({"type": "string"})",
+                          [](Sampler& s) { return s.word({"squall-node"}); });
+  };
+  return value;
+}
+
+}  // namespace scenario

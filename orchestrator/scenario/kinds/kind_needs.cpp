@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/writer.h"
+
+namespace scenario {
+namespace {
+
+bool lists(const NodeKind::Words& words, std::string_view one) {
+  return std::any_of(words.begin(), words.end(),
+                     [&](const std::string& w) { return w == one || w == "all"; });
+}
+
+// Something that some kinds lack, and the words of steps and workloads that need it. A word is a
+// key, "key.key" for a key inside another, "key=value", or "=value" under any key.
+struct KindNeed {
+  bool (*met)(const NodeKind&);
+  std::string_view lack;  // completes "the kind libraft ..."
+  std::vector<std::string_view> words;
+  bool guess_suffices = false;  // where the word aims a fault
+};
+
+bool reports_roles(const NodeKind& kind) {
+  return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
+}
+
+const std::vector<KindNeed>& kind_needs() {
+  static const std::vector<KindNeed> all = {
+      {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
+      {reports_roles,
+       "reports no roles",
+       {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
+        "term_unchanged", "election_duration", "transfer"}},
+      {[](const NodeKind& k) { return k.persists; },
+       "persists nothing",
+       {"fault=kill", "fault=terminate", "fault=wipe", "fault=blackout", "fault=restart_all",
+        "fault=rolling_restart", "fault=power_loss", "fault=corrupt_file", "fault=slow_disk",
+        "fault=disk_error", "fault=disk_full"}},
+      {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
+       "reports no applied entries",
+       {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
+        "is=accepted"}},
+      {[](const NodeKind& k) { return k.has_store(); },
+       "keeps its log and its store to itself",
+       {"entry", "vote", "last_index", "last_term", "log_entries", "state_bytes", "value.key",
+        "errors", "event"}},
+      {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
+       "keeps its log and its store to itself",
+       {"snapshot", "log_bytes", "snapshot_bytes"}},
+      {[](const NodeKind& k) { return k.program.has_disk; },
+       "has no disk of its own",
+       {"fault=power_loss", "fault=corrupt_file", "fault=slow_disk", "fault=disk_error",
+        "fault=disk_full"}},
+      {[](const NodeKind& k) { return lists(k.evidence, "causes"); },
+       "does not report every event",
+       {"type=timed_out", "type=vote_denied", "type=append_rejected", "type=progress_changed",
+        "type=transfer", "type=refused", "entries"}},
+      {[](const NodeKind& k) { return k.speaks.takes_time; },
+       "is a program with its own clock",
+       {"fault=clock", "fault=freeze_timers"}},
+      {[](const NodeKind& k) { return k.speaks.takes_time && lists(k.serves, "elect"); },
+       "may not vote while its timers are frozen",
+       {"elect"}},
+      {[](const NodeKind& k) { return k.speaks.has_texts || k.speaks.sends_packets; },
+       "speaks lin-kv, whose values are integers",
+       {"value_size"}},
+      {[](const NodeKind& k) {
+         return k.sessions || k.speaks.sends_packets || lists(k.serves, "duplicates");
+       },
+       "has no sessions, so it would execute a forwarded request twice",
+       {"fault=duplicate"}},
+      {[](const NodeKind& k) { return k.speaks.has_texts; },
+       "speaks lin-kv, where a failed cas returns no value",
+       {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
+      {[](const NodeKind& k) { return lists(k.serves, "members"); },
+       "does not change its members",
+       {"add", "add_learner", "promote", "demote", "remove"}},
+      {[](const NodeKind& k) { return lists(k.serves, "transfer"); },
+       "does not transfer leadership",
+       {"transfer"}},
+      {[](const NodeKind& k) { return lists(k.serves, "message_types"); },
+       "does not label its messages",
+       {"messages", "bytes.type"}},
+      {[](const NodeKind& k) { return lists(k.serves, "log_indexes"); },
+       "numbers its entries in its own way",
+       {"log_index", "applied_index", "commit_index", "last_index"}},
+      {[](const NodeKind& k) { return lists(k.serves, "terms"); },
+       "numbers its terms in its own way",
+       {"term", "term_at_most", "current_term", "last_term"}},
+      {[](const NodeKind& k) { return lists(k.settings, "pre_vote"); },
+       "has no PreVote",
+       {"=pre_vote"}},
+      {[](const NodeKind& k) { return lists(k.settings, "reads") || !k.has_store(); },
+       "reads through the log",
+       {"reads_from=any", "=read_index", "=unconfirmed", "=read_served"}},
+      {[](const NodeKind& k) { return k.sessions; },
+       "has no sessions, so it would execute a repeated request twice",
+       {"through_proxy=true", "resend", "append"}},
+      {[](const NodeKind& k) { return k.sessions || k.speaks.sends_packets; },
+       "has no sessions, so it would execute a repeated request twice",
+       {"put", "cas"}},
+      {[](const NodeKind& k) { return !k.speaks.sends_packets; },
+       "is a server, whose terms and messages squall does not see",
+       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "kind=request",
+        "kind=reply", "election_duration"}},
+      {[](const NodeKind& k) { return lists(k.operations, "append"); },
+       "has no append",
+       {"append", "mix.append", "type=append", "type=list_append"}},
+      {[](const NodeKind& k) { return lists(k.operations, "cas"); },
+       "has no cas",
+       {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
+  };
+  return all;
+}
+
+// `above` is the key of the nearest map around the node.
+bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
+  if (above == "mix") return node.text != "0" && word == "mix." + node.key;
+  if (node.key == "value_size" && node.text == "0") return false;
+  if (word == node.key || word == above + '.' + node.key) return true;
+  if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
+  if (node.key == "name" || node.key == "key" || node.key == "value" || node.key == "file")
+    return false;  // free text
+  const std::string value = '=' + node.text.substr(0, node.text.find('+'));
+  return word == value || word == node.key + value;
+}
+
+// Whether a step or a threshold can fail the run. It might do so because of a wrong guess.
+bool expects_something(const YamlNode& node) {
+  const YamlNode* may_fail = node.find("may_fail");
+  const bool must_hold = may_fail == nullptr || may_fail->text != "true";
+  if (lists({"expect", "wait_for", "when", "get", "thresholds"}, node.key) && must_hold)
+    return true;
+  return std::ranges::any_of(node.children, expects_something);
+}
+
+// Whether this key of the map says whom a fault hits.
+bool aims_a_fault(const YamlNode& map, const YamlNode& entry) {
+  if (map.find("mark") != nullptr) return entry.key == "nodes";
+  if (map.find("fault") == nullptr) return entry.key == "disconnect";
+  return lists({"target", "isolate", "groups", "links", "src", "dst", "by"}, entry.key);
+}
+
+enum class Guess : std::uint8_t { nowhere, in_aims, here };
+
+void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, const NodeKind& kind,
+                  Reading& reading) {
+  for (const KindNeed& need : kind_needs()) {
+    if (need.met(kind) || (guess == Guess::here && need.guess_suffices)) continue;
+    for (const std::string_view word : need.words) {
+      if (!is_word_at(word, node, above)) continue;
+      const std::string shown = word.find('=') == word.npos ? node.key
+                                : node.key.empty()          ? node.text
+                                                            : node.key + ": " + node.text;
+      return reading.fail(node.key.empty() ? node.at : node.key_at,
+                          fmt::format("'{}' {} {} {}", shown, kNotForKind, kind.name, need.lack));
+    }
+  }
+  for (const YamlNode& child : node.children) {
+    const bool aims = guess == Guess::in_aims && aims_a_fault(node, child);
+    refuse_needs(child, node.key.empty() ? above : node.key, aims ? Guess::here : guess, kind,
+                 reading);
+  }
+}
+
+// A black-box scenario sends reads to any node, but does not expect a follower to serve them.
+YamlNode to_refuse_of(YamlNode workload, const Scenario& scenario) {
+  if (std::ranges::count(scenario.tags, "blackbox") > 0)
+    std::erase_if(workload.children, [](const YamlNode& one) { return one.key == "reads_from"; });
+  return workload;
+}
+
+// The C header has no such call for a kind that answers clients itself.
+bool reports_acceptance(const NodeKind& kind) {
+  return kind.has_store() || (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
+}
+
+// Any kind can have a time scale: squall measures it.
+void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& reading) {
+  for (const YamlNode& need : needs.children) {
+    const bool is_accepted = need.text == "accepted";
+    if (need.text == "time_scale") continue;
+    if (is_accepted ? reports_acceptance(kind) : understands(kind, need.text)) continue;
+    reading.fail(need.at, fmt::format("'needs: {}' {} {} {}", need.text, kNotForKind, kind.name,
+                                      is_accepted ? "does not say when it accepts a command"
+                                                  : "does not list it in its settings"));
+  }
+}
+
+// A kind without a feature behaves as if it were off.
+bool turns_feature_off(const YamlNode& setting) {
+  return lists({"reads=log", "snapshot_threshold=0", "trailing_entries=0"},
+               setting.key + '=' + setting.text);
+}
+
+bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
+  if (turns_feature_off(setting)) return false;
+  const std::string& key = setting.key;
+  static const std::vector<std::string> settings = kind_settings();
+  // Without its first members, the cluster would be another one.
+  const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
+  return lists(settings, key) && !lists(kind.settings, key) && !ignored;
+}
+
+// Calls visit(map, kind) for each map of settings below `node`, with the kind that it concerns.
+template <class Node, class Visit>
+void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
+  for (Node& child : node.children) {
+    if (child.key == "cluster" || child.key == "set" || node.key == "node_settings") {
+      const NodeKind* kind = &kind_of(scenario.cluster.settings);
+      const YamlNode* named = child.find("kind");
+      std::string tail = std::filesystem::path(named ? named->text : "").lexically_normal();
+      while (tail.starts_with("../"))
+        tail.erase(0, 3);
+      for (const NodeKind* other : kinds_of(scenario)) {
+        if (other->source == tail || other->source.ends_with('/' + tail)) kind = other;
+      }
+      visit(child, *kind);
+    }
+    for_settings(child, scenario, visit);
+  }
+}
+
+}  // namespace
+
+const NodeKind& kind_of(const NodeSettings& settings) {
+  return settings.kind ? *settings.kind : default_kind();
+}
+
+std::vector<const NodeKind*> kinds_of(const Scenario& scenario) {
+  std::vector<const NodeKind*> kinds;
+  const auto add = [&](const NodeSettings& settings) {
+    const auto is_it = [&](const NodeKind* known) {
+      return known->source == kind_of(settings).source;
+    };
+    if (std::none_of(kinds.begin(), kinds.end(), is_it)) kinds.push_back(&kind_of(settings));
+  };
+  add(scenario.cluster.settings);
+  for (const auto& [node, settings] : scenario.cluster.node_settings)
+    add(settings);
+  for (const Step* step : all_steps(scenario.steps)) {
+    const auto* set = std::get_if<SetStep>(&step->action);
+    if (set != nullptr && !set->rate) add(set->settings);
+  }
+  return kinds;
+}
+
+bool offers(const Scenario& scenario, std::string_view word) {
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
+    return word == "store"      ? k->has_store()
+           : word == "sessions" ? k->sessions
+           : word == "creates"  ? k->speaks.sends_packets
+                                : lists(k->evidence, word);
+  });
+}
+
+bool knows_leader(const Scenario& scenario) {
+  return offers(scenario, "roles") || offers(scenario, "leader");
+}
+
+bool understands(const NodeKind& kind, std::string_view setting) {
+  return lists(kind.settings, setting);
+}
+
+bool numbers_attempts(const Scenario& scenario) {
+  return std::ranges::all_of(kinds_of(scenario), [](const NodeKind* kind) {
+    return kind->speaks.has_message_ids && !kind->sessions;
+  });
+}
+
+std::vector<std::string> offered_by(const Scenario& scenario) {
+  std::vector<std::string> words{"roles", "applied",  "commits", "causes",
+                                 "store", "sessions", "leader",  "creates"};
+  std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
+  return words;
+}
+
+std::vector<std::string> ignored_settings(const Scenario& scenario) {
+  if (kinds_of(scenario) == std::vector{&default_kind()}) return {};
+  ClusterSpec given = scenario.cluster;
+  ClusterSpec plain{.max_sessions = given.profile == Profile::figure2 ? 0 : kMaxSessions,
+                    .settings = settings_of(given.profile)};
+  const YamlNode defaults = *cluster_value(plain).write();
+  YamlNode file{.children = {*cluster_value(given).write()}};
+  file.children[0].key = "cluster";
+  std::vector<std::string> ignored;
+  for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
+    if (lists(kind.settings, "all")) return;
+    for (const std::string& key : kind_settings()) {
+      const YamlNode* value = settings.find(key);
+      const YamlNode* usual = defaults.find(key);
+      if (value == nullptr || lists(kind.settings, key) || lists(ignored, key)) continue;
+      if (turns_feature_off(*value)) continue;
+      if (usual == nullptr || write_inline(*usual) != write_inline(*value)) ignored.push_back(key);
+    }
+  });
+  return ignored;
+}
+
+void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  if (kinds == std::vector{&default_kind()}) return;
+  for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
+    for (const YamlNode& entry : settings.children) {
+      if (!is_refused_setting(kind, entry)) continue;
+      reading.fail(entry.key_at, fmt::format("'{}' {} {} has no such setting", entry.key,
+                                             kNotForKind, kind.name));
+    }
+  });
+  const Guess guess = expects_something(file) ? Guess::nowhere : Guess::in_aims;
+  for (const NodeKind* kind : kinds) {
+    if (kind->messages != kinds[0]->messages) {
+      const YamlNode* cluster = file.find("cluster");
+      reading.fail(cluster ? cluster->key_at : file.at,
+                   fmt::format("the kinds {} and {} cannot talk to each other: their files name "
+                               "different 'messages'",
+                               kinds[0]->name, kind->name));
+    }
+    if (const YamlNode* workload = file.find("workload"))
+      refuse_needs(to_refuse_of(*workload, scenario), "", guess, *kind, reading);
+    for (const char* key : {"steps", "thresholds"}) {
+      if (const YamlNode* part = file.find(key)) refuse_needs(*part, "", guess, *kind, reading);
+    }
+    if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
+    if (!scenario.workload) continue;
+    Mix& mix = scenario.workload->mix;
+    if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
+    if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);
+  }
+}
+
+bool is_about_kinds(const Errors& errors) {
+  return std::all_of(errors.begin(), errors.end(), [](const Error& error) {
+    return error.message.find(kNotForKind) != std::string::npos;
+  });
+}
+
+void drop_unknown_settings(YamlNode& file, const Scenario& scenario) {
+  const bool only_default = kinds_of(scenario) == std::vector{&default_kind()};
+  for_settings(file, scenario, [&](YamlNode& settings, const NodeKind& kind) {
+    std::erase_if(settings.children, [&](const YamlNode& entry) {
+      return only_default ? entry.key == "kind" : is_refused_setting(kind, entry);
+    });
+  });
+}
+
+}  // namespace scenario

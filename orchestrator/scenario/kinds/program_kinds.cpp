@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/program_kinds.h"
+
+#include <map>
+#include <utility>
+
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+constexpr std::size_t kLongestProgramWord = 4096;
+
+KindBuilder& kind_builder() {
+  static KindBuilder builder;
+  return builder;
+}
+
+}  // namespace
+
+Value command_value(NodeKind::Words& field) {
+  Value value = list<std::string>(field, "texts",
+                                  [](std::string& one) { return text(one, kLongestProgramWord); });
+  value.read = [read = value.read, expected = value.expected](const YamlNode& node,
+                                                              Reading& reading) {
+    if (node.kind != YamlNode::Kind::scalar) return read(node, reading);
+    reading.refuse(node, expected, "; write a command as [program, argument, ...]");
+  };
+  return value;
+}
+
+void program_fields(Form& f, NodeKind& kind) {
+  ProgramTraits& program = kind.program;
+  f.optional("texts", flag(kind.speaks.has_texts));
+  f.optional("lockstep", flag(program.lockstep));
+  f.optional("lockstep_command", command_value(program.lockstep_command));
+  f.optional("hears_losses", flag(program.hears_losses));
+  f.optional("names_leader", flag(program.names_leader));
+  f.optional("disk_faults", flag(program.has_disk));
+  f.optional("build", command_value(kind.build));
+  f.optional("argument", text(kind.argument, kLongestProgramWord));
+  f.check(kind.argument.empty() || !kind.build.empty(), {"argument"},
+          "only 'build' gets the argument");
+}
+
+void build_kinds_with(KindBuilder builder) {
+  kind_builder() = std::move(builder);
+}
+
+squall::Result<std::string> built_keys(const NodeKind& kind, const std::string& argument) {
+  if (kind.build.empty() || !kind_builder() || argument.empty() != kind.argument.empty())
+    return std::string();
+  NodeKind::Words command = kind.build;
+  for (std::string& word : command) {
+    constexpr std::string_view kHere = "{here}";
+    if (const std::size_t at = word.find(kHere); at != std::string::npos)
+      word.replace(at, kHere.size(), kind.folder);
+  }
+  if (!argument.empty()) command.push_back(argument);
+  // All runs of one command test the same build, even if the source changes meanwhile.
+  static std::map<NodeKind::Words, squall::Result<std::string>> done;
+  if (!done.contains(command)) done.emplace(command, kind_builder()(command));
+  return done.at(command);
+}
+
+}  // namespace scenario

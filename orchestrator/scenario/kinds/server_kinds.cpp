@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/server_kinds.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+using ServerCommand = node::ServerSpec::Command;
+
+constexpr std::size_t kLongestServerWord = 4096;
+
+// The texts may have several lines.
+Value texts_by_name(std::map<std::string, std::string>& field) {
+  Value value{.expected = "a map from names to texts"};
+  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
+    for (const YamlNode& entry : node.children) {
+      if (entry.kind != YamlNode::Kind::scalar) {
+        reading.refuse(entry, "a text");
+      } else if (entry.key.find_first_of("/=") != std::string::npos || entry.key == "..") {
+        reading.fail(entry.key_at, "expected a name without '/' and '='");
+      }
+      field[entry.key] = entry.text;
+    }
+  };
+  return value;
+}
+
+// As a shell splits them, with quotes but without any expansion.
+squall::Result<ServerCommand> words_in(std::string_view text) {
+  ServerCommand words;
+  bool in_word = false;
+  char quote = 0;
+  for (const char c : text) {
+    if (quote == 0 && c == ' ') {
+      in_word = false;
+      continue;
+    }
+    if (!std::exchange(in_word, true)) words.emplace_back();
+    if (quote == 0 ? c == '\'' || c == '"' : c == quote) {
+      quote = quote == 0 ? c : '\0';
+    } else {
+      words.back() += c;
+    }
+  }
+  if (quote != 0) return squall::Error{"a quote is not closed"};
+  return words;
+}
+
+bool is_assignment(std::string_view word) {
+  const auto is_of_name = [](unsigned char c) {
+    return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
+  };
+  const std::size_t sign = word.find('=');
+  return sign != std::string_view::npos && sign > 0 &&
+         std::ranges::all_of(word.substr(0, sign), is_of_name);
+}
+
+std::string quoted_word(const std::string& word) {
+  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos) return word;
+  std::string text = "'";
+  for (const char c : word)
+    text += c == '\'' ? std::string("'\"'\"'") : std::string(1, c);
+  return text + "'";
+}
+
+std::string_view name_of_fault(const FaultStep& step) {
+  if (const auto* kill = std::get_if<KillFault>(&step.fault)) return kill->how.name;
+  if (const auto* link = std::get_if<LinkFault>(&step.fault)) return squall::name_of(link->effect);
+  if (const auto* machine = std::get_if<MachineFault>(&step.fault))
+    return squall::name_of(machine->effect);
+  return std::holds_alternative<ResetFault>(step.fault) ? "reset" : "partition";
+}
+
+}  // namespace
+
+void server_fields(Form& f, NodeKind& kind) {
+  node::ServerSpec& server = kind.server;
+  f.optional("environment", texts_by_name(server.environment));
+  f.optional("files", texts_by_name(server.files));
+  f.optional("setup", list<ServerCommand>(server.setup, "commands", command_value));
+  f.optional("setup_of_first",
+             list<ServerCommand>(server.setup_of_first, "commands", command_value));
+  f.required("ready", map("ready", [&server, &kind](Form& inside) {
+               inside.optional("port", number(server.ready_port, 1, UINT16_MAX));
+               inside.optional("text", text(server.ready_text, kLongestServerWord));
+               inside.optional("timeout",
+                               duration(server.ready_timeout, std::chrono::milliseconds(1),
+                                        std::chrono::minutes(10)));
+               inside.optional("serves_within",
+                               maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
+                                              std::chrono::hours(1)));
+               inside.check(inside.has("port") || inside.has("text"), {"port", "text"},
+                            "ready needs 'port' or 'text'");
+             }));
+  f.required("driver", command_value(server.driver));
+  f.optional("join", command_value(server.join));
+  f.optional("left", text(server.left_text, kLongestServerWord));
+}
+
+void caveat_fields(Form& f, NodeKind& kind) {
+  f.optional("caveats", texts_by_name(kind.caveats));
+}
+
+squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
+                                        const std::filesystem::path& beside) {
+  squall::Result<ServerCommand> words = words_in(text);
+  if (!words) return squall::Error{words.error()};
+  if (words->empty()) return squall::Error{"a binary, a flag or NAME=VALUE must follow the colon"};
+  join_words_of_binary(*words, beside);
+  ServerCommand& join = kind.server.join;
+  std::string whole;
+  for (std::string& word : *words) {
+    word = with_home(word);
+    if (is_assignment(word)) {
+      const std::size_t sign = word.find('=');
+      kind.server.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
+    } else if (whole.empty() && !word.starts_with('-')) {
+      if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
+      if (!join.empty() && join.front() == kind.command.front()) join.front() = word;
+      kind.command.front() = word;
+      kind.package.clear();
+    } else {
+      kind.command.push_back(word);
+      if (!join.empty()) join.push_back(word);
+    }
+    whole += (whole.empty() ? "" : " ") + quoted_word(word);
+  }
+  return whole;
+}
+
+std::vector<std::string> caveats_for(const Scenario& scenario) {
+  std::vector<std::string> found;
+  for (const NodeKind* kind : kinds_of(scenario)) {
+    for (const auto& [fault, caveat] : kind->caveats) {
+      const auto has_it = [&name = fault](const Step* step) {
+        const auto* one = std::get_if<FaultStep>(&step->action);
+        if (one == nullptr) return false;
+        const auto* cut = std::get_if<PartitionFault>(&one->fault);
+        const bool is_one_way = cut != nullptr && cut->direction != PartitionFault::Direction::both;
+        return name_of_fault(*one) == name || (is_one_way && name == "one_way_partition");
+      };
+      if (std::ranges::any_of(all_steps(scenario.steps), has_it))
+        found.push_back(fmt::format("Note on {} and {}: {}", kind->name, fault, caveat));
+    }
+  }
+  return found;
+}
+
+void check_sends_packets(Form& f, std::string_view key, std::string_view shown) {
+  if (f.reading() == nullptr || !f.has(key)) return;
+  const NodeKind& kind = kind_of(f.reading()->cluster.settings);
+  f.check(kind.speaks.sends_packets, {key},
+          fmt::format("'{}' {} {} has no network of its own", shown, kNotForKind, kind.name));
+}
+
+}  // namespace scenario

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/calibration.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/reader.h"
+#include "orchestrator/search/campaign/failover_time.h"
+#include "orchestrator/search/campaign/trials.h"
+
+namespace commands {
+namespace {
+
+// The clients wait long enough for a slow node. There are many, because a node that is cut off, or
+// passes requests on to one, keeps its clients waiting. They ask seldom and give up soon, or their
+// retries would swamp a slow node while nobody leads.
+constexpr std::string_view kCalmRun = R"(
+version: 1
+name: calibration
+time_limit: 3m
+workload: {clients: 400, rate: 30, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
+checks: [no_crash]
+finish: {converge: false}
+steps:
+  - mark: begun
+  - repeat:
+      duration: 20s
+      until: {acknowledged: {by: all, since: begun, at_least: 15}}
+      steps: [sleep: 50ms]
+)";
+
+// In these parts, # is the number of the cut, and @ that of the cut before it. The presumed leader
+// comes first, while no other cut has disturbed the cluster.
+constexpr std::string_view kBeforeFirstCut = R"(
+  - only_if: {acknowledged: {by: all, since: begun, at_least: 1}}
+    serial:
+      - {mark: node0, nodes: leader}
+)";
+
+// Where followers serve, the next cut waits until the node is back.
+constexpr std::string_view kBeforeNextCut = R"(
+  - only_if: {acknowledged: {by: {of: all, except: node@}, since: serving@, at_least: 1}}
+    serial:
+      - heal: cut@
+      - mark: healed@
+      - only_if: {acknowledged: {by: node0+1, since: begun, at_least: 1}}
+        unless: {acknowledged: {by: node0+2, since: begun, at_most: 0}}
+        repeat:
+          duration: 10s
+          until: {acknowledged: {by: node@, since: healed@, at_least: 2}}
+          steps: [sleep: 50ms]
+      - {mark: node#, nodes: node0+#}
+)";
+
+// No request that was in flight at a cut is still open a second later. Then requests that a node
+// has kept waiting may be answered all at once, so the cut lasts for some more.
+constexpr std::string_view kCut = R"(
+      - {fault: partition, id: cut#, isolate: node#, may_not_match: true}
+      - repeat:
+          duration: 21s
+          until: {acknowledged: {by: {of: all, except: node#}, since: cut#, after: 1s, at_least: 1}}
+          steps: [sleep: 50ms]
+      - mark: serving#
+      - repeat:
+          duration: 2s
+          until: {acknowledged: {by: {of: all, except: node#}, since: serving#, at_least: 3}}
+          steps: [sleep: 50ms]
+)";
+
+constexpr unsigned kCuts = 3;
+// For a kind whose answers come later than the clients of kCalmRun wait.
+constexpr unsigned kStretchForSlowAnswers = 6;
+
+scenario::Scenario calibration_run(const scenario::NodeKind& kind, unsigned nodes) {
+  std::string text(kCalmRun);
+  // With fewer nodes no majority would remain.
+  for (unsigned cut = 0; cut < kCuts && nodes >= kCuts; ++cut) {
+    std::string steps = fmt::format("{}{}", cut == 0 ? kBeforeFirstCut : kBeforeNextCut, kCut);
+    std::ranges::replace(steps, '#', static_cast<char>('0' + cut));
+    std::ranges::replace(steps, '@', static_cast<char>('0' + cut - 1));
+    text += steps;
+  }
+  auto run = std::get<scenario::Scenario>(scenario::read_scenario(text, "calibration"));
+  run.cluster.settings.kind = kind;
+  run.cluster.nodes = std::min(nodes, kCuts);
+  return run;
+}
+
+struct Measurement {
+  search::Trial trial;
+  int signal = 0;
+  std::vector<Cut> cuts;
+  std::vector<Success> successes;
+  raft::Time first_request{};
+  bool answered_late = false;
+};
+
+void read_cuts(Measurement& run) {
+  evidence::EventReader<evidence::FaultEvent> faults(run.trial.folder, evidence::Where::kFaults);
+  while (const evidence::FaultEvent* event = faults.next()) {
+    if (const auto* cut = std::get_if<evidence::FaultStarted>(&event->detail))
+      run.cuts.push_back({cut->targets.at(0), event->at});
+    if (std::holds_alternative<evidence::FaultEnded>(event->detail) && !run.cuts.empty())
+      run.cuts.back().until = event->at;
+    if (std::holds_alternative<evidence::AnsweredLate>(event->detail) && run.cuts.empty())
+      run.answered_late = true;
+  }
+}
+
+void read_successes(Measurement& run) {
+  using Phase = evidence::Operation::Phase;
+  std::map<std::string, raft::Time> invoked;
+  evidence::EventReader<evidence::Operation> history(run.trial.folder, evidence::Where::kHistory);
+  while (const evidence::Operation* operation = history.next()) {
+    if (invoked.empty()) run.first_request = operation->at;
+    if (operation->phase == Phase::invoke) invoked[operation->client] = operation->at;
+    if (operation->phase != Phase::ok) continue;
+    run.successes.push_back(
+        {invoked[operation->client], operation->at, operation->node, operation->attempts == 1});
+  }
+}
+
+// A trial has a process of its own, which a simulated library may end.
+Measurement measure(const scenario::Scenario& scenario, bool simulate, const std::string& out) {
+  Measurement run;
+  TrialSeries series;
+  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+    if (place > 0) return std::nullopt;
+    return TrialRequest{scenario, {.simulate = simulate, .out = out, .run_again = ""}};
+  };
+  series.report = [&](std::uint64_t, search::Trial trial) {
+    run.trial = std::move(trial);
+    return true;
+  };
+  run.signal = run_trials(series);
+  if (run.trial.folder.empty()) return run;
+  read_cuts(run);
+  read_successes(run);
+  return run;
+}
+
+// Empty if the run shows a scale.
+std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned nodes) {
+  if (run.trial.verdict == "fail" || run.trial.verdict == "harness error") return run.trial.reason;
+  if (run.successes.empty())
+    return run.trial.check == "expectations" ? run.trial.reason : "no request succeeded";
+  if (timing.needed) {
+    return fmt::format("the cluster did not serve clients again after {} was cut off",
+                       node::node_name(*timing.needed));
+  }
+  return nodes >= kCuts && !timing.failover ? "no node could be cut off: " + run.trial.reason : "";
+}
+
+int stop_without_scale(const scenario::NodeKind& kind, const search::Trial& trial,
+                       const std::string& why, report::ConsoleLog& console) {
+  const int exit_code = trial.verdict == "fail"            ? kFail
+                        : trial.verdict == "harness error" ? kHarnessError
+                                                           : kUnknown;
+  console.warn(fmt::format("cannot measure the time scale of the kind {}: {}", kind.name, why));
+  if (exit_code == kFail) console.prose(trial.account);
+  if (exit_code == kUnknown) {
+    console.warn(
+        "State `time_scale` in the kind's file: the time of a failover, divided by 200 ms.");
+  }
+  if (!trial.folder.empty())
+    console.warn(
+        fmt::format("{} logs {} shows the run", program(), shell_quoted_path(trial.folder)));
+  return exit_code;
+}
+
+unsigned announce_scale(const Measurement& run, const Timing& timing, report::ConsoleLog& console) {
+  // A cluster of one or two has no failover. Its first election takes about as long as one would.
+  const Seconds election =
+      timing.failover.value_or(run.successes.front().answered - run.first_request);
+  const unsigned scale = time_scale_for(election, timing.answer.value_or(Seconds{}));
+  const std::string answer =
+      timing.answer ? fmt::format("An answer took {:.0f} ms", 1000 * timing.answer->count())
+                    : "No request was served at once";
+  console.prose(report::indented(
+      fmt::format("{0}, and {1} {2:.2f} s. So the time scale is {3}; `time_scale: {3}` in the "
+                  "kind's file saves this measurement.",
+                  answer, timing.failover ? "a failover" : "the first success", election.count(),
+                  scale),
+      0));
+  return scale;
+}
+
+Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
+                          report::ConsoleLog& console) {
+  std::string out = std::filesystem::temp_directory_path() / "squall-calibration-XXXXXX";
+  if (::mkdtemp(out.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), out);
+  console.prose(report::indented(
+      fmt::format("The kind {} states no time_scale; measuring it.", kind.name), 0));
+
+  const scenario::Scenario usual = calibration_run(kind, nodes);
+  Measurement run = measure(usual, simulate, out);
+  Timing timing = timing_of(run.successes, run.cuts);
+  if (run.signal == 0 && run.answered_late && !timing.answer && run.trial.verdict != "fail") {
+    run = measure(scenario::stretched(usual, kStretchForSlowAnswers), simulate, out);
+    timing = timing_of(run.successes, run.cuts);
+  }
+  const std::string why = run.signal == 0 ? why_no_scale(run, timing, nodes) : "";
+  std::error_code ignored;
+  if (why.empty() || run.trial.folder.empty()) std::filesystem::remove_all(out, ignored);
+  if (run.signal != 0) return {1, kSignalled + run.signal};
+  if (!why.empty()) return {1, stop_without_scale(kind, run.trial, why, console)};
+  return {announce_scale(run, timing, console), 0};
+}
+
+}  // namespace
+
+Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
+                      bool simulate, report::ConsoleLog& console) {
+  Calibration slowest;
+  for (const scenario::NodeKind* kind : kinds) {
+    const Calibration one = calibrate_one(*kind, nodes, simulate, console);
+    if (one.exit_code != 0) return one;
+    slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
+  }
+  return slowest;
+}
+
+}  // namespace commands

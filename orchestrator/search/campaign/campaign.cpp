@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/campaign.h"
+
+#include <algorithm>
+
+#include "raft/random.h"
+
+namespace search {
+namespace {
+
+constexpr std::uint64_t kRecentScenarios = 32;
+
+Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
+  const auto group = std::find_if(groups.begin(), groups.end(), [&](const Group& known) {
+    return known.verdict == more.verdict && known.signature == more.signature;
+  });
+  if (group == groups.end()) return groups.emplace_back(more);
+  group->count += more.count;
+  group->seeds.insert(group->seeds.end(), more.seeds.begin(), more.seeds.end());
+  std::sort(group->seeds.begin(), group->seeds.end());
+  group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
+  return *group;
+}
+
+}  // namespace
+
+bool Trial::fails_with(const std::string& signature) const {
+  return verdict == "fail" &&
+         std::find(signatures.begin(), signatures.end(), signature) != signatures.end();
+}
+
+Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
+  const std::uint64_t place = seeds++;
+  for (const auto& [name, number] : trial.activity)
+    activity[name] += number;
+  const std::size_t known = coverage.size();
+  for (const std::string& point : trial.points)
+    ++coverage[point];
+  if (trial.verdict != "pass") {
+    const std::string signature = trial.signatures.empty() ? "" : trial.signatures.front();
+    return &add_to_groups(groups, {trial.verdict,
+                                   signature,
+                                   trial.check,
+                                   1,
+                                   {lineage.back()},
+                                   trial.reason,
+                                   trial.folder,
+                                   ""});
+  }
+  if (coverage.size() > known) corpus[place] = lineage;
+  if (corpus.size() > kRecentScenarios + kLag) corpus.erase(corpus.begin());
+  return nullptr;
+}
+
+void Campaign::merge(const Campaign& other) {
+  seeds += other.seeds;
+  seconds = std::max(seconds, other.seconds);
+  for (const auto& [name, number] : other.activity)
+    activity[name] += number;
+  for (const auto& [point, number] : other.coverage)
+    coverage[point] += number;
+  for (const Group& group : other.groups)
+    add_to_groups(groups, group);
+}
+
+Lineage Campaign::guide(std::uint64_t place, std::uint64_t seed) const {
+  raft::Random random(~seed);
+  if (place < kLag || random.below(2) == 0) return {seed};
+  const auto end = corpus.upper_bound(place - kLag);
+  const auto old_enough = static_cast<std::uint64_t>(std::distance(corpus.begin(), end));
+  if (old_enough == 0) return {seed};
+  const std::uint64_t back = random.between(1, std::min(old_enough, kRecentScenarios));
+  Lineage lineage = std::prev(end, static_cast<std::ptrdiff_t>(back))->second;
+  lineage.push_back(seed);
+  return lineage;
+}
+
+std::uint64_t Campaign::count(std::string_view verdict) const {
+  if (verdict == "pass") return seeds - count("fail") - count("unknown");
+  std::uint64_t sum = 0;
+  for (const Group& group : groups)
+    sum += group.verdict == verdict ? group.count : 0;
+  return sum;
+}
+
+std::vector<std::string> Campaign::never_reached() const {
+  std::vector<std::string> points = expected_points();
+  std::erase_if(points, [this](const std::string& point) { return coverage.contains(point); });
+  return points;
+}
+
+}  // namespace search

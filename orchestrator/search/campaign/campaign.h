@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// The state of a soak: which seeds ran, how they ended, and which points of coverage they reached.
+// Its size does not grow with the number of seeds. `soak --resume` and `merge` read it from a file.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "orchestrator/search/campaign/coverage.h"
+#include "orchestrator/search/grammar/generator.h"
+#include "proxy/wire/result.h"
+
+namespace search {
+
+// The result of one run, small enough to pass between processes.
+struct Trial {
+  std::string verdict;                  // pass, fail, unknown, harness error or interrupted
+  std::string check;                    // that decided the verdict
+  std::string reason;                   // one line
+  std::string where;                    // the first wrong line: "nodes/n2.jsonl:15"
+  std::string account;                  // for people
+  std::string folder;                   // empty if it was deleted
+  std::vector<std::string> signatures;  // that of `check`, then those of other failed checks
+  std::uint64_t nodes = 0;
+  double seconds = 0;  // by the run's clock
+  Activity activity;
+  std::vector<std::string> points;
+  std::uint64_t signal = 0;  // that interrupted it
+
+  bool fails_with(const std::string& signature) const;
+};
+
+// Runs that did not pass and look alike.
+struct Group {
+  static constexpr std::size_t kSeeds = 5;
+
+  std::string verdict;
+  std::string signature;
+  std::string check;
+  std::uint64_t count = 0;
+  std::vector<std::uint64_t> seeds;  // the lowest kSeeds
+  // Of the first run:
+  std::string reason;
+  std::string folder;
+  std::string run_again;
+};
+
+// Shard `index` of `count`, from 1, takes every count-th seed of a campaign.
+struct Shard {
+  static constexpr std::uint64_t kMost = 100'000;
+
+  std::uint64_t index = 1;
+  std::uint64_t count = 1;
+};
+
+struct Campaign {
+  // A guided seed ignores the last kLag results, so the number of jobs does not change its
+  // scenario.
+  static constexpr std::uint64_t kLag = 16;
+
+  std::string id;      // equal for the shards of one campaign
+  std::string commit;  // of the squall that ran it
+  Shard shard;
+  std::uint64_t planned = 0;  // --seeds, for all shards together; 0 without it
+  bool finished = false;      // it ran out of seeds or time
+  std::uint64_t seeds = 0;    // that ran, without gaps
+  double seconds = 0;         // of wall time
+  Activity activity;
+  std::vector<Group> groups;
+  std::map<std::string, std::uint64_t> coverage;  // how many seeds reached each point
+  std::map<std::uint64_t, Lineage> corpus;  // scenarios that reached a new point, by their place
+
+  // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
+  Group* add(const Lineage& lineage, const Trial& trial);
+  // Adds the seeds of another shard.
+  void merge(const Campaign& other);
+  // The scenario for the seed at this place, from 0: a new one, or a variation of a recent one of
+  // the corpus. Precondition: place < seeds + kLag.
+  Lineage guide(std::uint64_t place, std::uint64_t seed) const;
+  std::uint64_t count(std::string_view verdict) const;
+  std::vector<std::string> never_reached() const;
+};
+
+// Each is one line of JSON.
+std::string to_json(const Trial& trial);
+std::string to_json(const Campaign& campaign);
+std::string coverage_json(const Campaign& campaign);
+squall::Result<Trial> trial_from(std::string_view json);
+squall::Result<Campaign> campaign_from(std::string_view json);
+
+}  // namespace search

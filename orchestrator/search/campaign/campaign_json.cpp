@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// Trials and campaigns as JSON. One list of fields for each serves the writer and the reader.
+#include <fmt/format.h>
+
+#include "orchestrator/json/json_record.h"
+#include "orchestrator/search/campaign/campaign.h"
+#include "proxy/wire/json.h"
+
+namespace search {
+namespace {
+
+template <class Io>
+void list_fields(Io& io, Trial& t) {
+  io("verdict", t.verdict)("check", t.check)("reason", t.reason)("where", t.where);
+  io("account", t.account)("folder", t.folder)("signatures", t.signatures)("nodes", t.nodes);
+  io("seconds", t.seconds)("activity", t.activity)("points", t.points)("signal", t.signal);
+}
+
+template <class Io>
+void list_fields(Io& io, Group& g) {
+  io("verdict", g.verdict)("signature", g.signature)("check", g.check)("count", g.count);
+  io("seeds", g.seeds)("reason", g.reason)("folder", g.folder)("run_again", g.run_again);
+}
+
+template <class Io>
+void list_fields(Io& io, Campaign& c) {
+  io("campaign", c.id)("commit", c.commit)("shard", c.shard.index)("shards", c.shard.count);
+  io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
+  io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
+}
+
+struct FieldWriter {
+  proxy::JsonLine& line;
+
+  template <class T>
+  FieldWriter& operator()(std::string_view name, const T& value) {
+    line.field(name, value);
+    return *this;
+  }
+  template <class T>
+  FieldWriter& operator()(std::string_view name, const std::vector<T>& values) {
+    line.begin_array(name);
+    for (const T& value : values) {
+      if constexpr (std::is_same_v<T, Group>) {
+        line.begin_object();
+        Group group = value;
+        list_fields(*this, group);
+        line.end_object();
+      } else {
+        line.element(value);
+      }
+    }
+    line.end_array();
+    return *this;
+  }
+  template <class Key, class T>
+  FieldWriter& operator()(std::string_view name, const std::map<Key, T>& values) {
+    line.begin_object(name);
+    for (const auto& [key, value] : values) {
+      std::string plain = fmt::to_string(key);  // a point may quote a foreign node's words
+      std::erase_if(plain, [](char c) { return c < ' ' || c > '~' || c == '"' || c == '\\'; });
+      (*this)(plain, value);
+    }
+    line.end_object();
+    return *this;
+  }
+};
+
+struct FieldReader {
+  json::JsonValue object;
+  std::string wrong{};  // the first field that is missing or has another type
+
+  template <class T>
+  FieldReader& operator()(std::string_view name, T& value) {
+    if (!get(object.field(name), value) && wrong.empty()) wrong = name;
+    return *this;
+  }
+
+  template <class Found, class T>
+  static bool assign(const Found& found, T& value) {
+    if (found) value = *found;
+    return found.has_value();
+  }
+  static bool get(json::JsonValue in, std::string& value) { return assign(in.text(), value); }
+  static bool get(json::JsonValue in, std::uint64_t& value) { return assign(in.number(), value); }
+  static bool get(json::JsonValue in, double& value) { return assign(in.real(), value); }
+  static bool get(json::JsonValue in, bool& value) { return assign(in.flag(), value); }
+  static bool get(json::JsonValue in, Group& group) {
+    FieldReader inside{in};
+    list_fields(inside, group);
+    return inside.wrong.empty();
+  }
+  template <class T>
+  static bool get(json::JsonValue in, std::vector<T>& values) {
+    for (json::JsonValue item = in.first(); item; item = item.next()) {
+      if (!get(item, values.emplace_back())) return false;
+    }
+    return in.is_array();
+  }
+  template <class Key, class T>
+  static bool get(json::JsonValue in, std::map<Key, T>& values) {
+    for (json::JsonValue item = in.first(); item; item = item.next()) {
+      Key key{};
+      if constexpr (std::is_integral_v<Key>) {
+        if (!assign(number_from(item.name()), key)) return false;
+      } else {
+        key = item.name();
+      }
+      if (!get(item, values[key])) return false;
+    }
+    return in.is_object();
+  }
+};
+
+template <class T>
+std::string write_fields(T value) {
+  std::string text;
+  proxy::JsonLine line(text);
+  FieldWriter writer{line};
+  list_fields(writer, value);
+  line.end_line();
+  return text;
+}
+
+template <class T>
+squall::Result<T> read_fields(std::string_view text) {
+  json::JsonRecord record;
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  if (!record.parse(text)) return squall::Error{"it is not a JSON object"};
+  T value;
+  FieldReader reader{record.root()};
+  list_fields(reader, value);
+  if (reader.wrong.empty()) return value;
+  return squall::Error{fmt::format("'{}' is missing or wrong", reader.wrong)};
+}
+
+}  // namespace
+
+std::string to_json(const Trial& trial) {
+  return write_fields(trial);
+}
+
+std::string to_json(const Campaign& campaign) {
+  return write_fields(campaign);
+}
+
+std::string coverage_json(const Campaign& campaign) {
+  std::string text;
+  proxy::JsonLine line(text);
+  FieldWriter{line}("seeds", campaign.seeds)("reached", campaign.coverage)(
+      "never", campaign.never_reached());
+  line.end_line();
+  return text;
+}
+
+squall::Result<Trial> trial_from(std::string_view json) {
+  return read_fields<Trial>(json);
+}
+
+squall::Result<Campaign> campaign_from(std::string_view json) {
+  squall::Result<Campaign> campaign = read_fields<Campaign>(json);
+  if (!campaign) return campaign;
+  const Shard& shard = campaign->shard;
+  if (shard.index < 1 || shard.index > shard.count || shard.count > Shard::kMost)
+    return squall::Error{"its shard is impossible"};
+  std::uint64_t left = campaign->seeds;
+  for (const Group& group : campaign->groups) {
+    if ((group.verdict != "fail" && group.verdict != "unknown") || group.count == 0 ||
+        group.count > left)
+      return squall::Error{"its groups are impossible"};
+    left -= group.count;
+  }
+  return campaign;
+}
+
+}  // namespace search

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Measures which situations a run reached, from its evidence. A point of coverage is a text that
+// begins with its family:
+//
+//   transition: vote_denied log_behind                  a rule of Figure 2 or of an extension
+//   situation: log_truncated, follower, after pause     the same, by role and fault in force
+//   crash: before a truncation is durable               the moment of a kill
+//   messages: request_vote, then append_entries reply   neighbours on one link
+//   network: dropped by partition                       a branch of the proxy's rules
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "orchestrator/evidence/events.h"
+#include "orchestrator/search/campaign/under_faults.h"
+
+namespace search {
+
+inline constexpr std::array<std::string_view, 5> kFamilies = {"transition", "crash", "network",
+                                                              "situation", "messages"};
+
+// The points of the first three families that a correct cluster can reach. The other two families
+// are products, in which many combinations are impossible.
+const std::vector<std::string>& expected_points();
+
+// How much happened in one run or in many, by name: faults, kills, restarts, partitions, elections
+// (candidacies), terms (with a leader), commits, operations, ended_under_faults and
+// succeeded_under_faults.
+using Activity = std::map<std::string, std::uint64_t>;
+
+class Coverage : public evidence::Observer {
+ public:
+  void on_node(const evidence::NodeEvent& event) override;
+  void on_operation(const evidence::Operation& operation) override;
+  void on_fault(const evidence::FaultEvent& event) override;
+  void on_network(const evidence::NetworkEvent& event) override;
+  void on_caught_up() override;
+
+  const std::set<std::string>& points() const { return points_; }
+  Activity activity() const;
+  std::set<std::string> faults_in_force() const;
+
+ private:
+  struct Fault {
+    std::string id;
+    std::string name;
+    std::vector<raft::NodeId> nodes;  // empty: all
+    raft::Time from{};
+    raft::Time until = raft::Time::max();
+  };
+  struct Node {
+    raft::Role role = raft::Role::follower;
+    unsigned unsynced = 0;  // a bit for each kind of decision since the last `persisted`
+    bool stopped = false;   // in order, so the next start follows no crash
+  };
+
+  void reach(const evidence::NodeEvent& event, std::string_view branch);
+  void note_crash(const evidence::NodeEvent& event);
+  // Most events repeat a point. A hash of its parts avoids the cost of its text.
+  bool is_new(std::uint64_t hash) { return seen_.insert(hash).second; }
+
+  std::set<std::string> points_;
+  std::unordered_set<std::uint64_t> seen_;
+  std::vector<Fault> faults_;
+  std::vector<Node> nodes_;                              // by number
+  std::vector<std::vector<std::uint8_t>> last_on_link_;  // by sender and receiver
+  raft::Time now_{};
+  Activity activity_;
+  UnderFaults under_faults_;
+  std::uint64_t commits_ = 0;
+  std::uint64_t operations_ = 0;
+};
+
+}  // namespace search

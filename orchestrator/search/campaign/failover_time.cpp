@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/failover_time.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "orchestrator/scenario/time_scale.h"
+
+namespace commands {
+namespace {
+
+// With timeouts of 150 to 300 ms, the first follower notices after about this time.
+constexpr Seconds kUsualFailover{0.2};
+// Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
+constexpr Seconds kLongestUsualAnswer{0.1};
+
+std::set<raft::NodeId> serving_between(const std::vector<Success>& successes, raft::Time from,
+                                       raft::Time until) {
+  std::set<raft::NodeId> nodes;
+  for (const Success& success : successes) {
+    if (success.invoked >= from && success.answered < until) nodes.insert(success.node);
+  }
+  return nodes;
+}
+
+std::optional<Seconds> median_answer(const std::vector<Success>& successes, raft::Time until) {
+  std::vector<raft::Duration> answers;
+  for (const Success& success : successes) {
+    if (success.answered < until && success.at_first_attempt)
+      answers.push_back(success.answered - success.invoked);
+  }
+  if (answers.empty()) return std::nullopt;
+  std::ranges::sort(answers);
+  return answers[answers.size() / 2];
+}
+
+// Requests in flight show nothing, nor does a leader that acknowledges writes on its own.
+std::optional<Seconds> served_after(const std::vector<Success>& successes, const Cut& cut) {
+  const auto first = std::ranges::find_if(successes, [&](const Success& success) {
+    return success.invoked > cut.from && success.answered < cut.until && success.node != cut.node;
+  });
+  if (first == successes.end()) return std::nullopt;
+  return first->answered - cut.from;
+}
+
+}  // namespace
+
+Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& cuts) {
+  const raft::Time calm_until = cuts.empty() ? raft::Time::max() : cuts.front().from;
+  const bool followers_serve = serving_between(successes, {}, calm_until).size() > 1;
+  Timing timing{.answer = median_answer(successes, calm_until), .failover = {}, .needed = {}};
+  const Cut* before = nullptr;
+  for (const Cut& cut : cuts) {
+    // While the node of the cut before is still away, this one leaves no quorum.
+    const bool is_second_loss =
+        before != nullptr && followers_serve &&
+        !serving_between(successes, before->until, cut.from).contains(before->node);
+    const std::optional<Seconds> outage = served_after(successes, cut);
+    if (is_second_loss || !outage) {
+      if (timing.failover > 2 * kUsualFailover) break;
+      timing.failover.reset();  // the earlier cuts may have hit no leader
+      timing.needed = is_second_loss ? before->node : cut.node;
+      break;
+    }
+    const Seconds failover = *outage - timing.answer.value_or(Seconds{});
+    timing.failover = std::max(timing.failover.value_or(Seconds{}), failover);
+    before = &cut;
+  }
+  return timing;
+}
+
+unsigned time_scale_for(Seconds election, Seconds answer) {
+  const double scale =
+      std::max(std::round(election / kUsualFailover), std::ceil(answer / kLongestUsualAnswer));
+  return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMostTimeScale));
+}
+
+}  // namespace commands

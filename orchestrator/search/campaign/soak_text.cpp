@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/soak_text.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/wrap.h"
+#include "proxy/edge/descriptor.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+using Colour = report::ConsoleLog::Colour;
+
+constexpr raft::Duration kRedrawStatus{200'000};
+constexpr raft::Duration kPrintStatus{10'000'000};
+
+// "12:07" or "1:00:30".
+std::string stopwatch(double seconds) {
+  const auto s = static_cast<std::uint64_t>(std::clamp(seconds, 0.0, 1e9));
+  if (s < 3600) return fmt::format("{}:{:02}", s / 60, s % 60);
+  return fmt::format("{}:{:02}:{:02}", s / 3600, s / 60 % 60, s % 60);
+}
+
+std::string per_minute(std::uint64_t number, double seconds) {
+  const double rate = 60 * static_cast<double>(number) / std::max(seconds, 1e-3);
+  if (number > 0 && rate < 1) return fmt::format("{:.1g}", rate);
+  return evidence::grouped(static_cast<std::uint64_t>(rate));
+}
+
+std::array<std::string, 2> activity_lines(search::Activity activity) {
+  const auto of = [&](const std::string& noun) {
+    const std::uint64_t number = activity[noun + 's'];
+    return evidence::grouped(number) + ' ' + evidence::plural(number, noun);
+  };
+  // A kind may not report these, so 0 is no fact.
+  std::string reported;
+  if (activity["elections"] > 0) reported += of("election") + ", ";
+  if (const std::uint64_t leaders = activity["terms"]; leaders > 0) {
+    // A server shows no elections, and squall sees only those leaders that its polls meet.
+    reported +=
+        activity["elections"] > 0 ? of("term") : evidence::count(leaders, "leader") + " seen";
+    reported += ", ";
+  }
+  if (activity["commits"] > 0) reported += of("commit") + ", ";
+  return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
+          fmt::format("{}{} checked", reported, of("operation"))};
+}
+
+std::string under_faults_text(search::Activity activity) {
+  constexpr std::uint64_t kFewPercent = 5;
+  // The campaigns of 158627f lack the counts.
+  if (activity["faults"] == 0 || !activity.contains("ended_under_faults")) return {};
+  const std::uint64_t ended = activity["ended_under_faults"];
+  const std::uint64_t succeeded = activity["succeeded_under_faults"];
+  const std::string text = report::indented(
+      fmt::format("{} of {} succeeded while faults were in force", evidence::grouped(succeeded),
+                  evidence::count(ended, "operation")),
+      2);
+  if (100 * succeeded > kFewPercent * ended) return text;
+  return text + report::indented(
+                    "warning: hardly any did, so these runs show little. If the kind needs longer "
+                    "than the faults last, give it a larger time_scale.",
+                    2);
+}
+
+std::string coverage_table(const search::Campaign& campaign) {
+  constexpr std::size_t kShown = 6;
+  // Every cluster times out. If no seed shows that, the kind does not report all transitions.
+  const bool reports_all = campaign.coverage.contains("transition: timed_out");
+  std::string text = fmt::format("\ncoverage      reached  never reached{}\n",
+                                 reports_all ? "" : ", or not reported by the kind");
+  for (const std::string_view family : search::kFamilies) {
+    const auto reached =
+        std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
+                      [&](const auto& point) { return point.first.starts_with(family); });
+    if (!reports_all && reached == 0) continue;  // a server reports no transition
+    std::vector<std::string> never;
+    for (const std::string& point : campaign.never_reached()) {
+      if (point.starts_with(family)) never.push_back(point.substr(family.size() + 2));
+    }
+    if (never.size() > kShown) {
+      never[kShown - 1] = fmt::format("and {} more", never.size() - kShown + 1);
+      never.resize(kShown);
+    }
+    text += fmt::format("  {:<12}{:>7}", family, reached);
+    if (!never.empty())
+      text += "  " + report::hanging(fmt::format("{}", fmt::join(never, ", ")), 23);
+    text += '\n';
+  }
+  return text;
+}
+
+std::string groups_table(std::vector<search::Group> groups, const report::ConsoleLog& console) {
+  if (groups.empty()) return "";
+  // Failures come last, where the reader's eye is.
+  std::sort(groups.begin(), groups.end(), [](const search::Group& a, const search::Group& b) {
+    return std::tie(b.verdict, a.check, a.seeds) < std::tie(a.verdict, b.check, b.seeds);
+  });
+  std::string text = fmt::format("\n{:<9}{:<29}{:>6}  seeds\n", "verdict", "check", "runs");
+  for (const search::Group& group : groups) {
+    const std::string seeds = fmt::format("{}{}", fmt::join(group.seeds, " "),
+                                          group.count > group.seeds.size() ? " ..." : "");
+    text += console.coloured(group.verdict == "fail" ? Colour::bad : Colour::plain,
+                             report::printable(fmt::format("{:<9}{:<29}{:>6}  ", group.verdict,
+                                                           group.check, group.count)));
+    text += report::hanging(seeds, 46) + '\n';
+    text += report::indented(group.reason.substr(group.reason.find(' ') + 1), 2);
+    if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
+    text += "  " + report::printable(group.run_again) + '\n';
+  }
+  return text;
+}
+
+}  // namespace
+
+StatusLines::StatusLines(bool json)
+    : redraws_(!json && report::console_style(true, false).redraw),
+      began_(proxy::monotonic_now()),
+      next_(began_ + (redraws_ ? kRedrawStatus : kPrintStatus)) {}
+
+bool StatusLines::is_due() const {
+  return proxy::monotonic_now() >= next_;
+}
+
+void StatusLines::show(const std::vector<std::string>& lines) {
+  const raft::Time now = proxy::monotonic_now();
+  next_ = now + (redraws_ ? kRedrawStatus : std::max(kPrintStatus, (now - began_) / 4));
+  std::string text;
+  for (const std::string& line : lines)
+    text += report::shortened(report::printable(line), report::kPageWidth - 1) + '\n';
+  // Lines are cut instead of wrapped, and the cursor returns to the first one.
+  if (redraws_) text = fmt::format("\r\x1b[J\x1b[?7l{}\x1b[?7h\x1b[{}A", text, lines.size());
+  report::standard_error().print(text);
+}
+
+void StatusLines::erase() const {
+  if (redraws_) report::standard_error().print("\r\x1b[J");
+}
+
+std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+                                     double elapsed, std::optional<double> left,
+                                     const std::string& last_violation) {
+  search::Activity activity = running.activity;
+  for (const auto& [name, number] : campaign.activity)
+    activity[name] += number;
+  const std::array<std::string, 2> counts = activity_lines(activity);
+  const std::set<std::string>& faults = running.faults;
+  return {fmt::format("{} elapsed{}, {} done ({} a minute)", stopwatch(elapsed),
+                      left ? ", " + stopwatch(*left) + " left" : "",
+                      evidence::count(campaign.seeds, "seed"), per_minute(campaign.seeds, elapsed)),
+          "  " + counts[0], "  " + counts[1],
+          fmt::format("  last violation: {}{}{}", last_violation,
+                      faults.empty() ? "" : "; in force: ", fmt::join(faults, ", "))};
+}
+
+std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
+  std::string text;
+  proxy::JsonLine line(text);
+  line.field("event", "soaked").field("seed", seed).field("nodes", trial.nodes);
+  for (const auto& [name, number] : trial.activity)
+    line.field(name, number);
+  line.field("verdict", trial.verdict).field("check", trial.check).begin_array("signatures");
+  for (const std::string& signature : trial.signatures)
+    line.element(signature);
+  line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
+  const auto verdict = checks::verdict_from(trial.verdict);
+  const int exit_code = verdict             ? exit_code_of(*verdict)
+                        : trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal)
+                                            : kHarnessError;
+  line.field("exit_code", exit_code).end_line();
+  return text;
+}
+
+std::string failure_text(const search::Trial& trial, const SearchOptions& options) {
+  std::string text = trial.account + '\n';
+  if (trial.folder.empty()) return text;
+  const std::string folder = shell_quoted_path(trial.folder);
+  text += fmt::format("folder: {}\nits scenario: {} run {}{}\n", folder, program(),
+                      cluster_flags(options.simulate, options.encoded),
+                      shell_quoted_path(evidence::RunFolder{trial.folder}.scenario().string()));
+  if (const std::string page = trial.folder + "/report.html"; std::filesystem::exists(page))
+    text += fmt::format("picture: {}\n", shell_quoted_path(page));
+  if (!trial.where.empty())
+    text += fmt::format("timeline: {} logs {} --around {}\n", program(), folder, trial.where);
+  return text;
+}
+
+int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
+              report::ConsoleLog& console) {
+  const std::uint64_t failed = campaign.count("fail");
+  const std::uint64_t unknown = campaign.count("unknown");
+  console.prose(console.coloured(
+      report::ConsoleLog::Colour::strong,
+      fmt::format("\n{} in {} ({} a minute): {} passed, {} failed, {} unknown\n",
+                  evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
+                  per_minute(campaign.seeds, campaign.seconds),
+                  evidence::grouped(campaign.count("pass")), evidence::grouped(failed),
+                  evidence::grouped(unknown))));
+  if (campaign.seeds > 0) {
+    for (const std::string& line : activity_lines(campaign.activity))
+      console.prose(report::indented(line, 2));
+    console.prose(under_faults_text(campaign.activity));
+    console.prose(coverage_table(campaign) + groups_table(campaign.groups, console));
+  }
+  std::string json;
+  proxy::JsonLine(json)
+      .field("event", "summary")
+      .field("seeds", campaign.seeds)
+      .field("passed", campaign.count("pass"))
+      .field("failed", failed)
+      .field("unknown", unknown)
+      .field("points", campaign.coverage.size())
+      .end_line();
+  console.json(json);
+  const int verdict = failed > 0 ? kFail : unknown > 0 ? kUnknown : kPass;
+  if (coverage.empty()) return verdict;
+  const squall::Result<void> written = write_output(coverage, search::coverage_json(campaign));
+  if (!written) console.warn("--coverage: " + written.error());
+  return written || verdict != kPass ? verdict : kHarnessError;
+}
+
+}  // namespace commands

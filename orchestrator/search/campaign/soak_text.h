@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// The output of `soak`, `shrink`, `confirm` and `merge`, on 80 columns.
+#pragma once
+
+#include "orchestrator/search/campaign/campaign.h"
+#include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/search/shrink/investigation.h"
+
+namespace commands {
+
+// Progress on stderr. On a terminal each text replaces the last one.
+// Elsewhere it is printed at growing intervals.
+class StatusLines {
+ public:
+  // With `json`, other lines come too often to redraw between them.
+  explicit StatusLines(bool json);
+  bool redraws() const { return redraws_; }
+  bool is_due() const;
+  void show(const std::vector<std::string>& lines);
+  void erase() const;
+
+ private:
+  bool redraws_;
+  raft::Time began_;
+  raft::Time next_;
+};
+
+// The campaign together with the seeds that are running. Times are in seconds.
+std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+                                     double elapsed, std::optional<double> left,
+                                     const std::string& last_violation);
+
+std::string soaked_json(std::uint64_t seed, const search::Trial& trial);
+
+// The account of a run that did not pass, and where its evidence is.
+std::string failure_text(const search::Trial& trial, const SearchOptions& options);
+
+// Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path
+// is empty. Returns the exit code.
+int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
+              report::ConsoleLog& console);
+
+}  // namespace commands

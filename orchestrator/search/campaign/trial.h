@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// One run of a series (trials.h), and its result in the form that passes between processes.
+#pragma once
+
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/search/campaign/campaign.h"
+
+namespace commands {
+
+struct TrialRequest {
+  scenario::Scenario scenario;
+  ScenarioRunOptions options;
+};
+
+// Call it in a worker. `coverage` may be null.
+search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage);
+
+// For a worker that ended within this trial. `crash` is that of Workers::Done.
+search::Trial trial_without_result(const TrialRequest& request, const std::string& crash);
+
+}  // namespace commands

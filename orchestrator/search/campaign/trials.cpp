@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/trials.h"
+
+#include <csignal>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "orchestrator/engine/workers.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/search/campaign/load_meter.h"
+
+namespace commands {
+namespace {
+
+constexpr std::chrono::milliseconds kTrialProgressInterval{200};
+
+// Carries the progress of all trials to their parent. Nobody waits: a full pipe loses a message.
+class ProgressPipe {
+ public:
+  ProgressPipe() : ProgressPipe(open_pipe()) {}
+
+  // "7 2 kills 3 terms 1 delay pause": the place, so many counts, and the faults in force.
+  void send(std::uint64_t place, const search::Coverage& coverage) const {
+    const search::Activity activity = coverage.activity();
+    std::string text = fmt::format("{} {}", place, activity.size());
+    for (const auto& [name, number] : activity)
+      text += fmt::format(" {} {}", name, number);
+    for (const std::string& fault : coverage.faults_in_force())
+      text += ' ' + fault;
+    [[maybe_unused]] const ssize_t written = ::write(in_.get(), text.data(), text.size());
+  }
+
+  void receive(std::map<std::uint64_t, TrialProgress>& latest) const {
+    std::array<char, 4096> packet{};
+    for (ssize_t size = 0; (size = ::read(out_.get(), packet.data(), packet.size())) > 0;) {
+      std::istringstream words(std::string(packet.data(), static_cast<std::size_t>(size)));
+      std::uint64_t place = 0;
+      std::size_t counts = 0;
+      words >> place >> counts;
+      TrialProgress& progress = latest[place] = {};
+      for (std::string word; counts-- > 0 && words >> word;)
+        words >> progress.activity[word];
+      for (std::string word; words >> word;)
+        progress.faults.insert(word);
+    }
+  }
+
+ private:
+  explicit ProgressPipe(std::array<int, 2> ends) : out_(ends[0], "pipe"), in_(ends[1], "pipe") {}
+  static std::array<int, 2> open_pipe() {
+    std::array<int, 2> ends{-1, -1};
+    ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data());
+    return ends;
+  }
+
+  proxy::Descriptor out_;
+  proxy::Descriptor in_;
+};
+
+class CoverageInProgress final : public search::Coverage {
+ public:
+  CoverageInProgress(const ProgressPipe& pipe, std::uint64_t place) : pipe_(pipe), place_(place) {}
+  void on_caught_up() override {
+    Coverage::on_caught_up();
+    if (proxy::monotonic_now() < sent_ + kTrialProgressInterval) return;
+    sent_ = proxy::monotonic_now();
+    pipe_.send(place_, *this);
+  }
+
+ private:
+  const ProgressPipe& pipe_;
+  std::uint64_t place_;
+  raft::Time sent_ = proxy::monotonic_now();
+};
+
+TrialProgress sum_of(const std::map<std::uint64_t, TrialProgress>& trials) {
+  TrialProgress sum;
+  for (const auto& [place, trial] : trials) {
+    for (const auto& [name, number] : trial.activity)
+      sum.activity[name] += number;
+    sum.faults.insert(trial.faults.begin(), trial.faults.end());
+  }
+  return sum;
+}
+
+// A foreign node may be quiet for a while before it has a leader and serves clients.
+raft::Duration warm_up_of(const scenario::Scenario& scenario) {
+  const bool is_own = scenario::kinds_of(scenario) == std::vector{&scenario::default_kind()};
+  return std::chrono::milliseconds(is_own ? 150 : 2000);
+}
+
+class SeriesRun {
+ public:
+  explicit SeriesRun(const TrialSeries& series) : series_(series) {}
+
+  int run() {
+    for (start_batches(); workers_.busy() > 0; start_batches()) {
+      const raft::Time due = proxy::monotonic_now() + kTrialProgressInterval;
+      const std::optional<Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
+      keep_pace(proxy::monotonic_now() - due);
+      pipe_.receive(unreported_);
+      if (done) on_done(*done);
+      report();
+    }
+    for (const auto& [place, trial] : finished_) {
+      if (workers_.signal() != 0 && trial.verdict == "fail") {
+        if (series_.report_early) series_.report_early(place, trial);
+        continue;
+      }
+      if (workers_.signal() != 0 && trial.verdict != "interrupted") continue;
+      std::error_code ignored;
+      std::filesystem::remove_all(trial.folder, ignored);
+    }
+    return workers_.signal();
+  }
+
+ private:
+  // The trials of one worker.
+  struct Batch {
+    std::vector<std::uint64_t> places;
+    raft::Time began{};
+  };
+
+  unsigned jobs() const { return pace_ ? pace_->jobs() : std::max(series_.jobs, 1U); }
+
+  void keep_pace(raft::Duration late) {
+    if (!pace_) return;
+    meter_->woke_late(late);
+    if (const auto load = meter_->sample())
+      pace_->on_load(*load, static_cast<unsigned>(workers_.busy()));
+  }
+
+  // The place of the next trial that no worker has; nothing if there is none for now.
+  std::optional<std::uint64_t> next_place() {
+    if (!waiting_.empty()) return *waiting_.begin();
+    if (!has_more_ || requested_ - reported_ >= series_.window) return std::nullopt;
+    std::optional<TrialRequest> request = series_.request(requested_);
+    has_more_ = request.has_value();
+    if (!request) return std::nullopt;
+    if (series_.jobs == kJobsByLoad && !pace_) {
+      pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
+      meter_.emplace();
+    }
+    requests_.emplace(requested_, *std::move(request));
+    waiting_.insert(requested_);
+    return requested_++;
+  }
+
+  bool is_in_memory(std::uint64_t place) const {
+    const TrialRequest& request = requests_.at(place);
+    return begins_in_memory(request.scenario, request.options);
+  }
+
+  // A new process costs as much as a short run. But the results of a batch arrive only at its end,
+  // and a series may end with any of them.
+  std::size_t batch_size() const {
+    const auto by_time = static_cast<std::uint64_t>(kBatchTime / time_per_trial_);
+    const std::uint64_t by_count = std::min(reported_, series_.window) / jobs();
+    return std::max<std::uint64_t>(std::min(by_time, by_count), 1);
+  }
+
+  void start_batches() {
+    while (is_wanted_ && workers_.busy() < jobs()) {
+      Batch batch;
+      while (batch.places.size() < batch_size()) {
+        const std::optional<std::uint64_t> place = next_place();
+        if (!place || (!batch.places.empty() && !is_in_memory(*place))) break;
+        waiting_.erase(*place);
+        batch.places.push_back(*place);
+        if (!is_in_memory(*place)) break;
+      }
+      if (batch.places.empty()) return;
+      batch.began = proxy::monotonic_now();
+      const std::uint64_t task = batch.places.front();
+      batches_[task] = std::move(batch);
+      workers_.start(task);
+    }
+  }
+
+  // In the worker. It ends after a trial that does not pass, because the series may.
+  std::string work(std::uint64_t task) {
+    for (const std::uint64_t place : batches_.at(task).places) {
+      CoverageInProgress coverage(pipe_, place);
+      const search::Trial trial =
+          run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
+      Workers::send_early(search::to_json(trial));
+      if (trial.verdict != "pass") break;
+    }
+    return {};
+  }
+
+  void on_done(const Workers::Done& done) {
+    const Batch batch = std::move(batches_.extract(done.task).mapped());
+    std::istringstream lines(done.output);
+    auto place = batch.places.begin();
+    bool ended_early = false;
+    for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
+      auto trial = search::trial_from(line);
+      if (!trial) break;
+      ended_early = trial->verdict != "pass";
+      finish(*place, *std::move(trial));
+    }
+    if (place != batch.places.end() && !ended_early) on_crash(*place++, done.crash);
+    time_per_trial_ =
+        (proxy::monotonic_now() - batch.began) / (place - batch.places.begin()) + raft::Duration(1);
+    waiting_.insert(place, batch.places.end());
+  }
+
+  // A crash in memory leaves no evidence, so that trial runs again with files.
+  void on_crash(std::uint64_t place, const std::string& crash) {
+    TrialRequest& request = requests_.at(place);
+    search::Trial trial = trial_without_result(request, crash);
+    if (trial.verdict != "fail" || !is_in_memory(place) || request.options.keep == Keep::never)
+      return finish(place, std::move(trial));
+    request.options.needs_files = true;
+    crashed_.emplace(place, std::move(trial));
+    waiting_.insert(place);
+  }
+
+  void finish(std::uint64_t place, search::Trial trial) {
+    if (auto first = crashed_.extract(place); first && trial.verdict != "fail")
+      trial = std::move(first.mapped());
+    if (pace_ && trial.verdict == "unknown") pace_->on_unknown_verdict(proxy::monotonic_now());
+    unreported_[place] = {trial.activity, {}};
+    finished_[place] = std::move(trial);
+    requests_.erase(place);
+  }
+
+  void report() {
+    is_wanted_ = is_wanted_ && workers_.signal() == 0;
+    for (; is_wanted_ && finished_.contains(reported_); ++reported_)
+      is_wanted_ = series_.report(reported_, std::move(finished_.extract(reported_).mapped()));
+    unreported_.erase(unreported_.begin(), unreported_.lower_bound(reported_));
+    if (is_wanted_ && series_.progress) series_.progress(sum_of(unreported_));
+  }
+
+  static constexpr raft::Duration kBatchTime{400'000};
+
+  const TrialSeries& series_;
+  // All by their places.
+  std::map<std::uint64_t, TrialRequest> requests_;  // of the trials that have not finished
+  std::set<std::uint64_t> waiting_;                 // for a worker
+  std::map<std::uint64_t, Batch> batches_;
+  std::map<std::uint64_t, search::Trial> crashed_;
+  std::map<std::uint64_t, search::Trial> finished_;
+  std::map<std::uint64_t, TrialProgress> unreported_;
+  std::uint64_t requested_ = 0;
+  std::uint64_t reported_ = 0;
+  bool has_more_ = true;
+  bool is_wanted_ = true;
+  raft::Duration time_per_trial_ = kBatchTime;
+  std::optional<search::Pace> pace_;
+  std::optional<LoadMeter> meter_;
+  const ProgressPipe pipe_;
+  Workers workers_{[this](std::uint64_t task) { return work(task); }};
+};
+
+}  // namespace
+
+int run_trials(const TrialSeries& series) {
+  return SeriesRun(series).run();
+}
+
+unsigned jobs_for_search(std::optional<unsigned> jobs, bool simulate) {
+  return simulate ? jobs_for(jobs, true) : jobs.value_or(kJobsByLoad);
+}
+
+unsigned jobs_for(std::optional<unsigned> jobs, bool simulate) {
+  cpu_set_t processors;
+  if (jobs || !simulate || ::sched_getaffinity(0, sizeof processors, &processors) != 0)
+    return jobs.value_or(1);
+  return static_cast<unsigned>(CPU_COUNT(&processors));
+}
+
+}  // namespace commands

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The many runs of `soak`, `shrink` and `confirm`. They run in workers, because a simulated
+// node that crashes takes its process with it. Runs in memory share a worker, many in a row.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "orchestrator/engine/output_file.h"
+#include "orchestrator/search/campaign/trial.h"
+
+namespace commands {
+
+struct TrialProgress {
+  search::Activity activity;
+  std::set<std::string> faults;  // in force
+};
+
+// As many clusters of processes as the machine has room for: see search/pace.h.
+inline constexpr unsigned kJobsByLoad = 0;
+
+struct TrialSeries {
+  unsigned jobs = 1;  // or kJobsByLoad
+  // The limit on trials that have started but are not yet reported.
+  std::uint64_t window = 1024;
+  // The trial at this place, from 0; nullopt after the last.
+  std::function<std::optional<TrialRequest>(std::uint64_t place)> request{};
+  // Gets the results in the order of their places. Returns false to end the series: later trials
+  // then leave no folders, as if they had never run.
+  std::function<bool(std::uint64_t place, search::Trial trial)> report{};
+  // After a signal it gets the failures that `report` did not, because it was not their turn.
+  std::function<void(std::uint64_t place, const search::Trial& trial)> report_early{};
+  // If set, the trials measure their coverage and activity. It is called several times a second
+  // with the sum of those that are not reported yet.
+  std::function<void(const TrialProgress&)> progress{};
+};
+
+// Returns the signal that interrupted the series, or 0.
+int run_trials(const TrialSeries& series);
+
+// Without --jobs, simulated runs use all processors. Clusters of processes run alone.
+unsigned jobs_for(std::optional<unsigned> jobs, bool simulate);
+// The same, but kJobsByLoad for clusters of processes.
+unsigned jobs_for_search(std::optional<unsigned> jobs, bool simulate);
+
+}  // namespace commands

@@ -1,0 +1,396 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/grammar/generator.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/search/grammar/draw.h"
+
+namespace search {
+namespace {
+
+using Words = std::set<std::string>;
+
+constexpr unsigned kMotifAttempts = 5000;
+constexpr unsigned kSwarmAttempts = 20;  // then any motif will do
+constexpr std::size_t kMostMotifs = 1000;
+
+// The motifs of a scenario, each as the seed that draws it, and the seed for all the rest.
+struct Plan {
+  std::uint64_t frame = 0;
+  std::vector<std::uint64_t> motifs;
+};
+
+void vary(Plan& plan, raft::Random& random) {
+  std::vector<std::uint64_t>& motifs = plan.motifs;
+  const auto any = [&] {
+    return motifs.begin() + static_cast<std::ptrdiff_t>(random.below(motifs.size()));
+  };
+  const std::uint64_t fresh = random.next();
+  const auto one = any();
+  const auto other = any();
+  switch (random.below(6)) {
+    case 0:
+      motifs.insert(one, fresh);
+      break;
+    case 1:
+      motifs.insert(one, std::uint64_t{*other});
+      break;
+    case 2:
+      std::iter_swap(one, other);
+      break;
+    case 3:
+      plan.frame = fresh;
+      break;
+    case 4:
+      if (motifs.size() > 1) motifs.erase(one);
+      break;
+    default:
+      *one = fresh;
+  }
+}
+
+Plan plan_of(const Grammar& grammar, const Lineage& lineage) {
+  raft::Random random(raft::mix(lineage.front()));
+  Plan plan{random.next(), {}};
+  Drawer drawer(grammar.rules, plan.frame);
+  drawer.let(grammar.let);
+  const std::uint64_t count =
+      number_from(drawer.with_seed(random.next()).draw(grammar.count).text).value_or(0);
+  if (count < 1 || count > kMostMotifs) {
+    throw GrammarError(grammar.count.at, fmt::format("expected 1 to {} motifs", kMostMotifs));
+  }
+  while (plan.motifs.size() < count)
+    plan.motifs.push_back(random.next());
+  for (std::size_t i = 1; i < lineage.size(); ++i) {
+    random = raft::Random(raft::mix(lineage[i]));
+    for (std::uint64_t changes = random.between(1, 3); changes > 0; --changes)
+      vary(plan, random);
+  }
+  return plan;
+}
+
+bool is_disk_fault(const std::string& fault) {
+  return fault == "power_loss" || fault == "corrupt_file" || fault == node::SlowDisk::kName ||
+         fault == node::FailingDisk::kName || fault == node::FullDisk::kName;
+}
+
+bool ends_processes(const Tree& step) {
+  static const Words kFaults = {"kill",        "terminate",       "wipe",       "blackout",
+                                "restart_all", "rolling_restart", "power_loss", "corrupt_file",
+                                "disk_error",  "disk_full"};
+  return kFaults.contains(text_at(step, "fault"));
+}
+
+// Whether no step ends more than a minority, or one node. `few` has the targets that are so small.
+bool ends_few(const Tree& tree, Words& few) {
+  if (tree.key == "as") few.insert(tree.text);
+  if (tree.find("when") && !ends_few(*tree.find("when"), few)) return false;
+  const Tree* named = tree.find(tree.find("isolate") ? "isolate" : "target");
+  if (named && is_list(*named) && named->children.size() == 1) named = &named->children.front();
+  const std::string target = named ? named->text : "";
+  const bool is_node = target.starts_with('n') && number_from(target.substr(1));
+  const bool small = is_node || few.contains(target.substr(0, target.find('+')));
+  if (tree.find("id") && small) few.insert(text_at(tree, "id"));
+  if (ends_processes(tree) && !small && text_at(tree, "fault") != "rolling_restart") return false;
+  return std::all_of(tree.children.begin(), tree.children.end(),
+                     [&](const Tree& child) { return ends_few(child, few); });
+}
+
+// The nodes of earlier kills are up again before the next one.
+void restart_before_kills(Tree& list) {
+  if (!is_list(list)) return;
+  Tree restart{.kind = Tree::Kind::map};
+  put(restart, "restart", scalar("all"));
+  for (auto step = list.children.begin(); step != list.children.end(); ++step) {
+    if (ends_processes(*step)) step = list.children.insert(step, restart) + 1;
+  }
+}
+
+// Motifs overlap, so any step may find no leader or no quorum. That is no failure.
+void allow_to_miss(Tree& tree) {
+  // A start that saves who accepted may find nobody.
+  if (tree.key == "start" && !tree.find("as") && !tree.find("wait"))
+    put(tree, "as", scalar("sent"));
+  if (tree.find("fault") && !tree.find("may_not_match")) put(tree, "may_not_match", scalar("true"));
+  const bool waits = tree.key == "when" || tree.key == "wait_for" || tree.key == "transfer" ||
+                     tree.key == "elect" || changes_members(tree.key);
+  if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
+}
+
+// A grammar that extends a built-in one may take its workload away.
+bool has_inherited_clients(const Tree& tree) {
+  const bool needs_clients = tree.key == "clients" || (tree.key == "set" && tree.find("rate"));
+  return (needs_clients && tree.key_at.line == 0) ||
+         std::ranges::any_of(tree.children, has_inherited_clients);
+}
+
+// Two uses of a motif must not share ids: in the third motif, `cut` becomes `cut_3`.
+void number_ids(Tree& steps, std::size_t number) {
+  Words ids;
+  walk(steps, [&](Tree& tree) {
+    const bool is_role = tree.text == "learner" || tree.text == "voter";
+    if ((tree.key == "id" || tree.key == "as" || tree.key == "mark") && !is_role)
+      ids.insert(tree.text);
+  });
+  static const Words kKeysOfWords = {"fault",     "type", "shape", "in_flight",
+                                     "direction", "name", "file"};
+  walk(steps, [&](Tree& tree) {
+    const std::string id = tree.text.substr(0, tree.text.find('+'));
+    if (ids.contains(id) && !kKeysOfWords.contains(tree.key))
+      tree.text.insert(id.size(), fmt::format("_{}", number));
+  });
+}
+
+// Removes the steps and settings that the reader refuses. Returns false if it finds none.
+bool drop_refused(Tree& root) {
+  Tree numbered = root;  // errors name positions, and drawn values share those of their templates
+  int line = 0;
+  walk(numbered, [&](Tree& tree) { tree.at = tree.key_at = {++line, 1}; });
+  const scenario::ReadResult read = scenario::read_scenario_tree(numbered, "");
+  const auto* errors = std::get_if<scenario::Errors>(&read);
+  if (!errors) return false;
+  const auto is_refused = [&](const Tree& tree) {
+    return std::any_of(errors->begin(), errors->end(),
+                       [&](const scenario::Error& e) { return e.at == tree.at; });
+  };
+  std::size_t dropped = 0;
+  for (Tree& part : numbered.children) {
+    if (part.key != "cluster" && part.key != "workload") continue;
+    walk(part, [&](Tree& tree) {
+      dropped += std::erase_if(tree.children, [&](const Tree& value) {
+        return value.key != "kind" && value.key != "nodes" && is_refused(value);
+      });
+    });
+  }
+  dropped += std::erase_if(entry(numbered, "steps").children, [&](Tree step) {
+    bool refused = false;
+    walk(step, [&](Tree& tree) { refused = refused || is_refused(tree); });
+    return refused;
+  });
+  walk(numbered, [](Tree& tree) { tree.at = tree.key_at = {}; });
+  root = std::move(numbered);
+  return dropped > 0;
+}
+
+class Generator {
+ public:
+  Generator(const Grammar& grammar, const Limits& limits, Plan plan)
+      : grammar_(grammar),
+        limits_(limits),
+        plan_(std::move(plan)),
+        drawer_(grammar.rules, plan_.frame) {
+    drawer_.let(grammar.let);
+    for (const Motif& motif : grammar.motifs)
+      weights_.push_back(motif.weight);
+    leave_out_faults();
+  }
+
+  Tree draw(std::uint64_t seed) {
+    Tree root = draw_settings(seed);
+    add(draw_steps(drawer_, grammar_.first));
+    for (const std::uint64_t motif : plan_.motifs)
+      add_motif(motif);
+    raft::Random more(plan_.motifs.back());
+    while (slept_ < limits_.length.value_or(Duration{})) {
+      if (motifs_ == kMostMotifs) {
+        throw GrammarError({}, fmt::format("{} motifs do not fill this length", kMostMotifs));
+      }
+      add_motif(more.next());
+    }
+    ++motifs_;
+    add(draw_steps(drawer_, grammar_.last));
+    put(root, "steps", std::move(steps_));
+    if (!root.find("time_limit")) {
+      const Duration limit = std::chrono::ceil<std::chrono::minutes>(
+          10 * slept_ + std::chrono::seconds(60 + 20 * motifs_));
+      put(root, "time_limit",
+          scalar(scenario::duration_text(std::min<Duration>(limit, std::chrono::hours(24)))));
+    }
+    return root;
+  }
+
+ private:
+  // Swarm testing (Groce and others, 2012): one fault often hides what another has begun, so each
+  // scenario goes without some.
+  void leave_out_faults() {
+    if (grammar_.swarm.kind == Tree::Kind::nothing) return;
+    raft::Random random(raft::mix(plan_.frame));
+    const Tree chance = drawer_.with_seed(random.next()).draw(grammar_.swarm);
+    const std::uint64_t percent = number_from(chance.text).value_or(100);
+    if (percent > 99) throw GrammarError(grammar_.swarm.at, "expected a percentage from 0 to 99");
+    for (const std::string& fault : grammar_.faults) {
+      if (random.below(100) < percent) left_out_.insert(fault);
+    }
+  }
+
+  bool has_left_out_fault(const Tree& steps) const {
+    Words faults;
+    collect_faults(steps, faults);
+    return std::ranges::any_of(faults, [&](const auto& one) { return left_out_.contains(one); });
+  }
+
+  Tree draw_settings(std::uint64_t seed) {
+    Tree root = drawer_.draw(grammar_.settings);
+    put(root, "version", scalar("1"));
+    put(root, "name", scalar("soak"));
+    put(root, "description", free_text(fmt::format("Drawn from the grammar '{}'.", grammar_.name)));
+    put(root, "seed", scalar(std::to_string(seed)));
+    if (limits_.rate) put(entry(root, "workload"), "rate", scalar(std::to_string(*limits_.rate)));
+    if (!limits_.checks.empty()) put(root, "checks", {.kind = Tree::Kind::sequence});
+    for (const std::string& check : limits_.checks)
+      entry(root, "checks").children.push_back(scalar(check));
+    Tree& cluster = entry(root, "cluster");
+    if (!limits_.kind.empty()) put(cluster, "kind", scalar(limits_.kind));
+    if (!limits_.nodes.empty()) {
+      put(cluster, "nodes",
+          scalar(std::to_string(limits_.nodes[plan_.frame % limits_.nodes.size()])));
+      drop(cluster, "voters");
+      drop(cluster, "learners");
+    }
+    const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
+    drawer_.set_nodes(std::max<std::uint64_t>(1, nodes));
+    has_clients_ = root.find("workload") != nullptr;
+    needs_every_node_ = !limits_.nodes.empty() && nodes < 3;
+    return root;
+  }
+
+  static Tree draw_steps(Drawer& drawer, const Tree& pattern) {
+    return drawer.draw({.kind = Tree::Kind::sequence, .children = {pattern}});
+  }
+
+  bool is_within_limits(const Tree& steps, Words& few) const {
+    if (!grammar_.majority_may_be_down && !ends_few(steps, few)) return false;
+    if (limits_.faults.empty() && !limits_.spares_disks && !needs_every_node_) return true;
+    Words faults;
+    collect_faults(steps, faults);
+    if (needs_every_node_ && faults.contains("corrupt_file")) return false;
+    if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
+    if (limits_.faults.empty()) return true;
+    for (const std::string& allowed : limits_.faults)
+      faults.erase(allowed);
+    return faults.empty();
+  }
+  static Words small_targets() { return {"leader", "follower", "one", "minority"}; }
+
+  void add_motif(std::uint64_t seed) {
+    ++motifs_;
+    raft::Random attempts(seed);
+    for (unsigned attempt = 0; attempt < kMotifAttempts; ++attempt) {
+      Drawer drawer = drawer_.with_seed(attempts.next());
+      const Motif& motif = grammar_.motifs[drawer.pick(weights_)];
+      drawer.let(motif.let);
+      Tree steps = draw_steps(drawer, motif.steps);
+      Words few = small_targets();
+      if (steps.children.empty() || !is_within_limits(steps, few)) continue;
+      if (attempt < kSwarmAttempts && has_left_out_fault(steps)) continue;
+      std::string name = motif.name;
+      std::replace(name.begin(), name.end(), '_', ' ');
+      put(steps.children.front(), "name", free_text(name));
+      add(std::move(steps));
+      return add(draw_steps(drawer, grammar_.between));
+    }
+    throw GrammarError({}, "no motif keeps within --faults and most_down");
+  }
+
+  void add(Tree steps) {
+    values_ += values_in(steps);
+    if (values_ > 2 * kMostValues)
+      throw GrammarError({}, "the steps of a scenario expand to more than 400,000 values");
+    Words few = small_targets();
+    std::erase_if(steps.children, [&](const Tree& step) { return !is_within_limits(step, few); });
+    if (!has_clients_) std::erase_if(steps.children, has_inherited_clients);
+    if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
+    walk(steps, allow_to_miss);
+    number_ids(steps, motifs_);
+    for (Tree& step : steps.children) {
+      if (step.find("sleep")) slept_ += duration_from(text_at(step, "sleep")).value_or(Duration{});
+      steps_.children.push_back(std::move(step));
+    }
+  }
+
+  const Grammar& grammar_;
+  const Limits& limits_;
+  const Plan plan_;
+  Drawer drawer_;
+  std::vector<std::uint64_t> weights_;
+  Words left_out_;  // faults
+  Tree steps_{.kind = Tree::Kind::sequence};
+  std::size_t values_ = 0;
+  std::size_t motifs_ = 0;
+  Duration slept_{};
+  bool has_clients_ = false;
+  bool needs_every_node_ = false;  // for a quorum, so that no node may refuse its files
+};
+
+}  // namespace
+
+scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
+  Tree root = Generator(grammar, limits, plan_of(grammar, lineage)).draw(lineage.back());
+  // The grammar was written for other nodes than these, so a refusal is no mistake in it.
+  const bool adapts = entry(root, "cluster").find("kind") || !limits.nodes.empty();
+  // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
+  if (adapts && limits.nodes.empty() && limits.kind.empty()) {
+    const scenario::ReadResult whole = scenario::read_scenario_tree(root, grammar.name);
+    if (const auto* errors = std::get_if<scenario::Errors>(&whole)) {
+      for (const scenario::Error& error : *errors)
+        if (!scenario::is_about_kinds({error})) throw GrammarError(error.at, error.message);
+    }
+  }
+  while (adapts && drop_refused(root)) {
+  }
+  scenario::ReadResult read = scenario::read_scenario_tree(root, grammar.name);
+  if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
+    throw GrammarError(errors->front().at, errors->front().message);
+  }
+  auto& drawn = std::get<scenario::Scenario>(read);
+  if (limits.time_scale) return scenario::fitted_to_time_scale(drawn, *limits.time_scale);
+  return std::move(drawn);
+}
+
+scenario::Scenario generate_scenario(std::uint64_t seed) {
+  return generate(default_grammar(), {seed});
+}
+
+void check_grammar(const Grammar& grammar, unsigned times) {
+  Grammar single = grammar;
+  single.majority_may_be_down = true;
+  single.count = scalar("2");
+  std::uint64_t seed = 0;
+  for (const Motif& motif : grammar.motifs) {
+    single.motifs = {motif};
+    for (unsigned i = 0; i < times; ++i)
+      generate(single, {++seed});
+  }
+  generate(grammar, {seed});
+}
+
+std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
+                                          const std::string& file) {
+  try {
+    check_grammar(read_grammar(grammar), 16);
+    return std::nullopt;
+  } catch (const GrammarError& error) {
+    return scenario::Error{file, std::max(error.at(), {1, 1}), error.what()};
+  }
+}
+
+bool draws_faults(const Grammar& grammar, const Limits& limits) {
+  constexpr std::uint64_t kSample = 50;
+  for (std::uint64_t seed = 1; seed <= kSample; ++seed) {
+    Tree root = Generator(grammar, limits, plan_of(grammar, {seed})).draw(seed);
+    while (drop_refused(root)) {
+    }
+    Words faults;
+    collect_faults(entry(root, "steps"), faults);
+    if (!faults.empty()) return true;
+  }
+  return false;
+}
+
+}  // namespace search

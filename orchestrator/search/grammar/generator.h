@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws the scenarios of `squall soak` from a grammar. Equal arguments give an equal scenario.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "orchestrator/search/grammar/grammar.h"
+
+namespace search {
+
+// The user's wishes, which override the grammar. Empty fields leave the choice to it.
+struct Limits {
+  // Only motifs with these faults; `membership` and `transfer` count as faults.
+  std::vector<std::string> faults{};
+  std::vector<unsigned> nodes{};     // one of these sizes; all nodes are voters
+  std::optional<unsigned> rate{};    // operations per second
+  std::optional<Duration> length{};  // motifs are added until the steps sleep so long
+  std::vector<std::string> checks{};
+  std::string kind{};  // of the nodes; settings and steps that it refuses are left out
+  std::optional<unsigned> time_scale{};  // of a kind that states none
+  bool spares_disks = false;             // the machine allows no disk faults
+};
+
+// The seeds that made a scenario. The first draws it, each further one varies its list of motifs,
+// and the last is the seed of the run. Never empty.
+using Lineage = std::vector<std::uint64_t>;
+
+// Throws GrammarError if the scenario is invalid, or if no motif is within the limits.
+scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage,
+                            const Limits& limits = {});
+
+// From the default grammar.
+scenario::Scenario generate_scenario(std::uint64_t seed);
+
+// Draws each motif `times` times. Throws GrammarError for the first invalid scenario.
+void check_grammar(const Grammar& grammar, unsigned times);
+
+// The first mistake of a grammar's file; nullopt if many draws show none.
+std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
+                                          const std::string& file);
+
+// Whether any fault remains in a sample of scenarios, within the limits and on their kind.
+bool draws_faults(const Grammar& grammar, const Limits& limits);
+
+}  // namespace search

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/grammar/grammar.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/writer.h"
+
+namespace search {
+namespace {
+
+void require_keys_among(const Tree& map, std::string_view name,
+                        const std::vector<std::string_view>& keys) {
+  if (!is_map(map)) throw GrammarError(map.at, fmt::format("{} must be a map", name));
+  for (const Tree& child : map.children) {
+    if (std::find(keys.begin(), keys.end(), child.key) != keys.end()) continue;
+    throw GrammarError(child.key_at, fmt::format("unknown key '{}' in {}{}", child.key, name,
+                                                 scenario::did_you_mean(child.key, keys)));
+  }
+}
+
+Tree optional_part(const Tree& map, std::string_view key) {
+  const Tree* part = map.find(key);
+  return part ? *part : Tree{};
+}
+
+Tree optional_map(const Tree& map, std::string_view key) {
+  const Tree* part = map.find(key);
+  if (part && !is_map(*part)) throw GrammarError(part->at, fmt::format("{} must be a map", key));
+  return part ? *part : Tree{.kind = Tree::Kind::map};
+}
+
+// Maps are merged key by key. Choices, rules and all other values are replaced.
+void lay_over(Tree& base, const Tree& changes) {
+  for (const Tree& change : changes.children) {
+    Tree& old = entry(base, change.key);
+    const bool merges = is_map(old) && is_map(change) && !old.children.empty() &&
+                        !old.find("one_of") && !change.find("one_of") && base.key != "rules";
+    if (merges) {
+      lay_over(old, change);
+    } else {
+      old = change;
+    }
+  }
+}
+
+Tree with_base(const Tree& root) {
+  const Tree* extends = root.find("extends");
+  if (!extends) return root;
+  const std::string_view text = built_in_grammar_text(extends->text);
+  if (text.empty()) {
+    throw GrammarError(extends->at,
+                       "expected 'extends: default', or programs, blackbox or servers");
+  }
+  Tree base = with_base(scenario::parse_yaml(text, extends->text).root);
+  walk(base, [](Tree& tree) { tree.at = tree.key_at = {}; });  // they are not the user's lines
+  lay_over(base, root);
+  return base;
+}
+
+Motif read_motif(const Tree& tree) {
+  require_keys_among(tree, "a motif", {"weight", "let", "steps"});
+  if (!tree.find("steps")) {
+    throw GrammarError(tree.key_at, fmt::format("the motif '{}' needs 'steps'", tree.key));
+  }
+  Motif motif{tree.key, 1, optional_map(tree, "let"), optional_part(tree, "steps")};
+  if (const Tree* weight = tree.find("weight")) {
+    motif.weight = number_from(weight->text).value_or(UINT64_MAX);
+    if (motif.weight > 1000) throw GrammarError(weight->at, "expected a weight from 0 to 1000");
+  }
+  return motif;
+}
+
+void add_fault_words(const Tree& tree, std::set<std::string>& words, bool is_name) {
+  is_name = (is_name || tree.key == "fault") && tree.key != "weight";
+  if (is_name && !tree.text.empty() && !tree.text.starts_with('$')) words.insert(tree.text);
+  if (changes_members(tree.key)) words.insert("membership");
+  if (tree.key == "elect") words.insert("freeze_timers");
+  if (tree.key == "transfer") words.insert("transfer");
+  for (const Tree& child : tree.children)
+    add_fault_words(child, words, is_name);
+}
+
+std::vector<std::string> faults_of(const Grammar& grammar) {
+  std::set<std::string> words;
+  for (const Tree* part : {&grammar.let, &grammar.rules})
+    collect_faults(*part, words);
+  for (const Motif& motif : grammar.motifs) {
+    collect_faults(motif.let, words);
+    collect_faults(motif.steps, words);
+  }
+  return {words.begin(), words.end()};
+}
+
+}  // namespace
+
+bool changes_members(const std::string& key) {
+  return key == "add" || key == "remove" || key == "promote" || key == "demote";
+}
+
+void collect_faults(const Tree& tree, std::set<std::string>& words) {
+  add_fault_words(tree, words, false);
+}
+
+std::string GrammarError::text(const std::string& file) const {
+  if (at_.line == 0) return fmt::format("{}: {}", file, what());
+  return scenario::Error{file, at_, what()}.text();
+}
+
+Grammar read_grammar(const scenario::Document& document) {
+  if (!document.errors.empty()) {
+    throw GrammarError(document.errors.front().at, document.errors.front().message);
+  }
+  if (text_at(document.root, "grammar").empty()) {
+    throw GrammarError(
+        {1, 1},
+        "a grammar begins with 'grammar: NAME'. 'squall run --until-fail' repeats a scenario");
+  }
+  require_keys_among(document.root, "the grammar",
+                     {"grammar", "description", "extends", "most_down", "let", "rules", "scenario",
+                      "motif_count", "swarm", "first", "between", "last", "motifs"});
+  const Tree root = with_base(document.root);
+  Grammar grammar;
+  grammar.name = text_at(root, "grammar");
+  grammar.text = scenario::write_inline(root);
+  if (const Tree* down = root.find("most_down")) {
+    if (down->text != "minority" && down->text != "all") {
+      throw GrammarError(down->at, "expected minority or all");
+    }
+    grammar.majority_may_be_down = down->text == "all";
+  }
+  grammar.let = optional_map(root, "let");
+  grammar.rules = optional_map(root, "rules");
+  grammar.settings = optional_map(root, "scenario");
+  grammar.count = root.find("motif_count") ? *root.find("motif_count") : scalar("3..6");
+  grammar.swarm = optional_part(root, "swarm");
+  grammar.first = optional_part(root, "first");
+  grammar.between = optional_part(root, "between");
+  grammar.last = optional_part(root, "last");
+  const Tree motifs = optional_map(root, "motifs");
+  for (const Tree& tree : motifs.children) {
+    if (Motif motif = read_motif(tree); motif.weight > 0)
+      grammar.motifs.push_back(std::move(motif));
+  }
+  if (grammar.motifs.empty())
+    throw GrammarError(motifs.at, "a grammar needs a motif with a weight above 0");
+  grammar.faults = faults_of(grammar);
+  return grammar;
+}
+
+const Grammar& built_in_grammar(std::string_view name) {
+  static std::map<std::string, Grammar, std::less<>> read;
+  if (const auto found = read.find(name); found != read.end()) return found->second;
+  const auto document = scenario::parse_yaml(built_in_grammar_text(name), std::string(name));
+  return read.emplace(name, read_grammar(document)).first->second;
+}
+
+}  // namespace search

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/shrinker.h"
+
+#include <algorithm>
+#include <set>
+
+namespace search {
+namespace {
+
+// These say how the run is judged. A correct system could fail with other values.
+bool is_criterion(const Tree& tree) {
+  static const std::set<std::string> kKeys = {
+      "version",       "name",       "seed",     "finish", "checks",          "thresholds",
+      "time_limit",    "time_scale", "timeout",  "kind",   "max_clock_drift", "may_fail",
+      "may_not_match", "expect",     "wait_for", "needs",  "scaled_by",       "agree",
+      "put",           "get",        "append",   "cas",    "only_if",         "unless"};
+  return kKeys.contains(tree.key);
+}
+
+// For these keys a smaller value is a simpler scenario. A smaller timeout or limit is a harsher
+// one.
+bool is_amount(const Tree& tree) {
+  static const std::set<std::string> kKeys = {
+      "nodes",   "clients", "keys",     "rate",  "value_size", "times",
+      "count",   "after",   "percent",  "sleep", "duration",   "restart_after",
+      "latency", "jitter",  "interval", "stall", "per_event"};
+  return kKeys.contains(tree.key);
+}
+
+// 473 becomes 400.
+std::uint64_t first_digit_only(std::uint64_t number) {
+  return number < 10 ? number : 10 * first_digit_only(number / 10);
+}
+
+// The simplest first.
+std::vector<std::string> simpler_values(const Tree& amount) {
+  // On processes a step takes a millisecond or more. A shorter latency leaves it no time to meet a
+  // message in flight.
+  constexpr std::uint64_t kLeastLatency = 10'000;
+  const auto number = number_from(amount.text);
+  const std::uint64_t value = number.value_or(
+      static_cast<std::uint64_t>(duration_from(amount.text).value_or(Duration{}).count()));
+  const std::uint64_t least = number ? 1 : amount.key == "latency" ? kLeastLatency : 1000;
+  if (amount.key == "percent")
+    return value < 100 ? std::vector<std::string>{"100"} : std::vector<std::string>{};
+  if (amount.key == "latency" && value < least) return {scenario::duration_text(Duration(least))};
+  std::vector<std::string> texts;
+  for (const std::uint64_t smaller : std::set{least, first_digit_only(value / 2),
+                                              value < 10 ? value - 1 : first_digit_only(value)}) {
+    if (smaller < least || smaller >= value) continue;
+    texts.push_back(number ? std::to_string(smaller) : scenario::duration_text(Duration(smaller)));
+  }
+  return texts;
+}
+
+}  // namespace
+
+Tree& Shrinker::at_path(Tree& root, const Path& path) {
+  Tree* tree = &root;
+  for (const std::size_t index : path)
+    tree = &tree->children[index];
+  return *tree;
+}
+
+Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
+    : tree_(tree_of(failing)), find_(std::move(find)) {
+  // The words of the large scenario would be wrong for the small one.
+  drop(tree_, "description");
+  drop(tree_, "tags");
+  walk(entry(tree_, "steps"), [](Tree& tree) {
+    drop(tree, "name");
+    if (text_at(tree, "id").starts_with("fault-")) drop(tree, "id");  // it depends on the position
+  });
+  best_ = scenario_of(tree_).value();
+}
+
+void Shrinker::shrink() {
+  try {
+    run_passes();
+  } catch (...) {
+    failures_ = 0;
+    throw;
+  }
+  failures_ = 0;
+}
+
+void Shrinker::run_passes() {
+  for (const unsigned seeds : {1U, 3U, 8U}) {
+    for (bool changed = true; changed;) {
+      seeds_ = seeds;
+      changed = everywhere(&Shrinker::remove_items);
+      changed |= everywhere(&Shrinker::unroll);
+      if (!changed && seeds > 3) break;
+      everywhere(&Shrinker::remove_defaults);
+      seeds_ = std::min(seeds, 2U);  // a setting less is worth fewer runs than a step less
+      changed |= everywhere(&Shrinker::remove_keys);
+    }
+  }
+  if (find_all_) {
+    raise_frequency();
+    everywhere(&Shrinker::remove_items);
+  }
+  // Last, because a scenario whose times barely suffice fails with few seeds.
+  for (seeds_ = 1; everywhere(&Shrinker::lower_number);) {
+    everywhere(&Shrinker::remove_items);
+    everywhere(&Shrinker::unroll);
+    everywhere(&Shrinker::remove_keys);
+  }
+  everywhere(&Shrinker::remove_defaults);
+}
+
+void Shrinker::remove_steps() {
+  seeds_ = 1;
+  while (everywhere(&Shrinker::remove_items)) {
+  }
+}
+
+void Shrinker::add_time() {
+  Tree longer = tree_;
+  std::vector<Tree>& steps = entry(longer, "steps").children;
+  const auto last = duration_from(text_at(steps.back(), "sleep"));
+  if (!last) steps.push_back({.kind = Tree::Kind::map});
+  put(steps.back(), "sleep",
+      scalar(scenario::duration_text(last.value_or(Duration{}) + std::chrono::seconds(1))));
+  attempt(std::move(longer), 1);
+}
+
+bool Shrinker::attempt(Tree candidate, unsigned seeds) {
+  std::optional<scenario::Scenario> valid = scenario_of(candidate);
+  if (!valid) return false;
+  std::optional<std::uint64_t> seed;
+  if (*valid == best_) {
+    seed = best_.seed;
+  } else if (seeds > 0 && failures_ > 0) {
+    const std::vector<std::uint64_t> failing = find_all_(*valid, kSample, failures_);
+    if (failing.size() >= failures_) seed = failing.front();
+  } else if (seeds > 0) {
+    seed = find_(*valid, seeds);
+  }
+  if (seed) keep(std::move(candidate), *std::move(valid), *seed);
+  return seed.has_value();
+}
+
+void Shrinker::keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed) {
+  tree_ = std::move(candidate);
+  put(tree_, "seed", scalar(std::to_string(seed)));
+  best_ = std::move(valid);
+  best_.seed = seed;
+}
+
+// A pass changes only the tree at its path and below. The steps come late in a scenario and matter
+// most, so the order is from the last child to the first.
+bool Shrinker::everywhere(Pass pass, Path path) {
+  if (pass != &Shrinker::remove_defaults && is_criterion(at_path(tree_, path))) return false;
+  bool changed = (this->*pass)(path);
+  const std::size_t children = at_path(tree_, path).children.size();
+  for (path.push_back(children); path.back()-- > 0;)
+    changed |= everywhere(pass, path);
+  return changed;
+}
+
+Tree Shrinker::without(const Path& path, std::size_t first, std::size_t count) const {
+  Tree candidate = tree_;
+  std::vector<Tree>& children = at_path(candidate, path).children;
+  const auto begin = children.begin() + static_cast<std::ptrdiff_t>(first);
+  children.erase(begin, begin + static_cast<std::ptrdiff_t>(count));
+  return candidate;
+}
+
+bool Shrinker::remove_defaults(const Path& path) {
+  if (!is_map(at_path(tree_, path))) return false;
+  for (std::size_t i = at_path(tree_, path).children.size(); i-- > 0;) {
+    const std::string& key = at_path(tree_, path).children[i].key;
+    const bool lowered_later =
+        key == "clients" || key == "keys" || key == "nodes" || key == "cluster";
+    if (key != "seed" && !lowered_later) attempt(without(path, i, 1), 0);
+  }
+  return false;
+}
+
+bool Shrinker::remove_items(const Path& path) {
+  if (!is_list(at_path(tree_, path))) return false;
+  const auto size = [&] { return at_path(tree_, path).children.size(); };
+  const std::size_t before = size();
+  for (std::size_t chunk = (before + 1) / 2; chunk > 0; chunk /= 2) {
+    for (std::size_t end = size(); end > 0;) {
+      const std::size_t count = std::min(chunk, end);
+      end -= count;
+      attempt(without(path, end, count), seeds_);
+    }
+  }
+  return size() < before;
+}
+
+// Replaces a loop by one round of its steps.
+bool Shrinker::unroll(const Path& path) {
+  bool changed = false;
+  for (std::size_t i = at_path(tree_, path).children.size(); i-- > 0;) {
+    const Tree* loop = at_path(tree_, path).children[i].find("repeat");
+    if (!loop || !loop->find("steps")) continue;
+    const std::vector<Tree>& body = loop->find("steps")->children;
+    Tree candidate = without(path, i, 1);
+    std::vector<Tree>& steps = at_path(candidate, path).children;
+    steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(i), body.begin(), body.end());
+    changed |= attempt(std::move(candidate), seeds_);
+  }
+  return changed;
+}
+
+bool Shrinker::remove_keys(const Path& path) {
+  if (!is_map(at_path(tree_, path))) return false;
+  bool changed = false;
+  for (std::size_t i = at_path(tree_, path).children.size(); i-- > 0;) {
+    const Tree& value = at_path(tree_, path).children[i];
+    // The default of an amount in these two maps may be larger than its value.
+    const std::string& map = at_path(tree_, path).key;
+    const bool may_grow =
+        (map == "cluster" || map == "workload") && is_amount(value) && value.key != "value_size";
+    if (is_criterion(value) || value.key == "cluster" || may_grow) continue;
+    changed |= attempt(without(path, i, 1), seeds_);
+  }
+  return changed;
+}
+
+bool Shrinker::lower_number(const Path& path) {
+  if (!is_amount(at_path(tree_, path))) return false;
+  for (const std::string& text : simpler_values(at_path(tree_, path))) {
+    Tree candidate = tree_;
+    at_path(candidate, path).text = text;
+    if (!attempt(std::move(candidate), seeds_)) continue;
+    lower_number(path);
+    return true;
+  }
+  return false;
+}
+
+}  // namespace search

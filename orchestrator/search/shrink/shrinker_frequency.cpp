@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of Shrinker that frees a scenario from its seed. It climbs: a change stays if clearly
+// more seeds fail with it. No change adds a fault that the scenario did not have.
+#include <set>
+
+#include "orchestrator/search/shrink/shrinker.h"
+
+namespace search {
+namespace {
+
+constexpr unsigned kClearGain = 3;  // of Shrinker::kSample
+
+Tree step_from(const std::string& text) {
+  return scenario::parse_yaml(text, "").root;
+}
+
+bool is_node_name(const std::string& text) {
+  return text.starts_with('n') && number_from(text.substr(1)).has_value();
+}
+
+}  // namespace
+
+void Shrinker::raise_frequency() {
+  failures_ = static_cast<unsigned>(find_all_(best_, kSample, 0).size());
+  await_a_leader();
+  everywhere(&Shrinker::aim_by_role);
+  for (int round = 0; round < 2 && everywhere(&Shrinker::raise_number); ++round) {
+  }
+  repeat_steps();
+  // A rare failure is not worth a whole sample for each later candidate.
+  failures_ = failures_ < kSample / 4 ? 0 : std::min(failures_, kOften);
+}
+
+bool Shrinker::keep_if_more_frequent(Tree candidate) {
+  if (failures_ >= kOften) return false;
+  std::optional<scenario::Scenario> valid = scenario_of(candidate);
+  if (!valid) return false;
+  const unsigned least = failures_ + kClearGain;
+  const std::vector<std::uint64_t> failing = find_all_(*valid, kSample, least);
+  if (failing.size() < least) return false;
+  failures_ = static_cast<unsigned>(failing.size());
+  keep(std::move(candidate), *std::move(valid), failing.front());
+  return true;
+}
+
+// A sleep often stands for an election whose length the seed decides.
+void Shrinker::await_a_leader() {
+  const Tree wait = step_from("{wait_for: {leader: one, may_fail: true}}");
+  for (std::size_t at = 0; at < entry(tree_, "steps").children.size(); ++at) {
+    Tree candidate = tree_;
+    std::vector<Tree>& steps = entry(candidate, "steps").children;
+    steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(at), wait);
+    if (keep_if_more_frequent(std::move(candidate))) ++at;
+  }
+}
+
+// Another seed has another leader, and draws other nodes.
+bool Shrinker::aim_by_role(const Path& path) {
+  static const std::set<std::string> kAims = {"target", "isolate", "src", "dst", "nodes", "by"};
+  static const std::set<std::string> kDrawn = {"one", "minority", "majority", "some"};
+  const Tree aim = at_path(tree_, path);
+  const bool is_one = aim.children.size() == 1 && is_node_name(aim.children.front().text);
+  if (!kAims.contains(aim.key) || !(is_one || is_node_name(aim.text) || kDrawn.contains(aim.text)))
+    return false;
+  bool changed = false;
+  for (const char* role : {"leader", "follower", "followers", "all"}) {
+    Tree candidate = tree_;
+    put(at_path(candidate, {path.begin(), path.end() - 1}), aim.key, scalar(role));
+    changed |= keep_if_more_frequent(std::move(candidate));
+  }
+  return changed;
+}
+
+bool Shrinker::raise_number(const Path& path) {
+  static const std::set<std::string> kKeys = {"clients", "rate",     "times",   "count",
+                                              "sleep",   "duration", "latency", "restart_after"};
+  const Tree amount = at_path(tree_, path);
+  if (!kKeys.contains(amount.key)) return false;
+  Tree candidate = tree_;
+  std::string& text = at_path(candidate, path).text;
+  if (const auto duration = duration_from(amount.text); duration && duration->count() > 0) {
+    text = scenario::duration_text(3 * *duration);
+  } else if (const auto number = number_from(amount.text);
+             number && (amount.key != "rate" || path.size() == 2)) {  // not that of a clock
+    text = std::to_string(3 * *number);
+  } else {
+    return false;
+  }
+  return keep_if_more_frequent(std::move(candidate));
+}
+
+// A race that no step controls gets more chances.
+void Shrinker::repeat_steps() {
+  const Tree once = tree_;
+  for (const char* times : {"4", "16", "64"}) {
+    Tree loop = step_from(fmt::format("{{repeat: {{times: {}}}}}", times));
+    Tree& body = entry(entry(loop, "repeat"), "steps") = *once.find("steps");
+    for (const char* step : {"{heal: all}", "{restart: all}", "{sleep: 300ms}"})
+      body.children.push_back(step_from(step));
+    Tree candidate = once;
+    entry(candidate, "steps").children = {std::move(loop)};
+    keep_if_more_frequent(std::move(candidate));
+  }
+}
+
+}  // namespace search

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/web/play_script.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/conditions/watched.h"
+#include "orchestrator/scenario/reader.h"
+
+namespace commands {
+namespace {
+
+bool measures_times(const scenario::Scenario& played) {
+  for (const scenario::Step* step : scenario::all_steps(played.steps)) {
+    for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
+      if (std::holds_alternative<scenario::LatencyCondition>(*condition)) return true;
+      if (std::holds_alternative<scenario::GapCondition>(*condition)) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+PlayScript::PlayScript(const PlayOptions& options)
+    : text_(fmt::format("version: 1\nname: play\nseed: {}\ncluster: {{nodes: {}}}\n", options.seed,
+                        options.nodes)) {
+  if (options.rate > 0) {
+    text_ += fmt::format("workload: {{clients: 3, rate: {}, keys: 2}}\n", options.rate);
+  }
+  text_ += "time_limit: 24h\nsteps:\n  - sleep: 1ms\n";  // a scenario needs a step
+}
+
+squall::Result<scenario::Scenario> PlayScript::read() const {
+  scenario::ReadResult result = scenario::read_scenario(text_, "play");
+  if (const auto* errors = std::get_if<scenario::Errors>(&result)) {
+    return squall::Error{errors->front().message};
+  }
+  return std::get<scenario::Scenario>(std::move(result));
+}
+
+squall::Result<scenario::Step> PlayScript::add(const std::string& step) {
+  if (std::any_of(step.begin(), step.end(), [](unsigned char c) { return c < ' '; })) {
+    return squall::Error{"write the step on one line: {fault: kill, target: leader}"};
+  }
+  PlayScript longer = *this;
+  longer.text_ += "  - " + step + '\n';
+  squall::Result<scenario::Scenario> whole = longer.read();
+  if (!whole) return squall::Error{whole.error()};
+  // A run decides at its start which events the nodes report, and whether it measures latencies.
+  if (run::watched_by(*whole) || measures_times(*whole)) {
+    return squall::Error{"only a scenario file can have conditions on events, latencies and gaps"};
+  }
+  // A fault that meets nobody, such as a second kill of n1, must not end the run.
+  const auto* fault = std::get_if<scenario::FaultStep>(&whole->steps.back().action);
+  if (fault && step.ends_with('}') && step.find("may_not_match") == std::string::npos) {
+    auto lenient = add(step.substr(0, step.size() - 1) + ", may_not_match: true}");
+    if (lenient) return lenient;
+  }
+  *this = std::move(longer);
+  return std::move(whole->steps.back());
+}
+
+void PlayScript::add_pause(raft::Duration pause) {
+  constexpr raft::Duration kLongest = std::chrono::hours(1);  // of one sleep
+  for (; pause.count() > 0; pause -= kLongest) {
+    const auto us = std::clamp(pause, kShortestPause, kLongest).count();
+    text_ += fmt::format("  - sleep: {}.{:06}s\n", us / 1'000'000, us % 1'000'000);
+  }
+}
+
+}  // namespace commands

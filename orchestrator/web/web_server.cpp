@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/web/web_server.h"
+
+#include <csignal>
+#include <future>
+#include <random>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <httplib.h>
+
+#include "orchestrator/engine/report_pages.h"
+#include "orchestrator/engine/run_folders.h"
+#include "orchestrator/report/html/page.h"
+#include "orchestrator/web/limited_server.h"
+#include "proxy/edge/blocked_signals.h"
+
+namespace commands {
+namespace {
+
+namespace fs = std::filesystem;
+using httplib::Request;
+using httplib::Response;
+
+constexpr const char* kHtml = "text/html; charset=utf-8";
+constexpr const char* kJson = "application/json";
+
+// httplib compresses a body with Brotli, which takes seconds for a report and gains nothing on
+// loopback. It sends the bytes of a provider as they are.
+void answer(Response& response, std::string body, const char* type) {
+  const auto bytes = std::make_shared<std::string>(std::move(body));
+  response.set_content_provider(bytes->size(), type,
+                                [bytes](std::size_t at, std::size_t size, httplib::DataSink& sink) {
+                                  return at <= bytes->size() && size <= bytes->size() - at &&
+                                         sink.write(bytes->data() + at, size);
+                                });
+}
+
+void refuse(Response& response, int status, const std::string& reason) {
+  response.status = status;
+  response.set_content(reason, "text/plain; charset=utf-8");
+}
+
+// The port may differ from the server's: `ssh -L` forwards from any.
+bool is_from_own_page(const Request& request) {
+  const std::string host = request.get_header_value("Host");
+  const std::string name = host.substr(0, host.rfind(':'));
+  if (name != "127.0.0.1" && name != "localhost") return false;
+  return !request.has_header("Origin") || request.get_header_value("Origin") == "http://" + host;
+}
+
+// Takes the same time wherever the first difference is.
+bool has_token(const Request& request, const std::string& token) {
+  const std::string given = request.get_header_value("Authorization");
+  const std::string wanted = "Bearer " + token;
+  if (given.size() != wanted.size()) return false;
+  int difference = 0;
+  for (std::size_t i = 0; i < given.size(); ++i)
+    difference |= given[i] ^ wanted[i];
+  return difference == 0;
+}
+
+// A name is only compared with the names of the runs, so no request can make a path.
+void answer_report(const fs::path& runs, const Request& request, Response& response) {
+  const std::size_t count = request.get_param_value_count("run");
+  if (count < 1 || count > 2) return refuse(response, 400, "name one run, or two to compare");
+  const std::vector<fs::path> all = run_folders(runs);
+  std::vector<fs::path> chosen;
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::string name = request.get_param_value("run", i);
+    for (const fs::path& folder : all)
+      if (folder.lexically_relative(runs).string() == name) chosen.push_back(folder);
+  }
+  if (chosen.size() != count) return refuse(response, 404, "no such run");
+  try {
+    answer(response, report_page(chosen), kHtml);
+  } catch (const std::exception& error) {
+    refuse(response, 500, error.what());
+  }
+}
+
+void protect(httplib::Server& server) {
+  // The default, SO_REUSEPORT, would let two servers share a port.
+  server.set_socket_options([](int socket) {
+    const int yes = 1;
+    ::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+    ::fcntl(socket, F_SETFD, FD_CLOEXEC);
+  });
+  // On a connection that stays open, the unread body of a refused request would be the next
+  // request.
+  server.set_keep_alive_max_count(1);
+  server.set_payload_max_length(kMostBodyBytes);
+  // Newer versions of the library refuse a long chunked body themselves, with an empty answer.
+  server.set_error_handler(httplib::Server::Handler([](const Request&, Response& response) {
+    if (response.status == 413) refuse(response, 413, kBodyTooLarge);
+  }));
+  server.set_default_headers({{"Cache-Control", "no-store"},
+                              {"X-Content-Type-Options", "nosniff"},
+                              {"X-Frame-Options", "DENY"}});
+  server.set_pre_routing_handler([](const Request& request, Response& response) {
+    if (!is_from_own_page(request)) {
+      refuse(response, 403, "squall answers only its own pages, at 127.0.0.1 or localhost");
+    } else if (std::strtoull(request.get_header_value("Content-Length").c_str(), nullptr, 10) >
+               kMostBodyBytes) {
+      refuse(response, 413, kBodyTooLarge);
+    } else if (request.has_header("Content-Encoding")) {  // it could unpack to any size
+      refuse(response, 415, "the body of a request must not be compressed");
+    } else {
+      return httplib::Server::HandlerResponse::Unhandled;
+    }
+    return httplib::Server::HandlerResponse::Handled;
+  });
+}
+
+// Returns the token.
+std::string add_live_routes(httplib::Server& server, const LiveCluster& live) {
+  std::random_device random;
+  std::string token =
+      fmt::format("{:08x}{:08x}{:08x}{:08x}", random(), random(), random(), random());
+  server.Get("/play\\.json",
+             [live](const Request&, Response& response) { answer(response, live.state(), kJson); });
+  server.Post("/play/([a-z]{1,10})", [live, token](const Request& request, Response& response) {
+    if (!has_token(request, token)) {
+      return refuse(response, 401, "wrong token: open the address that `squall play` printed");
+    }
+    if (request.body.size() > kMostBodyBytes) return refuse(response, 413, kBodyTooLarge);
+    const squall::Result<void> done = live.act(request.matches[1], request.body);
+    answer(response, done ? "ok" : done.error(), "text/plain; charset=utf-8");
+    response.status = done ? 200 : 422;
+  });
+  return token;
+}
+
+}  // namespace
+
+struct WebServer::Listener {
+  LimitedServer server;
+  std::future<bool> listening;
+};
+
+WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster& live)
+    : listener_(std::make_unique<Listener>()) {
+  httplib::Server& server = listener_->server;
+  protect(server);
+  server.Get(live.state ? "/|/play" : "/", [](const Request&, Response& response) {
+    answer(response, report::html_page({}), kHtml);
+  });
+  server.Get("/runs\\.json", [runs](const Request&, Response& response) {
+    answer(response, runs_json(runs), kJson);
+  });
+  server.Get("/report", [runs](const Request& request, Response& response) {
+    answer_report(runs, request, response);
+  });
+  const std::string path = live.state ? "play#token=" + add_live_routes(server, live) : "";
+  const int bound = port == 0                                ? server.bind_to_any_port("127.0.0.1")
+                    : server.bind_to_port("127.0.0.1", port) ? port
+                                                             : -1;
+  if (bound < 0) {
+    throw std::runtime_error(fmt::format("cannot listen on port {}; try another --port", port));
+  }
+  url_ = fmt::format("http://127.0.0.1:{}/{}", bound, path);
+  const proxy::BlockedSignals blocked;
+  listener_->listening =
+      std::async(std::launch::async, [&server] { return server.listen_after_bind(); });
+}
+
+// stop() has no effect before the thread listens.
+WebServer::~WebServer() {
+  while (!listener_->server.is_running()) {
+    const auto status = listener_->listening.wait_for(std::chrono::milliseconds(1));
+    if (status == std::future_status::ready) return;
+  }
+  listener_->server.stop();
+}
+
+}  // namespace commands
