@@ -47,9 +47,8 @@ class Account(Case):
     def test_a_server_without_terms_is_shown_without(self):
         server = (self.folder / "server.py").read_text()
         self.write("server.py", server.replace('"term":', '"no term":'))
-        self.squall(PASS, "run", "faults.yaml", says="n2 leads")
-        shown = [self.lines("logs", *layout, "--ignore", "step") for layout in ([], ["--columns"])]
-        self.assertIn("LEADER", shown[1])
-        self.assertNotIn(", term 0", self.lines("logs", "--format", "perfetto"))
+        shown = [self.squall(PASS, "run", "faults.yaml", says="n2 leads"),
+                 self.lines("logs"), self.lines("logs", "--columns"),
+                 self.lines("logs", "--format", "perfetto")]
         for text in shown:
             self.assertNotRegex(text, r"\bterm \d|\bt0\b|entries committed")

@@ -35,6 +35,14 @@ std::string members_not_following(raft::NodeId leader, const Facts& facts) {
   return others;
 }
 
+// The terms of a server are squall's own numbers (polled_roles.h).
+std::string leadership_text(const node::Status& status, const Facts& facts) {
+  const RunContext* run = facts.bound.run;
+  const bool is_polled = run != nullptr && scenario::offers(run->scenario(), "leader");
+  if (is_polled || status.term == raft::Term{}) return node::node_name(status.node) + " leads";
+  return fmt::format("{} leads term {}", node::node_name(status.node), status.term.value);
+}
+
 // An isolated leader counts: it is the usual second one.
 ConditionResult two_leaders(const Facts& facts) {
   std::string observed;
@@ -42,11 +50,7 @@ ConditionResult two_leaders(const Facts& facts) {
   for (const raft::NodeId node : facts.view.all()) {
     const node::Status* status = facts.status(node);
     if (!status || status->role != raft::Role::leader) continue;
-    // The terms of a server are squall's own numbers (polled_roles.h).
-    const bool is_polled =
-        facts.bound.run && scenario::offers(facts.bound.run->scenario(), "leader");
-    append(observed, node::node_name(node) + " leads" +
-                         (is_polled ? "" : fmt::format(" term {}", status->term.value)));
+    append(observed, leadership_text(*status, facts));
     ++leaders;
   }
   return {leaders >= 2, leaders == 0 ? "no node leads" : observed};
@@ -88,7 +92,7 @@ ConditionResult judge(const scenario::LeaderCondition& c, const Facts& facts) {
   for (const raft::NodeId node : facts.view.connected()) {
     const node::Status* status = facts.status(node);
     if (!status || status->role != raft::Role::leader) continue;
-    append(observed, fmt::format("{} leads term {}", node::node_name(node), status->term.value));
+    append(observed, leadership_text(*status, facts));
     if (!leader || facts.status(*leader)->term < status->term) leader = node;
   }
   if (!leader) return {c.kind == LeaderKind::none, "no connected node leads"};

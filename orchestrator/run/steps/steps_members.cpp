@@ -236,7 +236,8 @@ class RunningTransfer final : public LeaderRequest {
       : LeaderRequest(step.timeout, context.scenario().cluster.settings.raft.election_timeout_max,
                       step.may_fail, context),
         step_(step),
-        number_(number) {
+        number_(number),
+        knows_terms_(!scenario::offers(context.scenario(), "leader")) {
     if (needs_leader(step.to)) require_leader();
   }
 
@@ -270,11 +271,14 @@ class RunningTransfer final : public LeaderRequest {
   std::string state(const ClusterView& view) const override {
     const auto& leaders = view.leaders();
     if (leaders.empty()) return "no node has led";
-    return node::node_name(leaders.rbegin()->second) + " leads";
+    const auto& [term, node] = *leaders.rbegin();
+    if (!knows_terms_) return node::node_name(node) + " leads";
+    return fmt::format("{} leads term {}", node::node_name(node), term.value);
   }
 
   const scenario::TransferStep& step_;
   int number_;
+  bool knows_terms_;  // those of a server are squall's own numbers (polled_roles.h)
   raft::NodeId to_;
   raft::Term before_;  // the highest term with a known leader when the step started
 };

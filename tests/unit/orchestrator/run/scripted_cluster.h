@@ -135,6 +135,7 @@ class ScriptedCluster {
   void act(const StartNode& start);
   void act(const KillNode& kill);
   void act(const OrderDisk&) {}  // its nodes have no disks
+  void act(const WriteBack&) {}
   void act(const SendToNode& send);
   void act(const proxy::Command& command);
   void change_machine(raft::NodeId node, const node::ChangeMachine& change);
