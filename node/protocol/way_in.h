@@ -33,9 +33,18 @@ struct WayIn {
   bool has_own_files = false;  // in kWorkFolder, beside the files of its host
   bool sends_packets = false;  // its messages are IP packets, which show no type and no term
 
+  bool has_own_network = false;     // a network namespace, with ports and connections
+  bool is_installed = false;        // its program comes from a package, which a machine may lack
+  bool has_driver = false;          // requests go through its own client, with values of any text
+  bool gets_requests_once = false;  // clients never repeat a request, and open no session
+  bool is_polled = false;           // it reports no role and no term; squall asks who leads
+  bool serves_late = false;         // the cluster may need time to serve once its nodes are ready
+  bool starts_once_added = false;   // a new member can start only after the others have accepted it
+
   bool is_hosted() const { return host != HostType::none; }
   bool is_program() const { return host == HostType::program; }
   bool is_library() const { return host == HostType::library; }
+  bool is_binary() const { return host == HostType::server; }
   friend bool operator==(const WayIn&, const WayIn&) = default;
 };
 
@@ -66,7 +75,14 @@ constexpr std::array kWaysIn{
           .takes_controls = true,
           .has_message_ids = true,
           .has_own_files = true,
-          .sends_packets = true},
+          .sends_packets = true,
+          .has_own_network = true,
+          .is_installed = true,
+          .has_driver = true,
+          .gets_requests_once = true,
+          .is_polled = true,
+          .serves_late = true,
+          .starts_once_added = true},
     kNative,
 };
 

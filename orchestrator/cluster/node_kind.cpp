@@ -139,13 +139,13 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
     if (kind.program.hears_losses) argv.emplace_back("--hears-losses");
     argv.emplace_back("--");
     const std::vector<std::string> words = words_of_kind(kind);
-    if (!kind.speaks.sends_packets) argv.insert(argv.end(), words.begin(), words.end());
+    if (!kind.speaks.is_binary()) argv.insert(argv.end(), words.begin(), words.end());
   }
-  const bool needs_plain_paths = kind.speaks.sends_packets && paths != nullptr;
+  const bool needs_plain_paths = kind.speaks.is_binary() && paths != nullptr;
   fill_in(argv, cluster, settings, binaries, endpoints,
           needs_plain_paths ? evidence::RunFolder{paths->to(folder.root)} : folder);
   // The host fills in the placeholders of a server.
-  if (kind.speaks.sends_packets) {
+  if (kind.speaks.is_binary()) {
     argv.push_back(
         node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths)));
   }

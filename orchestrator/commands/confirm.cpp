@@ -66,9 +66,11 @@ int confirm(ConfirmOptions options) {
   series.report = [&](std::uint64_t place, const search::Trial& trial) {
     if (!trial.folder.empty()) last_kept = trial.folder;
     console.json(soaked_json(seed_at(place), trial));
-    if (trial.verdict == "pass" && ++passed > needed) exit_code = kPass;
-    if (trial.verdict == "pass" || trial.verdict == "unknown") return exit_code != kPass;
-    exit_code = trial.verdict == "fail" ? kFail : kHarnessError;
+    if (trial.verdict == search::TrialVerdict::pass && ++passed > needed) exit_code = kPass;
+    if (trial.verdict == search::TrialVerdict::pass ||
+        trial.verdict == search::TrialVerdict::unknown)
+      return exit_code != kPass;
+    exit_code = trial.verdict == search::TrialVerdict::fail ? kFail : kHarnessError;
     status.erase();
     console.prose('\n' + failure_text(trial, options));
     console.prose(run_again_text(reproduces(*scenario, options.simulate),

@@ -93,7 +93,7 @@ std::string suspects_in(const std::string& library) {
 }
 
 int verify_kind(const scenario::NodeKind& kind, Page& page) {
-  if (kind.speaks.sends_packets) return verify_server(kind, page);
+  if (kind.speaks.has_driver) return verify_server(kind, page);
   auto twice = std::get<scenario::Scenario>(scenario::read_scenario(kTwinScenario, "twice"));
   twice.cluster.settings.kind = kind;
   std::string out = std::filesystem::temp_directory_path() / "squall-twice-XXXXXX";

@@ -84,7 +84,7 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
   }
   // A kind that the user asks for must be there.
   const bool has_own_server =
-      scenario::kind_of(scenario.cluster.settings).speaks.sends_packets && !has_other_kind(options);
+      scenario::kind_of(scenario.cluster.settings).speaks.is_installed && !has_other_kind(options);
   if (has_own_server) return why_not_here(scenario, options.simulate);
   if (!scenario::disk_needs_of(scenario).changes) return {};
   return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);

@@ -40,17 +40,18 @@ int shrink(ShrinkOptions options) {
   };
   series.report = [&](std::uint64_t, search::Trial trial) {
     last = std::move(trial);
-    return last.verdict == "pass" || last.verdict == "unknown";
+    return last.verdict == search::TrialVerdict::pass ||
+           last.verdict == search::TrialVerdict::unknown;
   };
   if (const int signal = run_trials(series)) return kSignalled + signal;
-  if (last.verdict == "pass" || last.verdict == "unknown") {
+  if (last.verdict == search::TrialVerdict::pass || last.verdict == search::TrialVerdict::unknown) {
     console.prose(fmt::format("Nothing to shrink: the scenario {}.\n",
                               search::rate_text({0, times, options.simulate})));
     return kUnknown;
   }
-  if (last.verdict != "fail" || last.folder.empty()) {
+  if (last.verdict != search::TrialVerdict::fail || last.folder.empty()) {
     console.warn(last.reason);
-    return last.verdict == "fail" ? kFail : kHarnessError;
+    return last.verdict == search::TrialVerdict::fail ? kFail : kHarnessError;
   }
   console.prose(failure_text(last, options));
   const int signal = investigate(*scenario, last, options, console);

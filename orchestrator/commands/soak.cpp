@@ -166,7 +166,7 @@ class Soak {
   }
 
   void resume_shrinking(const search::Group& group) {
-    if (group.verdict != "fail" || !may_shrink(group.folder)) return;
+    if (group.verdict != search::TrialVerdict::fail || !may_shrink(group.folder)) return;
     if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
     search::Trial trial;
     trial.check = group.check;
@@ -186,7 +186,7 @@ class Soak {
 
   void set_failures_aside() {
     const auto earlier = search::campaign_from(text_of_file(file()).value_or(""));
-    if (!is_saved() || !earlier || earlier->count("fail") == 0) return;
+    if (!is_saved() || !earlier || earlier->count(search::TrialVerdict::fail) == 0) return;
     std::error_code error;
     std::filesystem::rename(file(), file().string() + ".old", error);
     if (!error)
@@ -266,7 +266,8 @@ class Soak {
   // Returns false if the soak ends with this run.
   bool on_finished(search::Trial& trial) {
     const search::Lineage lineage = lineages_.extract(campaign_.seeds).mapped();
-    if (trial.verdict == "harness error" || trial.verdict == "interrupted") {
+    if (trial.verdict == search::TrialVerdict::harness_error ||
+        trial.verdict == search::TrialVerdict::interrupted) {
       status_.erase();
       console_.json(soaked_json(lineage.back(), trial));
       console_.warn(fmt::format("seed {}: {}", lineage.back(), trial.reason));
@@ -282,11 +283,11 @@ class Soak {
       std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
     }
     if (!trial.folder.empty()) last_kept_ = trial.folder;
-    if (trial.verdict == "fail")
+    if (trial.verdict == search::TrialVerdict::fail)
       last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
     console_.json(soaked_json(lineage.back(), trial));
     if (group || proxy::monotonic_now() >= saved_at_ + kSaveInterval) save();
-    return trial.verdict != "fail" || options_.keep_going;
+    return trial.verdict != search::TrialVerdict::fail || options_.keep_going;
   }
 
   // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
@@ -309,7 +310,7 @@ class Soak {
   void on_new_group(search::Group& group, const search::Lineage& lineage,
                     const search::Trial& trial) {
     group.run_again = run_again(lineage);
-    if (trial.verdict != "fail") return;
+    if (trial.verdict != search::TrialVerdict::fail) return;
     show_failure(lineage, trial);
     if (may_shrink(trial.folder)) to_shrink_.emplace_back(scenario_of(lineage), trial);
     if (!options_.no_shrink && options_.keep == Keep::never)
@@ -355,8 +356,8 @@ const search::Grammar& grammar_for(const search::Limits& limits) {
   const auto* kind = std::get_if<scenario::NodeKind>(&found);
   if (kind == nullptr || kind->has_store()) return search::default_grammar();
   const bool has_roles = std::ranges::count(kind->evidence, "roles") > 0;
-  const search::Grammar& fitting = search::built_in_grammar(kind->speaks.sends_packets ? "servers"
-                                                            : has_roles                ? "programs"
+  const search::Grammar& fitting = search::built_in_grammar(kind->speaks.has_own_network ? "servers"
+                                                            : has_roles ? "programs"
                                                                         : "blackbox");
   const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
     return std::ranges::count(fitting.faults, fault) > 0;

@@ -65,12 +65,14 @@ class Sweep {
     status_.erase();
     print_table();
     if (failure_) print_failure(*failure_);
-    if (totals_["pass"] == 0) exit_code_ = worse(exit_code_, kUnknown);
+    if (totals_[search::TrialVerdict::pass] == 0) exit_code_ = worse(exit_code_, kUnknown);
     return exit_code_;
   }
 
  private:
-  using Counts = std::map<std::string, std::uint64_t, std::less<>>;  // by verdict
+  // Empty if the run passed without reaching its point.
+  using PointVerdict = std::optional<search::TrialVerdict>;
+  using Counts = std::map<PointVerdict, std::uint64_t>;
 
   TrialRequest request(scenario::Scenario scenario) const {
     TrialRequest one{std::move(scenario), run_options(options_, "")};
@@ -98,10 +100,10 @@ class Sweep {
       return true;
     };
     if (const int signal = run_trials(series)) return kSignalled + signal;
-    if (plain.verdict != "pass") {
+    if (plain.verdict != search::TrialVerdict::pass) {
       console_.warn("Without any power loss, the scenario does not pass: " + plain.reason);
       if (!plain.check.empty()) console_.prose(failure_text(plain, options_));
-      return code_of(plain);
+      return exit_code_of(plain.verdict);
     }
     search::SweepPoints points;
     evidence::RunReader(plain.folder).read(points);
@@ -112,15 +114,10 @@ class Sweep {
     return kUnknown;
   }
 
-  static int code_of(const search::Trial& trial) {
-    const auto verdict = checks::verdict_from(trial.verdict);
-    return verdict ? exit_code_of(*verdict) : kHarnessError;
-  }
-
   bool on_finished(const search::SweepPoint& point, const search::Trial& trial) {
-    const int code = code_of(trial);
+    const int code = exit_code_of(trial.verdict);
     const bool missed = code == kPass && !has_halted(trial.folder);
-    const std::string verdict = missed ? std::string(kNotReached) : trial.verdict;
+    const PointVerdict verdict = missed ? std::nullopt : PointVerdict(trial.verdict);
     const bool is_first = ++classes_[point.type][verdict] == 1;
     ++totals_[verdict];
     ++finished_;
@@ -129,13 +126,13 @@ class Sweep {
     if (worse(exit_code_, code) != exit_code_) failure_ = trial;
     exit_code_ = worse(exit_code_, code);
     if (status_.is_due()) {
-      status_.show(
-          {fmt::format("{} of {} points, {} failed", finished_, points_.size(), totals_["fail"])});
+      status_.show({fmt::format("{} of {} points, {} failed", finished_, points_.size(),
+                                totals_[search::TrialVerdict::fail])});
     }
     return code != kHarnessError;
   }
 
-  void print_json(const search::SweepPoint& point, const std::string& verdict,
+  void print_json(const search::SweepPoint& point, PointVerdict verdict,
                   const search::Trial& trial) {
     std::string line;
     proxy::JsonLine(line)
@@ -147,7 +144,7 @@ class Sweep {
         .field("node", node::node_name(point.node))
         .field("role", point.type.role)
         .field("all_nodes", point.type.all_nodes)
-        .field("verdict", verdict)
+        .field("verdict", verdict ? name_of(*verdict) : kNotReached)
         .field("reason", trial.reason)
         .field("folder", last_kept_ == trial.folder ? trial.folder : "")
         .end_line();
@@ -161,18 +158,20 @@ class Sweep {
       std::uint64_t points = 0;
       for (const auto& [verdict, count] : counts)
         points += count;
-      table += fmt::format(kSweepRow, first_column(search::moment_text(type)), type.role,
-                           type.all_nodes ? "all" : "it", points, counts["pass"], counts["fail"],
-                           counts["unknown"]);
+      table +=
+          fmt::format(kSweepRow, first_column(search::moment_text(type)), type.role,
+                      type.all_nodes ? "all" : "it", points, counts[search::TrialVerdict::pass],
+                      counts[search::TrialVerdict::fail], counts[search::TrialVerdict::unknown]);
     }
-    console_.prose(fmt::format("{}\n{} of {} passed, {} failed, {} unknown, {} {}\n", table,
-                               totals_["pass"], evidence::count(points_.size(), "point"),
-                               totals_["fail"], totals_["unknown"],
-                               totals_[std::string(kNotReached)], kNotReached));
+    console_.prose(
+        fmt::format("{}\n{} of {} passed, {} failed, {} unknown, {} {}\n", table,
+                    totals_[search::TrialVerdict::pass], evidence::count(points_.size(), "point"),
+                    totals_[search::TrialVerdict::fail], totals_[search::TrialVerdict::unknown],
+                    totals_[std::nullopt], kNotReached));
   }
 
   void print_failure(const search::Trial& trial) {
-    if (code_of(trial) == kHarnessError) return console_.warn(trial.reason);
+    if (exit_code_of(trial.verdict) == kHarnessError) return console_.warn(trial.reason);
     console_.prose('\n' + failure_text(trial, options_));
     if (options_.keep == Keep::never) return;
     update_latest(options_.out, trial.folder, console_);

@@ -261,7 +261,7 @@ bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptio
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     std::string why = scenario::why_unavailable(*kind, simulate);
-    if (why.empty() && kind->speaks.sends_packets) why = node::why_no_namespaces();
+    if (why.empty() && kind->speaks.has_own_network) why = node::why_no_namespaces();
     if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
       why = why_no_disk_faults(*kind, true);
     if (!why.empty()) return why;

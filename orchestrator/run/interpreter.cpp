@@ -31,7 +31,7 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
       forming_limit_(forming_limit(scenario)) {
   reports_causes_ = scenario::offers(scenario, "causes");
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    if (!kind->speaks.sends_packets) continue;
+    if (!kind->speaks.is_polled) continue;
     polled_roles_.emplace(scenario::first_configuration(scenario.cluster));
     // The host of the server says better why it is not ready.
     ready_timeout_ = std::max(ready_timeout_, kReadyTimeout + 2 * kind->server.ready_timeout);

@@ -126,7 +126,7 @@ void kill_fields(Form& f, KillFault& kill) {
 void reset_fields(Form& f, ResetFault& reset) {
   f.required("target", target(reset.target));
   f.optional("port", nonzero_number(reset.port, 1, UINT16_MAX));
-  check_sends_packets(f, "fault", "fault: reset");
+  check_own_network(f, "fault", "fault: reset");
 }
 
 Value message_name(proxy::MessageName& name) {
@@ -232,7 +232,7 @@ void link_fields(Form& f, LinkSelector& link) {
     squall::for_each_parameter(selection, [&inside](const auto& parameter, auto& place) {
       inside.optional(parameter.name, value_of(parameter, place));
     });
-    check_sends_packets(inside, "port", "port");
+    check_own_network(inside, "port", "port");
     const auto found = selection.contradiction().value_or(squall::Contradiction{});
     inside.check(found.text.empty(), {found.parameter}, std::string(found.text));
   });

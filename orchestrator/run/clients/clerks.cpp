@@ -33,7 +33,7 @@ std::string Clerk::state() const {
 Clerks::Clerks(const scenario::Scenario& scenario) {
   settings_.nodes = scenario.cluster.nodes;
   settings_.request_timeout *= scenario::factor_of_limits(scenario);
-  settings_.sessions = !scenario::kind_of(scenario.cluster.settings).speaks.sends_packets;
+  settings_.sessions = !scenario::kind_of(scenario.cluster.settings).speaks.gets_requests_once;
   settings_.numbers_attempts = scenario::numbers_attempts(scenario);
   if (scenario.workload) settings_.request_timeout = scenario.workload->request_timeout;
   settings_.through_proxy = scenario::has_remote_clients(scenario);

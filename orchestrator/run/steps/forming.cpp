@@ -158,7 +158,7 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) 
       std::max(kLeastFormingLimit, kFormingLimitPerScale * scenario::factor_of_limits(scenario));
   std::optional<raft::Duration> limit;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    if (kind->speaks.sends_packets)
+    if (kind->speaks.serves_late)
       limit = std::max(limit, std::optional(kind->serves_within.value_or(usual)));
   }
   return limit;

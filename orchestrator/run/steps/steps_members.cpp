@@ -165,9 +165,8 @@ class RunningMembers final : public LeaderRequest {
     return node::ChangeMembers{id, voters_, learners_, removed_};
   }
 
-  // A server can start as a new member only after the others have accepted it.
   void on_done(RunContext& context) const override {
-    if (!scenario::kind_of(context.scenario().cluster.settings).speaks.sends_packets) return;
+    if (!scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added) return;
     Nodes added = voters_;
     added.insert(added.end(), learners_.begin(), learners_.end());
     std::set<raft::NodeId> members(added.begin(), added.end());

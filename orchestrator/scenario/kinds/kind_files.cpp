@@ -45,7 +45,7 @@ void start_fields(Form& f, NodeKind& k) {
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
   f.optional("package", text(k.package, kLongestKindText));
-  if (k.speaks.sends_packets) server_fields(f, k);
+  if (k.speaks.is_binary()) server_fields(f, k);
   if (k.speaks.is_program()) program_fields(f, k);
   if (k.speaks.has_own_files) {
     f.optional("stop_timeout",
@@ -55,7 +55,7 @@ void start_fields(Form& f, NodeKind& k) {
 }
 
 void evidence_fields(Form& f, NodeKind& k) {
-  if (k.speaks.sends_packets) {
+  if (k.speaks.is_polled) {
     f.optional("evidence", some_of(k.evidence, {"leader"}));
     k.server.tells_leader = !k.evidence.empty();
     f.check(k.server.tells_leader || k.serves.empty(), {"serves"},
@@ -76,43 +76,6 @@ void evidence_fields(Form& f, NodeKind& k) {
   f.check(has("roles") || !has("commits"), {"evidence"}, "'commits' needs 'roles'");
   f.check(has("roles") || !has("applied"), {"evidence"}, "'applied' needs 'roles'");
   f.check(has("commits") || !has("causes"), {"evidence"}, "'causes' needs 'commits'");
-}
-
-void kind_fields(Form& f, NodeKind& k) {
-  f.required("name", text(k.name, 100));
-  f.optional("description", text(k.description, kLongestKindText));
-  start_fields(f, k);
-  k.messages = k.name;
-  f.optional("messages", text(k.messages, 100));
-  const std::vector<std::string> keys = kind_settings();
-  std::vector<std::string_view> settings(keys.begin(), keys.end());
-  settings.emplace_back("all");
-  f.optional("settings", some_of(k.settings, settings));
-  f.optional("ignores", some_of(k.ignores, settings));
-  k.operations = {"read", "put", "cas"};
-  if (k.speaks.has_texts) k.operations.emplace_back("append");
-  NodeKind::Words possible = k.operations;
-  if (k.speaks.sends_packets) possible.emplace_back("append");
-  f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
-  for (const char* needed : {"read", "put"}) {
-    f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
-            fmt::format("every kind needs '{}': a run ends with it", needed));
-  }
-  k.sessions = k.has_store();
-  if (!k.speaks.sends_packets) f.optional("sessions", flag(k.sessions));
-  f.optional("persists", flag(k.persists));
-  f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
-               return number(scale, 1, kMostTimeScale);
-             }));
-  f.optional("names_from", number(k.names_from, 0, 1));
-  f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
-          "only the nodes of a program can have other names");
-  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
-                                         "duplicates"};
-  if (k.speaks.sends_packets) servable.clear();
-  if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
-  f.optional("serves", some_of(k.serves, servable));
-  evidence_fields(f, k);
 }
 
 // The parser reports a list that it cannot finish at its first line, and the mistake may be in one
@@ -218,7 +181,7 @@ std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::
     }
     return found;
   }
-  if (!kind->speaks.sends_packets)
+  if (!kind->speaks.is_binary())
     return Errors{{{}, {}, fmt::format("the kind {} takes nothing after a colon", kind->name)}};
   const auto changes =
       vary_server(*kind, source.substr(colon + 1), std::filesystem::absolute(beside / "."));
@@ -253,6 +216,43 @@ bool is_program(const std::string& name) {
 }
 
 }  // namespace
+
+void kind_fields(Form& f, NodeKind& k) {
+  f.required("name", text(k.name, 100));
+  f.optional("description", text(k.description, kLongestKindText));
+  start_fields(f, k);
+  k.messages = k.name;
+  f.optional("messages", text(k.messages, 100));
+  const std::vector<std::string> keys = kind_settings();
+  std::vector<std::string_view> settings(keys.begin(), keys.end());
+  settings.emplace_back("all");
+  f.optional("settings", some_of(k.settings, settings));
+  f.optional("ignores", some_of(k.ignores, settings));
+  k.operations = {"read", "put", "cas"};
+  if (k.speaks.has_texts) k.operations.emplace_back("append");
+  NodeKind::Words possible = k.operations;
+  if (k.speaks.has_driver) possible.emplace_back("append");
+  f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
+  for (const char* needed : {"read", "put"}) {
+    f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
+            fmt::format("every kind needs '{}': a run ends with it", needed));
+  }
+  k.sessions = k.has_store();
+  if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
+  f.optional("persists", flag(k.persists));
+  f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
+               return number(scale, 1, kMostTimeScale);
+             }));
+  f.optional("names_from", number(k.names_from, 0, 1));
+  f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
+          "only the nodes of a program can have other names");
+  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
+                                         "duplicates"};
+  if (k.speaks.sends_packets) servable.clear();
+  if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
+  f.optional("serves", some_of(k.serves, servable));
+  evidence_fields(f, k);
+}
 
 std::vector<std::string> kind_settings() {
   ClusterSpec any;
@@ -312,7 +312,7 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
                        kind.name,
                        kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
   }
-  if (kind.speaks.sends_packets && !is_program(kind.command.front())) {
+  if (kind.speaks.is_installed && !is_program(kind.command.front())) {
     return fmt::format(
         "the kind {} needs the program {}, which is not there{}{}", kind.name, kind.command.front(),
         kind.package.empty() ? "" : ": install " + kind.package, advice_on_relative_paths(kind));

@@ -65,7 +65,7 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.speaks.takes_time && lists(k.serves, "elect"); },
        "may not vote while its timers are frozen",
        {"elect"}},
-      {[](const NodeKind& k) { return k.speaks.has_texts || k.speaks.sends_packets; },
+      {[](const NodeKind& k) { return k.speaks.has_texts || k.speaks.has_driver; },
        "speaks lin-kv, whose values are integers",
        {"value_size"}},
       {[](const NodeKind& k) {
@@ -100,13 +100,15 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.sessions; },
        "has no sessions, so it would execute a repeated request twice",
        {"through_proxy=true", "resend", "append"}},
-      {[](const NodeKind& k) { return k.sessions || k.speaks.sends_packets; },
+      {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
        "has no sessions, so it would execute a repeated request twice",
        {"put", "cas"}},
+      {[](const NodeKind& k) { return !k.speaks.is_polled; },
+       "is a server, whose terms and messages squall does not see",
+       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "election_duration"}},
       {[](const NodeKind& k) { return !k.speaks.sends_packets; },
        "is a server, whose terms and messages squall does not see",
-       {"terms", "term_changed", "term_unchanged", "leader=two", "role", "kind=request",
-        "kind=reply", "election_duration"}},
+       {"kind=request", "kind=reply"}},
       {[](const NodeKind& k) { return lists(k.operations, "append"); },
        "has no append",
        {"append", "mix.append", "type=append", "type=list_append"}},
@@ -254,7 +256,7 @@ bool offers(const Scenario& scenario, std::string_view word) {
   return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
     return word == "store"      ? k->has_store()
            : word == "sessions" ? k->sessions
-           : word == "creates"  ? k->speaks.sends_packets
+           : word == "creates"  ? k->speaks.has_driver
                                 : lists(k->evidence, word);
   });
 }

@@ -156,10 +156,10 @@ std::vector<std::string> caveats_for(const Scenario& scenario) {
   return found;
 }
 
-void check_sends_packets(Form& f, std::string_view key, std::string_view shown) {
+void check_own_network(Form& f, std::string_view key, std::string_view shown) {
   if (f.reading() == nullptr || !f.has(key)) return;
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
-  f.check(kind.speaks.sends_packets, {key},
+  f.check(kind.speaks.has_own_network, {key},
           fmt::format("'{}' {} {} has no network of its own", shown, kNotForKind, kind.name));
 }
 

@@ -23,7 +23,7 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
 // The caveats of the scenario's kinds for the faults that it has, a sentence each.
 std::vector<std::string> caveats_for(const Scenario& scenario);
 
-// Refuses the key unless the nodes of the scenario that is being read send packets.
-void check_sends_packets(Form& f, std::string_view key, std::string_view shown);
+// Refuses the key unless the nodes of the scenario that is being read have their own network.
+void check_own_network(Form& f, std::string_view key, std::string_view shown);
 
 }  // namespace scenario

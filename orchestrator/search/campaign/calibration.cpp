@@ -149,7 +149,9 @@ Measurement measure(const scenario::Scenario& scenario, bool simulate, const std
 
 // Empty if the run shows a scale.
 std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned nodes) {
-  if (run.trial.verdict == "fail" || run.trial.verdict == "harness error") return run.trial.reason;
+  if (run.trial.verdict == search::TrialVerdict::fail ||
+      run.trial.verdict == search::TrialVerdict::harness_error)
+    return run.trial.reason;
   if (run.successes.empty())
     return run.trial.check == "expectations" ? run.trial.reason : "no request succeeded";
   if (timing.needed) {
@@ -161,9 +163,9 @@ std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned 
 
 int stop_without_scale(const scenario::NodeKind& kind, const search::Trial& trial,
                        const std::string& why, report::ConsoleLog& console) {
-  const int exit_code = trial.verdict == "fail"            ? kFail
-                        : trial.verdict == "harness error" ? kHarnessError
-                                                           : kUnknown;
+  const int exit_code = trial.verdict == search::TrialVerdict::fail            ? kFail
+                        : trial.verdict == search::TrialVerdict::harness_error ? kHarnessError
+                                                                               : kUnknown;
   console.warn(fmt::format("cannot measure the time scale of the kind {}: {}", kind.name, why));
   if (exit_code == kFail) console.prose(trial.account);
   if (exit_code == kUnknown) {
@@ -204,7 +206,8 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
   const scenario::Scenario usual = calibration_run(kind, nodes);
   Measurement run = measure(usual, simulate, out);
   Timing timing = timing_of(run.successes, run.cuts);
-  if (run.signal == 0 && run.answered_late && !timing.answer && run.trial.verdict != "fail") {
+  if (run.signal == 0 && run.answered_late && !timing.answer &&
+      run.trial.verdict != search::TrialVerdict::fail) {
     run = measure(scenario::stretched(usual, kStretchForSlowAnswers), simulate, out);
     timing = timing_of(run.successes, run.cuts);
   }

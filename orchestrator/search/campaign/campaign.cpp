@@ -25,7 +25,7 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
 }  // namespace
 
 bool Trial::fails_with(const std::string& signature) const {
-  return verdict == "fail" &&
+  return verdict == TrialVerdict::fail &&
          std::find(signatures.begin(), signatures.end(), signature) != signatures.end();
 }
 
@@ -36,7 +36,7 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   const std::size_t known = coverage.size();
   for (const std::string& point : trial.points)
     ++coverage[point];
-  if (trial.verdict != "pass") {
+  if (trial.verdict != TrialVerdict::pass) {
     const std::string signature = trial.signatures.empty() ? "" : trial.signatures.front();
     return &add_to_groups(groups, {trial.verdict,
                                    signature,
@@ -75,8 +75,9 @@ Lineage Campaign::guide(std::uint64_t place, std::uint64_t seed) const {
   return lineage;
 }
 
-std::uint64_t Campaign::count(std::string_view verdict) const {
-  if (verdict == "pass") return seeds - count("fail") - count("unknown");
+std::uint64_t Campaign::count(TrialVerdict verdict) const {
+  if (verdict == TrialVerdict::pass)
+    return seeds - count(TrialVerdict::fail) - count(TrialVerdict::unknown);
   std::uint64_t sum = 0;
   for (const Group& group : groups)
     sum += group.verdict == verdict ? group.count : 0;

@@ -3,6 +3,7 @@
 // Its size does not grow with the number of seeds. `soak --resume` and `merge` read it from a file.
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <vector>
@@ -13,9 +14,18 @@
 
 namespace search {
 
+// The verdict of the checks on a run, or the reason why there is none.
+enum class TrialVerdict : std::uint8_t { pass, fail, unknown, harness_error, interrupted };
+constexpr std::array<std::string_view, 5> words_of(TrialVerdict) {
+  return {"pass", "fail", "unknown", "harness error", "interrupted"};
+}
+constexpr std::string_view name_of(TrialVerdict verdict) {
+  return words_of(verdict)[static_cast<std::size_t>(verdict)];
+}
+
 // The result of one run, small enough to pass between processes.
 struct Trial {
-  std::string verdict;                  // pass, fail, unknown, harness error or interrupted
+  TrialVerdict verdict = TrialVerdict::unknown;
   std::string check;                    // that decided the verdict
   std::string reason;                   // one line
   std::string where;                    // the first wrong line: "nodes/n2.jsonl:15"
@@ -35,7 +45,7 @@ struct Trial {
 struct Group {
   static constexpr std::size_t kSeeds = 5;
 
-  std::string verdict;
+  TrialVerdict verdict = TrialVerdict::unknown;
   std::string signature;
   std::string check;
   std::uint64_t count = 0;
@@ -78,7 +88,7 @@ struct Campaign {
   // The scenario for the seed at this place, from 0: a new one, or a variation of a recent one of
   // the corpus. Precondition: place < seeds + kLag.
   Lineage guide(std::uint64_t place, std::uint64_t seed) const;
-  std::uint64_t count(std::string_view verdict) const;
+  std::uint64_t count(TrialVerdict verdict) const;
   std::vector<std::string> never_reached() const;
 };
 

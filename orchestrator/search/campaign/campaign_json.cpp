@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Trials and campaigns as JSON. One list of fields for each serves the writer and the reader.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/json/json_record.h"
@@ -36,6 +38,9 @@ struct FieldWriter {
   FieldWriter& operator()(std::string_view name, const T& value) {
     line.field(name, value);
     return *this;
+  }
+  FieldWriter& operator()(std::string_view name, TrialVerdict verdict) {
+    return (*this)(name, name_of(verdict));
   }
   template <class T>
   FieldWriter& operator()(std::string_view name, const std::vector<T>& values) {
@@ -85,6 +90,12 @@ struct FieldReader {
   static bool get(json::JsonValue in, std::uint64_t& value) { return assign(in.number(), value); }
   static bool get(json::JsonValue in, double& value) { return assign(in.real(), value); }
   static bool get(json::JsonValue in, bool& value) { return assign(in.flag(), value); }
+  static bool get(json::JsonValue in, TrialVerdict& verdict) {
+    const auto words = words_of(verdict);
+    const auto* found = std::ranges::find(words, in.text().value_or(""));
+    if (found != words.end()) verdict = static_cast<TrialVerdict>(found - words.begin());
+    return found != words.end();
+  }
   static bool get(json::JsonValue in, Group& group) {
     FieldReader inside{in};
     list_fields(inside, group);
@@ -165,8 +176,8 @@ squall::Result<Campaign> campaign_from(std::string_view json) {
     return squall::Error{"its shard is impossible"};
   std::uint64_t left = campaign->seeds;
   for (const Group& group : campaign->groups) {
-    if ((group.verdict != "fail" && group.verdict != "unknown") || group.count == 0 ||
-        group.count > left)
+    if ((group.verdict != TrialVerdict::fail && group.verdict != TrialVerdict::unknown) ||
+        group.count == 0 || group.count > left)
       return squall::Error{"its groups are impossible"};
     left -= group.count;
   }

@@ -102,15 +102,17 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
   if (groups.empty()) return "";
   // Failures come last, where the reader's eye is.
   std::sort(groups.begin(), groups.end(), [](const search::Group& a, const search::Group& b) {
-    return std::tie(b.verdict, a.check, a.seeds) < std::tie(a.verdict, b.check, b.seeds);
+    if (a.verdict != b.verdict) return b.verdict == search::TrialVerdict::fail;
+    return std::tie(a.check, a.seeds) < std::tie(b.check, b.seeds);
   });
   std::string text = fmt::format("\n{:<9}{:<29}{:>6}  seeds\n", "verdict", "check", "runs");
   for (const search::Group& group : groups) {
     const std::string seeds = fmt::format("{}{}", fmt::join(group.seeds, " "),
                                           group.count > group.seeds.size() ? " ..." : "");
-    text += console.coloured(group.verdict == "fail" ? Colour::bad : Colour::plain,
-                             report::printable(fmt::format("{:<9}{:<29}{:>6}  ", group.verdict,
-                                                           group.check, group.count)));
+    text +=
+        console.coloured(group.verdict == search::TrialVerdict::fail ? Colour::bad : Colour::plain,
+                         report::printable(fmt::format("{:<9}{:<29}{:>6}  ", name_of(group.verdict),
+                                                       group.check, group.count)));
     text += report::hanging(seeds, 46) + '\n';
     text += report::indented(group.reason.substr(group.reason.find(' ') + 1), 2);
     if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
@@ -167,14 +169,14 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   line.field("event", "soaked").field("seed", seed).field("nodes", trial.nodes);
   for (const auto& [name, number] : trial.activity)
     line.field(name, number);
-  line.field("verdict", trial.verdict).field("check", trial.check).begin_array("signatures");
+  line.field("verdict", name_of(trial.verdict))
+      .field("check", trial.check)
+      .begin_array("signatures");
   for (const std::string& signature : trial.signatures)
     line.element(signature);
   line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
-  const auto verdict = checks::verdict_from(trial.verdict);
-  const int exit_code = verdict             ? exit_code_of(*verdict)
-                        : trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal)
-                                            : kHarnessError;
+  const int exit_code =
+      trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal) : exit_code_of(trial.verdict);
   line.field("exit_code", exit_code).end_line();
   return text;
 }
@@ -195,15 +197,15 @@ std::string failure_text(const search::Trial& trial, const SearchOptions& option
 
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
               report::ConsoleLog& console) {
-  const std::uint64_t failed = campaign.count("fail");
-  const std::uint64_t unknown = campaign.count("unknown");
+  const std::uint64_t failed = campaign.count(search::TrialVerdict::fail);
+  const std::uint64_t unknown = campaign.count(search::TrialVerdict::unknown);
   console.prose(console.coloured(
       report::ConsoleLog::Colour::strong,
       fmt::format("\n{} in {} ({} a minute): {} passed, {} failed, {} unknown\n",
                   evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
                   per_minute(campaign.seeds, campaign.seconds),
-                  evidence::grouped(campaign.count("pass")), evidence::grouped(failed),
-                  evidence::grouped(unknown))));
+                  evidence::grouped(campaign.count(search::TrialVerdict::pass)),
+                  evidence::grouped(failed), evidence::grouped(unknown))));
   if (campaign.seeds > 0) {
     for (const std::string& line : activity_lines(campaign.activity))
       console.prose(report::indented(line, 2));
@@ -214,7 +216,7 @@ int summarize(const search::Campaign& campaign, const std::filesystem::path& cov
   proxy::JsonLine(json)
       .field("event", "summary")
       .field("seeds", campaign.seeds)
-      .field("passed", campaign.count("pass"))
+      .field("passed", campaign.count(search::TrialVerdict::pass))
       .field("failed", failed)
       .field("unknown", unknown)
       .field("points", campaign.coverage.size())

@@ -25,6 +25,12 @@ void limit_processor_time(const scenario::Scenario& scenario) {
   ::setrlimit(RLIMIT_CPU, &limit);
 }
 
+search::TrialVerdict trial_verdict_of(checks::Verdict verdict) {
+  if (verdict == checks::Verdict::pass) return search::TrialVerdict::pass;
+  return verdict == checks::Verdict::fail ? search::TrialVerdict::fail
+                                          : search::TrialVerdict::unknown;
+}
+
 search::Trial trial_of(const FinishedRun& run) {
   search::Trial trial;
   trial.folder = run.folder.string();
@@ -32,12 +38,13 @@ search::Trial trial_of(const FinishedRun& run) {
   const bool is_cut_short =
       run.exit_code >= kSignalled && run.result.verdict != checks::Verdict::fail;
   if (is_cut_short || !run.error.empty()) {
-    trial.verdict = run.error.empty() ? "interrupted" : "harness error";
+    trial.verdict =
+        run.error.empty() ? search::TrialVerdict::interrupted : search::TrialVerdict::harness_error;
     trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
     trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));
     return trial;
   }
-  trial.verdict = checks::name_of(run.result.verdict);
+  trial.verdict = trial_verdict_of(run.result.verdict);
   if (run.exit_code == kPass) return trial;
   trial.check = run.reason.check;
   trial.reason = run.reason.line;
@@ -75,12 +82,27 @@ search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage)
   options.reads_ahead = !options.simulate;  // other trials use the other processors
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   search::Trial trial = trial_of(run_scenario(request.scenario, options, silent));
-  if (trial.verdict == "fail") trial.account += caveats_text(request.scenario);
+  if (trial.verdict == search::TrialVerdict::fail) trial.account += caveats_text(request.scenario);
   trial.nodes = request.scenario.cluster.nodes;
   if (!coverage) return trial;
   trial.activity = coverage->activity();
   trial.points.assign(coverage->points().begin(), coverage->points().end());
   return trial;
+}
+
+int exit_code_of(search::TrialVerdict verdict) {
+  switch (verdict) {
+    case search::TrialVerdict::pass:
+      return kPass;
+    case search::TrialVerdict::fail:
+      return kFail;
+    case search::TrialVerdict::unknown:
+      return kUnknown;
+    case search::TrialVerdict::harness_error:
+    case search::TrialVerdict::interrupted:
+      break;
+  }
+  return kHarnessError;
 }
 
 // Only the signals of a program's own faults accuse the nodes.
@@ -90,15 +112,15 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
   trial.folder = abandoned_folder(request);
   if (request.options.simulate &&
       (by(SIGSEGV) || by(SIGABRT) || by(SIGBUS) || by(SIGFPE) || by(SIGILL))) {
-    trial.verdict = "fail";
+    trial.verdict = search::TrialVerdict::fail;
     trial.check = "no_crash";
     trial.reason = fmt::format("no_crash: {} ended the process of the nodes", crash);
   } else if (by(SIGXCPU)) {
-    trial.verdict = "unknown";
+    trial.verdict = search::TrialVerdict::unknown;
     trial.check = "evidence";
     trial.reason = "evidence: the run used up its processor time; a node may loop for ever";
   } else {
-    trial.verdict = "harness error";
+    trial.verdict = search::TrialVerdict::harness_error;
     trial.reason = "a run ended without a result" + (crash.empty() ? "" : ": " + crash);
   }
   trial.account = report::indented(trial.reason, 2);

@@ -15,6 +15,8 @@ struct TrialRequest {
 // Call it in a worker. `coverage` may be null.
 search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage);
 
+int exit_code_of(search::TrialVerdict verdict);
+
 // For a worker that ended within this trial. `crash` is that of Workers::Done.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash);
 

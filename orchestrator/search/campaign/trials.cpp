@@ -109,11 +109,11 @@ class SeriesRun {
       report();
     }
     for (const auto& [place, trial] : finished_) {
-      if (workers_.signal() != 0 && trial.verdict == "fail") {
+      if (workers_.signal() != 0 && trial.verdict == search::TrialVerdict::fail) {
         if (series_.report_early) series_.report_early(place, trial);
         continue;
       }
-      if (workers_.signal() != 0 && trial.verdict != "interrupted") continue;
+      if (workers_.signal() != 0 && trial.verdict != search::TrialVerdict::interrupted) continue;
       std::error_code ignored;
       std::filesystem::remove_all(trial.folder, ignored);
     }
@@ -190,7 +190,7 @@ class SeriesRun {
       const search::Trial trial =
           run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
       Workers::send_early(search::to_json(trial));
-      if (trial.verdict != "pass") break;
+      if (trial.verdict != search::TrialVerdict::pass) break;
     }
     return {};
   }
@@ -203,7 +203,7 @@ class SeriesRun {
     for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
       auto trial = search::trial_from(line);
       if (!trial) break;
-      ended_early = trial->verdict != "pass";
+      ended_early = trial->verdict != search::TrialVerdict::pass;
       finish(*place, *std::move(trial));
     }
     if (place != batch.places.end() && !ended_early) on_crash(*place++, done.crash);
@@ -216,7 +216,8 @@ class SeriesRun {
   void on_crash(std::uint64_t place, const std::string& crash) {
     TrialRequest& request = requests_.at(place);
     search::Trial trial = trial_without_result(request, crash);
-    if (trial.verdict != "fail" || !is_in_memory(place) || request.options.keep == Keep::never)
+    if (trial.verdict != search::TrialVerdict::fail || !is_in_memory(place) ||
+        request.options.keep == Keep::never)
       return finish(place, std::move(trial));
     request.options.needs_files = true;
     crashed_.emplace(place, std::move(trial));
@@ -224,9 +225,10 @@ class SeriesRun {
   }
 
   void finish(std::uint64_t place, search::Trial trial) {
-    if (auto first = crashed_.extract(place); first && trial.verdict != "fail")
+    if (auto first = crashed_.extract(place); first && trial.verdict != search::TrialVerdict::fail)
       trial = std::move(first.mapped());
-    if (pace_ && trial.verdict == "unknown") pace_->on_unknown_verdict(proxy::monotonic_now());
+    if (pace_ && trial.verdict == search::TrialVerdict::unknown)
+      pace_->on_unknown_verdict(proxy::monotonic_now());
     unreported_[place] = {trial.activity, {}};
     finished_[place] = std::move(trial);
     requests_.erase(place);

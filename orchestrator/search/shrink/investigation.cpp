@@ -141,7 +141,8 @@ class Investigation {
       return request;
     };
     series.report = [&](std::uint64_t, const search::Trial& trial) {
-      if (trial.verdict == "harness error") throw evidence::HarnessError(trial.reason);
+      if (trial.verdict == search::TrialVerdict::harness_error)
+        throw evidence::HarnessError(trial.reason);
       ++runs_;
       if (status_.is_due()) {
         status_.show({fmt::format("shrinking: {} runs, trying {}", runs_,

@@ -29,7 +29,7 @@ TEST(FailureRate, a_small_sample_needs_more_clean_runs) {
 
 Trial trial_for(std::uint64_t seed) {
   Trial trial;
-  trial.verdict = seed % 10 == 0 ? "fail" : "pass";
+  trial.verdict = seed % 10 == 0 ? TrialVerdict::fail : TrialVerdict::pass;
   trial.signatures = {seed % 20 == 0 ? "even" : "odd"};
   trial.points = {std::to_string(seed / 2 % 100)};
   return trial;
@@ -41,7 +41,7 @@ TEST(Campaign, stays_small_and_reads_back) {
     campaign.add({seed}, trial_for(seed));
   ASSERT_EQ(campaign.groups.size(), 2U);
   EXPECT_EQ(campaign.groups[0].seeds, (Lineage{10, 30, 50, 70, 90}));
-  EXPECT_EQ(campaign.count("fail"), 1000U);
+  EXPECT_EQ(campaign.count(TrialVerdict::fail), 1000U);
   const std::string json = to_json(campaign);
   EXPECT_LT(json.size(), 3000U);
   EXPECT_EQ(to_json(*campaign_from(json)), json);
