@@ -125,8 +125,8 @@ bool RuleSet::selects(const Candidate& candidate, const Envelope& envelope) {
   Record& rule = *candidate.rule;
   const Selection& selection = rule.selection;
   if (selection.term != 0 && selection.term != envelope.term) return false;
-  if (selection.port != 0 && selection.port != envelope.entries >> 16 &&
-      selection.port != (envelope.entries & UINT16_MAX)) {
+  if (selection.port != 0 && selection.port != envelope.ports.src &&
+      selection.port != envelope.ports.dst) {
     return false;
   }
   if (!rule.counts) return true;

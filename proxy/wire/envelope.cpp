@@ -51,7 +51,7 @@ std::uint32_t checksum_of(std::string_view frame) {
 }
 
 Envelope read_fields(std::string_view frame) {
-  return {
+  Envelope envelope{
       .type = static_cast<MessageType>(get<std::uint8_t>(frame, 2)),
       .kind = static_cast<MessageKind>(get<std::uint8_t>(frame, 3)),
       .src = Address{get<std::uint32_t>(frame, 4)},
@@ -61,8 +61,13 @@ Envelope read_fields(std::string_view frame) {
       .id = get<std::uint64_t>(frame, 24),
       .in_reply_to = get<std::uint64_t>(frame, 32),
       .term = get<std::uint64_t>(frame, 40),
-      .entries = get<std::uint32_t>(frame, 48),
   };
+  if (envelope.is_packet()) {
+    envelope.ports = {.src = get<std::uint16_t>(frame, 50), .dst = get<std::uint16_t>(frame, 48)};
+  } else {
+    envelope.entries = get<std::uint32_t>(frame, 48);
+  }
+  return envelope;
 }
 
 std::optional<DecodeError> shape_error(std::string_view frame) {
@@ -106,7 +111,12 @@ void encode(const Envelope& envelope, std::string_view payload, std::string& out
   put(head + 24, envelope.id);
   put(head + 32, envelope.in_reply_to);
   put(head + 40, envelope.term);
-  put(head + 48, envelope.entries);
+  if (envelope.is_packet()) {
+    put(head + 48, envelope.ports.dst);
+    put(head + 50, envelope.ports.src);
+  } else {
+    put(head + 48, envelope.entries);
+  }
   out.append(payload);
   const std::uint32_t checksum = crc32c(std::string_view(out).substr(start));
   put(out.data() + start + kChecksumOffset, checksum);

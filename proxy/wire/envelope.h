@@ -17,8 +17,10 @@
 //       32    8 in_reply_to      the id of the request that this message answers, or 0
 //       40    8 term             the Raft term that the message states, or 0
 //       48    4 entries          the log entries that an append_entries request carries, or
-//                                that its reply acknowledges. Of a server's packet: its source
-//                                port * 65536 + its destination port. Else 0
+//                                that its reply acknowledges. Else 0. A server's packet (type
+//                                absent, kind one_way) has these two fields in its place:
+//       48    2 ports.dst
+//       50    2 ports.src
 //       52    4 checksum         CRC-32C of the whole frame with these four bytes zero
 //       56      payload
 //
@@ -65,6 +67,14 @@ inline constexpr std::size_t kMessageTypes = 8;
 enum class MessageKind : std::uint8_t { one_way, request, reply };
 inline constexpr std::size_t kMessageKinds = 3;
 
+// Both are 0 unless the packet has a header of TCP or UDP.
+struct Ports {
+  std::uint16_t src = 0;
+  std::uint16_t dst = 0;
+
+  friend bool operator==(const Ports&, const Ports&) = default;
+};
+
 struct Envelope {
   MessageType type = MessageType::absent;
   MessageKind kind = MessageKind::one_way;
@@ -75,8 +85,10 @@ struct Envelope {
   MessageId id = 0;
   MessageId in_reply_to = 0;
   std::uint64_t term = 0;
-  std::uint32_t entries = 0;
+  std::uint32_t entries = 0;  // not of a packet
+  Ports ports{};              // only of a packet
 
+  bool is_packet() const { return type == MessageType::absent && kind == MessageKind::one_way; }
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };
 

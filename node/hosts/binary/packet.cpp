@@ -84,7 +84,8 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   put_big_endian(bytes, 12, 4, ip_of(packet.src));
   put_big_endian(bytes, 16, 4, ip_of(packet.dst));
   put_big_endian(bytes, 10, 2, internet_checksum(std::string_view(bytes).substr(0, kIpHeader), 0));
-  put_big_endian(bytes, kIpHeader, 4, packet.ports());
+  put_big_endian(bytes, kIpHeader, 2, packet.src_port);
+  put_big_endian(bytes, kIpHeader + 2, 2, packet.dst_port);
   put_big_endian(bytes, kIpHeader + 4, 4, segment.seq);
   put_big_endian(bytes, kIpHeader + 8, 4, segment.ack);
   put_big_endian(bytes, kIpHeader + 12, 1, kTcpHeader / 4 << 4);

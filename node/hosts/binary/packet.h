@@ -39,8 +39,8 @@ struct Segment {
 };
 
 struct Packet {
-  // As Envelope::entries has them.
-  std::uint32_t ports() const { return std::uint32_t{src_port} << 16 | dst_port; }
+  // The kernel itself answers for a closed port: with a reset, or with ICMP, which has no ports.
+  bool is_from_a_program() const { return dst_port != 0 && !(tcp && tcp->has(Segment::kRst)); }
 
   raft::NodeId src{};  // 0: an address outside the subnet
   raft::NodeId dst{};

@@ -24,7 +24,8 @@ TEST(Packet, HasTheBytesAndChecksumsOfTcpInIpv4) {
   EXPECT_EQ(sum(bytes.substr(12), 6 + 23), 0U);
   const Packet packet = parse_packet(bytes).value();
   EXPECT_EQ(address_of(packet.dst), "10.77.0.2");
-  EXPECT_EQ(packet.ports(), 40000U << 16 | 2380U);
+  EXPECT_EQ(packet.src_port, 40000);
+  EXPECT_EQ(packet.dst_port, 2380);
   EXPECT_EQ(packet.tcp.value().end, 10U);
 }
 
@@ -36,10 +37,12 @@ TEST(Packet, HasPortsOnlyInTheFirstFragmentOfTcpOrUdp) {
   EXPECT_EQ(parse_packet(bytes)->dst_port, 6);
   EXPECT_FALSE(parse_packet(bytes)->tcp);
   bytes[7] = 1;
-  EXPECT_EQ(parse_packet(bytes)->ports(), 0U);
+  EXPECT_EQ(parse_packet(bytes)->src_port, 0);
+  EXPECT_EQ(parse_packet(bytes)->dst_port, 0);
   bytes[7] = 0;
   bytes[9] = 1;
-  EXPECT_EQ(parse_packet(bytes)->ports(), 0U);
+  EXPECT_EQ(parse_packet(bytes)->src_port, 0);
+  EXPECT_EQ(parse_packet(bytes)->dst_port, 0);
   bytes[17] = 78;
   EXPECT_EQ(parse_packet(bytes)->dst, raft::NodeId{});
 }

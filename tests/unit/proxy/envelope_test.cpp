@@ -61,6 +61,24 @@ TEST(Envelope, has_the_documented_layout) {
     EXPECT_EQ(frame[52 + i], static_cast<char>(checksum >> (8 * i)));
 }
 
+TEST(Envelope, a_packet_has_its_ports_in_the_place_of_the_entries) {
+  Envelope packet = kEnvelope;
+  packet.type = MessageType::absent;
+  packet.kind = MessageKind::one_way;
+  packet.entries = 0;
+  packet.ports = {.src = 0x0102, .dst = 0x0304};
+  const std::string frame = encode(packet, "hi");
+  EXPECT_EQ(frame.substr(48, 4), "\x04\x03\x02\x01");
+  EXPECT_EQ(std::get<Envelope>(decode_envelope(frame)), packet);
+}
+
+TEST(Envelope, a_request_without_a_type_has_entries_and_no_ports) {
+  Envelope request = kEnvelope;
+  request.type = MessageType::absent;
+  request.kind = MessageKind::request;
+  EXPECT_EQ(std::get<Envelope>(decode_envelope(encode(request, "hi"))), request);
+}
+
 TEST(Envelope, decodes_at_any_alignment) {
   for (std::size_t shift = 0; shift < 8; ++shift) {
     std::string buffer(shift, 'x');

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the commands and files of a server's kind into those of one node: it fills in their
+// placeholders, and finds their programs.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/hosts/binary/placeholders.h"
+#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/watched_process.h"
+#include "node/protocol/server_spec.h"
+
+namespace node {
+
+class ServerCommands {
+ public:
+  ServerCommands(const ServerSpec& spec, const ServerFolder& folder, const ServerSettings& settings,
+                 std::uint64_t nodes);
+
+  // Sets the members with which the server starts, and writes the kind's files.
+  void configure(std::vector<raft::NodeId> members);
+  const std::vector<raft::NodeId>& members() const { return placeholders_.members; }
+
+  // Both throw if the program is not there. `what` names the command in that error.
+  WatchedProcess::Plan in_work_folder(std::string_view what,
+                                      const ServerSpec::Command& command) const;
+  WatchedProcess::Plan driver() const;
+
+  std::string program_of(const ServerSpec::Command& command) const;
+
+ private:
+  WatchedProcess::Plan plan_for(std::string_view what, const ServerSpec::Command& command,
+                                const std::filesystem::path& folder) const;
+
+  const ServerSpec& spec_;
+  const ServerFolder& folder_;
+  Placeholders placeholders_;
+};
+
+}  // namespace node
