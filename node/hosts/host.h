@@ -29,8 +29,9 @@ class Host : public Node {
   };
   struct AppliedEntry {
     Position position;
-    std::string name;           // of the client, or the type of the entry
-    std::uint64_t request = 0;  // 0: no client's command
+    std::string_view type;                // of the entry, or "malformed"
+    std::optional<std::string> client{};  // if the entry is a command that squall can read
+    std::uint64_t request = 0;            // 0: no client's command
     Effect effect = Effect::effective;
   };
 
@@ -64,7 +65,7 @@ class Host : public Node {
   // Without a store, the applied entries stand for the state.
   std::uint64_t state_digest() const { return store() ? store()->state_digest() : ~status_.digest; }
 
-  // host_evidence.cpp
+  // Lines of evidence
   template <class... Parts>
   proxy::JsonLine line(std::string_view event, const Parts&... sentence) {
     log_applied();

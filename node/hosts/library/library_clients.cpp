@@ -100,8 +100,12 @@ void LibraryHost::apply(std::uint64_t index, const squall_entry* entry) {
   }
   if (entry->type == SQUALL_COMMAND) {
     const auto request = decode_command({entry->bytes.data, entry->bytes.size});
-    applied.name = request ? request->client : "malformed";
-    if (request) execute(*request, applied);
+    if (request) {
+      applied.client = request->client;
+      execute(*request, applied);
+    } else {
+      applied.type = "malformed";
+    }
   }
   give_up_waiting({index}, {index});
   if (index % kStateDigestEvery == 0) checkpoint_ = state_digest();
