@@ -10,7 +10,7 @@ endfunction()
 
 node_part(encoding PUBLIC raft proxy_wire PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
-node_part(disk PUBLIC raft_random proxy_wire)
+node_part(disk PUBLIC raft_random proxy_wire PRIVATE raft_assert)
 node_part(protocol PUBLIC node_encoding node_disk
   PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)

@@ -18,7 +18,8 @@ squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
 file(GLOB sources CONFIGURE_DEPENDS cluster/supervisor/*.cpp)
 squall_library(supervisor FOLDERS orchestrator/cluster/supervisor orchestrator/evidence
-  SOURCES ${sources} PUBLIC node_disk proxy_edge PRIVATE PkgConfig::SECCOMP Threads::Threads)
+  SOURCES ${sources} PUBLIC node_disk proxy_edge
+  PRIVATE raft_assert PkgConfig::SECCOMP Threads::Threads)
 squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(run PUBLIC cluster)

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "raft/assert.h"
+
 namespace node {
 namespace {
 
@@ -60,6 +62,7 @@ DiskReport damage_at(Medium& medium, const NamedFile& file, Damage damage, std::
 
 DiskReport corrupt_file(Medium& medium, const UndoLog& undo, const CorruptFile& how,
                         raft::Random& random) {
+  RAFT_ASSERT(undo.bytes() == 0);  // or a later power loss could repair the damage
   std::vector<NamedFile> files = medium.files();
   std::erase_if(files, [&](const NamedFile& file) { return !is_file_of(how.file, file.path); });
   const bool has_files = !files.empty();

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "node/disk/file_image.h"
+#include "raft/assert.h"
 #include "raft/random.h"
 
 namespace node {
@@ -13,6 +14,7 @@ namespace {
 
 // Empty if nothing was lost.
 std::string loss_text(const FileLoss& loss, std::string_view path) {
+  RAFT_ASSERT(loss.kept <= loss.written);
   if (loss.kept == loss.written) {
     if (!loss.lost_size) return {};
     return fmt::format("new size of `{}` was not synced, and the power loss undid it", path);
@@ -28,6 +30,7 @@ std::string loss_text(const FileLoss& loss, std::string_view path) {
 
 std::vector<bool> surviving_names(const std::vector<NameChange>& names, PowerLoss how,
                                   raft::Random& random) {
+  RAFT_ASSERT(how.loses != Loses::random);  // the seed has chosen
   std::vector<bool> kept(names.size());
   const bool is_ordered = how.model == FileSystem::common || how.loses != Loses::sectors;
   const std::size_t first =
@@ -40,6 +43,7 @@ std::vector<bool> surviving_names(const std::vector<NameChange>& names, PowerLos
 }
 
 DiskReport undo_name(Medium& medium, const NameChange& change) {
+  RAFT_ASSERT(change.from || change.to);
   DiskCall call = DiskCall::create;
   const char* noun = "creation of";
   if (change.from && change.to) {

@@ -5,6 +5,8 @@
 #include <map>
 #include <vector>
 
+#include "raft/assert.h"
+
 namespace node {
 namespace {
 
@@ -74,7 +76,7 @@ class Survival {
     const std::size_t cut = how_.loses == Loses::suffix ? random_.below(changes.size() + 1) : 0;
     for (; change_ < changes.size(); ++change_) {
       const FileChange& change = changes[change_];
-      if (change.length == 0) {
+      if (change.is_resize()) {
         choose_for_resize(change.offset, cut);
       } else {
         choose_for_write(change.offset, end_of_write(changes, change_, size_now), cut);
@@ -92,6 +94,7 @@ class Survival {
   bool coin() { return random_.below(2) == 0; }
 
   void keep(std::uint64_t from, std::uint64_t to) {
+    RAFT_ASSERT(from <= to);
     if (from == to) return;
     survivors_.push_back({change_, from, to});
     size_ = std::max(size_, to);
@@ -198,10 +201,11 @@ FileLoss make_file_image(Medium& medium, FileId file, const UnsyncedFile& unsync
     for (; survivor != survival.survivors().rend() && survivor->change == i; ++survivor)
       settled.add(survivor->from, survivor->to);
     const FileChange& change = unsynced.changes[i];
-    const std::uint64_t end = change.length == 0 ? change.offset + change.old_bytes.size()
+    const std::uint64_t end = change.is_resize() ? change.offset + change.old_bytes.size()
                                                  : end_of_write(unsynced.changes, i, size_now);
     restore(medium, file, change.offset, end, change.old_bytes, settled);
   }
+  RAFT_ASSERT(survivor == survival.survivors().rend());  // they are in the order of the changes
   for (const auto& [offset, bytes] : unsynced.stale_pages)
     restore(medium, file, offset, offset + bytes.size(), bytes, settled);
   return survival.loss();

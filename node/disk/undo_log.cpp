@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/assert.h"
+
 namespace node {
 namespace {
 
@@ -60,6 +62,7 @@ void undo_in_page(const FileChange& write, std::uint64_t start, std::string& pag
 
 void keep_with_earlier(const std::vector<NameChange>& names, std::size_t index,
                        std::vector<bool>& kept) {
+  RAFT_ASSERT(index < names.size() && kept.size() == names.size());
   std::set<FileId> folders;
   for (std::size_t i = index + 1; i-- > 0;) {
     const NameChange& change = names[i];
@@ -83,6 +86,9 @@ UnsyncedFile* UndoLog::changing(FileId file, std::string_view path) {
 }
 
 void UndoLog::add(UnsyncedFile& file, FileChange change) {
+  RAFT_ASSERT(!blind_);
+  // A write replaces no more bytes than it has.
+  RAFT_ASSERT(change.is_resize() || change.old_bytes.size() <= change.length);
   bytes_ += memory_of(change);
   file.changes.push_back(std::move(change));
 }
@@ -128,6 +134,9 @@ void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
 }
 
 void UndoLog::name_changed(NameChange change) {
+  RAFT_ASSERT(change.from || change.to);
+  RAFT_ASSERT(!change.replaced || (change.from && change.to));
+  RAFT_ASSERT(!change.durable_on_linux && !change.durable_in_posix);
   const auto unsynced = files_.find(change.file);
   if (unsynced != files_.end() && change.to) unsynced->second.path = change.path;
   if (unsynced == files_.end() || !change.to) tails_.erase(change.file);
@@ -143,8 +152,10 @@ void UndoLog::name_changed(NameChange change) {
 void UndoLog::forget_changes(FileId file) {
   const auto found = files_.find(file);
   if (found == files_.end()) return;
-  for (const FileChange& change : std::exchange(found->second.changes, {}))
+  for (const FileChange& change : std::exchange(found->second.changes, {})) {
+    RAFT_ASSERT(bytes_ >= memory_of(change));
     bytes_ -= memory_of(change);
+  }
   if (found->second.stale_pages.empty()) files_.erase(found);
 }
 
@@ -155,7 +166,7 @@ void UndoLog::file_synced(FileId file) {
     resized_after = found->second.resized_after;
     std::uint64_t first = UINT64_MAX;
     for (const FileChange& change : found->second.changes) {
-      if (change.length > 0) first = std::min(first, change.offset);
+      if (!change.is_resize()) first = std::min(first, change.offset);
     }
     if (first != UINT64_MAX) tails_[file] = {first, true};
   }
@@ -172,8 +183,8 @@ void UndoLog::file_sync_failed(Medium& medium, FileId file) {
   if (found == files_.end()) return;
   UnsyncedFile& unsynced = found->second;
   for (auto change = unsynced.changes.rbegin(); change != unsynced.changes.rend(); ++change) {
-    if (change->length == 0 && change->offset < change->old_size) break;
-    if (change->length == 0) continue;
+    if (change->shortens()) break;
+    if (change->is_resize()) continue;
     const std::uint64_t end = std::min(change->offset + change->length, medium.size(file));
     for (std::uint64_t at = change->offset / kPageBytes * kPageBytes; at < end; at += kPageBytes) {
       const auto [page, is_new] = unsynced.stale_pages.try_emplace(at);
@@ -201,6 +212,7 @@ void UndoLog::all_synced() {
   moved_in_.clear();
   for (auto file = files_.begin(); file != files_.end();)
     forget_changes((file++)->first);
+  RAFT_ASSERT(bytes_ == 0);
 }
 
 void UndoLog::write_back_if_large() {
@@ -235,7 +247,32 @@ std::optional<std::uint64_t> UndoLog::tail_of(FileId file) const {
   return tail == tails_.end() ? std::nullopt : std::optional(tail->second.from);
 }
 
+// They hold whatever a node does: none depends on the content or the size of a real file.
+void UndoLog::check_invariants() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [id, file] : files_) {
+    // Undoing a change of a file that the node can change unseen might give an impossible image.
+    RAFT_ASSERT(!unseen_.contains(id));
+    RAFT_ASSERT(file.resized_after <= name_changes_);
+    for (const FileChange& change : file.changes)
+      bytes += memory_of(change);
+    for (const auto& [offset, page] : file.stale_pages)
+      RAFT_ASSERT(offset % kPageBytes == 0 && page.size() <= kPageBytes);
+  }
+  RAFT_ASSERT(bytes == bytes_);
+  RAFT_ASSERT(!blind_ || (files_.empty() && names_.empty()));
+  RAFT_ASSERT(names_.size() <= kMostUndoNames);
+  for (std::size_t i = 0; i < names_.size(); ++i) {
+    RAFT_ASSERT(!names_[i].durable_in_posix);  // it would have left the log
+    if (i == 0) continue;
+    // The journal commits in order, so the durable changes are the oldest.
+    RAFT_ASSERT(names_[i - 1].number < names_[i].number);
+    RAFT_ASSERT(names_[i - 1].durable_on_linux || !names_[i].durable_on_linux);
+  }
+}
+
 UndoLog::Unsynced UndoLog::release() {
+  check_invariants();
   Unsynced all;
   for (auto& [file, unseen] : std::exchange(unseen_, {})) {
     file_synced(file);  // the node may have called msync

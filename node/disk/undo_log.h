@@ -19,10 +19,13 @@ namespace node {
 inline constexpr std::uint64_t kSectorBytes = 512;  // the unit that a disk writes atomically
 inline constexpr std::uint64_t kPageBytes = 4096;   // the unit of the kernel's cache
 
-// A write of `length` bytes at `offset` or, if `length` is 0, a change of the size to `offset`.
+// A write, or a resize, which replaces everything from the new size on.
 struct FileChange {
-  std::uint64_t offset = 0;
-  std::uint64_t length = 0;
+  bool is_resize() const { return length == 0; }
+  bool shortens() const { return is_resize() && offset < old_size; }
+
+  std::uint64_t offset = 0;  // of the first byte that it replaces
+  std::uint64_t length = 0;  // of the written data
   std::uint64_t old_size = 0;
   std::string old_bytes;  // at `offset`: those that the change replaced, or cut off
 };
@@ -106,6 +109,7 @@ class UndoLog {
                           std::uint64_t size);
   void forget_changes(FileId file);
   void write_back_if_large();
+  void check_invariants() const;
 
   std::map<FileId, UnsyncedFile> files_;
   std::vector<NameChange> names_;
