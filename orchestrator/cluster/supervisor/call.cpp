@@ -10,6 +10,8 @@
 #include <fcntl.h>
 #include <sys/ioctl.h>
 
+#include "raft/assert.h"
+
 namespace cluster::supervision {
 namespace {
 
@@ -117,6 +119,7 @@ std::optional<Answer> Call::wait(node::DiskCall call, const std::string& path) {
 std::optional<Answer> Call::admit(node::DiskCall call, const std::string& path,
                                   std::uint64_t* bytes) {
   if (const std::optional<Answer> answer = wait(call, path)) return answer;
+  RAFT_ASSERT(!request.listener->is_cut_off);  // the disk takes nothing from before a power loss
   const node::Admission admission = disk.admit(call, path, bytes == nullptr ? 0 : *bytes);
   if (admission.error != 0) return Answer::error(admission.error);
   if (bytes != nullptr) *bytes = admission.bytes;

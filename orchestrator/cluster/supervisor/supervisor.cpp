@@ -15,6 +15,7 @@
 #include "orchestrator/cluster/supervisor/call.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/blocked_signals.h"
+#include "raft/assert.h"
 
 namespace cluster {
 namespace supervision {
@@ -41,6 +42,9 @@ bool moves_data(Syscall call) {
 }
 
 void send_answer(const Request& request, const Answer& answer) {
+  RAFT_ASSERT(answer.kind != Answer::Kind::hold);
+  // The kernel performs a call that is passed, so it has no result here, and has written nothing.
+  RAFT_ASSERT(answer.kind != Answer::Kind::pass || (answer.value == 0 && !request.written));
   seccomp_notif_resp response{};
   response.id = request.notification.id;
   if (answer.kind == Answer::Kind::pass) response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
@@ -90,7 +94,7 @@ class Supervisor::Impl {
     if (!failure_.empty()) throw evidence::HarnessError(failure_);
     try {
       return act(disk_);
-    } catch (const std::runtime_error& error) {
+    } catch (const std::exception& error) {  // a failed assertion is no verdict on the node
       throw evidence::HarnessError(name_ + " failed: " + error.what());
     }
   }
@@ -165,6 +169,7 @@ class Supervisor::Impl {
     // The main thread only appends listeners, so the first ones are those watched.
     auto listener = listeners_.begin();
     for (std::size_t i = kFirstListener; i < watched_.size(); ++i) {
+      RAFT_ASSERT(listener != listeners_.end() && listener->descriptor.get() == watched_[i].fd);
       if ((watched_[i].revents & POLLHUP) != 0) {  // all its processes have ended
         std::erase_if(held_, [&](const auto& request) { return request.listener == &*listener; });
         listener = listeners_.erase(listener);
@@ -175,6 +180,18 @@ class Supervisor::Impl {
     }
     set_timer();
     announce_reports();
+    check_invariants();
+  }
+
+  // They hold between two turns, whatever a supervised process does.
+  void check_invariants() const {
+    RAFT_ASSERT(has_announced_ || !disk_.has_reports());
+    for (const supervision::Request& request : held_) {
+      const auto is_its = [&request](const auto& one) { return &one == request.listener; };
+      RAFT_ASSERT(std::ranges::any_of(listeners_, is_its));
+      // A delay is served once. After it, only an order or a pipe makes the call wait.
+      RAFT_ASSERT(!request.has_waited || request.due == node::kHangs);
+    }
   }
 
   void accept_listeners() {
