@@ -83,7 +83,7 @@ class ProcessCluster final : public Cluster {
   // Reports the pauses that have taken effect since the last call.
   void confirm_pauses();
   void confirm(const Node& node, std::uint64_t change);
-  // process_cluster_disks.cpp
+  // Each node has a supervisor for its disk, if the scenario needs one.
   void supervise_disks(bool steps_may_follow);
   void read_disk_reports();
   // Carries out a power loss or a corruption, once the process has ended.
