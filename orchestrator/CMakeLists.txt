@@ -27,7 +27,7 @@ squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
 file(GLOB sources CONFIGURE_DEPENDS history/traces/*.cpp)
 squall_library(traces FOLDERS orchestrator/history/traces SOURCES ${sources}
-  PUBLIC checks json PRIVATE text)
+  PUBLIC checks json scenario PRIVATE text)
 squall_part(report PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
 # The default kind needs no file at run time.

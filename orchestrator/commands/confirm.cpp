@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/confirm.h"
 
-#include <fmt/format.h>
-
-#include "orchestrator/engine/run_again.h"
-#include "orchestrator/search/campaign/failure.h"
-#include "orchestrator/search/campaign/soak_text.h"
-#include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/engine/output_file.h"
+#include "orchestrator/search/campaign/confirmation.h"
+#include "orchestrator/search/grammar/tree.h"
 
 namespace commands {
 namespace {
@@ -42,53 +39,7 @@ int confirm(ConfirmOptions options) {
     return kUsage;
   }
   options.simulate = rate->simulated;
-  const std::uint64_t needed = search::clean_runs_needed(*rate);
-  console.prose(
-      fmt::format("Without the fix the scenario {}.\nFor 99% confidence its own seed and {} more "
-                  "runs must pass.\n",
-                  search::rate_text(*rate), needed));
-  // Simulated, the seeds are those after the measured ones. On processes one seed gives many runs.
-  const auto seed_at = [&](std::uint64_t place) {
-    return scenario->seed + (place == 0 || !options.simulate ? 0 : rate->runs + place);
-  };
-  StatusLines status(options.json);
-  std::uint64_t passed = 0;
-  int exit_code = kUnknown;
-  std::string last_kept;
-  TrialSeries series{.jobs = jobs_for_search(options.jobs, options.simulate)};
-  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
-    if (place > 2 * needed) return std::nullopt;  // unknown verdicts do not count
-    TrialRequest request{*scenario,
-                         run_options(options, run_command(options, options.file, seed_at(place)))};
-    request.scenario.seed = seed_at(place);
-    return request;
-  };
-  series.report = [&](std::uint64_t place, const search::Trial& trial) {
-    if (!trial.folder.empty()) last_kept = trial.folder;
-    console.json(soaked_json(seed_at(place), trial));
-    if (trial.verdict == search::TrialVerdict::pass && ++passed > needed) exit_code = kPass;
-    if (trial.verdict == search::TrialVerdict::pass ||
-        trial.verdict == search::TrialVerdict::unknown)
-      return exit_code != kPass;
-    exit_code = trial.verdict == search::TrialVerdict::fail ? kFail : kHarnessError;
-    status.erase();
-    console.prose('\n' + failure_text(trial, options));
-    console.prose(run_again_text(reproduces(*scenario, options.simulate),
-                                 run_command(options, options.file, seed_at(place)),
-                                 options.commit));
-    if (exit_code == kHarnessError) console.warn(trial.reason);
-    return false;
-  };
-  series.progress = [&](const TrialProgress&) {
-    if (status.is_due()) status.show({fmt::format("{} of {} passed", passed, needed + 1)});
-  };
-  if (const int signal = run_trials(series)) exit_code = kSignalled + signal;
-  if (!last_kept.empty()) update_latest(options.out, last_kept, console);
-  status.erase();
-  console.prose(fmt::format("{}: {} of {} runs passed.\n",
-                            exit_code == kPass ? "Confirmed" : "Not confirmed", passed,
-                            needed + 1));
-  return exit_code;
+  return run_until_confirmed(options, options.file, *scenario, *rate, console);
 }
 
 }  // namespace commands

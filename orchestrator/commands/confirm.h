@@ -3,7 +3,7 @@
 // a chance of 99%.
 #pragma once
 
-#include "orchestrator/search/shrink/investigation.h"
+#include "orchestrator/search/campaign/search_options.h"
 
 namespace commands {
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/logs.h"
 
-#include <algorithm>
-#include <deque>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -14,11 +12,10 @@
 #include "orchestrator/engine/run_folders.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/export.h"
-#include "orchestrator/report/logs/json_line.h"
 #include "orchestrator/report/logs/layout.h"
 #include "orchestrator/report/logs/merge.h"
+#include "orchestrator/report/logs/timeline.h"
 #include "orchestrator/report/logs/why.h"
-#include "orchestrator/report/logs/window.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 
@@ -26,9 +23,6 @@ namespace commands {
 namespace {
 
 namespace fs = std::filesystem;
-using Choice = report::LogFilter::Choice;
-
-constexpr std::size_t kContextFaults = 3;  // shown before the first chosen event
 
 // An event is in its file at most so long after it happened: clients write in batches.
 constexpr raft::Duration kLatestWrite{300'000};
@@ -45,75 +39,6 @@ int report_damage(const report::Merge& merge) {
   return kPass;
 }
 
-// Prints the chosen events of a run in the order of their times.
-class Timeline {
- public:
-  Timeline(const LogsOptions& options, report::LogRequest request, report::Merge& merge,
-           const report::Layout& layout, Page& page)
-      : options_(options),
-        request_(std::move(request)),
-        merge_(merge),
-        layout_(layout),
-        page_(page),
-        window_(options.context, options.json ? "" : "      ...\n") {}
-
-  // Prints the events until `until`. Returns false if no later one can be of interest.
-  bool print_until(raft::Time until) {
-    while (const auto event = merge_.next(until)) {
-      const raft::Duration at = narrator_.since_start(*event);
-      if (at > request_.to) return false;
-      const bool centre = is_centre(*event, at);
-      Choice choice = at < request_.from ? Choice::no : request_.filter.choose(*event, narrator_);
-      if (centre) choice = Choice::yes;
-      if (choice != Choice::no && !print(*event, choice, centre)) return false;
-      narrator_.on_event(*event);
-    }
-    return true;
-  }
-  bool has_printed() const { return has_printed_; }
-
- private:
-  bool is_centre(const report::LogEvent& event, raft::Duration at) {
-    if (request_.line) return report::where_of(event) == *request_.line;
-    if (!request_.event.empty()) {
-      return report::name_of_event(event) == request_.event;
-    }
-    if (!request_.moment || at < *request_.moment) return false;
-    request_.moment = raft::Duration::max();
-    return true;
-  }
-
-  // Returns false once the reader has closed stdout.
-  bool print(const report::LogEvent& event, Choice choice, bool centre) {
-    const report::LogLine line = narrator_.describe(event);
-    if (request_.pattern && !request_.pattern->matches(line.who + ' ' + line.text)) return true;
-    std::string text = options_.json ? report::json_line(event, line, merge_.line())
-                                     : layout_.text_of(event, line);
-    if (request_.has_centre()) {
-      text = window_.add(std::move(text), centre);
-    } else if (choice == Choice::context) {
-      context_.push_back(std::move(text));
-      if (!has_printed_ && context_.size() > kContextFaults) context_.pop_front();
-      return true;
-    }
-    for (const std::string& fault : context_)
-      page_.print(fault);
-    context_.clear();
-    has_printed_ = has_printed_ || !text.empty();
-    return page_.print(text);
-  }
-
-  const LogsOptions& options_;
-  report::LogRequest request_;
-  report::Merge& merge_;
-  const report::Layout& layout_;
-  Page& page_;
-  report::Narrator narrator_;
-  report::Window window_;
-  std::deque<std::string> context_;  // faults that wait for a chosen event
-  bool has_printed_ = false;
-};
-
 int explain(const fs::path& folder, const std::string& why, const report::Layout& layout,
             Page& page) {
   const auto question = report::read_question(why);
@@ -124,43 +49,11 @@ int explain(const fs::path& folder, const std::string& why, const report::Layout
   return kPass;
 }
 
-void warn_if_capped(const report::LogEvent& event) {
-  const auto* network = std::get_if<const evidence::NetworkEvent*>(&event);
-  const auto* capped = network ? std::get_if<evidence::Capped>(&(*network)->detail) : nullptr;
-  if (!capped) return;
+void warn_of_cap(const evidence::Capped& capped) {
   fmt::print(stderr,
              "squall logs: the export lacks some {} messages, because the proxy's log was full; "
              "'squall run --log-network all' logs them all\n",
-             report::printable(capped->lines));
-}
-
-// Prints the events that the filter chooses in the format of another tool.
-void write_export(report::Export& format, const report::LogRequest& request, report::Merge& merge,
-                  Page& page) {
-  report::Narrator narrator;
-  const auto is_chosen = [&](const report::LogEvent& event) {
-    warn_if_capped(event);
-    return request.filter.choose(event, narrator) != Choice::no;
-  };
-  auto event = merge.next();
-  for (; event && narrator.since_start(*event) < request.from; event = merge.next()) {
-    if (is_chosen(*event)) format.add_earlier(*event, narrator.describe(*event));
-    narrator.on_event(*event);
-  }
-  std::string out;
-  raft::Duration last = std::max(request.from, raft::Duration{});
-  format.begin(last, out);
-  for (; event && narrator.since_start(*event) <= request.to; event = merge.next()) {
-    last = narrator.since_start(*event);
-    if (is_chosen(*event)) {
-      format.add(*event, narrator.describe(*event), out);
-      if (!page.print(out)) return;
-      out.clear();
-    }
-    narrator.on_event(*event);
-  }
-  format.end(event ? std::max(request.to, last) : last, out);
-  page.print(out);
+             report::printable(capped.lines));
 }
 
 bool has_result(const evidence::RunFolder& run) {
@@ -169,7 +62,8 @@ bool has_result(const evidence::RunFolder& run) {
 }
 
 // Prints the events of a running cluster as they happen, and returns when the run has its result.
-void follow(const evidence::RunFolder& run, Timeline& timeline, report::Merge& merge, Page& page) {
+void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::Merge& merge,
+            Page& page) {
   bool goes_on = true;
   bool ended = false;
   while (goes_on && !ended) {
@@ -218,13 +112,15 @@ int logs(const LogsOptions& options) {
     return usage_error(fmt::format("cannot read {}: {}", folder.string(), why));
   }
   if (!options.why.empty()) return explain(folder, options.why, layout, page);
+  const auto print = [&page](std::string_view text) { return page.print(text); };
   if (const auto format = report::export_from(options.format)) {
     request->filter.messages = true;
-    write_export(*format, *request, merge, page);
+    report::write_export(*format, *request, merge, print, warn_of_cap);
     return report_damage(merge);
   }
   if (!options.json) page.print(layout.heading());
-  Timeline timeline(options, *std::move(request), merge, layout, page);
+  report::Timeline timeline({options.context, options.json}, *std::move(request), merge, layout,
+                            print);
   if (options.follow) {
     follow(run, timeline, merge, page);
   } else {

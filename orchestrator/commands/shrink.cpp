@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/shrink.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/format.h"
@@ -10,6 +8,7 @@
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/search/shrink/investigation.h"
 
 namespace commands {
 
@@ -35,7 +34,8 @@ int shrink(ShrinkOptions options) {
     scenario->seed = first + (options.simulate ? place : 0);
     TrialRequest request{*scenario,
                          run_options(options, run_command(options, file, scenario->seed))};
-    request.options.keep = std::min(options.keep, Keep::failed);  // the results go into its folder
+    // The results go into its folder.
+    if (options.keep == Keep::never) request.options.keep = Keep::failed;
     return request;
   };
   series.report = [&](std::uint64_t, search::Trial trial) {

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "orchestrator/search/shrink/investigation.h"
+#include "orchestrator/search/campaign/search_options.h"
 
 namespace commands {
 

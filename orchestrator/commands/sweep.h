@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/search/shrink/investigation.h"
+#include "orchestrator/search/campaign/search_options.h"
 
 namespace commands {
 

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/logs/timeline.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "orchestrator/report/logs/json_line.h"
+
+namespace report {
+namespace {
+
+using Choice = LogFilter::Choice;
+
+constexpr std::size_t kContextFaults = 3;  // shown before the first chosen event
+
+}  // namespace
+
+Timeline::Timeline(Options options, LogRequest request, Merge& merge, const Layout& layout,
+                   PrintText out)
+    : options_(options),
+      request_(std::move(request)),
+      merge_(merge),
+      layout_(layout),
+      out_(std::move(out)),
+      window_(options.context, options.json ? "" : "      ...\n") {}
+
+bool Timeline::print_until(raft::Time until) {
+  while (const auto event = merge_.next(until)) {
+    const raft::Duration at = narrator_.since_start(*event);
+    if (at > request_.to) return false;
+    const bool centre = is_centre(*event, at);
+    Choice choice = at < request_.from ? Choice::no : request_.filter.choose(*event, narrator_);
+    if (centre) choice = Choice::yes;
+    if (choice != Choice::no && !print(*event, choice, centre)) return false;
+    narrator_.on_event(*event);
+  }
+  return true;
+}
+
+bool Timeline::is_centre(const LogEvent& event, raft::Duration at) {
+  if (request_.line) return where_of(event) == *request_.line;
+  if (!request_.event.empty()) {
+    return name_of_event(event) == request_.event;
+  }
+  if (!request_.moment || at < *request_.moment) return false;
+  request_.moment = raft::Duration::max();
+  return true;
+}
+
+bool Timeline::print(const LogEvent& event, Choice choice, bool centre) {
+  const LogLine line = narrator_.describe(event);
+  if (request_.pattern && !request_.pattern->matches(line.who + ' ' + line.text)) return true;
+  std::string text =
+      options_.json ? json_line(event, line, merge_.line()) : layout_.text_of(event, line);
+  if (request_.has_centre()) {
+    text = window_.add(std::move(text), centre);
+  } else if (choice == Choice::context) {
+    context_.push_back(std::move(text));
+    if (!has_printed_ && context_.size() > kContextFaults) context_.pop_front();
+    return true;
+  }
+  for (const std::string& fault : context_)
+    out_(fault);
+  context_.clear();
+  has_printed_ = has_printed_ || !text.empty();
+  return out_(text);
+}
+
+void write_export(Export& format, const LogRequest& request, Merge& merge, const PrintText& print,
+                  const std::function<void(const evidence::Capped&)>& on_capped) {
+  Narrator narrator;
+  const auto is_chosen = [&](const LogEvent& event) {
+    const auto* network = std::get_if<const evidence::NetworkEvent*>(&event);
+    const auto* capped = network ? std::get_if<evidence::Capped>(&(*network)->detail) : nullptr;
+    if (capped != nullptr) on_capped(*capped);
+    return request.filter.choose(event, narrator) != Choice::no;
+  };
+  auto event = merge.next();
+  for (; event && narrator.since_start(*event) < request.from; event = merge.next()) {
+    if (is_chosen(*event)) format.add_earlier(*event, narrator.describe(*event));
+    narrator.on_event(*event);
+  }
+  std::string out;
+  raft::Duration last = std::max(request.from, raft::Duration{});
+  format.begin(last, out);
+  for (; event && narrator.since_start(*event) <= request.to; event = merge.next()) {
+    last = narrator.since_start(*event);
+    if (is_chosen(*event)) {
+      format.add(*event, narrator.describe(*event), out);
+      if (!print(out)) return;
+      out.clear();
+    }
+    narrator.on_event(*event);
+  }
+  format.end(event ? std::max(request.to, last) : last, out);
+  print(out);
+}
+
+}  // namespace report

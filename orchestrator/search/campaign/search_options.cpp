@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/search_options.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/report/terminal.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/reader.h"
+
+namespace commands {
+namespace {
+
+std::string quoted_words(const std::vector<std::string>& command) {
+  std::string text;
+  for (const std::string& word : command)
+    text += ' ' + shell_quoted(word);
+  return text;
+}
+
+// The file may come from a stranger, so the user sees what it executes before that happens.
+void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& console) {
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+    if (*kind == scenario::default_kind() || kind->library == "builtin") continue;
+    std::string text = fmt::format("The kind {} ", shell_quoted(kind->source));
+    text += kind->library.empty() ? "executes:" : "loads: " + shell_quoted(kind->library);
+    text += quoted_words(kind->command);
+    for (const auto* commands : {&kind->server.setup, &kind->server.setup_of_first}) {
+      for (const std::vector<std::string>& command : *commands)
+        text += "\n  and" + quoted_words(command);
+    }
+    for (const auto* command : {&kind->server.driver, &kind->server.join, &kind->build})
+      text += command->empty() ? "" : "\n  and" + quoted_words(*command);
+    console.prose(text + '\n');
+  }
+  report::standard_output().flush();
+  report::standard_error().flush();
+}
+
+}  // namespace
+
+ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again) {
+  return {.simulate = options.simulate,
+          .encoded = options.encoded,
+          .out = options.out,
+          .keep = options.keep,
+          .run_again = std::move(run_again),
+          .commit = options.commit};
+}
+
+std::string run_command(const SearchOptions& options, const std::filesystem::path& file,
+                        std::uint64_t seed) {
+  return fmt::format("{} run {}--seed {} {}", program(),
+                     cluster_flags(options.simulate, options.encoded), seed,
+                     shell_quoted_path(file.string()));
+}
+
+std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
+                                                  report::ConsoleLog& console) {
+  const scenario::ReadResult read = scenario::read_scenario(file);
+  if (const auto* valid = std::get_if<scenario::Scenario>(&read)) {
+    announce_kinds(*valid, console);
+    return *valid;
+  }
+  for (const scenario::Error& error : std::get<scenario::Errors>(read))
+    console.warn(error.text());
+  return std::nullopt;
+}
+
+}  // namespace commands

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses the grammar of a soak, and checks that it fits the options.
+#pragma once
+
+#include <string>
+
+#include "orchestrator/search/grammar/generator.h"
+
+namespace commands {
+
+// Reads the file or, if its name is empty, takes the built-in grammar for the kind. Throws
+// GrammarError.
+search::Grammar soak_grammar(const std::string& file, const search::Limits& limits);
+
+}  // namespace commands

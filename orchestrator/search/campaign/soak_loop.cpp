@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/soak_loop.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/search/campaign/calibration.h"
+#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/search/shrink/investigation.h"
+#include "orchestrator/text/printable.h"
+#include "proxy/edge/descriptor.h"
+
+namespace commands {
+namespace {
+
+constexpr scenario::Duration kSoakTime{60'000'000};
+constexpr scenario::Duration kSaveInterval{1'000'000};
+constexpr std::uint64_t kFoldersPerGroup = 3;
+constexpr std::size_t kGroupsShrunk = 3;
+
+// The options that decide the scenario of a seed and its cluster, each followed by a space.
+std::string drawing_flags(const SoakOptions& options) {
+  const search::Limits& limits = options.limits;
+  std::string flags = cluster_flags(options.simulate, options.encoded);
+  if (!limits.kind.empty()) flags += fmt::format("--kind {} ", shell_quoted(limits.kind));
+  if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
+  if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
+  if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
+  if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
+  if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
+  if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
+  return flags;
+}
+
+// Soaks with equal ids run equal scenarios on the same code.
+std::string campaign_id(const SoakOptions& options, const search::Grammar& grammar) {
+  std::uint64_t hash = options.seed;
+  for (const char c : fmt::format("{} {} {} {} {}", grammar.text, drawing_flags(options),
+                                  options.guided, fmt::join(options.vary, ","), options.commit))
+    hash = raft::mix(hash) + static_cast<unsigned char>(c);
+  return fmt::format("{:08x}", raft::mix(hash) >> 32);
+}
+
+class Soak {
+ public:
+  Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
+      : options_(options), grammar_(grammar), console_(console) {
+    campaign_.id = campaign_id(options, grammar);
+    campaign_.commit = options.commit;
+    campaign_.shard = options.shard;
+    if (!options.seeds && !options.until_fail && !time_) time_ = kSoakTime;
+  }
+
+  int run_all() {
+    if (const auto problem = output_problem(options_.coverage)) {
+      console_.warn("--coverage: " + problem->text);
+      return problem->exit_code;
+    }
+    if (options_.resume && !resume()) return kUsage;
+    if (!options_.resume) set_failures_aside();
+    campaign_.planned = options_.seeds.value_or(0);
+    console_.prose(report::indented(
+        fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
+                    options_.simulate ? "simulated" : "on processes"),
+        0));
+    spare_disks_if_needed();
+    if (const int exit_code = fit_to_time_scale()) return exit_code;
+    const std::uint64_t first = campaign_.seeds;
+    TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
+    if (options_.guided) series.window = search::Campaign::kLag;
+    series.request = [&](std::uint64_t place) { return request(first + place); };
+    series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
+    series.report_early = [&](std::uint64_t place, const search::Trial& trial) {
+      on_failure_out_of_turn(lineages_.at(first + place), trial);
+    };
+    series.progress = [&](const TrialProgress& running) { show_status(running); };
+    if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
+    status_.erase();
+    campaign_.finished = used_up_ && lineages_.empty() && exit_code_ == kPass;
+    save();
+    if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
+    for (const auto& [scenario, trial] : to_shrink_) {
+      if (exit_code_ >= kSignalled) break;
+      if (const int signal = investigate(scenario, trial, options_, console_))
+        exit_code_ = kSignalled + signal;
+    }
+    const int verdict = summarize(campaign_, options_.coverage, console_);
+    for (const std::uint64_t seed : failed_out_of_turn_)
+      console_.prose(fmt::format("Seed {} failed as the signal came, and is not counted.\n", seed));
+    if (exit_code_ >= kSignalled && !campaign_.finished)
+      console_.prose("Interrupted. The same command with --resume goes on.\n");
+    if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
+    const int code = worse(exit_code_, verdict);
+    return has_mistake_ && (code == kPass || code == kUnknown) ? kUsage : code;
+  }
+
+ private:
+  void spare_disks_if_needed() {
+    const std::string& name = options_.limits.kind;
+    const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
+    const auto* kind = std::get_if<scenario::NodeKind>(&found);
+    if (kind == nullptr || !kind->program.has_disk) return;
+    const std::string why = why_no_disk_faults(*kind, options_.simulate);
+    if (why.empty()) return;
+    options_.limits.spares_disks = true;
+    console_.warn("This soak draws no disk faults: " + why);
+  }
+
+  // A measured scale is no part of the campaign's id: each shard measures another. Returns the
+  // exit code if the measurement fails, or 0.
+  int fit_to_time_scale() {
+    const scenario::Scenario sample = scenario_of({options_.seed});
+    if (const auto kinds = scenario::kinds_of_unknown_time_scale(sample); !kinds.empty()) {
+      const std::vector<unsigned>& sizes = options_.limits.nodes;
+      const unsigned nodes = sizes.empty() ? sample.cluster.nodes : std::ranges::max(sizes);
+      const Calibration measured = calibrate(kinds, nodes, options_.simulate, console_);
+      if (measured.exit_code != 0) return measured.exit_code;
+      options_.limits.time_scale = measured.time_scale;
+    }
+    return 0;
+  }
+
+  std::filesystem::path file() const {
+    const search::Shard& shard = options_.shard;
+    const std::string part =
+        shard.count == 1 ? "" : fmt::format("-{}-of-{}", shard.index, shard.count);
+    return options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part);
+  }
+
+  bool resume() {
+    const auto text = text_of_file(file());
+    if (!text) {
+      console_.warn("No earlier soak has these options and this commit, so this one starts anew.");
+      return true;
+    }
+    const auto earlier = search::campaign_from(*text);
+    if (!earlier) {
+      console_.warn(fmt::format("cannot resume {}: {}", file().string(), earlier.error()));
+      return false;
+    }
+    campaign_ = *earlier;
+    campaign_.finished = false;
+    began_ -= std::chrono::duration_cast<raft::Duration>(
+        std::chrono::duration<double>(campaign_.seconds));
+    console_.warn(fmt::format("Resuming after {}. --seeds and --for include that work.",
+                              evidence::count(campaign_.seeds, "seed")));
+    for (const search::Group& group : campaign_.groups)
+      resume_shrinking(group);
+    return true;
+  }
+
+  void resume_shrinking(const search::Group& group) {
+    if (group.verdict != search::TrialVerdict::fail || !may_shrink(group.folder)) return;
+    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
+    search::Trial trial;
+    trial.check = group.check;
+    trial.folder = group.folder;
+    trial.signatures = {group.signature};
+    if (const auto scenario =
+            read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_))
+      to_shrink_.emplace_back(*scenario, trial);
+  }
+
+  bool may_shrink(const std::string& folder) const {
+    return !options_.no_shrink && !folder.empty() && to_shrink_.size() < kGroupsShrunk;
+  }
+
+  // A soak of one seed repeats a failure. It must not overwrite the campaign that found it.
+  bool is_saved() const { return options_.seeds != 1 || options_.shard.count > 1; }
+
+  void set_failures_aside() {
+    const auto earlier = search::campaign_from(text_of_file(file()).value_or(""));
+    if (!is_saved() || !earlier || earlier->count(search::TrialVerdict::fail) == 0) return;
+    std::error_code error;
+    std::filesystem::rename(file(), file().string() + ".old", error);
+    if (!error)
+      console_.warn(fmt::format("An earlier soak failed; its file is now {}.old", file().string()));
+  }
+
+  // A kill loses about one second of work.
+  void save() {
+    saved_at_ = proxy::monotonic_now();
+    campaign_.seconds = elapsed();
+    if (!is_saved()) return;
+    try {
+      std::filesystem::create_directories(options_.out);
+      evidence::write_file(file().string() + ".new", search::to_json(campaign_));
+      std::filesystem::rename(file().string() + ".new", file());
+    } catch (const std::exception& error) {
+      if (!std::exchange(warned_, true))
+        console_.warn(fmt::format("warning: the campaign was not saved: {}", error.what()));
+    }
+  }
+
+  double elapsed() const {
+    return std::chrono::duration<double>(proxy::monotonic_now() - began_).count();
+  }
+
+  std::optional<double> seconds_left() const {
+    std::optional<double> left;
+    if (time_) left = std::chrono::duration<double>(*time_).count() - elapsed();
+    if (!options_.seeds || campaign_.seeds == 0) return left;
+    const double share = static_cast<double>(campaign_.seeds * options_.shard.count) /
+                         static_cast<double>(*options_.seeds);
+    const double by_seeds = elapsed() / share - elapsed();
+    return std::min(left.value_or(by_seeds), by_seeds);
+  }
+
+  void show_status(const TrialProgress& running) {
+    if (status_.is_due())
+      status_.show(soak_status(campaign_, running, elapsed(), seconds_left(), last_violation_));
+  }
+
+  std::string run_again(const search::Lineage& lineage) const {
+    const std::string grammar =
+        options_.grammar.empty() ? "" : shell_quoted_path(options_.grammar) + ' ';
+    const std::string vary =
+        lineage.size() == 1
+            ? ""
+            : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
+    return fmt::format("{} soak {}{}{}--seed {} --seeds 1", program(), grammar,
+                       drawing_flags(options_), vary, lineage.back());
+  }
+
+  scenario::Scenario scenario_of(const search::Lineage& lineage) const {
+    return search::generate(grammar_, lineage, options_.limits);
+  }
+
+  std::optional<TrialRequest> request(std::uint64_t place) {
+    const std::uint64_t offset = place * options_.shard.count + options_.shard.index - 1;
+    const std::uint64_t seed = options_.seed + offset;
+    used_up_ = seed < options_.seed || (options_.seeds && offset >= *options_.seeds) ||
+               (time_ && place > 0 && proxy::monotonic_now() >= began_ + *time_);
+    if (used_up_) return std::nullopt;
+    search::Lineage lineage = options_.vary;
+    lineage.push_back(seed);
+    if (options_.guided) lineage = campaign_.guide(place, seed);
+    lineages_[place] = lineage;
+    try {
+      return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage))};
+    } catch (const search::GrammarError& error) {
+      if (place == 0) throw;
+      status_.erase();
+      console_.warn(fmt::format("{} (seed {})", error.text(grammar_source(options_)), seed));
+      has_mistake_ = true;
+      return std::nullopt;  // the earlier seeds keep their verdicts
+    }
+  }
+
+  // Returns false if the soak ends with this run.
+  bool on_finished(search::Trial& trial) {
+    const search::Lineage lineage = lineages_.extract(campaign_.seeds).mapped();
+    if (trial.verdict == search::TrialVerdict::harness_error ||
+        trial.verdict == search::TrialVerdict::interrupted) {
+      status_.erase();
+      console_.json(soaked_json(lineage.back(), trial));
+      console_.warn(fmt::format("seed {}: {}", lineage.back(), trial.reason));
+      console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
+                                    run_again(lineage), options_.commit));
+      exit_code_ = kHarnessError;
+      return false;
+    }
+    search::Group* group = campaign_.add(lineage, trial);
+    if (group && group->count == 1) on_new_group(*group, lineage, trial);
+    if (group && group->count > kFoldersPerGroup && options_.keep == Keep::failed) {
+      std::error_code ignored;
+      std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
+    }
+    if (!trial.folder.empty()) last_kept_ = trial.folder;
+    if (trial.verdict == search::TrialVerdict::fail)
+      last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
+    console_.json(soaked_json(lineage.back(), trial));
+    if (group || proxy::monotonic_now() >= saved_at_ + kSaveInterval) save();
+    return trial.verdict != search::TrialVerdict::fail || options_.keep_going;
+  }
+
+  // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
+  void on_failure_out_of_turn(const search::Lineage& lineage, const search::Trial& trial) {
+    show_failure(lineage, trial);
+    console_.json(soaked_json(lineage.back(), trial));
+    failed_out_of_turn_.push_back(lineage.back());
+    if (!trial.folder.empty()) last_kept_ = trial.folder;
+  }
+
+  void show_failure(const search::Lineage& lineage, const search::Trial& trial) {
+    status_.erase();
+    console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
+                                     fmt::format("\nseed {} fails\n", lineage.back())));
+    console_.prose(failure_text(trial, options_));
+    console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
+                                  run_again(lineage), options_.commit));
+  }
+
+  void on_new_group(search::Group& group, const search::Lineage& lineage,
+                    const search::Trial& trial) {
+    group.run_again = run_again(lineage);
+    if (trial.verdict != search::TrialVerdict::fail) return;
+    show_failure(lineage, trial);
+    if (may_shrink(trial.folder)) to_shrink_.emplace_back(scenario_of(lineage), trial);
+    if (!options_.no_shrink && options_.keep == Keep::never)
+      console_.prose("With --keep never, squall does not shrink.\n");
+  }
+
+  SoakOptions options_;
+  const search::Grammar& grammar_;
+  report::ConsoleLog& console_;
+  std::optional<scenario::Duration> time_ = options_.for_duration;
+  cluster::Interrupts interrupts_;  // between two series of trials, too
+  StatusLines status_{options_.json};
+  raft::Time began_ = proxy::monotonic_now();
+  raft::Time saved_at_ = began_;
+  search::Campaign campaign_;
+  std::map<std::uint64_t, search::Lineage> lineages_;  // of the unreported trials, by place
+  std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
+  std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
+  std::string last_kept_;
+  std::string last_violation_ = "none";
+  bool used_up_ = false;      // the seeds or the time
+  bool has_mistake_ = false;  // a seed has drawn an invalid scenario
+  bool warned_ = false;
+  int exit_code_ = kPass;  // apart from the verdicts
+};
+
+}  // namespace
+
+std::string grammar_source(const SoakOptions& options) {
+  return options.grammar.empty() ? "squall soak" : options.grammar;
+}
+
+int run_soak(const SoakOptions& options, const search::Grammar& grammar,
+             report::ConsoleLog& console) {
+  return Soak(options, grammar, console).run_all();
+}
+
+}  // namespace commands

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The loop of a soak: it draws the scenario of each seed, runs it, adds its result to the campaign,
+// saves that, and has the first failures investigated.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "orchestrator/search/campaign/campaign.h"
+#include "orchestrator/search/campaign/search_options.h"
+
+namespace commands {
+
+struct SoakOptions : SearchOptions {
+  std::string grammar;  // its file; empty: the default one
+  search::Limits limits;
+  std::uint64_t seed = 1;                          // the first one
+  std::optional<std::uint64_t> seeds;              // their number, in all shards together
+  std::optional<scenario::Duration> for_duration;  // start no further seed after this time
+  bool until_fail = false;
+  bool keep_going = false;  // after a failure
+  bool guided = false;      // by coverage
+  search::Lineage vary;     // each seed varies the scenario of these seeds
+  search::Shard shard;
+  bool resume = false;
+  bool no_shrink = false;
+  std::filesystem::path coverage;  // the file to write it to
+};
+
+// The name of the grammar in an error message.
+std::string grammar_source(const SoakOptions& options);
+
+// Returns the exit code. Throws GrammarError if the first seed draws an invalid scenario.
+int run_soak(const SoakOptions& options, const search::Grammar& grammar,
+             report::ConsoleLog& console);
+
+}  // namespace commands

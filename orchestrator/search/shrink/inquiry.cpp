@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/inquiry.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/wrap.h"
+
+namespace commands {
+
+Inquiry::~Inquiry() {
+  status_.erase();
+  std::error_code ignored;
+  std::filesystem::remove_all(folder_of_runs(), ignored);
+}
+
+void Inquiry::count_run(const scenario::Scenario& scenario) {
+  ++runs_;
+  if (!status_.is_due()) return;
+  status_.show({fmt::format("shrinking: {} runs, trying {}", runs_,
+                            evidence::count(scenario.steps.size(), "step"))});
+}
+
+void Inquiry::print(const std::string& text) {
+  status_.erase();
+  console_.prose(text);
+}
+
+void Inquiry::say(const std::string& text) {
+  print(report::indented(text, 0));
+}
+
+}  // namespace commands

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// The moment of no return: the one from which on every continuation of a failing run fails.
+#pragma once
+
+#include "orchestrator/search/shrink/reruns.h"
+
+namespace commands {
+
+// Prints a table of the moments, or nothing if the scenario passes this time. Precondition: its
+// seed reproduces its run.
+void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario);
+
+}  // namespace commands

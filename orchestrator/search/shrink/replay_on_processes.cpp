@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/replay_on_processes.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/report/result.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kMostNamedMessages = 60;
+
+// Replaces faults of messages by steps that name each message, and keeps those that matter.
+void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
+  const scenario::Scenario before = shrinker.best();
+  for (std::size_t step = before.steps.size(); step-- > 0;) {
+    const search::Tree original = shrinker.tree().find("steps")->children[step];
+    const auto story = original.find("fault") ? simulated.follow(shrinker.best()) : nullptr;
+    for (const bool exact : {true, false}) {
+      if (!story) break;
+      std::vector<search::Tree> named = story->named_messages(step, exact);
+      if (named.empty() || named.size() > kMostNamedMessages) continue;
+      if (original.find("when")) search::put(named.front(), "when", *original.find("when"));
+      search::Tree candidate = shrinker.tree();
+      std::vector<search::Tree>& steps = search::entry(candidate, "steps").children;
+      steps.insert(steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(step)), named.begin(),
+                   named.end());
+      if (shrinker.attempt(std::move(candidate), 8)) break;
+    }
+  }
+  if (shrinker.best() != before) shrinker.remove_steps();
+}
+
+void add_to_result(const Inquiry& inquiry, const search::Rate& rate) {
+  if (!inquiry.options().simulate || !report::read_result(inquiry.folder())) return;
+  checks::Result result = checks::judge(inquiry.folder());
+  result.confirmation = {static_cast<unsigned>(rate.failed), inquiry.options().confirm};
+  report::write_result(inquiry.folder(), result);
+}
+
+}  // namespace
+
+void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::Shrinker shrunk,
+                         std::uint64_t seed) {
+  Inquiry& inquiry = simulated.inquiry();
+  search::Shrinker named = shrunk;
+  shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
+  named.add_time();
+  shrunk.add_time();
+  const Reruns processes = Reruns::on_processes(inquiry);
+  const search::Shrinker* best = &named;
+  search::Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
+  // The names fit only if the same nodes win the elections.
+  if (rate.failed == 0 && named.best() != shrunk.best()) {
+    const search::Rate other = processes.with_own_seed(shrunk.best(), inquiry.options().confirm);
+    if (other.failed > 0) {
+      best = &shrunk;
+      rate = other;
+    }
+  }
+  const std::filesystem::path file = inquiry.folder() / "replay.yaml";
+  shrinking.save(file, *best, "its seed", rate);
+  inquiry.print(fmt::format("\nThe replay {}.\nreplay: {} run {}\n", search::rate_text(rate),
+                            program(), shell_quoted_path(file.string())));
+  std::string json;
+  proxy::JsonLine(json)
+      .field("event", "confirmed")
+      .field("seed", seed)
+      .field("file", file.string())
+      .field("confirmed", rate.failed)
+      .field("runs", rate.runs)
+      .end_line();
+  inquiry.print_json(json);
+  add_to_result(inquiry, rate);
+}
+
+}  // namespace commands

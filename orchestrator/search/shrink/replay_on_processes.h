@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// Repeats a failure that was shrunk in the simulator on real processes.
+#pragma once
+
+#include "orchestrator/search/shrink/shrinking.h"
+
+namespace commands {
+
+// Writes replay.yaml, and adds the rate to the result of a run that failed in the simulator.
+// `shrunk` comes from `shrinking`, which uses `simulated`. `seed` is that of the run that failed.
+void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::Shrinker shrunk,
+                         std::uint64_t seed);
+
+}  // namespace commands

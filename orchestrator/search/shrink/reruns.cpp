@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/reruns.h"
+
+#include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/search/campaign/trials.h"
+
+namespace commands {
+namespace {
+
+void take_next_seed(std::uint64_t place, TrialRequest& request) {
+  request.scenario.seed += place;
+}
+
+}  // namespace
+
+search::Rate Reruns::with_own_seed(const scenario::Scenario& scenario, unsigned times) const {
+  return count_failures(scenario, times, [](std::uint64_t, TrialRequest&) {});
+}
+
+search::Rate Reruns::with_other_seeds(const scenario::Scenario& scenario) const {
+  constexpr std::uint64_t kFarAway = 100'000;
+  return count_failures(scenario, is_simulated_ ? kSimulatedSample : kRealSample,
+                        [](std::uint64_t place, TrialRequest& request) {
+                          take_next_seed(kFarAway + place, request);
+                        });
+}
+
+search::Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Duration at,
+                               unsigned times) const {
+  return count_failures(scenario, times, [at](std::uint64_t place, TrialRequest& request) {
+    request.options.fork = run::Fork{at, raft::mix(request.scenario.seed + place)};
+  });
+}
+
+std::optional<std::uint64_t> Reruns::first_failing_seed(const scenario::Scenario& scenario,
+                                                        unsigned seeds) const {
+  std::uint64_t passed = 0;
+  repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+    return !inquiry_.fails_alike(trial) && ++passed < seeds;
+  });
+  return passed < seeds ? std::optional(scenario.seed + passed) : std::nullopt;
+}
+
+std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
+                                                 unsigned least) const {
+  std::vector<std::uint64_t> failing;
+  std::uint64_t done = 0;
+  repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+    if (inquiry_.fails_alike(trial)) failing.push_back(scenario.seed + done);
+    return failing.size() + (seeds - ++done) >= least;
+  });
+  return failing;
+}
+
+std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario) const {
+  std::unique_ptr<search::Story> story;
+  repeat(
+      search::with_numbered_steps(scenario), 1,
+      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
+      [&](const search::Trial& trial) {
+        if (!inquiry_.fails_alike(trial) || trial.seconds == 0) return false;
+        story = std::make_unique<search::Story>(trial.where);
+        evidence::RunReader(trial.folder).read(*story);
+        return false;
+      });
+  return story;
+}
+
+void Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
+                    const std::function<bool(const search::Trial&)>& wants_more) const {
+  ScenarioRunOptions options = run_options(inquiry_.options(), "");
+  options.simulate = is_simulated_;
+  options.out = inquiry_.folder_of_runs();
+  options.keep = Keep::never;
+  options.needs_account = false;
+  TrialSeries series{.jobs = jobs_for_search(inquiry_.options().jobs, is_simulated_)};
+  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+    if (place == times) return std::nullopt;
+    TrialRequest request{scenario, options};
+    change(place, request);
+    return request;
+  };
+  series.report = [&](std::uint64_t, const search::Trial& trial) {
+    if (trial.verdict == search::TrialVerdict::harness_error)
+      throw evidence::HarnessError(trial.reason);
+    inquiry_.count_run(scenario);
+    return wants_more(trial);
+  };
+  if (const int signal = run_trials(series)) throw ShrinkInterrupted{signal};
+}
+
+search::Rate Reruns::count_failures(const scenario::Scenario& scenario, unsigned times,
+                                    const Change& change) const {
+  search::Rate rate{0, times, is_simulated_};
+  repeat(scenario, times, change, [&](const search::Trial& trial) {
+    if (inquiry_.fails_alike(trial)) ++rate.failed;
+    return true;
+  });
+  return rate;
+}
+
+}  // namespace commands

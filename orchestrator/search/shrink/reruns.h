@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs scenarios on one type of cluster, and says which runs fail like the investigated one. The
+// functions throw HarnessError and ShrinkInterrupted.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/shrink/inquiry.h"
+#include "orchestrator/search/shrink/story.h"
+
+namespace commands {
+
+struct ShrinkInterrupted {
+  int signal = 0;
+};
+
+class Reruns {
+ public:
+  static Reruns simulated(Inquiry& inquiry) { return {inquiry, true}; }
+  static Reruns on_processes(Inquiry& inquiry) { return {inquiry, false}; }
+
+  bool is_simulated() const { return is_simulated_; }
+  Inquiry& inquiry() const { return inquiry_; }
+
+  search::Rate with_own_seed(const scenario::Scenario& scenario, unsigned times) const;
+  // The scenario was chosen because it fails with its own seed and the next ones, so these do not
+  // count.
+  search::Rate with_other_seeds(const scenario::Scenario& scenario) const;
+  // The runs are equal up to this moment, and each goes on with another seed.
+  search::Rate forked_at(const scenario::Scenario& scenario, scenario::Duration at,
+                         unsigned times) const;
+
+  // As search::FindFailure and search::FindFailures.
+  std::optional<std::uint64_t> first_failing_seed(const scenario::Scenario& scenario,
+                                                  unsigned seeds) const;
+  std::vector<std::uint64_t> failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
+                                           unsigned least) const;
+
+  // Null if the run passes this time, or crashes before it has written its evidence.
+  std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
+
+ private:
+  using Change = std::function<void(std::uint64_t place, TrialRequest&)>;
+
+  Reruns(Inquiry& inquiry, bool is_simulated) : inquiry_(inquiry), is_simulated_(is_simulated) {}
+
+  // Runs the scenario so many times, each with its own change, until `wants_more` returns false.
+  void repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
+              const std::function<bool(const search::Trial&)>& wants_more) const;
+  search::Rate count_failures(const scenario::Scenario& scenario, unsigned times,
+                              const Change& change) const;
+
+  Inquiry& inquiry_;
+  const bool is_simulated_;
+};
+
+}  // namespace commands

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/shrinking.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/text/printable.h"
+#include "proxy/edge/descriptor.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+constexpr scenario::Duration kShrinkTime{90'000'000};
+
+struct ShrinkTimeIsUp {};
+
+std::string size_of_scenario(const search::Shrinker& shrinker) {
+  const scenario::Scenario& best = shrinker.best();
+  return fmt::format("{}, {}, {}, {}", evidence::count(best.steps.size(), "step"),
+                     evidence::count(search::fault_steps(shrinker.tree()), "fault"),
+                     evidence::count(best.cluster.nodes, "node"),
+                     evidence::count(best.workload ? best.workload->clients : 0, "client"));
+}
+
+}  // namespace
+
+search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
+  search::Shrinker shrinker = shrinker_for(failing);
+  const std::filesystem::path file = inquiry_.folder() / "shrunk.yaml";
+  const std::string before = size_of_scenario(shrinker);
+  const unsigned faults_before = search::fault_steps(shrinker.tree());
+  search::Rate rate;
+  try {
+    const bool complete = within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
+    inquiry_.say(fmt::format(
+        "Shrunk from {}\nto {}, in {} runs.{}", before, size_of_scenario(shrinker), inquiry_.runs(),
+        complete ? "" : "\nThe time was up first: --shrink-for gives it more."));
+    rate = reruns_.with_other_seeds(shrinker.best());
+    inquiry_.print('\n' + report::printable_lines(save(file, shrinker, "other seeds", rate)) +
+                   '\n');
+  } catch (const ShrinkInterrupted&) {
+    evidence::write_file(file,
+                         search::commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
+    inquiry_.say("The smallest scenario so far is " + file.string());
+    throw;
+  }
+  inquiry_.print(fmt::format("shrunk: {0} run {1}{2}\nafter a fix: {0} confirm {2}\n", program(),
+                             cluster_flags(reruns_.is_simulated(), inquiry_.options().encoded),
+                             shell_quoted_path(file.string())));
+  std::string json;
+  proxy::JsonLine(json)
+      .field("event", "shrunk")
+      .field("file", file.string())
+      .field("faults_before", faults_before)
+      .field("faults", search::fault_steps(shrinker.tree()))
+      .field("steps", shrinker.best().steps.size())
+      .field("trials", inquiry_.runs())
+      .field("failed", rate.failed)
+      .field("runs", rate.runs)
+      .end_line();
+  inquiry_.print_json(json);
+  return shrinker;
+}
+
+scenario::Duration Shrinking::allowed_time() const {
+  return inquiry_.options().shrink_for.value_or(kShrinkTime);
+}
+
+bool Shrinking::within(scenario::Duration time, const std::function<void()>& work) {
+  deadline_ = proxy::monotonic_now() + time;
+  bool is_complete = true;
+  try {
+    work();
+  } catch (const ShrinkTimeIsUp&) {
+    is_complete = false;
+  }
+  deadline_ = raft::Time::max();
+  return is_complete;
+}
+
+std::string Shrinking::save(const std::filesystem::path& file, const search::Shrinker& shrinker,
+                            std::string_view seeds, const search::Rate& rate) const {
+  const auto story = reruns_.follow(shrinker.best());
+  std::vector<std::string> comments;
+  for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
+    comments.push_back(story->comment_on(step));
+  std::string heading =
+      fmt::format("Breaks the check {} at commit {}.\nWith {} it {}.", inquiry_.check(),
+                  inquiry_.options().commit, seeds, search::rate_text(rate));
+  if (inquiry_.check() == "expectations") {
+    heading +=
+        "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
+        "the expectation.";
+  }
+  std::string text = search::commented_yaml(shrinker.tree(), heading, comments);
+  evidence::write_file(file, text);
+  return text;
+}
+
+search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
+  search::Shrinker shrinker(failing, [this](const scenario::Scenario& candidate, unsigned seeds) {
+    throw_if_time_is_up();
+    return reruns_.first_failing_seed(candidate, seeds);
+  });
+  // Only the simulator can afford many seeds for each candidate. And a scenario that is made to
+  // miss an expectation more often may just have become unfair.
+  if (reproduces(failing, reruns_.is_simulated()) && inquiry_.check() != "expectations") {
+    shrinker.prefer_frequent_failures(
+        [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
+          throw_if_time_is_up();
+          return reruns_.failing_seeds(candidate, seeds, least);
+        });
+  }
+  return shrinker;
+}
+
+// On processes, each run of a stretched scenario takes longer by its factor.
+scenario::Duration Shrinking::time_for(const scenario::Scenario& scenario) const {
+  constexpr unsigned kMostFactor = 10;
+  const unsigned factor = reruns_.is_simulated() ? 1 : scenario.scaled_by.value_or(1);
+  return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMostFactor));
+}
+
+void Shrinking::throw_if_time_is_up() const {
+  if (proxy::monotonic_now() > deadline_) throw ShrinkTimeIsUp{};
+}
+
+}  // namespace commands

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the shrinker its runs and its time, and writes its results as files.
+#pragma once
+
+#include "orchestrator/search/shrink/reruns.h"
+#include "orchestrator/search/shrink/shrinker.h"
+
+namespace commands {
+
+class Shrinking {
+ public:
+  explicit Shrinking(const Reruns& reruns) : reruns_(reruns) {}
+  Shrinking(const Shrinking&) = delete;
+  Shrinking& operator=(const Shrinking&) = delete;
+
+  // Writes shrunk.yaml, also if a signal interrupts it. The result and its copies run their
+  // candidates through this object.
+  search::Shrinker shrink(const scenario::Scenario& failing);
+
+  // Of --shrink-for, or its default.
+  scenario::Duration allowed_time() const;
+  // Ends the work at the first candidate after this time, and then returns false.
+  bool within(scenario::Duration time, const std::function<void()>& work);
+
+  // Writes the best scenario with a comment on each step, and returns the text. `seeds` says with
+  // which ones the rate was measured: "its seed".
+  std::string save(const std::filesystem::path& file, const search::Shrinker& shrinker,
+                   std::string_view seeds, const search::Rate& rate) const;
+
+ private:
+  search::Shrinker shrinker_for(const scenario::Scenario& failing) const;
+  scenario::Duration time_for(const scenario::Scenario& scenario) const;
+  void throw_if_time_is_up() const;
+
+  const Reruns& reruns_;
+  Inquiry& inquiry_ = reruns_.inquiry();
+  raft::Time deadline_ = raft::Time::max();
+};
+
+}  // namespace commands
