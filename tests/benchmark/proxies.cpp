@@ -48,11 +48,11 @@ std::vector<double> each(const std::vector<double>& a, const std::vector<double>
   return all;
 }
 
-// "1,206 = 145": thousands of messages, and megabytes, per second.
+// "378.2 = 45": thousands of messages, and megabytes, per second.
 std::string rate(const std::vector<double>& per_second, std::size_t payload) {
   const double messages = median(per_second);
   const auto frame = static_cast<double>(proxy::kEnvelopeSize + payload);
-  return fmt::format("{:.0f} = {:.0f}", messages / 1000, messages * frame / 1e6);
+  return fmt::format("{:.1f} = {:.0f}", messages / 1000, messages * frame / 1e6);
 }
 
 void compare_throughput(const ProxyOptions& options, std::size_t payload, Table& table) {
@@ -65,11 +65,13 @@ void compare_throughput(const ProxyOptions& options, std::size_t payload, Table&
   for (const Row& row : kRows) {
     const std::vector<double> ratios = each(found.at(row.route), found.at(Route::zmq_proxy),
                                             [](double a, double b) { return a / b; });
+    // The median of the ratios could contradict the two rates that the table prints.
+    const double ratio = median(found.at(row.route)) / median(found.at(Route::zmq_proxy));
     const auto [least, most] = std::minmax_element(ratios.begin(), ratios.end());
     table.row(fmt::format("{} B: {}", payload, row.name), rate(found.at(row.route), payload),
               row.route == Route::zmq_proxy
                   ? "1"
-                  : fmt::format("{:.2f} ({:.2f}-{:.2f})", median(ratios), *least, *most));
+                  : fmt::format("{:.2f} ({:.2f}-{:.2f})", ratio, *least, *most));
   }
 }
 

@@ -144,9 +144,9 @@ def main():
                 with tempfile.TemporaryDirectory(dir=options.folder) as folder:
                     rates[way].append(way(options, Path(folder).resolve(), clients))
         ratios = [ours / theirs for ours, theirs in zip(rates[through_squall], rates[direct])]
-        print(f"| {clients} | {statistics.median(rates[direct]):.0f} "
-              f"| {statistics.median(rates[through_squall]):.0f} "
-              f"| {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f}) "
+        alone, tested = statistics.median(rates[direct]), statistics.median(rates[through_squall])
+        print(f"| {clients} | {alone:.0f} | {tested:.0f} "
+              f"| {tested / alone:.2f} ({min(ratios):.2f} to {max(ratios):.2f}) "
               f"| {goal} |", flush=True)
 
 
