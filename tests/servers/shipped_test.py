@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shipped kinds of unmodified servers, with the findings of docs/other-rafts.md."""
+"""The shipped kinds of unmodified servers, with the findings of docs/results.md."""
 import pathlib
 import subprocess
 import sys
@@ -68,6 +68,18 @@ class Nats(ServerCase):
     def test_direct_reads_are_stale(self):
         self.finds("linearizable", SERVERS / "nats/stale_direct_read.yaml", tries=2)
 
+    def test_an_isolated_leader_serves_a_stale_read(self):
+        self.finds("no_stale_read", SERVERS / "nats/stale_leader_read.yaml", tries=2)
+
+    def test_two_swaps_from_one_revision_succeed(self):
+        self.finds("linearizable", SERVERS / "nats/double_swap.yaml", tries=2)
+        history = (self.folder / "runs/latest/history.jsonl").read_text()
+        self.assertEqual(history.count('"swapped":true'), 2)
+
+    def test_a_flipped_bit_on_one_follower_loses_writes(self):
+        output = self.finds("no_stale_read", SERVERS / "nats/flipped_bit.yaml", tries=2)
+        self.assertRegex(output, r"\.blk` has bit \d of byte \d+ flipped")
+
 
 class Ovsdb(ServerCase):
     def test_a_deposed_leader_serves_a_stale_read(self):
@@ -75,6 +87,9 @@ class Ovsdb(ServerCase):
 
     def test_a_read_that_also_writes_is_fresh(self):
         self.squall(PASS, "run", "--kind", "ovsdb", SERVERS / "ovsdb/stale_leader_read.yaml")
+
+    def test_a_forwarded_write_takes_effect_twice(self):
+        self.finds("linearizable", SERVERS / "ovsdb/write_twice.yaml", tries=2)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,8 @@ description: A replica with a damaged message block leads, and acknowledged writ
 tags: [nats, known_bug, disk]
 scaled_by: 1
 cluster: {kind: "nats:READS=leader", nodes: 3}
-workload: {clients: 4, rate: 100, operations: 25, keys: 50, mix: {put: 1}}
+# With long values the bit is nearly always in a value. In a length, it would stop the server.
+workload: {clients: 4, rate: 100, operations: 25, keys: 50, value_size: 2000, mix: {put: 1}}
 steps:
   - wait_for: {leader: stable, as: old, timeout: 30s}
   - {clients: finish, timeout: 30s}
