@@ -143,6 +143,55 @@ std::string explanation_of(const std::string& word, const scenario::Reference& r
   return text + sections;
 }
 
+// A word of one of the other pages, with its whole explanation.
+struct Article {
+  std::string word;
+  std::string text;
+};
+using Articles = std::vector<Article>;
+
+Articles checks_explained() {
+  constexpr std::string_view kPrefix = "check: ";
+  Articles articles;
+  for (const Section& section : scenario::as_written(scenario::built_in_checks_page())) {
+    if (section.title.starts_with(kPrefix))
+      articles.push_back({section.title.substr(kPrefix.size()), section_text(section)});
+  }
+  return articles;
+}
+
+Articles kind_keys_explained() {
+  Articles articles;
+  for (const Section& section : scenario::as_written(scenario::built_in_kinds_page())) {
+    for (const scenario::Key& key : section.keys) {
+      articles.push_back(
+          {key.word.key, fmt::format("in the file of {}\n\n{}\n", section.title, key_text(key))});
+    }
+  }
+  return articles;
+}
+
+// A word such as `evidence` has a meaning on several pages.
+std::string text_about(const std::string& word, const Articles& articles) {
+  std::string text;
+  for (const Article& article : articles) {
+    if (article.word == word) text += article.text;
+  }
+  return text;
+}
+
+std::vector<std::string> words_of(const Articles& articles) {
+  std::vector<std::string> words;
+  for (const Article& article : articles)
+    words.push_back(article.word);
+  return words;
+}
+
+std::string word_group(std::string_view title, const std::vector<std::string>& words) {
+  return fmt::format("{}\n{}\n", title,
+                     report::indented(fmt::format("{}", fmt::join(words, " ")), 2));
+}
+
 std::string list_of_words(const scenario::Reference& reference) {
   std::string text;
   std::vector<std::string> faults;
@@ -155,12 +204,31 @@ std::string list_of_words(const scenario::Reference& reference) {
     for (const scenario::Key& key : section.keys) {
       if (std::count(keys.begin(), keys.end(), key.word.key) == 0) keys.push_back(key.word.key);
     }
-    text += fmt::format("{}\n{}\n", section.title,
-                        report::indented(fmt::format("{}", fmt::join(keys, " ")), 2));
+    text += word_group(section.title, keys);
   }
-  return fmt::format(
-      "{}faults\n{}\n'squall explain WORD' explains one of these, 'targets' or 'values'.\n", text,
-      report::indented(fmt::format("{}", fmt::join(faults, " ")), 2));
+  return text + word_group("faults", faults) + word_group("checks", words_of(checks_explained())) +
+         word_group("a kind file", words_of(kind_keys_explained())) +
+         "'squall explain WORD' explains one of these, 'targets' or 'values'.\n";
+}
+
+std::string everything_about(const std::string& word, const scenario::Reference& reference) {
+  return explanation_of(word, reference) + text_about(word, checks_explained()) +
+         text_about(word, kind_keys_explained());
+}
+
+std::vector<std::string> known_words(const scenario::Reference& reference) {
+  std::vector<std::string> known;
+  for (const Section& section : reference) {
+    for (const std::string& subject : subjects_of(section))
+      known.push_back(subject);
+    for (const scenario::Key& key : section.keys)
+      known.push_back(key.word.key);
+  }
+  for (const Articles& articles : {checks_explained(), kind_keys_explained()}) {
+    for (const Article& article : articles)
+      known.push_back(article.word);
+  }
+  return known;
 }
 
 }  // namespace
@@ -169,18 +237,12 @@ int explain(const ExplainOptions& options, std::ostream& out, std::ostream& erro
   const scenario::Reference reference = scenario::reference_of(scenario::built_in_page());
   std::string text = options.schema         ? scenario::schema_of(reference)
                      : options.word.empty() ? list_of_words(reference)
-                                            : explanation_of(options.word, reference);
+                                            : everything_about(options.word, reference);
   if (text.ends_with("\n\n")) text.pop_back();
   out << text;
   if (!text.empty()) return kPass;
-  std::vector<std::string> known;
-  for (const Section& section : reference) {
-    for (const std::string& subject : subjects_of(section))
-      known.push_back(subject);
-    for (const scenario::Key& key : section.keys)
-      known.push_back(key.word.key);
-  }
-  errors << fmt::format("scenarios have no word '{}'{}\n'squall explain' lists the words.\n",
+  const std::vector<std::string> known = known_words(reference);
+  errors << fmt::format("squall has no word '{}'{}\n'squall explain' lists the words.\n",
                         report::printable(options.word),
                         scenario::did_you_mean(options.word, {known.begin(), known.end()}));
   return kUsage;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall explain [WORD]`: the reference of the scenario language, one word at a time.
+// `squall explain [WORD]`: the reference of scenarios, checks and kind files, one word at a time.
 #pragma once
 
 #include <iostream>

@@ -97,6 +97,8 @@ std::string man_page(const CommandHelp& program, const std::vector<CommandHelp>&
     if (command.footer != program.footer) out += ".PP\n" + troff(command.footer) + '\n';
   }
   return out + ".SH EXIT STATUS\n" + preformatted(program.footer) +
+         ".SH SEE ALSO\nThe manual begins at \\fIshare/doc/squall/docs/README.md\\fR, below the "
+         "prefix of the installation.\n"
          ".SH LICENSE\nApache License, Version 2.0\n";
 }
 

@@ -11,10 +11,14 @@ SQUALL_EMBED("squall_keys_page", "scenario-keys.md");
 SQUALL_EMBED("squall_steps_page", "steps.md");
 SQUALL_EMBED("squall_conditions_page", "conditions.md");
 SQUALL_EMBED("squall_faults_page", "faults.md");
+SQUALL_EMBED("squall_checks_page", "checks.md");
+SQUALL_EMBED("squall_kinds_page", "kinds.md");
 extern "C" const char squall_keys_page[];
 extern "C" const char squall_steps_page[];
 extern "C" const char squall_conditions_page[];
 extern "C" const char squall_faults_page[];
+extern "C" const char squall_checks_page[];
+extern "C" const char squall_kinds_page[];
 
 namespace scenario {
 namespace {
@@ -38,6 +42,14 @@ std::string_view built_in_page() {
       with_before(sections_of(squall_steps_page), "\n## Steps\n",
                   sections_of(squall_conditions_page) + sections_of(squall_faults_page)));
   return page;
+}
+
+std::string_view built_in_checks_page() {
+  return squall_checks_page;
+}
+
+std::string_view built_in_kinds_page() {
+  return squall_kinds_page;
 }
 
 }  // namespace scenario

@@ -13,30 +13,19 @@ namespace {
 
 constexpr std::string_view kTableHead = "| key | value | default | |";
 
-// The last cell of "| `key` | value | default | meaning |".
-std::string meaning_in(const std::string& row) {
-  const std::size_t from = row.find_first_not_of(' ', row.rfind('|', row.size() - 2) + 1);
-  const std::size_t to = row.find_last_not_of(" |") + 1;
-  return from < to ? row.substr(from, to - from) : "";
-}
-
-// The keys have only their names and meanings.
-Reference parse_page(std::string_view page) {
-  Reference sections(1);
-  bool in_table = false;
-  std::istringstream lines{std::string(page)};
-  for (std::string line; std::getline(lines, line);) {
-    in_table = line == kTableHead || (in_table && line.starts_with('|'));
-    Section& last = sections.back();
-    if (line.starts_with("##")) {
-      sections.push_back({line + '\n', line.substr(line.find(' ') + 1)});
-    } else if (!in_table) {
-      (last.keys.empty() ? last.before : last.after) += line + '\n';
-    } else if (line.starts_with("| `")) {
-      last.keys.push_back({{"", line.substr(3, line.find('`', 3) - 3), "", ""}, meaning_in(line)});
-    }
-  }
-  return sections;
+// "| `key` | value | `default` | meaning |", as page_of() writes it.
+Key key_in(const std::string& map, const std::string& row) {
+  std::istringstream rest(row.substr(1));
+  const auto next_cell = [&rest] {
+    std::string cell;
+    std::getline(rest >> std::ws, cell, '|');
+    return cell.erase(cell.find_last_not_of(' ') + 1);
+  };
+  Word word{map, next_cell(), next_cell(), next_cell()};
+  std::erase(word.key, '`');
+  std::erase(word.fallback, '`');
+  if (word.fallback == "-") word.fallback.clear();
+  return {word, next_cell()};
 }
 
 Section& section_of(Reference& reference, const std::string& title) {
@@ -48,12 +37,33 @@ Section& section_of(Reference& reference, const std::string& title) {
 
 }  // namespace
 
+Reference as_written(std::string_view page) {
+  Reference sections(1);
+  bool in_table = false;
+  std::istringstream lines{std::string(page)};
+  for (std::string line; std::getline(lines, line);) {
+    in_table = line == kTableHead || (in_table && line.starts_with('|'));
+    Section& last = sections.back();
+    if (line.starts_with("##")) {
+      sections.push_back({line + '\n', line.substr(line.find(' ') + 1)});
+    } else if (!in_table) {
+      (last.keys.empty() ? last.before : last.after) += line + '\n';
+    } else if (line.starts_with("| `")) {
+      last.keys.push_back(key_in(last.title, line));
+    }
+  }
+  return sections;
+}
+
 Reference reference_of(std::string_view page) {
-  Reference written = parse_page(page);
+  return reference_of(page, all_words());
+}
+
+Reference reference_of(std::string_view page, const Listing& listing) {
+  Reference written = as_written(page);
   Reference reference = written;
   for (Section& section : reference)
     section.keys.clear();
-  const Listing listing = all_words();
   for (const Word& word : listing.words) {
     // A key that a table has twice, such as `term`, gets its meanings in order.
     std::vector<Key>& rows = section_of(written, word.map).keys;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reference of the language. Keys, values and defaults come from the reader's own tables
-// (language.h). Meanings and examples come from the four pages that built_in_page.cpp embeds.
+// (language.h). Meanings and examples come from the pages that built_in_page.cpp embeds.
 #pragma once
 
 #include <string>
@@ -27,9 +27,15 @@ struct Section {
 };
 using Reference = std::vector<Section>;
 
-std::string_view built_in_page();
+std::string_view built_in_page();  // of scenarios
+std::string_view built_in_checks_page();
+std::string_view built_in_kinds_page();
+
+// The sections with the keys, values and defaults that the page itself states.
+Reference as_written(std::string_view page);
 // A key that the page lacks has no meaning, and a map that it lacks gets a section at the end.
-Reference reference_of(std::string_view page);
+Reference reference_of(std::string_view page, const Listing& listing);
+Reference reference_of(std::string_view page);  // with the words of scenarios
 std::string page_of(const Reference& reference);
 // A JSON Schema (draft 7). It accepts every valid scenario. It knows no rule between two keys.
 std::string schema_of(const Reference& reference);

@@ -1,6 +1,9 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Every relative link in a Markdown file names a file that exists, and a heading that it has."""
+"""Every relative link in a Markdown file names a file that exists, and a heading that it has.
+
+So does every path of a page in a comment, message or script, and the manual leads to all its pages.
+"""
 import os
 import re
 import tempfile
@@ -10,7 +13,7 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = ("docs", "node", "orchestrator", "proxy", "raft", "scenarios", "tests")
+FOLDERS = (".ci", "docs", "node", "orchestrator", "proxy", "raft", "scenarios", "tests")
 
 
 def prose_of(page):
@@ -39,12 +42,22 @@ def broken_links(page):
             yield link
 
 
-def all_pages():
-    yield from ROOT.glob("*.md")
+def all_files():
+    yield from (path for path in ROOT.iterdir() if path.is_file())
     for top in FOLDERS:
         for folder, folders, files in os.walk(ROOT / top):
-            folders[:] = [name for name in folders if name != "node_modules"]
-            yield from (Path(folder, name) for name in files if name.endswith(".md"))
+            folders[:] = [name for name in folders if name not in ("node_modules", "__pycache__")]
+            yield from (Path(folder, name) for name in files)
+
+
+def all_pages():
+    return [path for path in all_files() if path.suffix == ".md"]
+
+
+def broken_mentions(text):
+    for path, anchor in re.findall(r"\b(docs/[\w/-]+\.md)(?:#([\w-]+))?", text):
+        if not (ROOT / path).exists() or (anchor and anchor not in anchors_of(ROOT / path)):
+            yield f"{path}#{anchor}" if anchor else path
 
 
 class Links(unittest.TestCase):
@@ -57,11 +70,23 @@ class Links(unittest.TestCase):
             self.assertEqual(list(broken_links(page)), ["c.png", "b.md#code", "#b"])
 
     def test_all_links_of_the_tree_resolve(self):
-        pages = list(all_pages())
+        pages = all_pages()
         self.assertIn(ROOT / "docs/scenarios.md", pages)
         broken = [f"{page.relative_to(ROOT)}: {link}"
                   for page in pages for link in broken_links(page)]
         self.assertFalse(broken, "\n" + "\n".join(broken))
+
+    def test_a_wrong_mention_is_found(self):
+        wrong = ["docs/" + name for name in ("gone.md", "concepts.md#gone")]
+        text = f"// See docs/concepts.md#glossary, {wrong[0]} and ({wrong[1]})."
+        self.assertEqual(list(broken_mentions(text)), wrong)
+
+    def test_the_contents_list_every_page(self):
+        docs = ROOT / "docs"
+        contents = (docs / "README.md").read_text()
+        for page in [*docs.glob("*.md"), *docs.glob("reference/*.md")]:
+            if page.name != "README.md":
+                self.assertIn(f"]({page.relative_to(docs)})", contents)
 
 
 if __name__ == "__main__":

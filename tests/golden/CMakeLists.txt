@@ -4,9 +4,14 @@ target_compile_definitions(raft_golden_test PRIVATE
   SQUALL_GOLDEN_SCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}")
 
 add_test(NAME golden.logs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
-  $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/logs.md
+  $<TARGET_FILE:squall> ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.md
   ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.yaml)
-set_tests_properties(golden.logs PROPERTIES LABELS quick TIMEOUT 60)
+add_test(NAME golden.commands COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
+  $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/reference/commands.md
+  ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.yaml)
+set_tests_properties(golden.logs golden.commands PROPERTIES LABELS quick TIMEOUT 60)
+
+squall_script_test(golden claims_test Claims quick)
 
 foreach(page failures tutorial)
   add_test(NAME golden.${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh

@@ -123,7 +123,8 @@ class Exports(InFolder):
         subprocess.run(["zstd", "-q", "--rm", "n1.jsonl", "-o", "n1.jsonl.0001.zst"],
                        cwd=nodes, check=True)
         root = HERE.parent.parent
-        logs = re.search(r"^\$ lnav -n .* (\S+)$", (root / "docs/logs.md").read_text(), re.M)[1]
+        page = (root / "docs/reference/commands.md").read_text()
+        logs = re.search(r"^\$ lnav -n .* (\S+)$", page, re.M)[1]
         env = {"HOME": os.getcwd(), "TMPDIR": os.getcwd(), "PATH": os.environ["PATH"]}
         subprocess.run(["lnav", "-i", root / "orchestrator/report/logs/lnav.json"], env=env,
                        capture_output=True, check=True)

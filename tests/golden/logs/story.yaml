@@ -1,4 +1,4 @@
-# One leader is cut off from its followers, the next one is killed. The run for docs/logs.md: each
+# One leader is cut off from its followers, the next one is killed. The run for story.md: each
 # node has an election timeout of its own, so that the same node wins again after small changes.
 version: 1
 name: story

@@ -110,7 +110,7 @@ def as_page(rows, simulated, seeds):
         f"`tests/mutants/{command}` wrote this page.",
         "A cell has the runs that failed, the wall time until the first failure, and a check that",
         "fired. The times depend on the build and on the machine's load; they are no benchmark.",
-        "[gallery.md](../gallery.md#the-table) explains the columns.", "",
+        "[The gallery](README.md#the-table) explains the columns.", "",
         *(f"- {line}" for line in totals(rows)), "",
         "## The classics", "", *_markdown(["", "caught by the lab"] + heads, classics), "",
         "## The others", "", *_markdown(heads, others), ""])

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the evidence of a passing run false, with valid checksums, and judges it again. The tables
-// under "False evidence" in docs/checks.md are the cases of the first test.
+// in README.md are the cases of the first test.
 #include <fstream>
 #include <functional>
 #include <sstream>
@@ -120,9 +120,8 @@ class Falsifier : public testing::Test {
 // A row is "| LOG `EVENT` | `HOW HOW ...` | `CHECK` |", or has a sentence in place of the check.
 TEST_F(Falsifier, notices_the_alterations_that_the_documentation_lists) {
   play(kDefault);
-  std::string page = text_of(SQUALL_SOURCE_DIR "/docs/checks.md");
-  page.erase(0, page.find("## False evidence"));
-  page = page.substr(0, page.find("\n## "));
+  const std::string page =
+      text_of(SQUALL_SOURCE_DIR "/tests/unit/orchestrator/falsifier/README.md");
   unsigned noticed = 0;
   for (std::string row : split(page, '\n')) {
     if (!row.starts_with('|') || std::erase(row, '`') == 0) continue;

@@ -3,8 +3,6 @@
 #include "orchestrator/scenario/reference.h"
 
 #include <array>
-#include <cstdlib>
-#include <fstream>
 #include <set>
 #include <sstream>
 
@@ -13,9 +11,9 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/checks/check.h"
-#include "orchestrator/commands/explain.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/language.h"
+#include "tests/unit/orchestrator/scenario/pages.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace scenario {
@@ -55,13 +53,6 @@ std::multiset<std::string> titles_of(std::string_view text) {
   return titles;
 }
 
-void expect_up_to_date(const std::string& file, const std::string& generated) {
-  const std::string path = SQUALL_SOURCE_DIR "/" + file;
-  if (std::getenv("SQUALL_REWRITE") != nullptr) std::ofstream(path) << generated;
-  EXPECT_TRUE(text_of(path) == generated)
-      << file << " is stale: run this test with SQUALL_REWRITE=1, and read the diff";
-}
-
 TEST(Reference, lists_every_key_with_its_values_and_default) {
   for (const std::string page : kPages)
     expect_up_to_date(page, regenerated(page));
@@ -86,12 +77,6 @@ TEST(Reference, takes_only_the_meanings_from_the_page) {
               testing::HasSubstr("| `converge` | true or false | `true` | |\n"
                                  "| `timeout` | a duration from 1ms to 1h | `10s` | kept |\n"));
   EXPECT_EQ(page.find("`gone`"), page.npos);
-}
-
-std::string explained(const std::string& word, int exit_code = 0) {
-  std::ostringstream out;
-  EXPECT_EQ(commands::explain({word}, out, out), exit_code) << word;
-  return out.str();
 }
 
 TEST(Explain, shows_an_example_of_every_step_fault_and_condition_within_80_columns) {

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Lists and examples of the manual that the program or the tree can contradict."""
+import re
+
+from kit import PASS, ROOT, Case
+
+
+def text_of(path):
+    return (ROOT / path).read_text()
+
+
+class Claims(Case):
+    def commands(self):
+        listed = self.lines("--help").split("Commands:\n")[1].split("\n\n")[0]
+        return set(re.findall(r"^  ([a-z-]+)", listed, re.M))
+
+    def test_the_readme_names_every_command(self):
+        table = text_of("README.md").split("## Commands\n\n")[1].split("\n\n")[0]
+        self.assertEqual(set(re.findall(r"`squall ([a-z-]+)", table)), self.commands())
+
+    def test_each_option_of_an_example_exists(self):
+        helps = {command: self.lines(command, "--help") for command in self.commands()}
+        seen = 0
+        for page in [ROOT / "README.md", *(ROOT / "docs").rglob("*.md")]:
+            for command, rest in re.findall(r"squall +([a-z-]+)( [^`'#|\n]*)", page.read_text()):
+                for option in re.findall(r" (--[a-z-]+)", rest) if command in helps else []:
+                    seen += 1
+                    self.assertRegex(helps[command], option + r"\s", page)
+        self.assertGreater(seen, 100)
+
+    def test_the_grammars_of_the_chapter_are_valid(self):
+        grammars = re.findall(r"```yaml\n(grammar:.*?)```", text_of("docs/searching.md"), re.S)
+        self.assertEqual(len(grammars), 2)
+        for grammar in grammars:
+            self.squall(PASS, "validate", self.write("grammar.yaml", grammar))
+
+    def test_each_finding_in_a_server_is_published_and_tested(self):
+        servers = ROOT / "scenarios/servers"
+        published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/results.md")))
+        tested = set(re.findall(r'SERVERS / "(.*?)"', text_of("tests/servers/shipped_test.py")))
+        known_bugs = {str(path.relative_to(servers)) for path in servers.glob("*/*.yaml")
+                      if "known_bug" in path.read_text()}
+        self.assertTrue(known_bugs)
+        self.assertLessEqual(known_bugs, published)
+        self.assertLessEqual(published, tested)
+
+    def test_each_scenario_but_those_of_servers_names_its_bug(self):
+        for path in (ROOT / "scenarios").rglob("*.yaml"):
+            if path.relative_to(ROOT / "scenarios").parts[0] not in ("servers", "soak"):
+                self.assertIn("# Fails with: ", path.read_text(), path)
