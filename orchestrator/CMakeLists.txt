@@ -5,7 +5,8 @@
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$|/cluster/supervisor/|/history/traces/")
+  list(FILTER sources EXCLUDE
+    REGEX "/commands/[a-z_]*options\\.cpp$|/cluster/supervisor/|/history/traces/")
   squall_library(${name} FOLDERS orchestrator/${name} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
