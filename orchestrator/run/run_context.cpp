@@ -59,9 +59,22 @@ void RunContext::append(ClientOutput out) {
   }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
+    if (refuse_for_absent_node(request)) continue;
     out_.actions.push_back(
         SendToNode{request.to, std::move(request.request), request.through_proxy});
   }
+}
+
+// A clerk without sessions waits long for an answer, and cannot tell a lost write from a slow one.
+// So its request to a node that is down is refused at once, as a connection would be.
+bool RunContext::refuse_for_absent_node(const Request& request) {
+  const bool is_absent = !view_.is_running(request.to) || !view_.at(request.to).ready;
+  const std::string& client = request.request.client;
+  if (!is_absent || clerks_.have_sessions() || clerks_.find(client) == nullptr) return false;
+  const node::ClientReply refusal{
+      client, request.request.request, node::ClientError::not_leader, {}, {}, {}};
+  with_clients([&](ClientOutput& out) { clerks_.on_reply(request.to, refusal, now_, out); });
+  return true;
 }
 
 void RunContext::start(raft::NodeId node) {

@@ -148,6 +148,7 @@ class RunContext {
 
  private:
   void append(ClientOutput out);
+  bool refuse_for_absent_node(const Request& request);
   void look_for_lost_writes();
 
   const scenario::Scenario& scenario_;

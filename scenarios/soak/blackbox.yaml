@@ -151,7 +151,14 @@ motifs:
     weight: 3
     steps:
       - {one_of: [~, [{fault: slow_disk, target: all, calls: sync, latency: 0.1T, duration: 1T}, {sleep: 0.5T}]]}
-      - {fault: power_loss, target: {one_of: [all, all, majority, $victim]}, restart_after: $downtime}
+      # Each acknowledged write is on a node of every majority, so such a power loss must meet data.
+      - fault: power_loss
+        with:
+          one_of:
+            - {weight: 2, value: {target: all, may_not_match: false}}
+            - {target: majority, may_not_match: false}
+            - {target: $victim}
+        restart_after: $downtime
       - sleep: $a_while
 
   # Only a bare majority has the newest writes. Its followers lose their power, the leader is cut

@@ -127,6 +127,12 @@ class Servers(Case):
         allowed = self.WRITES + self.OUTAGE % ", may_not_match: true"
         self.squall(PASS, "run", self.alone("pid_file", allowed))
 
+    def test_a_soak_does_not_pass_data_outside_the_state_folder(self):
+        grammar = self.write("g.yaml", "grammar: g\nextends: servers\nmotif_count: 1\n"
+                             "motifs: {power_loss: {weight: 1000}}")
+        self.squall(UNKNOWN, "soak", grammar, "--nodes", 1, "--seeds", 2, "--kind",
+                    self.store("pid_file"), says="disk_faults_took_effect")
+
     def test_verify_notices_data_outside_the_state_folder(self):
         self.squall(UNKNOWN, "kinds", "--verify", self.store("pid_file"),
                     says="FAILED step 5: the servers write their data into their state folders")

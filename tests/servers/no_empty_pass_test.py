@@ -150,6 +150,11 @@ class RepeatedPuts(SharedStore):
         rule = "{'1': 0.7, '2': 'forget'}.get(op.get('value') if op['key'] == 'x' else 0, 'serve')"
         self.run_steps(FAIL, rule, self.STEPS, "")
 
+    def test_a_node_that_is_down_gets_no_copy(self):
+        steps = "{fault: kill, target: all, restart_after: 0ms}, " + self.STEPS
+        self.run_steps(FAIL, "'forget' if op.get('value') == '2' and op['key'] == 'x' else 'serve'",
+                       steps, "")
+
     def test_a_read_that_only_a_copy_explains_is_no_pass(self):
         rule = ("'serve' if op['key'] != 'x' else 'forget' if op.get('value') == '2' else "
                 "'ignore' if node == 'n1' and op['type'] == 'write' else 'serve'")
