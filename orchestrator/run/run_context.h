@@ -60,9 +60,10 @@ class RunContext {
 
   Formed formed;
   // A server that was slow to serve after its first start may be as slow after each other one.
-  raft::Duration finish_timeout() const {
-    return scenario_.finish.timeout + 2 * std::chrono::floor<std::chrono::seconds>(formed.took);
+  raft::Duration with_start_up(raft::Duration limit) const {
+    return limit + 2 * std::chrono::floor<std::chrono::seconds>(formed.took);
   }
+  raft::Duration finish_timeout() const { return with_start_up(scenario_.finish.timeout); }
 
   // Gives the next numbers to these steps and to all inside them.
   void number_steps(const std::vector<scenario::Step>& steps);

@@ -132,8 +132,10 @@ class Forming(SharedStore):
         self.run_steps(UNKNOWN, "'refuse' if restarted else 'serve'", "{fault: kill, target: n2}",
                        "workload: {}\nfinish: {timeout: 700ms}", says="n2 answered no final read")
 
-    def test_a_slow_start_extends_the_finish(self):
-        self.run_steps(PASS, "'refuse' if age < 1.3 else 'serve'", "{fault: kill, target: all}",
+    def test_a_slow_start_extends_the_limits_after_a_restart(self):
+        steps = ("{fault: kill, target: all}, restart: all, get: {key: x, timeout: 700ms}, "
+                 "{fault: kill, target: all}")
+        self.run_steps(PASS, "'refuse' if age < 1.3 else 'serve'", steps,
                        "finish: {timeout: 700ms}")
 
     def test_a_required_wait_that_runs_out_is_no_pass(self):

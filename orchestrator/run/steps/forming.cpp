@@ -25,7 +25,9 @@ constexpr unsigned kSteadyRefusals = 5;
 class RunningForming final : public RunningStep {
  public:
   RunningForming(raft::Duration limit, const RunContext& context)
-      : began_(context.now()), limit_(limit) {
+      : began_(context.now()), limit_(limit), time_for_followers_(kLeastFormingLimit / 3) {
+    if (scenario::kind_of(context.scenario().cluster.settings).serves_within)
+      time_for_followers_ = limit / 3;
     for (const raft::NodeId node : context.view().configuration().members())
       members_[node].ask_at = began_;
   }
@@ -100,11 +102,11 @@ class RunningForming final : public RunningStep {
 
   // In some systems only the leader serves. A node that refuses clients belongs to the cluster if
   // it names a leader that serves. If drivers name no leader, such a node looks like one that is
-  // late, so it gets a third of the limit, and the finish looks at it again.
+  // late, so it gets some time, and the finish looks at it again.
   bool has_formed(const RunContext& context) const {
     const std::vector<raft::NodeId> nodes = serving();
     const bool is_alone = nodes.size() == 1 && !scenario::knows_leader(context.scenario()) &&
-                          context.now() >= *written_at_ + limit_ / 3;
+                          context.now() >= *written_at_ + time_for_followers_;
     return std::ranges::all_of(members_, [&](const auto& entry) {
       const auto& [node, member] = entry;
       const std::optional<node::Status>& status = context.view().at(node).status;
@@ -137,14 +139,19 @@ class RunningForming final : public RunningStep {
     const bool is_presumed =
         nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
     context.formed = {context.now() - began_, nodes, is_presumed};
-    std::string observed =
-        fmt::format("{} served after {}", describe(nodes), measured_text(context.formed.took));
-    if (is_presumed) observed += "; the others refuse. `evidence: [leader]` would save this wait";
+    const std::string took = measured_text(context.formed.took);
+    std::string observed = is_presumed
+                               ? fmt::format(
+                                     "{} serves, and after {} the others refuse still; `evidence: "
+                                     "[leader]` would save this wait",
+                                     describe(nodes), took)
+                               : fmt::format("{} served after {}", describe(nodes), took);
     outcome = StepResult{true, text, std::move(observed), Expectation::About::scenario};
   }
 
   raft::Time began_;
   raft::Duration limit_;
+  raft::Duration time_for_followers_;
   std::map<raft::NodeId, Member> members_;
   std::uint64_t requests_ = 0;
   std::optional<raft::Time> written_at_;
