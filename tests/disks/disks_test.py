@@ -130,7 +130,7 @@ class Servers(Case):
     def test_a_soak_does_not_pass_data_outside_the_state_folder(self):
         grammar = self.write("g.yaml", "grammar: g\nextends: servers\nmotif_count: 1\n"
                              "motifs: {power_loss: {weight: 1000}}")
-        self.squall(UNKNOWN, "soak", grammar, "--nodes", 1, "--seeds", 1, "--kind",
+        self.squall(UNKNOWN, "soak", grammar, "--nodes", 1, "--seed", 2, "--seeds", 1, "--kind",
                     self.store("pid_file"), says="disk_faults_took_effect")
 
     def test_verify_notices_data_outside_the_state_folder(self):
