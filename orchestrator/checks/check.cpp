@@ -9,6 +9,7 @@
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/disk/faults_of_disks.h"
+#include "orchestrator/scenario/check_names.h"
 
 namespace checks {
 namespace {
@@ -56,6 +57,15 @@ constexpr Maker kChecks[] = {
     {"liveness", from_clients::liveness, kAnyKind, true},
     {"convergence", from_clients::convergence, kAnyKind, true},
 };
+
+constexpr bool has_maker(std::string_view name) {
+  return std::ranges::any_of(kChecks, [name](const Maker& maker) { return maker.name == name; });
+}
+constexpr bool has_known_name(const Maker& maker) {
+  return std::ranges::count(scenario::kCheckNames, std::string_view(maker.name)) == 1;
+}
+static_assert(std::ranges::all_of(scenario::kCheckNames, has_maker), "a check has no row here");
+static_assert(std::ranges::all_of(kChecks, has_known_name), "scenarios cannot name a check");
 
 constexpr Maker kMandatory[] = {
     {"expectations", expectations, kAnyKind, true},

@@ -8,6 +8,7 @@
 
 #include "node/encoding/little_endian.h"
 #include "node/protocol/protocol.h"
+#include "node/storage/versions.h"
 #include "proxy/wire/crc32c.h"
 
 namespace checks {
@@ -15,7 +16,6 @@ namespace {
 
 using squall::Error;
 
-constexpr std::uint32_t kFormatVersion = 2;
 constexpr std::uint64_t kLogHeader = 32;
 constexpr std::uint64_t kBeforeOwner = 16;  // bytes; the whole header of a log of version 1
 constexpr std::uint64_t kRecordHeader = 24;
@@ -145,15 +145,15 @@ FileHeader header_of(std::string_view file, std::string_view magic, raft::NodeId
   node::ByteReader in(file);
   if (in.bytes(magic.size()) != magic) return {};
   FileHeader header{in.u32(), in.u32(), {node, 0}};
-  if (header.version == kFormatVersion) header.owner = {{in.u64()}, in.u64()};
+  if (header.version == node::kFileVersion) header.owner = {{in.u64()}, in.u64()};
   header.size = file.size() - in.remaining();
   return in.ok() ? header : FileHeader{};
 }
 
 bool refuse_newer(std::string_view name, const FileHeader& header, NodeFiles& files) {
-  if (header.version <= kFormatVersion) return false;
+  if (header.version <= node::kFileVersion) return false;
   files.damage = fmt::format("{} has version {}, but this squall reads versions up to {}", name,
-                             header.version, kFormatVersion);
+                             header.version, node::kFileVersion);
   return true;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a node's persistent state after the run. Written from the description of the files
 // (node/storage/wal.h, node/storage/snapshot_file.h) and not from the node's code, so that the two
-// check each other. They share only checksums and the encoding of numbers.
+// check each other. They share only checksums, the version and the encoding of numbers.
 #pragma once
 
 #include <filesystem>
