@@ -48,9 +48,12 @@ struct Delay {
   double correlation = 0;  // percent
 
   static constexpr std::string_view kName = "delay";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
-    return std::tuple(squall::required("latency", &Delay::latency, Duration(1), kMaxDelay),
-                      squall::optional("jitter", &Delay::jitter, Duration(0), kMaxDelay),
+    return std::tuple(squall::required("latency", &Delay::latency, Duration(1), kMaxDelay)
+                          .as(squall::KeyRole::pressure),
+                      squall::optional("jitter", &Delay::jitter, Duration(0), kMaxDelay)
+                          .as(squall::KeyRole::amount),
                       squall::optional("distribution", &Delay::distribution),
                       squall::optional("correlation", &Delay::correlation, 0, 100));
   }
@@ -66,9 +69,11 @@ struct Loss {
   std::uint64_t burst = 0;  // messages; 0: independently
 
   static constexpr std::string_view kName = "loss";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
-    return std::tuple(squall::required("percent", &Loss::percent, 0, 100),
-                      squall::optional("burst", &Loss::burst, 1, 1'000'000));
+    return std::tuple(
+        squall::required("percent", &Loss::percent, 0, 100).as(squall::KeyRole::amount),
+        squall::optional("burst", &Loss::burst, 1, 1'000'000));
   }
   std::optional<squall::Contradiction> contradiction() const;
   friend bool operator==(const Loss&, const Loss&) = default;
@@ -80,9 +85,14 @@ struct Duplicate {
   Duration latency{};
 
   static constexpr std::string_view kName = "duplicate";
+  static constexpr squall::FaultTraits kTraits{
+      squall::ActsOn::messages, squall::Lasts::until_healed, squall::NodeImpact::none,
+      squall::FaultNeed::duplicate_detection};
   static constexpr auto parameters() {
-    return std::tuple(squall::required("percent", &Duplicate::percent, 0, 100),
-                      squall::optional("latency", &Duplicate::latency, Duration(0), kMaxDelay));
+    return std::tuple(
+        squall::required("percent", &Duplicate::percent, 0, 100).as(squall::KeyRole::amount),
+        squall::optional("latency", &Duplicate::latency, Duration(0), kMaxDelay)
+            .as(squall::KeyRole::pressure));
   }
   friend bool operator==(const Duplicate&, const Duplicate&) = default;
 };
@@ -95,10 +105,13 @@ struct Reorder {
   Duration latency = std::chrono::milliseconds(10);
 
   static constexpr std::string_view kName = "reorder";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
-    return std::tuple(squall::required("percent", &Reorder::percent, 0, 100),
-                      squall::optional("gap", &Reorder::gap, 1, 1'000'000),
-                      squall::optional("latency", &Reorder::latency, Duration(1), kMaxDelay));
+    return std::tuple(
+        squall::required("percent", &Reorder::percent, 0, 100).as(squall::KeyRole::amount),
+        squall::optional("gap", &Reorder::gap, 1, 1'000'000),
+        squall::optional("latency", &Reorder::latency, Duration(1), kMaxDelay)
+            .as(squall::KeyRole::pressure));
   }
   friend bool operator==(const Reorder&, const Reorder&) = default;
 };
@@ -109,8 +122,10 @@ struct Corrupt {
   double percent = 0;
 
   static constexpr std::string_view kName = "corrupt";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
-    return std::tuple(squall::required("percent", &Corrupt::percent, 0, 100));
+    return std::tuple(
+        squall::required("percent", &Corrupt::percent, 0, 100).as(squall::KeyRole::amount));
   }
   friend bool operator==(const Corrupt&, const Corrupt&) = default;
 };
@@ -122,6 +137,7 @@ struct Bandwidth {
   std::uint64_t queue_bytes = 100'000;
 
   static constexpr std::string_view kName = "bandwidth";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("bytes_per_second", &Bandwidth::bytes_per_second, 1, kMaxBytes),
@@ -135,6 +151,7 @@ struct LimitData {
   std::uint64_t bytes = 0;
 
   static constexpr std::string_view kName = "limit_data";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
     return std::tuple(squall::required("bytes", &LimitData::bytes, 1, kMaxBytes));
   }
@@ -147,8 +164,10 @@ struct Clog {
   Duration stall{};
 
   static constexpr std::string_view kName = "clog";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
-    return std::tuple(squall::required("stall", &Clog::stall, Duration(1), kMaxDelay));
+    return std::tuple(squall::required("stall", &Clog::stall, Duration(1), kMaxDelay)
+                          .as(squall::KeyRole::amount));
   }
   friend bool operator==(const Clog&, const Clog&) = default;
 };
@@ -157,6 +176,7 @@ struct Clog {
 // ends, the remaining ones go in the order in which they came.
 struct Hold {
   static constexpr std::string_view kName = "hold";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const Hold&, const Hold&) = default;
 };
@@ -165,6 +185,7 @@ struct Hold {
 // of requests and 10% of replies are lost.
 struct Unreliable {
   static constexpr std::string_view kName = "unreliable";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const Unreliable&, const Unreliable&) = default;
 };
@@ -173,6 +194,7 @@ struct Unreliable {
 // times being more frequent.
 struct LongReordering {
   static constexpr std::string_view kName = "long_reordering";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() { return std::tuple(); }
   friend bool operator==(const LongReordering&, const LongReordering&) = default;
 };
@@ -185,6 +207,7 @@ struct Partition {
   InFlight in_flight = InFlight::cut;
 
   static constexpr std::string_view kName = "partition";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
   static constexpr auto parameters() {
     return std::tuple(squall::optional("in_flight", &Partition::in_flight));
   }

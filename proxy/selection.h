@@ -73,9 +73,9 @@ struct Selection {
         squall::optional("entries", &Selection::entries, Entries::some, Entries::none),
         squall::optional("term", &Selection::term, 1, kMost),
         squall::optional("port", &Selection::port, 1, UINT16_MAX),
-        squall::optional("after", &Selection::after, 1, kMost),
+        squall::optional("after", &Selection::after, 1, kMost).as(squall::KeyRole::amount),
         squall::optional("every", &Selection::every, 2, kMost),
-        squall::optional("count", &Selection::count, 1, kMost),
+        squall::optional("count", &Selection::count, 1, kMost).as(squall::KeyRole::pressure),
         squall::optional("next", &Selection::next, 1, kMost));
   }
   std::optional<squall::Contradiction> contradiction() const;

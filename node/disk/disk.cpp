@@ -9,6 +9,7 @@
 
 #include "node/disk/corruption.h"
 #include "node/disk/crash_image.h"
+#include "raft/assert.h"
 
 namespace node {
 namespace {
@@ -17,6 +18,21 @@ bool is_among(DiskCalls calls, DiskCall call) {
   if (call == DiskCall::read) return calls == DiskCalls::read;
   const bool syncs = call == DiskCall::sync || call == DiskCall::sync_folder;
   return calls == DiskCalls::all || calls == (syncs ? DiskCalls::sync : DiskCalls::write);
+}
+
+int number_of(DiskErrno error) {
+  switch (error) {
+    case DiskErrno::enospc:
+      return ENOSPC;
+    case DiskErrno::erofs:
+      return EROFS;
+    case DiskErrno::edquot:
+      return EDQUOT;
+    case DiskErrno::unnamed:
+    case DiskErrno::eio:
+      break;
+  }
+  return EIO;
 }
 
 // "sync of `wal`"
@@ -80,6 +96,7 @@ bool Disk::process_ended(Medium& medium) {
 }
 
 void Disk::process_started() {
+  RAFT_ASSERT(!power_loss_ && !corruption_);  // process_ended() has carried them out
   stopping_ = disturbed_ = false;
 }
 
@@ -100,7 +117,8 @@ bool Disk::is_healthy() const {
 }
 
 std::chrono::microseconds Disk::delay(DiskCall call, std::string_view path) {
-  if (!slow_.active || stopping_ || !is_among(slow_.calls, call)) return {};
+  RAFT_ASSERT(call != DiskCall::any);
+  if (stopping_ || !concerns(slow_, path) || !is_among(slow_.calls, call)) return {};
   if (delayed_++ == 0) {
     report({DiskEffect::delayed, call, std::string(path),
             call_text(call, path) + (slow_.hangs() ? " hangs" : " is slow")});
@@ -119,6 +137,7 @@ bool Disk::is_at_point(DiskCall call, std::string_view path) const {
 }
 
 void Disk::halt(DiskCall call, std::string_view path) {
+  RAFT_ASSERT(point_ && !halted_);
   halted_ = true;
   report({DiskEffect::halted, call, std::string(path),
           fmt::format("disk halts {} its {}", point_->after ? "after" : "before",
@@ -131,24 +150,29 @@ bool Disk::halts(DiskCall call, std::string_view path) {
   return is_halted();
 }
 
-bool Disk::fails(DiskCall call) {
-  if (!failing_.active || !is_among(failing_.calls, call)) return false;
+bool Disk::fails(DiskCall call, std::string_view path) {
+  if (!concerns(failing_, path) || !is_among(failing_.calls, call)) return false;
   if (failing_.nth != 0) return ++exposed_ == failing_.nth;
   return static_cast<double>(random_.below(1'000'000)) < failing_.percent * 1e4;
 }
 
 Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes) {
+  RAFT_ASSERT(call != DiskCall::any);
+  RAFT_ASSERT(bytes == 0 || call == DiskCall::write || call == DiskCall::resize);
+  RAFT_ASSERT(!is_halted());  // the caller has asked halts()
   if (is_among(DiskCalls::write, call) && call != DiskCall::remove) changed_ = Changed::lately;
   if (reports_calls_ && call != DiskCall::read) {
     report({DiskEffect::called, call, std::string(path),
             call_text(call, path) + (bytes > 0 ? fmt::format(", {} bytes", bytes) : "")});
   }
   if (is_at_point(call, path) && ++passed_ == point_->nth && point_->after) halt(call, path);
-  if (fails(call)) {
-    report_effect(DiskEffect::failed, failed_, call, path, "failed with EIO");
-    return {EIO, 0};
+  if (fails(call, path)) {
+    const DiskErrno error = failing_.error == DiskErrno::unnamed ? DiskErrno::eio : failing_.error;
+    report_effect(DiskEffect::failed, failed_, call, path,
+                  fmt::format("failed with {}", squall::json_value(error)));
+    return {number_of(error), 0};
   }
-  if (!full_.active || call == DiskCall::read) return {0, bytes};
+  if (call == DiskCall::read || !concerns(full_, path)) return {0, bytes};
   if (bytes <= room_) {
     room_ -= bytes;
     return {0, bytes};

@@ -54,6 +54,8 @@ class Disk {
   bool is_halted() const { return halted_ || power_loss_.has_value(); }
   // Whether the three calls above would let any call pass unreported.
   bool is_healthy() const;
+  // Whether delay() depends on the path.
+  bool is_slow_by_file() const { return !slow_.file.empty(); }
 
   UndoLog& undo() { return undo_; }
 
@@ -70,7 +72,7 @@ class Disk {
   void lose_power(Medium& medium, PowerLoss how);
   bool is_at_point(DiskCall call, std::string_view path) const;
   void halt(DiskCall call, std::string_view path);
-  bool fails(DiskCall call);
+  bool fails(DiskCall call, std::string_view path);
   void report_effect(DiskEffect effect, std::uint64_t& count, DiskCall call, std::string_view path,
                      std::string_view text);
 

@@ -37,23 +37,60 @@ constexpr std::array<std::string_view, 4> words_of(DiskCalls) {
   return {"read", "write", "sync", "all"};
 }
 
+enum class DiskEffect : std::uint8_t {
+  called,     // a call that changes or syncs something, if all are reported
+  delayed,    // by slow_disk
+  failed,     // by disk_error
+  full,       // by disk_full
+  halted,     // at the point of a HaltAt
+  lost,       // by a power loss
+  damaged,    // by corrupt_file, where a log can notice it
+  torn,       // by corrupt_file, in a way that looks like a write that was never completed
+  undamaged,  // corrupt_file found nothing to damage
+  unseen,     // a power loss spared writes that the disk model cannot follow
+  refused,    // a call that the disk model cannot follow, and that programs can do without
+  unwritten,  // a power loss met a state folder that the node has never changed
+  idle,       // the same, since squall made the first files durable
+  differed,   // the node has met a behaviour that Linux does not have
+};
+constexpr std::array<std::string_view, 14> words_of(DiskEffect) {
+  return {"called", "delayed",   "failed", "full",    "halted",    "lost", "damaged",
+          "torn",   "undamaged", "unseen", "refused", "unwritten", "idle", "differed"};
+}
+
+// The errors that a failing disk can give. A scenario that names none gets EIO.
+enum class DiskErrno : std::uint8_t { unnamed, eio, enospc, erofs, edquot };
+constexpr std::array<std::string_view, 5> words_of(DiskErrno) {
+  return {"", "EIO", "ENOSPC", "EROFS", "EDQUOT"};
+}
+
+inline constexpr std::size_t kLongestFilePattern = 1000;  // characters
+
 // ---- Faults that last. They belong to the machine (protocol/machine_faults.h), and their default
-// values end them.
+// values end them. Each has a `file`, which concerns() explains, and reports its `kEffect`.
 
 struct SlowDisk {
   bool active = false;
   DiskCalls calls = DiskCalls::all;
   std::chrono::microseconds latency{};  // 0: the calls hang until the fault ends
   std::chrono::microseconds jitter{};
+  std::string file{};
 
   static constexpr std::string_view kName = "slow_disk";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
+                                               squall::NodeImpact::slowed,
+                                               squall::FaultNeed::own_disk};
+  static constexpr DiskEffect kEffect = DiskEffect::delayed;
   static constexpr auto parameters() {
     return std::tuple(squall::optional("calls", &SlowDisk::calls, DiskCalls::write, DiskCalls::all),
+                      squall::optional_text("file", &SlowDisk::file, kLongestFilePattern),
                       squall::optional("latency", &SlowDisk::latency, std::chrono::microseconds(1),
-                                       std::chrono::hours(1)),
-                      squall::optional("jitter", &SlowDisk::jitter, {}, std::chrono::hours(1)));
+                                       std::chrono::hours(1))
+                          .as(squall::KeyRole::pressure),
+                      squall::optional("jitter", &SlowDisk::jitter, {}, std::chrono::hours(1))
+                          .as(squall::KeyRole::amount));
   }
-  static constexpr SlowDisk begun() { return {true}; }
+  static SlowDisk begun() { return {true}; }
   std::optional<squall::Contradiction> contradiction() const {
     if (jitter.count() == 0 || latency.count() != 0) return std::nullopt;
     return squall::Contradiction{"jitter", "a disk without 'latency' hangs, and has no jitter"};
@@ -67,34 +104,52 @@ struct FailingDisk {
   DiskCalls calls = DiskCalls::sync;
   std::uint64_t nth = 0;  // only this one of the calls fails; 0: each, by `percent`
   double percent = 100;
+  std::string file{};
+  DiskErrno error = DiskErrno::unnamed;
 
   static constexpr std::string_view kName = "disk_error";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
+                                               squall::NodeImpact::may_end,
+                                               squall::FaultNeed::own_disk};
+  static constexpr DiskEffect kEffect = DiskEffect::failed;
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("calls", &FailingDisk::calls, DiskCalls::read, DiskCalls::all),
+        squall::optional_text("file", &FailingDisk::file, kLongestFilePattern),
+        squall::optional("errno", &FailingDisk::error, DiskErrno::eio, DiskErrno::edquot),
         squall::optional("nth", &FailingDisk::nth, 1, 1'000'000'000),
-        squall::optional("percent", &FailingDisk::percent, 0, 100));
+        squall::optional("percent", &FailingDisk::percent, 0, 100).as(squall::KeyRole::amount));
   }
-  static constexpr FailingDisk begun() { return {true}; }
+  static FailingDisk begun() { return {true}; }
   std::optional<squall::Contradiction> contradiction() const {
     if (nth == 0 || percent == 100) return std::nullopt;
     return squall::Contradiction{"percent", "give either 'nth' or 'percent'"};
   }
+  bool claims_no_room() const { return error == DiskErrno::enospc || error == DiskErrno::edquot; }
   friend bool operator==(const FailingDisk&, const FailingDisk&) = default;
 };
 
 struct FullDisk {
   bool active = false;
   std::uint64_t after_bytes = 0;
+  std::string file{};
 
   static constexpr std::string_view kName = "disk_full";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::disk, squall::Lasts::until_healed,
+                                               squall::NodeImpact::may_end,
+                                               squall::FaultNeed::own_disk};
+  static constexpr DiskEffect kEffect = DiskEffect::full;
   static constexpr auto parameters() {
     return std::tuple(
+        squall::optional_text("file", &FullDisk::file, kLongestFilePattern),
         squall::optional("after_bytes", &FullDisk::after_bytes, 0, 1'000'000'000'000));
   }
-  static constexpr FullDisk begun() { return {true}; }
+  static FullDisk begun() { return {true}; }
   friend bool operator==(const FullDisk&, const FullDisk&) = default;
 };
+
+template <class... Others>
+using WithLastingDiskFaults = std::variant<Others..., SlowDisk, FailingDisk, FullDisk>;
 
 // ---- Faults that take effect when the node's process has ended.
 
@@ -156,30 +211,9 @@ struct HaltAt {
   std::optional<DiskPoint> point;
 };
 
-using DiskOrder = std::variant<SlowDisk, FailingDisk, FullDisk, PowerLoss, CorruptFile, HaltAt>;
+using DiskOrder = WithLastingDiskFaults<PowerLoss, CorruptFile, HaltAt>;
 
 // ---- Effects
-
-enum class DiskEffect : std::uint8_t {
-  called,     // a call that changes or syncs something, if all are reported
-  delayed,    // by slow_disk
-  failed,     // by disk_error
-  full,       // by disk_full
-  halted,     // at the point of a HaltAt
-  lost,       // by a power loss
-  damaged,    // by corrupt_file, where a log can notice it
-  torn,       // by corrupt_file, in a way that looks like a write that was never completed
-  undamaged,  // corrupt_file found nothing to damage
-  unseen,     // a power loss spared writes that the disk model cannot follow
-  refused,    // a call that the disk model cannot follow, and that programs can do without
-  unwritten,  // a power loss met a state folder that the node has never changed
-  idle,       // the same, since squall made the first files durable
-  differed,   // the node has met a behaviour that Linux does not have
-};
-constexpr std::array<std::string_view, 14> words_of(DiskEffect) {
-  return {"called", "delayed",   "failed", "full",    "halted",    "lost", "damaged",
-          "torn",   "undamaged", "unseen", "refused", "unwritten", "idle", "differed"};
-}
 
 // Whether the effect says that a power_loss or corrupt_file has missed the node's data.
 constexpr bool is_miss(DiskEffect effect) {
@@ -209,5 +243,11 @@ constexpr std::array<std::string_view, 3> words_of(DiskExcuse) {
 // In the pattern, * matches any text and ? one byte. It must match the whole path within the state
 // folder, or its last part.
 bool is_file_of(std::string_view pattern, std::string_view path);
+
+// Whether a lasting fault is in force for this file. Without a pattern it concerns all files.
+template <class Fault>
+bool concerns(const Fault& fault, std::string_view path) {
+  return fault.active && (fault.file.empty() || is_file_of(fault.file, path));
+}
 
 }  // namespace node

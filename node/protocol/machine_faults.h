@@ -22,6 +22,9 @@ struct Pause {
   bool stopped = false;
 
   static constexpr std::string_view kName = "pause";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_exit,
+                                               squall::NodeImpact::stopped,
+                                               squall::FaultNeed::nothing};
   static constexpr auto parameters() { return std::tuple(); }
   static constexpr Pause begun() { return {true}; }
   friend bool operator==(const Pause&, const Pause&) = default;
@@ -36,9 +39,13 @@ struct SlowDown {
   // Linux limits the processor time of a container in periods of this length (cgroup cpu.max).
   static constexpr std::chrono::microseconds kCpuPeriod{100'000};
   static constexpr std::string_view kName = "slow";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
+                                               squall::NodeImpact::slowed,
+                                               squall::FaultNeed::nothing};
   static constexpr auto parameters() {
     return std::tuple(squall::optional("per_event", &SlowDown::per_event,
-                                       std::chrono::microseconds(1), std::chrono::seconds(10)),
+                                       std::chrono::microseconds(1), std::chrono::seconds(10))
+                          .as(squall::KeyRole::amount),
                       squall::optional("cpu_percent", &SlowDown::cpu_percent, 1, 99));
   }
   friend bool operator==(const SlowDown&, const SlowDown&) = default;
@@ -52,6 +59,9 @@ struct SetClock {
   std::chrono::microseconds drift{};  // the speed changes evenly from 1 to `rate` in this time
 
   static constexpr std::string_view kName = "clock";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
+                                               squall::NodeImpact::wrong_clock,
+                                               squall::FaultNeed::time_from_squall};
   static constexpr auto parameters() {
     return std::tuple(
         squall::optional("rate", &SetClock::rate, {100'000}, {10'000'000}),
@@ -74,20 +84,19 @@ struct FreezeTimers {
   bool frozen = false;
 
   static constexpr std::string_view kName = "freeze_timers";
+  static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
+                                               squall::NodeImpact::frozen_timers,
+                                               squall::FaultNeed::time_from_squall};
   static constexpr auto parameters() { return std::tuple(); }
   static constexpr FreezeTimers begun() { return {true}; }
   friend bool operator==(const FreezeTimers&, const FreezeTimers&) = default;
 };
 
-using MachineFault =
-    std::variant<Pause, SlowDown, SetClock, FreezeTimers, SlowDisk, FailingDisk, FullDisk>;
+template <template <class...> class List>
+using WithFaultsOfProcess = List<Pause, SlowDown, SetClock, FreezeTimers>;
+using MachineFault = WithFaultsOfProcess<WithLastingDiskFaults>;
 
 // The node knows nothing of a fault of its disk: the cluster carries it out. Nothing for others.
-inline std::optional<DiskOrder> disk_order_of(const MachineFault& fault) {
-  if (const auto* slow = std::get_if<SlowDisk>(&fault)) return *slow;
-  if (const auto* failing = std::get_if<FailingDisk>(&fault)) return *failing;
-  if (const auto* full = std::get_if<FullDisk>(&fault)) return *full;
-  return std::nullopt;
-}
+std::optional<DiskOrder> disk_order_of(const MachineFault& fault);
 
 }  // namespace node

@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "proxy/wire/fault_traits.h"
+
 namespace node {
 
 // The ways to end one process. Cluster::end() carries them out.
@@ -26,6 +28,20 @@ constexpr bool changes_disk(ProcessEnd how) {
   return how != ProcessEnd::killed && how != ProcessEnd::terminated;
 }
 
+// No default: the compiler then asks for the answer to a new way.
+constexpr bool needs_disk_model(ProcessEnd how) {
+  switch (how) {
+    case ProcessEnd::killed:
+    case ProcessEnd::terminated:
+    case ProcessEnd::wiped:
+      return false;
+    case ProcessEnd::power_lost:
+    case ProcessEnd::damaged:
+      break;
+  }
+  return true;
+}
+
 struct ProcessFault {
   enum class Nodes : std::uint8_t {
     target,      // the nodes of `target`, at the same time
@@ -36,6 +52,14 @@ struct ProcessFault {
   ProcessEnd end = ProcessEnd::killed;
   Nodes nodes = Nodes::target;
   bool restarts = false;  // the step starts the nodes again, and waits until they are ready
+
+  constexpr squall::FaultTraits traits() const {
+    const bool needs_model = needs_disk_model(end);
+    return {
+        needs_model ? squall::ActsOn::disk : squall::ActsOn::process, squall::Lasts::no_time,
+        nodes == Nodes::one_by_one ? squall::NodeImpact::ended_in_turn : squall::NodeImpact::ended,
+        needs_model ? squall::FaultNeed::own_disk : squall::FaultNeed::persistence};
+  }
   friend bool operator==(const ProcessFault&, const ProcessFault&) = default;
 };
 

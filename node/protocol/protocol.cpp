@@ -129,7 +129,10 @@ std::string encode_one(const Join& join) {
 
 std::string encode_one(const ChangeMachine& change) {
   if (const auto* timers = std::get_if<FreezeTimers>(&change.fault)) {
-    return Writer("freeze_timers").field("id", change.id).field("frozen", timers->frozen).finish();
+    return Writer(FreezeTimers::kName)
+        .field("id", change.id)
+        .field("frozen", timers->frozen)
+        .finish();
   }
   return std::visit(
       [&](const auto& fault) {
@@ -304,7 +307,7 @@ ToNode read_to_node(Reader& in) {
   if (type == FreezeTimers::kName) {
     return ChangeMachine{in.number("id"), FreezeTimers{in.flag("frozen")}};
   }
-  if (auto fault = squall::read_fault<std::variant<Pause, SlowDown, SetClock>>(in, type)) {
+  if (auto fault = squall::read_fault<WithFaultsOfProcess<std::variant>>(in, type)) {
     return ChangeMachine{in.number("id"),
                          std::visit([](const auto& one) { return MachineFault(one); }, *fault)};
   }

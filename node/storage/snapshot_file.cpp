@@ -8,7 +8,6 @@
 namespace node {
 namespace {
 
-constexpr std::string_view kSnapshotFileName = "snapshot";
 constexpr std::string_view kSnapshotMagic = "squallsn";
 
 }  // namespace

@@ -28,6 +28,7 @@
 
 namespace node {
 
+inline constexpr std::string_view kSnapshotFileName = "snapshot";
 // A crash can leave a partial snapshot in this file.
 inline constexpr std::string_view kNewSnapshotFileName = "snapshot.new";
 

@@ -20,7 +20,7 @@
 namespace node {
 namespace {
 
-constexpr std::string_view kFileName = "wal";
+constexpr std::string_view kFileName = kWalFileName;
 constexpr std::string_view kNewFileName = "wal.new";
 constexpr std::string_view kMagic = "squallwl";
 constexpr std::size_t kFileHeader = 32;

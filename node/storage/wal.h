@@ -74,6 +74,8 @@
 
 namespace node {
 
+inline constexpr std::string_view kWalFileName = "wal";
+
 // Data that was durable is damaged. A crash does not cause this.
 class CorruptLog : public std::runtime_error {
  public:

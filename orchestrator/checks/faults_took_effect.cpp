@@ -64,7 +64,8 @@ class FaultsTookEffect final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* started = std::get_if<evidence::FaultStarted>(&event.detail);
     if (started && started->may_not_match) may_not_match_.insert(started->id);
-    if (started && started->fault == "reset") resets_.on_started(*started, event.at);
+    if (started && started->traits().acts_on == squall::ActsOn::connections)
+      resets_.on_started(*started, event.at);
   }
 
   void on_node(const evidence::NodeEvent& event) override {

@@ -26,7 +26,8 @@ class NoStaleRead final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
-    if (fault && fault->fault == "clock") clock_fault_ = fault->id;
+    if (fault && fault->traits().impact == squall::NodeImpact::wrong_clock)
+      clock_fault_ = fault->id;
   }
   void on_node(const evidence::NodeEvent& event) override {
     const auto* started = std::get_if<evidence::Started>(&event.detail);

@@ -58,7 +58,7 @@ class WithinLimits final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     settings_.on_fault(event);
     if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
-      if (fault->fault == "clock") fastest_ = kFastestClock;
+      if (fault->traits().impact == squall::NodeImpact::wrong_clock) fastest_ = kFastestClock;
     } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
       exits_[{exited->node, exited->incarnation}] = event.at;
     }

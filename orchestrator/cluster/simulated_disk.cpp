@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/storage/snapshot_file.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "raft/assert.h"
 
@@ -63,14 +64,22 @@ void SimulatedDisk::order(const node::DiskOrder& order, raft::Random& random) {
 raft::Duration SimulatedDisk::delay() {
   if (is_stuck()) return node::kHangs;
   if (written_ || model().is_healthy()) return {};
-  const DiskWork work = syncing() ? work_ : DiskWork{0, 1, 1};
   raft::Duration total{};
-  for (unsigned i = 0; i < 2 * work.file_syncs + work.directory_syncs; ++i) {
-    const auto call = i < work.file_syncs ? node::DiskCall::write : node::DiskCall::sync;
-    const raft::Duration one = model().delay(call, {});
-    if (one == node::kHangs) return one;
-    total += one;
+  const auto add = [&](unsigned times, node::DiskCall call, std::string_view path) {
+    for (unsigned i = 0; i < times && total != node::kHangs; ++i) {
+      const raft::Duration one = model().delay(call, model().is_slow_by_file() ? path : "");
+      total = one == node::kHangs ? one : total + one;
+    }
+  };
+  const unsigned snapshots = syncing() ? work_.directory_syncs : 0;
+  for (const node::DiskCall call : {node::DiskCall::write, node::DiskCall::sync}) {
+    add(1, call, node::kWalFileName);
+    add(snapshots, call, node::kNewSnapshotFileName);
   }
+  // Only its rename gives a snapshot the name that a pattern is likely to have.
+  if (model().is_slow_by_file()) add(snapshots, node::DiskCall::rename, node::kSnapshotFileName);
+  add(syncing() ? snapshots : 1,
+      model().is_slow_by_file() ? node::DiskCall::sync_folder : node::DiskCall::sync, ".");
   return total;
 }
 

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/node_faults.h"
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/format.h"
@@ -226,9 +227,10 @@ void write(JsonLine& line, const FaultStarted& e) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
   }
-  if (e.fault == "reset") line.field("may_not_match", e.may_not_match);
+  const squall::FaultTraits traits = e.traits();
+  if (traits.acts_on == squall::ActsOn::connections) line.field("may_not_match", e.may_not_match);
   if (!e.machine) return;
-  if (node::disk_order_of(*e.machine)) line.field("may_not_match", e.may_not_match);
+  if (traits.touches_disk()) line.field("may_not_match", e.may_not_match);
   std::visit([&](const auto& fault) { squall::append_parameters(line, fault); }, *e.machine);
 }
 void read(Fields& f, FaultStarted& e) {
@@ -381,6 +383,14 @@ const char* name_of(RunEnded::Reason reason) {
       return "interrupted";
   }
   return "";
+}
+
+squall::FaultTraits FaultStarted::traits() const {
+  constexpr squall::FaultTraits kOfUnknownFault{
+      squall::ActsOn::process, squall::Lasts::until_healed, squall::NodeImpact::none,
+      squall::FaultNeed::nothing};
+  if (rule) return squall::traits_of(rule->fault);
+  return node::traits_of_node_fault(fault).value_or(kOfUnknownFault);
 }
 
 const std::vector<proxy::Link>& FaultStarted::cut() const {

@@ -122,6 +122,8 @@ struct FaultStarted {
   bool may_not_match = false;                   // the rule may meet no message
   std::optional<node::MachineFault> machine{};  // of a fault of the nodes' machines
 
+  // A fault that this release does not know may do anything for as long as it lasts.
+  squall::FaultTraits traits() const;
   // The links that a partition cuts, one direction each; empty for other faults.
   const std::vector<proxy::Link>& cut() const;
 };

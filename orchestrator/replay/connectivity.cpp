@@ -95,17 +95,17 @@ void Connectivity::on_process_end(raft::NodeId id, std::uint32_t incarnation) {
   Node& ended = node(id);
   if (ended.incarnation != incarnation) return;
   ended.ready = false;
-  ended.faults.erase("pause");
+  std::erase_if(ended.faults,
+                [](const auto& fault) { return fault.second.span == squall::Lasts::until_exit; });
 }
 
 void Connectivity::begin(const evidence::FaultStarted& fault) {
-  if (node::process_fault(fault.fault)) return;  // each killed node has its own line
-  if (fault.fault == "reset") return;            // it does not last
+  if (!fault.traits().lasts()) return;  // each killed node has its own line
   active_.emplace(fault.id, fault);
   if (fault.rule) return apply(*fault.rule, 1);
   if (has_good_clock(fault)) return;
   for (const raft::NodeId target : fault.targets)
-    node(target).faults[fault.fault].insert(fault.id);
+    node(target).faults.emplace(fault.id, fault.traits());
 }
 
 void Connectivity::end(const std::string& id) {
@@ -114,11 +114,8 @@ void Connectivity::end(const std::string& id) {
   const evidence::FaultStarted fault = std::move(found->second);
   active_.erase(found);
   if (fault.rule) return apply(*fault.rule, -1);
-  for (const raft::NodeId target : fault.targets) {
-    std::set<std::string>& same = node(target).faults[fault.fault];
-    same.erase(id);
-    if (same.empty()) node(target).faults.erase(fault.fault);
-  }
+  for (const raft::NodeId target : fault.targets)
+    node(target).faults.erase(id);
 }
 
 void Connectivity::apply(const proxy::Rule& rule, int sign) {
@@ -189,8 +186,9 @@ void Connectivity::update_nodes() {
       }
     };
     note(each.steady_since, runs(each) && each.faults.empty());
-    note(each.right_clock_since,
-         !each.faults.contains("clock") && !each.faults.contains("freeze_timers"));
+    note(each.right_clock_since, std::ranges::none_of(each.faults, [](const auto& fault) {
+           return fault.second.upsets_timers();
+         }));
   }
 }
 
@@ -204,6 +202,12 @@ Connectivity::Node& Connectivity::node(raft::NodeId id) {
     links_.emplace_back(names_.size());
   }
   return nodes_[id.value - 1];
+}
+
+bool Connectivity::runs(const Node& node) const {
+  return booted_ && node.ready && std::ranges::none_of(node.faults, [](const auto& fault) {
+           return fault.second.impact == squall::NodeImpact::stopped;
+         });
 }
 
 bool Connectivity::runs(raft::NodeId id) const {

@@ -55,7 +55,7 @@ class Connectivity {
   struct Node {
     std::uint32_t incarnation = 0;
     bool ready = false;
-    std::map<std::string, std::set<std::string>> faults;  // ids of those in force, by type
+    std::map<std::string, squall::FaultTraits> faults;  // those in force, by id
     raft::Time right_clock_since{};
     raft::Time steady_since = kNever;
     raft::Time ran_until{};
@@ -76,9 +76,7 @@ class Connectivity {
   const Link& link(raft::NodeId from, raft::NodeId to) const {
     return links_[from.value - 1][to.value - 1];
   }
-  bool runs(const Node& node) const {
-    return booted_ && node.ready && !node.faults.contains("pause");
-  }
+  bool runs(const Node& node) const;
 
   void on_process_end(raft::NodeId id, std::uint32_t incarnation);
   void begin(const evidence::FaultStarted& fault);

@@ -11,6 +11,10 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
   note_difference(event);
   if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
     on_report(*disk, event.where);
+  } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
+    const auto* failing =
+        fault->machine ? std::get_if<node::FailingDisk>(&*fault->machine) : nullptr;
+    was_filled_ = was_filled_ || (failing != nullptr && failing->claims_no_room());
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
     if (excuses(exited->node, exited->disk)) disks_[exited->node].stopped = true;
   } else if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {

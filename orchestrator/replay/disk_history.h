@@ -29,7 +29,7 @@ class DiskHistory {
   std::string fatal_damage(std::size_t members) const;
   // The first behaviour of the supervisor that Linux does not have, and that may explain a failure.
   const std::optional<Effect>& difference() const { return difference_; }
-  // Whether disk_full has rejected a call.
+  // Whether a fault explains why a node finds its disk full.
   bool was_filled() const { return was_filled_; }
   // The latest harm to each node's disk, in the order of the nodes.
   std::vector<std::pair<raft::NodeId, Effect>> last_harms() const;

@@ -28,10 +28,11 @@ void Lateness::on_fault(const evidence::FaultEvent& event) {
 }
 
 void Lateness::begin(const evidence::FaultStarted& fault, raft::Time at) {
-  if (fault.fault != "pause" && fault.fault != "slow" && fault.fault != "slow_disk") return;
+  if (!fault.traits().makes_late()) return;
   open_[fault.id] = fault.targets;
   for (const raft::NodeId node : fault.targets)
-    injected_[node::node_name(node)].push_back({at, fault.fault == "pause"});
+    injected_[node::node_name(node)].push_back(
+        {at, fault.traits().span == squall::Lasts::until_exit});
 }
 
 void Lateness::end(const std::string& fault, raft::Time at) {

@@ -21,10 +21,11 @@ void repeat_fields(Form& f, RepeatStep& step) {
       "repeat", map("repeat", [&step](Form& inside) {
         const auto rounds = [](unsigned& n) { return nonzero_number(n, 1, 1'000'000); };
         if (!inside.writing()) step.times = 0;
-        inside.optional("times", fixed_or_range<unsigned>("times", rounds(step.times), step.times,
-                                                          step.most_times, rounds));
-        inside.optional("duration",
-                        maybe_duration(step.duration, std::chrono::milliseconds(1), hours(24)));
+        inside.optional(
+            "times", as_pressure(fixed_or_range<unsigned>("times", rounds(step.times), step.times,
+                                                          step.most_times, rounds)));
+        inside.optional("duration", as_pressure(maybe_duration(
+                                        step.duration, std::chrono::milliseconds(1), hours(24))));
         inside.required("steps", steps_value(step.steps));
         // After the steps, because it may use their ids.
         inside.optional("until", maybe<Condition>(step.until, [](Condition& c) {
@@ -41,7 +42,7 @@ void repeat_fields(Form& f, RepeatStep& step) {
 void attempts_fields(Form& f, AttemptsStep& step) {
   f.required("attempts", number(step.attempts, 1, 1'000));
   f.shared("attempts", [&step](Form& inside) {
-    inside.optional("interval", duration(step.interval, {}, hours(1)));
+    inside.optional("interval", as_amount(duration(step.interval, {}, hours(1))));
     inside.required("steps", steps_value(step.steps));
   });
 }

@@ -17,9 +17,9 @@ void clerk_fields(Form& f, OperationStep& step) {
   f.optional("wait", flag(step.wait));
   f.optional("retry", flag(step.retry));
   f.optional("session", flag(step.session));
-  f.optional("times", number(step.times, 1, 1'000'000));
-  f.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
-  f.optional("may_fail", flag(step.may_fail));
+  f.optional("times", as_pressure(number(step.times, 1, 1'000'000)));
+  f.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
+  f.optional("may_fail", as_criterion(flag(step.may_fail)));
   f.check(step.wait || step.times == 1, {"times"},
           "a clerk has one open operation: 'times' needs 'wait: true'");
   const bool expects = step.swapped || (step.kind == node::OpKind::get && step.value);
@@ -31,7 +31,7 @@ void clerk_fields(Form& f, OperationStep& step) {
 
 void operation_fields(Form& f, OperationStep& step) {
   const char* verb = node::name_of(step.kind);
-  f.required(verb, map(verb, [&step](Form& inside) {
+  f.required(verb, as_criterion(map(verb, [&step](Form& inside) {
                inside.required("key", text(step.key, kLongestKey));
                const bool is_cas = step.kind == node::OpKind::cas;
                if (is_cas) inside.required("from", stored_text(step.from));
@@ -39,7 +39,7 @@ void operation_fields(Form& f, OperationStep& step) {
                                maybe<std::string>(step.value, stored_text));
                if (is_cas) inside.optional("swapped", maybe<bool>(step.swapped, flag));
                inside.shared("clerks", [&step](Form& common) { clerk_fields(common, step); });
-             }));
+             })));
 }
 
 void resend_fields(Form& f, ResendStep& step) {
@@ -52,7 +52,7 @@ void resend_fields(Form& f, ResendStep& step) {
 void clients_fields(Form& f, ClientsStep& step) {
   f.required("clients", enumerator(step.order, ClientsStep::kOrders));
   f.shared("clients", [&step](Form& inside) {
-    inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+    inside.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
   });
   f.check(!f.reading() || f.reading()->has_workload, {"clients"}, "the scenario has no workload");
 }

@@ -70,7 +70,7 @@ void extension_fields(Form& f, raft::Settings& s) {
   f.optional("reads", word(s.reads, kReads));
   // Written only with reads: lease, because the reader rejects it otherwise.
   if (!f.writing() || s.reads == Reads::lease) {
-    f.optional("max_clock_drift", number(s.max_clock_drift_percent, 0, 99));
+    f.optional("max_clock_drift", as_criterion(number(s.max_clock_drift_percent, 0, 99)));
   }
   f.check(s.reads == Reads::log || s.noop_on_election, {"reads", "noop_on_election"},
           fmt::format("reads: {} needs noop_on_election: a new leader must first commit an entry "
@@ -96,7 +96,7 @@ void limit_fields(Form& f, NodeSettings& s) {
 }
 
 void settings_fields(Form& f, NodeSettings& s) {
-  f.optional("kind", kind_value(s.kind));
+  f.optional("kind", as_criterion(kind_value(s.kind)));
   timer_fields(f, s.raft);
   extension_fields(f, s.raft);
   limit_fields(f, s);
@@ -175,7 +175,7 @@ Value cluster_value(ClusterSpec& c) {
   return map("cluster", [&c](Form& f) {
     Reading* reading = f.reading();
     const std::size_t errors = reading == nullptr ? 0 : reading->errors.size();
-    f.optional("nodes", number(c.nodes, 1, kMaxNodes));
+    f.optional("nodes", as_amount(number(c.nodes, 1, kMaxNodes)));
     if (reading != nullptr && reading->errors.size() == errors) reading->nodes = c.nodes;
     member_fields(f, c);
     f.optional("profile", word(c.profile, kProfiles));
@@ -196,9 +196,9 @@ Value cluster_value(ClusterSpec& c) {
 void set_fields(Form& f, SetStep& field) {
   f.required("set", map("set", [&field](Form& inside) {
                const Reading* reading = inside.reading();
-               inside.optional("rate", maybe<double>(field.rate, [](double& rate) {
+               inside.optional("rate", as_pressure(maybe<double>(field.rate, [](double& rate) {
                                  return decimal(rate, 0, 1'000'000);
-                               }));
+                               })));
                if (field.rate && (reading != nullptr || inside.writing())) {
                  if (reading != nullptr) *field.rate /= reading->time_scale;
                  return inside.check(!reading || reading->has_workload, {"rate"},

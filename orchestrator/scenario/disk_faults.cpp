@@ -6,8 +6,6 @@
 namespace scenario {
 namespace {
 
-constexpr std::size_t kLongestPattern = 1000;
-
 // One of the first `count` words of the enumeration.
 template <class Enum>
 Value among_first(Enum& field, std::size_t count = node::words_of(Enum{}).size()) {
@@ -23,7 +21,7 @@ Value point_value(std::optional<node::DiskPoint>& field, bool after) {
     if (after) point.after = true;
     return map("a point of a disk", [&point](Form& f) {
       f.optional("call", among_first(point.call, static_cast<std::size_t>(node::DiskCall::read)));
-      f.optional("file", text(point.file, kLongestPattern));
+      f.optional("file", text(point.file, node::kLongestFilePattern));
       f.optional("nth", number(point.nth, 1, 1'000'000'000));
     });
   });
@@ -41,17 +39,17 @@ void power_loss_fields(Form& f, KillFault& field) {
   f.optional("before", point_value(field.point, false));
   f.optional("after", point_value(field.point, true));
   f.check(!f.has("before") || !f.has("after"), {"after"}, "give either 'before' or 'after'");
-  f.optional("by", maybe<Target>(field.by, target));
+  f.optional("by", as_aim(maybe<Target>(field.by, target)));
   if (field.point || !f.writing()) {
-    f.optional("timeout",
-               duration(field.timeout, std::chrono::milliseconds(1), std::chrono::hours(24)));
+    f.optional("timeout", as_criterion(duration(field.timeout, std::chrono::milliseconds(1),
+                                                std::chrono::hours(24))));
   }
   for (const char* key : {"by", "timeout"})
     f.check(field.point || !f.has(key), {key}, fmt::format("'{}' needs 'before' or 'after'", key));
 }
 
 void corrupt_file_fields(Form& f, node::CorruptFile& field) {
-  f.optional("file", text(field.file, kLongestPattern));
+  f.optional("file", text(field.file, node::kLongestFilePattern));
   f.optional("damage", among_first(field.damage));
   f.optional("part", among_first(field.part));
 }

@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/node_faults.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -15,6 +17,8 @@ namespace {
 
 using std::chrono::hours;
 using std::chrono::milliseconds;
+
+constexpr std::string_view kEveryFault = "every fault";
 
 // A clock's speed as a factor: 1.1.
 Value rate(squall::Rate& place, squall::Rate least, squall::Rate most) {
@@ -68,7 +72,13 @@ Value value_of(Enum& place, Enum least, Enum most) {
 
 template <class Parameters, class T>
 Value value_of(const squall::Parameter<Parameters, T>& parameter, T& place) {
-  Value value = value_of(place, parameter.least, parameter.most);
+  Value value;
+  if constexpr (std::is_same_v<T, std::string>) {
+    value = text(place, parameter.longest);
+  } else {
+    value = value_of(place, parameter.least, parameter.most);
+  }
+  value.role = parameter.role;
   value.write = [&place, parameter, write = value.write] {
     return parameter.is_absent(place) ? std::nullopt : write();
   };
@@ -114,19 +124,18 @@ void check_has_parameter(Form& f, const Fault& fault) {
 
 void kill_fields(Form& f, KillFault& kill) {
   using Nodes = node::ProcessFault::Nodes;
-  if (kill.how.nodes == Nodes::target) f.required("target", target(kill.target));
-  if (kill.how.nodes == Nodes::one_by_one) f.optional("target", target(kill.target));
-  f.optional("restart_after", maybe<Duration>(kill.restart_after, [](Duration& after) {
+  if (kill.how.nodes == Nodes::target) f.required("target", as_target(target(kill.target)));
+  if (kill.how.nodes == Nodes::one_by_one) f.optional("target", as_target(target(kill.target)));
+  f.optional("restart_after", as_pressure(maybe<Duration>(kill.restart_after, [](Duration& after) {
                return duration(after, milliseconds(0), hours(1));
-             }));
+             })));
   if (kill.how.end == node::ProcessEnd::power_lost) power_loss_fields(f, kill);
   if (kill.how.end == node::ProcessEnd::damaged) corrupt_file_fields(f, kill.corruption);
 }
 
 void reset_fields(Form& f, ResetFault& reset) {
-  f.required("target", target(reset.target));
+  f.required("target", as_target(target(reset.target)));
   f.optional("port", nonzero_number(reset.port, 1, UINT16_MAX));
-  check_own_network(f, "fault", "fault: reset");
 }
 
 Value message_name(proxy::MessageName& name) {
@@ -138,29 +147,34 @@ void selection_fields(Form& f, LinkFault& fault) {
 }
 
 void selection_fields(Form& f, MachineFault& fault) {
-  f.required("target", target(fault.target));
+  f.required("target", as_target(target(fault.target)));
 }
 
 // The keys that all faults have, around the keys of one. A fault that lasts ends after `duration`
 // or by a heal.
-Alternative fault_of(std::string_view word, bool chosen, FaultStep& step, bool lasts,
+Alternative fault_of(std::string_view word, bool chosen, FaultStep& step,
+                     squall::FaultTraits traits,
                      std::function<void(Form&, bool fresh)> own_fields) {
-  return {word, chosen, [&step, lasts, own_fields = std::move(own_fields)](Form& f, bool fresh) {
-            f.optional("id", new_id(step.id));
+  return {word, chosen,
+          [&step, word, traits, own_fields = std::move(own_fields)](Form& f, bool fresh) {
+            f.shared_key(kEveryFault, "id", new_id(step.id));
             own_fields(f, fresh);
-            f.optional("may_not_match", flag(step.may_not_match));
-            if (!lasts) return;
-            f.optional("duration", maybe<Duration>(step.duration, [](Duration& length) {
-                         return duration(length, milliseconds(1), hours(24));
-                       }));
+            if (traits.needs(squall::FaultNeed::own_network))
+              check_own_network(f, "fault", fmt::format("fault: {}", word));
+            f.shared_key(kEveryFault, "may_not_match", as_criterion(flag(step.may_not_match)));
+            if (!traits.lasts()) return;
+            f.shared_key("a lasting fault", "duration",
+                         as_pressure(maybe<Duration>(step.duration, [](Duration& length) {
+                           return duration(length, milliseconds(1), hours(24));
+                         })));
           }};
 }
 
-template <class Fault>
-Alternative fault_of(std::string_view word, FaultStep& step, bool lasts,
-                     void (*fields)(Form&, Fault&)) {
-  const Alternative own = alternative<Fault>(word, step.fault, fields);
-  return fault_of(word, own.chosen, step, lasts, own.fields);
+// `Row` has the name and the traits.
+template <class Row, class Fault>
+Alternative fault_of(FaultStep& step, void (*fields)(Form&, Fault&)) {
+  const Alternative own = alternative<Fault>(Row::kName, step.fault, fields);
+  return fault_of(Row::kName, own.chosen, step, Row::kTraits, own.fields);
 }
 
 // One alternative for each effect of `Fault`, which is LinkFault or MachineFault.
@@ -171,7 +185,7 @@ void add_faults(std::vector<Alternative>& alternatives, FaultStep& step,
     const auto* fault = std::get_if<Fault>(&step.fault);
     const bool chosen = fault != nullptr && std::holds_alternative<Effect>(fault->effect);
     alternatives.push_back(
-        fault_of(Effect::kName, chosen, step, /*lasts=*/true, [&step](Form& f, bool fresh) {
+        fault_of(Effect::kName, chosen, step, Effect::kTraits, [&step](Form& f, bool fresh) {
           if (fresh) step.fault = Fault{.effect = squall::begun<Effect>()};
           Fault& place = std::get<Fault>(step.fault);
           selection_fields(f, place);
@@ -185,7 +199,7 @@ void add_faults(std::vector<Alternative>& alternatives, FaultStep& step,
 
 Alternative fault_of(const node::ProcessFault& how, FaultStep& step) {
   const auto* kill = std::get_if<KillFault>(&step.fault);
-  return fault_of(how.name, kill != nullptr && kill->how == how, step, /*lasts=*/false,
+  return fault_of(how.name, kill != nullptr && kill->how == how, step, how.traits(),
                   [&step, how](Form& f, bool fresh) {
                     if (fresh) step.fault = KillFault{{.kind = Target::Kind::all}, {}, how};
                     kill_fields(f, std::get<KillFault>(step.fault));
@@ -198,11 +212,10 @@ Reading::Id use_of(const FaultStep& step) {
   const bool names_nodes = partition != nullptr ? has_named_nodes(*partition)
                                                 : !std::holds_alternative<LinkFault>(step.fault);
   const auto* link = std::get_if<LinkFault>(&step.fault);
-  return {.heals = !std::holds_alternative<KillFault>(step.fault) &&
-                   !std::holds_alternative<ResetFault>(step.fault),
+  const squall::FaultTraits traits = traits_of_fault(name_of(step)).value();
+  return {.heals = traits.lasts(),
           .holds = link != nullptr && std::holds_alternative<proxy::Hold>(link->effect),
-          .network = link != nullptr || partition != nullptr ||
-                     std::holds_alternative<SwizzleFault>(step.fault),
+          .network = traits.acts_on == squall::ActsOn::messages,
           .nodes = names_nodes,
           .fault = true};
 }
@@ -222,10 +235,20 @@ void register_id(Form& f, FaultStep& step) {
 
 }  // namespace
 
+std::string_view name_of(const FaultStep& step) {
+  if (const auto* kill = std::get_if<KillFault>(&step.fault)) return kill->how.name;
+  if (const auto* link = std::get_if<LinkFault>(&step.fault)) return squall::name_of(link->effect);
+  if (const auto* machine = std::get_if<MachineFault>(&step.fault))
+    return squall::name_of(machine->effect);
+  if (std::holds_alternative<ResetFault>(step.fault)) return node::ConnectionReset::kName;
+  return std::holds_alternative<SwizzleFault>(step.fault) ? SwizzleFault::kName
+                                                          : proxy::Partition::kName;
+}
+
 void link_fields(Form& f, LinkSelector& link) {
   f.shared("messages of a fault", [&link](Form& inside) {
-    inside.optional("src", maybe<Target>(link.src, end_of_link));
-    inside.optional("dst", maybe<Target>(link.dst, end_of_link));
+    inside.optional("src", as_aim(maybe<Target>(link.src, end_of_link)));
+    inside.optional("dst", as_aim(maybe<Target>(link.dst, end_of_link)));
     proxy::Selection& selection = link.selection;
     const std::string names = fmt::format("{}", fmt::join(words_of(proxy::MessageName{}), ", "));
     inside.optional("messages", list<proxy::MessageName>(selection.messages, names, message_name));
@@ -244,10 +267,10 @@ void partition_parameters(Form& f, proxy::Partition& partition) {
 
 void fault_fields(Form& f, FaultStep& step) {
   std::vector<Alternative> faults;
-  faults.push_back(fault_of<PartitionFault>("partition", step, /*lasts=*/true, partition_fields));
-  faults.push_back(fault_of<SwizzleFault>("swizzle", step, /*lasts=*/true, swizzle_fields));
+  faults.push_back(fault_of<proxy::Partition>(step, partition_fields));
+  faults.push_back(fault_of<SwizzleFault>(step, swizzle_fields));
   add_faults<LinkFault>(faults, step, proxy::MessageFault());
-  faults.push_back(fault_of<ResetFault>("reset", step, /*lasts=*/false, reset_fields));
+  faults.push_back(fault_of<node::ConnectionReset>(step, reset_fields));
   for (const node::ProcessFault& how : node::kProcessFaults)
     faults.push_back(fault_of(how, step));
   add_faults<MachineFault>(faults, step, node::MachineFault());

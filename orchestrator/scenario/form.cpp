@@ -243,6 +243,14 @@ class ListForm : public Form {
     ListForm inner(inner_name, listing_);
     fields(inner);
   }
+  void shared_key(std::string_view group, std::string_view key, const Value& value) override {
+    const auto [first, last] = listing_.shared.equal_range(name_);
+    if (std::none_of(first, last, [&](const auto& known) { return known.second == group; }))
+      listing_.shared.emplace(name_, group);
+    const auto is_it = [&](const Word& word) { return word.map == group && word.key == key; };
+    if (std::ranges::none_of(listing_.words, is_it))
+      ListForm(std::string(group), listing_).optional(key, value);
+  }
   void one_word_of(std::string_view key, const std::vector<Alternative>& alternatives) override {
     listing_.words.push_back({name_, std::string(key), in_words(alternatives), "required"});
     for (const Alternative& a : alternatives) {
@@ -253,7 +261,8 @@ class ListForm : public Form {
 
  private:
   void add(std::string_view key, const Value& value, std::string fallback) {
-    listing_.words.push_back({name_, std::string(key), value.expected, std::move(fallback)});
+    listing_.words.push_back(
+        {name_, std::string(key), value.expected, std::move(fallback), value.role});
     if (value.list) value.list(listing_);
   }
 
@@ -269,6 +278,31 @@ void Reading::fail(Position at, std::string message) {
 
 void Reading::refuse(const YamlNode& node, std::string_view expected, std::string_view hint) {
   fail(node.at, fmt::format("expected {}, found {}{}", expected, found(node), hint));
+}
+
+Value as_amount(Value value) {
+  value.role = squall::KeyRole::amount;
+  return value;
+}
+
+Value as_pressure(Value value) {
+  value.role = squall::KeyRole::pressure;
+  return value;
+}
+
+Value as_criterion(Value value) {
+  value.role = squall::KeyRole::criterion;
+  return value;
+}
+
+Value as_aim(Value value) {
+  value.role = squall::KeyRole::aim;
+  return value;
+}
+
+Value as_target(Value value) {
+  value.role = squall::KeyRole::target;
+  return value;
 }
 
 Value map(const std::string& name, const std::function<void(Form&)>& fields) {

@@ -65,6 +65,7 @@ struct Word {
   std::string key;
   std::string expected;  // "a duration from 1ms to 1h"
   std::string fallback;  // the default as a file spells it, "required", or "" if there is none
+  squall::KeyRole role = squall::KeyRole::plain;
 };
 struct Listing {
   std::vector<Word> words;
@@ -116,7 +117,15 @@ struct Value {
   // Lists the keys inside. Set for maps and lists of maps only.
   std::function<void(Listing&)> list{};
   Sampler::Sample sample{};
+  squall::KeyRole role = squall::KeyRole::plain;  // of its key
 };
+
+// The same value, for a key of this squall::KeyRole.
+Value as_amount(Value value);
+Value as_pressure(Value value);
+Value as_criterion(Value value);
+Value as_aim(Value value);
+Value as_target(Value value);
 
 // One of several forms that a map can take, such as the kinds of faults. `fields` describes the
 // keys that belong to it. `fresh` resets the scenario's field to the defaults of this alternative
@@ -162,6 +171,11 @@ class Form {
   // Keys that several maps have. The reference page lists them once, under the name `group`.
   virtual void shared(std::string_view /*group*/, const std::function<void(Form&)>& fields) {
     fields(*this);
+  }
+
+  // The same for one optional key. The keys of a group need not be neighbours in their maps.
+  virtual void shared_key(std::string_view /*group*/, std::string_view key, const Value& value) {
+    optional(key, value);
   }
 
   // A rule between keys. When a file is read and the rule is broken, the error points at the first

@@ -54,8 +54,8 @@ bool mix_fits_type(const WorkloadSpec& w) {
 Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
   return map("workload", [&w, &c](Form& f) {
     f.optional("type", enumerator(w.type, kWorkloadTypes));
-    f.optional("clients", number(w.clients, 1, 1'000));
-    f.optional("rate", decimal(w.rate, 0, 1'000'000));
+    f.optional("clients", as_pressure(number(w.clients, 1, 1'000)));
+    f.optional("rate", as_pressure(decimal(w.rate, 0, 1'000'000)));
     f.optional("operations", nonzero_number(w.operations, 1, kMostNumber));
     f.optional("private_keys", flag(w.private_keys));
     if (Reading* reading = f.reading()) {
@@ -64,7 +64,7 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
       w.mix = mix_of(w.type);
       if (w.private_keys) w.keys = w.clients;
     }
-    f.optional("keys", number(w.keys, 1, 1'000'000));
+    f.optional("keys", as_amount(number(w.keys, 1, 1'000'000)));
     f.check(!w.private_keys || w.keys == w.clients, {"keys"},
             "with private_keys each client has one key: remove 'keys'");
     f.optional("mix", map("mix", [&mix = w.mix](Form& inside) {
@@ -85,7 +85,7 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
             {"reads_from"},
             "reads_from: any needs reads: read_index or lease on every node: only the leader "
             "can read through the log");
-    f.optional("value_size", number(w.value_bytes, 0, 1'048'576));
+    f.optional("value_size", as_amount(number(w.value_bytes, 0, 1'048'576)));
     f.optional("request_timeout", duration(w.request_timeout, milliseconds(1), hours(1)));
     f.optional("give_up_after", duration(w.give_up_after, milliseconds(1), hours(1)));
     f.optional("through_proxy", flag(w.through_proxy));
@@ -98,7 +98,7 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
 Value finish_value(Finish& finish) {
   return map("finish", [&finish](Form& f) {
     f.optional("converge", flag(finish.converge));
-    f.optional("timeout", duration(finish.timeout, milliseconds(1), hours(1)));
+    f.optional("timeout", as_criterion(duration(finish.timeout, milliseconds(1), hours(1))));
   });
 }
 
@@ -152,32 +152,32 @@ void copy_lines(const std::vector<Step>& from, std::vector<Step>& to) {
 
 Value scenario_value(Scenario& s) {
   return map("the scenario", [&s](Form& f) {
-    f.required("version", number(s.version, 1, 1));
-    f.required("name", text(s.name, kLongestName));
+    f.required("version", as_criterion(number(s.version, 1, 1)));
+    f.required("name", as_criterion(text(s.name, kLongestName)));
     f.optional("description", text(s.description, kLongestDescription));
     f.optional("tags", list<std::string>(s.tags, "texts",
                                          [](std::string& tag) { return text(tag, kLongestName); }));
-    f.optional("needs", list<std::string>(s.needs, "settings", needed_setting));
+    f.optional("needs", as_criterion(list<std::string>(s.needs, "settings", needed_setting)));
     f.optional("include", expanded("a path", R"({"type": "string"})"));
     f.optional("variables", expanded("a map from names to values", R"({"type": "object"})"));
-    f.optional("seed", number(s.seed, 0, std::numeric_limits<std::uint64_t>::max()));
+    f.optional("seed", as_criterion(number(s.seed, 0, std::numeric_limits<std::uint64_t>::max())));
     if (f.reading() != nullptr && !f.has("cluster")) f.reading()->nodes = s.cluster.nodes;
     f.optional("cluster", cluster_value(s.cluster));
     f.optional("workload", maybe<WorkloadSpec>(s.workload, [&cluster = s.cluster](WorkloadSpec& w) {
                  return workload_value(w, cluster);
                }));
     f.required("steps", steps_value(s.steps));
-    f.optional("thresholds", thresholds_value(s.thresholds));
-    f.optional("finish", finish_value(s.finish));
-    f.optional("checks", checks_value(s.checks));
-    f.optional("time_limit", duration(s.time_limit, seconds(1), hours(24)));
+    f.optional("thresholds", as_criterion(thresholds_value(s.thresholds)));
+    f.optional("finish", as_criterion(finish_value(s.finish)));
+    f.optional("checks", as_criterion(checks_value(s.checks)));
+    f.optional("time_limit", as_criterion(duration(s.time_limit, seconds(1), hours(24))));
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));
-    f.optional("time_scale", number(s.time_scale, 1, kMostTimeScale));
-    f.optional("scaled_by", maybe<unsigned>(s.scaled_by, [](unsigned& factor) {
+    f.optional("time_scale", as_criterion(number(s.time_scale, 1, kMostTimeScale)));
+    f.optional("scaled_by", as_criterion(maybe<unsigned>(s.scaled_by, [](unsigned& factor) {
                  return number(factor, 1, kMostTimeScale);
-               }));
+               })));
     f.optional("deliver_stale", flag(s.deliver_stale));
     static const std::vector<Name<Scenario::LogNetwork>> kLogs = {
         {"capped", Scenario::LogNetwork::capped},

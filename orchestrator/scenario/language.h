@@ -16,6 +16,7 @@ Value cluster_value(ClusterSpec& field);
 Value step_value(Step& field);
 Value steps_value(std::vector<Step>& field);  // steps without weights
 void fault_fields(Form& f, FaultStep& field);
+std::string_view name_of(const FaultStep& step);  // the value of its key `fault`
 void link_fields(Form& f, LinkSelector& link);
 void partition_fields(Form& f, PartitionFault& field);
 void partition_parameters(Form& f, proxy::Partition& field);

@@ -57,14 +57,15 @@ bool is_symmetric(const PartitionFault& p) {
 }  // namespace
 
 void partition_fields(Form& f, PartitionFault& p) {
-  f.optional("isolate", maybe<Target>(p.isolate, target));
-  f.optional("groups", list<Target>(p.groups, "targets", target));
-  f.optional("links", list<TargetLink>(p.links, "pairs [from, to] of targets", target_link));
+  f.optional("isolate", as_target(maybe<Target>(p.isolate, target)));
+  f.optional("groups", as_aim(list<Target>(p.groups, "targets", target)));
+  f.optional("links",
+             as_aim(list<TargetLink>(p.links, "pairs [from, to] of targets", target_link)));
   f.optional("shape", maybe<Shape>(p.shape, [](Shape& shape) { return word(shape, kShapes); }));
   f.optional("direction", word(p.direction, kDirections));
-  f.optional("interval", maybe<Duration>(p.interval, [](Duration& interval) {
+  f.optional("interval", as_amount(maybe<Duration>(p.interval, [](Duration& interval) {
                return duration(interval, milliseconds(10), hours(1));
-             }));
+             })));
   partition_parameters(f, p.effect);
   const int given =
       int{f.has("isolate")} + int{f.has("groups")} + int{f.has("links")} + int{f.has("shape")};
@@ -75,8 +76,8 @@ void partition_fields(Form& f, PartitionFault& p) {
 }
 
 void swizzle_fields(Form& f, SwizzleFault& s) {
-  f.optional("target", maybe<Target>(s.target, target));
-  f.optional("interval", duration(s.interval, milliseconds(10), hours(1)));
+  f.optional("target", as_target(maybe<Target>(s.target, target)));
+  f.optional("interval", as_amount(duration(s.interval, milliseconds(10), hours(1))));
   f.optional("clog", flag(s.clog));
 }
 

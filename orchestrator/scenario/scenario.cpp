@@ -70,11 +70,10 @@ DiskNeeds disk_needs_of(const Scenario& scenario) {
     const auto* fault = std::get_if<FaultStep>(&step->action);
     if (fault == nullptr) continue;
     if (const auto* kill = std::get_if<KillFault>(&fault->fault)) {
-      needs.changes = needs.changes || kill->how.end == node::ProcessEnd::power_lost ||
-                      kill->how.end == node::ProcessEnd::damaged;
+      needs.changes = needs.changes || kill->how.traits().touches_disk();
     } else if (const auto* machine = std::get_if<MachineFault>(&fault->fault)) {
       const auto* failing = std::get_if<node::FailingDisk>(&machine->effect);
-      needs.changes = needs.changes || node::disk_order_of(machine->effect);
+      needs.changes = needs.changes || squall::traits_of(machine->effect).touches_disk();
       needs.reads = needs.reads || (failing && failing->calls == node::DiskCalls::read);
     }
   }

@@ -138,6 +138,9 @@ struct PartitionFault {
 
 // Isolates nodes one by one, then connects them again one by one in another order.
 struct SwizzleFault {
+  static constexpr std::string_view kName = "swizzle";
+  static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
+
   std::optional<Target> target{};  // without it: some random members
   Duration interval{500'000};      // between two changes
   bool clog = false;               // messages wait for their link instead of being lost

@@ -20,8 +20,8 @@ Value wait(const std::string& name, WaitForStep& step) {
   return map(name, [&step](Form& inside) {
     condition_fields(inside, step.condition);
     inside.optional("as", saved_id(step.as));
-    inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
-    inside.optional("may_fail", flag(step.may_fail));
+    inside.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
+    inside.optional("may_fail", as_criterion(flag(step.may_fail)));
     const auto* leader = std::get_if<LeaderCondition>(&step.condition);
     const bool finds = leader != nullptr && leader->kind != LeaderCondition::Kind::none &&
                        leader->kind != LeaderCondition::Kind::two;
@@ -43,11 +43,11 @@ Value when_value(WaitForStep& when) {
 }
 
 void wait_for_fields(Form& f, WaitForStep& step) {
-  f.required("wait_for", wait("wait_for", step));
+  f.required("wait_for", as_criterion(wait("wait_for", step)));
 }
 
 void expect_fields(Form& f, ExpectStep& step) {
-  f.required("expect", condition_value("expect", step.condition));
+  f.required("expect", as_criterion(condition_value("expect", step.condition)));
 }
 
 void restart_fields(Form& f, RestartStep& step) {
@@ -68,25 +68,26 @@ void release_fields(Form& f, ReleaseStep& step) {
 void sleep_fields(Form& f, SleepStep& step) {
   const Value fixed = duration(step.duration, milliseconds(1), hours(24));
   const auto end = [](Duration& time) { return duration(time, {}, hours(24)); };
-  f.required("sleep", fixed_or_range<Duration>("sleep", fixed, step.duration, step.longest, end));
+  f.required("sleep", as_pressure(fixed_or_range<Duration>("sleep", fixed, step.duration,
+                                                           step.longest, end)));
 }
 
 void agree_fields(Form& f, AgreeStep& step) {
-  f.required("agree", map("agree", [&step](Form& inside) {
-               inside.required("nodes", number(step.nodes, 1, kMaxNodes));
-               inside.optional("retry", flag(step.retry));
-               inside.optional("log_index",
-                               maybe<raft::Index>(step.log_index, [](raft::Index& index) {
-                                 return number(index, 1, kMostNumber);
-                               }));
-               inside.optional("times", number(step.times, 1, 1'000'000));
-               inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
-               inside.optional("value_size", number(step.value_bytes, 0, node::kMaxValue));
-               inside.optional("parallel", number(step.parallel, 1, 1'000));
-               inside.check(step.parallel == 1 || !step.log_index, {"log_index"},
-                            "parallel commands have no fixed log_index");
-               check_within_cluster(inside, "nodes", step.nodes);
-             }));
+  f.required(
+      "agree", as_criterion(map("agree", [&step](Form& inside) {
+        inside.required("nodes", number(step.nodes, 1, kMaxNodes));
+        inside.optional("retry", flag(step.retry));
+        inside.optional("log_index", maybe<raft::Index>(step.log_index, [](raft::Index& index) {
+                          return number(index, 1, kMostNumber);
+                        }));
+        inside.optional("times", number(step.times, 1, 1'000'000));
+        inside.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
+        inside.optional("value_size", number(step.value_bytes, 0, node::kMaxValue));
+        inside.optional("parallel", number(step.parallel, 1, 1'000));
+        inside.check(step.parallel == 1 || !step.log_index, {"log_index"},
+                     "parallel commands have no fixed log_index");
+        check_within_cluster(inside, "nodes", step.nodes);
+      })));
 }
 
 // One index, or a list of acceptable indexes.
@@ -113,7 +114,7 @@ void start_fields(Form& f, StartStep& step) {
   f.required(
       "start", map("start", [&step](Form& inside) {
         inside.required("target", target(step.target));
-        inside.optional("count", number(step.count, 1, 1'000'000));
+        inside.optional("count", as_pressure(number(step.count, 1, 1'000'000)));
         inside.optional("accepted", maybe<bool>(step.accepted, flag));
         inside.optional("log_index", indexes(step.log_index));
         inside.optional("as", saved_id(step.as));
@@ -130,8 +131,8 @@ void start_fields(Form& f, StartStep& step) {
 // Common to the steps that send a request to the leader.
 template <class LeaderStep>
 void request_fields(Form& f, LeaderStep& step) {
-  f.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
-  f.optional("may_fail", flag(step.may_fail));
+  f.optional("timeout", as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
+  f.optional("may_fail", as_criterion(flag(step.may_fail)));
 }
 
 bool is_one_node(const Target& target, unsigned) {
@@ -236,19 +237,20 @@ void transfer_fields(Form& f, TransferStep& step) {
 void elect_fields(Form& f, ElectStep& step) {
   const Value who = target_that(step.node, is_one_node, "only one node can be elected");
   f.required("elect", target_or(who, "elect", "node", [&step](Form& inside) {
-               inside.optional("timeout", duration(step.timeout, milliseconds(1), hours(1)));
+               inside.optional("timeout",
+                               as_criterion(duration(step.timeout, milliseconds(1), hours(1))));
                inside.optional("keep", flag(step.keep));
-               inside.optional("may_fail", flag(step.may_fail));
+               inside.optional("may_fail", as_criterion(flag(step.may_fail)));
              }));
 }
 
 void disconnect_fields(Form& f, DisconnectStep& step) {
-  f.required("disconnect", target(step.nodes));
+  f.required("disconnect", as_aim(target(step.nodes)));
 }
 
 void mark_fields(Form& f, MarkStep& step) {
   f.required("mark", saved_id(step.id));
-  f.optional("nodes", maybe<Target>(step.nodes, target));
+  f.optional("nodes", as_aim(maybe<Target>(step.nodes, target)));
   const bool names = step.nodes.has_value();
   register_saved_id(f, "mark", step.id, {.nodes = names, .leader = names, .mark = !names});
 }
@@ -307,16 +309,16 @@ Value step_value(Step& step) {
     if (f.reading() != nullptr) {
       step = {.line = f.at().source == 0 ? f.at().line : f.at().included_at};
     }
-    f.optional("name", text(step.name, kLongestStepName));
+    f.optional("name", as_criterion(text(step.name, kLongestStepName)));
     f.optional("weight",
                maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));
     f.optional("chance", maybe<double>(step.chance, percent));
-    f.optional("only_if", maybe<Condition>(step.only_if, [](Condition& c) {
+    f.optional("only_if", as_criterion(maybe<Condition>(step.only_if, [](Condition& c) {
                  return condition_value("only_if", c);
-               }));
-    f.optional("unless", maybe<Condition>(step.unless, [](Condition& c) {
+               })));
+    f.optional("unless", as_criterion(maybe<Condition>(step.unless, [](Condition& c) {
                  return condition_value("unless", c);
-               }));
+               })));
     f.optional("when", maybe<WaitForStep>(step.when, when_value));
     f.one_key_of("step actions", step_actions(step));
   });

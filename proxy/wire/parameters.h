@@ -7,6 +7,7 @@
 //     double percent = 0;
 //
 //     static constexpr std::string_view kName = "loss";
+//     static constexpr squall::FaultTraits kTraits = squall::kOfMessages;
 //     static constexpr auto parameters() {
 //       return std::tuple(squall::required("percent", &Loss::percent, 0, 100));
 //     }
@@ -20,6 +21,7 @@
 //   Rate            rate: 1.1               "rate_ppm":1100000
 //   std::uint64_t   gap: 5                  "gap":5
 //   enumeration     distribution: normal    "distribution":"normal"
+//   std::string     file: "*.wal"           "file":"*.wal"         empty if it is absent
 //
 // An enumeration has a function words_of() beside it, which returns the words of its values in
 // their order.
@@ -38,6 +40,7 @@
 
 #include <fmt/format.h>
 
+#include "proxy/wire/fault_traits.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
 
@@ -51,6 +54,16 @@ struct Rate {
   friend auto operator<=>(const Rate&, const Rate&) = default;
 };
 
+// What a key of a scenario means to the code that draws, shrinks or fits scenarios.
+enum class KeyRole : std::uint8_t {
+  plain,
+  amount,     // a smaller value is a simpler scenario, and no harsher one
+  pressure,   // an amount of which more gives a failure more chances
+  criterion,  // it says how the run is judged: a correct system could fail with another value
+  aim,        // it says whom a fault hits
+  target,     // an aim whose nodes the id of the fault then stands for
+};
+
 template <class Fault, class T>
 struct Parameter {
   std::string_view name;  // snake_case, as in a scenario
@@ -58,6 +71,11 @@ struct Parameter {
   T least;  // a scenario may say `least` to `most`, both included
   T most;
   bool required = false;  // a scenario must say it
+  KeyRole role = KeyRole::plain;
+
+  constexpr Parameter as(KeyRole its_role) const {
+    return {name, member, least, most, required, its_role};
+  }
 
   // Whether a message may carry this value. The default always is valid, since it ends the fault:
   // `slow` with per_event 0 makes a node as fast as before.
@@ -72,6 +90,26 @@ struct Parameter {
  private:
   constexpr bool is_sayable(const T& value) const { return least <= value && value <= most; }
 };
+
+// A text is always optional.
+template <class Fault>
+struct Parameter<Fault, std::string> {
+  std::string_view name;
+  std::string Fault::*member;
+  std::size_t longest = 0;  // characters, in a scenario
+  bool required = false;
+  KeyRole role = KeyRole::plain;
+
+  bool is_absent(const std::string& value) const { return value.empty(); }
+  bool is_default(const std::string& value) const { return value.empty(); }
+};
+
+template <class Fault>
+constexpr Parameter<Fault, std::string> optional_text(std::string_view name,
+                                                      std::string Fault::*member,
+                                                      std::size_t longest) {
+  return {name, member, longest};
+}
 
 template <class Fault, class T>
 constexpr Parameter<Fault, T> required(std::string_view name, T Fault::*member,
@@ -144,6 +182,9 @@ inline std::uint64_t json_value(Rate rate) {
 inline std::uint64_t json_value(std::uint64_t number) {
   return number;
 }
+inline std::string_view json_value(const std::string& text) {
+  return text;
+}
 template <class Enum>
 requires std::is_enum_v<Enum> std::string_view json_value(Enum value) {
   return words_of(value).at(static_cast<std::size_t>(value));
@@ -173,6 +214,10 @@ template <class Reader>
 void read_value(Reader& in, std::string_view key, std::uint64_t& value) {
   value = in.number(key);
 }
+template <class Reader>
+void read_value(Reader& in, std::string_view key, std::string& value) {
+  value = in.text(key);
+}
 template <class Reader, class Enum>
 requires std::is_enum_v<Enum>
 void read_value(Reader& in, std::string_view key, Enum& value) {
@@ -199,10 +244,12 @@ template <class Fault>
 Result<void> check_parameters(const Fault& fault) {
   Result<void> result;
   for_each_parameter(fault, [&](const auto& parameter, const auto& value) {
-    if (!result || parameter.allows(value)) return;
-    result =
-        Error{fmt::format("{} {} is not within {} and {}", json_key(parameter), json_value(value),
-                          json_value(parameter.least), json_value(parameter.most))};
+    if constexpr (requires { parameter.least; }) {
+      if (!result || parameter.allows(value)) return;
+      result =
+          Error{fmt::format("{} {} is not within {} and {}", json_key(parameter), json_value(value),
+                            json_value(parameter.least), json_value(parameter.most))};
+    }
   });
   if constexpr (requires { fault.contradiction(); }) {
     if (const auto found = fault.contradiction(); result && found) {

@@ -52,6 +52,42 @@ class Verdicts(Case):
         self.assertRegex(" ".join(self.lines("logs", "--node", "n2").split()),
                          "write of \\d+ bytes to `wal` was not synced")
 
+    def test_a_pattern_that_matches_no_file_is_no_pass(self):
+        for fault in ("slow_disk", "disk_error, calls: all", "disk_full"):
+            self.simulate(UNKNOWN, f"{{target: all, file: '*.db', fault: {fault}}}, {SOME_ENTRIES}",
+                          "affected no call")
+
+    def test_a_fault_gets_no_credit_for_the_file_of_another(self):
+        self.simulate(UNKNOWN, "{fault: slow_disk, target: n2, file: wal, latency: 1ms}, "
+                               "{fault: slow_disk, id: idle, target: n2, file: db}, heal: idle, "
+                               + SOME_ENTRIES, "'idle' affected no call")
+
+    def test_the_files_of_a_snapshot_can_be_slow_alone(self):
+        for pattern, says in (("snapshot", "rename to `snapshot` is slow"),
+                              ("'*.new'", "write to `snapshot.new` is slow")):
+            steps = f"{{fault: slow_disk, target: n2, file: {pattern}, latency: 1ms}}, "
+            scenario = self.scenario("squall-node", steps + SOME_ENTRIES, "",
+                                     "snapshot_threshold: 4")
+            self.squall(PASS, "run", "--simulate", scenario, says=says)
+
+    def test_a_node_gets_the_error_that_the_scenario_names(self):
+        for errno in ("EIO", "ENOSPC", "EROFS", "EDQUOT"):
+            self.simulate(PASS, f"{{fault: disk_error, target: n2, calls: sync, file: wal, "
+                                f"errno: {errno}}}, agree: {{nodes: 2}}",
+                          f"sync of `wal` failed with {errno}.* n2 ended on its failing disk")
+        self.squall(PASS, "check")
+        self.simulate(USAGE, "{fault: disk_error, target: n2, calls: sync, errno: EPERM}",
+                      "one of EIO, ENOSPC, EROFS, EDQUOT")
+
+    def test_the_timeline_names_each_fault_that_silences_a_leader(self):
+        for fault in ("pause", "freeze_timers", "slow_disk"):
+            steps = ("wait_for: {leader: stable}, "
+                     f"{{fault: {fault}, id: cause, target: leader, duration: 2s}}, sleep: 3s")
+            scenario = self.scenario("squall-node", steps, "workload: {clients: 1, rate: 20}")
+            self.squall(PASS, "run", "--simulate", scenario)
+            self.assertRegex(" ".join(self.lines("logs").split()),
+                             f"nothing heard from (n\\d)[^;]*; \\1 has {fault} 'cause'")
+
     def test_contradicting_keys_are_refused(self):
         for fault, says in (("power_loss, by: n1", "'by' needs 'before' or 'after'"),
                             ("power_loss, before: {}, after: {}", "either 'before' or 'after'"),

@@ -110,6 +110,42 @@ TEST_F(Supervised, FullDiskWritesShortAndThenFailsUntilHealed) {
   EXPECT_EQ(run(write_and_sync), "5 0");
 }
 
+TEST_F(Supervised, OnlyTheSelectedFileFailsWithTheNamedError) {
+  using node::DiskErrno;
+  for (const auto& [error, name] : {std::pair(DiskErrno::enospc, "ENOSPC"),
+                                    {DiskErrno::erofs, "EROFS"},
+                                    {DiskErrno::edquot, "EDQUOT"}}) {
+    supervisor().order(node::FailingDisk{.active = true, .nth = 1, .file = "w?l", .error = error});
+    EXPECT_EQ(run([] {
+                say(::fdatasync(open_file("other")));
+                write_and_sync();
+              }),
+              std::string("0 5 ") + name);
+  }
+}
+
+TEST_F(Supervised, OtherFilesTakeNoRoomFromTheSelectedOne) {
+  supervisor().order(node::FullDisk{true, 7, "wal"});
+  EXPECT_EQ(run([] {
+              const int other = open_file("other");
+              const int fd = open_file("wal");
+              for (int i = 0; i < 3; ++i) {
+                say(put(other, "12345"));
+                say(put(fd, "12345"));
+              }
+            }),
+            "5 5 5 2 5 ENOSPC");
+}
+
+TEST_F(Supervised, OnlyTheSelectedFileHangs) {
+  supervisor().order(node::SlowDisk{.active = true, .calls = DiskCalls::sync, .file = "wal"});
+  Child child(&supervisor(), state_, write_and_sync);
+  EXPECT_EQ(await_report(DiskEffect::delayed), "sync of `wal` hangs");
+  EXPECT_EQ(run([] { say(::fdatasync(open_file("other"))); }), "0");
+  supervisor().order(node::SlowDisk{});
+  EXPECT_EQ(child.words(), "5 0");
+}
+
 TEST_F(Supervised, SlowDiskDelaysBothHalvesOfASynchronousWrite) {
   put_file(state_ + "/wal", "");
   const std::chrono::milliseconds latency(20);

@@ -50,7 +50,7 @@ class AnswersCome final : public Check {
   };
 
   void note(const evidence::FaultStarted& e) {
-    if (e.rule || e.machine || e.fault == "slow") disturbances_.insert("fault " + e.id);
+    if (e.traits().lasts()) disturbances_.insert("fault " + e.id);
   }
   void note(const evidence::FaultEnded& e) { disturbances_.erase("fault " + e.id); }
   // A server may refuse writes after an error of its disk, until it is restarted.

@@ -44,8 +44,9 @@ class ServiceMetFaults final : public Check {
   void note(const evidence::FaultStarted& fault, raft::Time at) {
     if (!first_fault_) first_fault_ = at;
     last_fault_ = at;
-    if (fault.rule || fault.machine) in_force_.insert(fault.id);
-    if (fault.machine && !node::disk_order_of(*fault.machine)) holding_up_.emplace(fault.id, at);
+    const squall::FaultTraits traits = fault.traits();
+    if (traits.lasts()) in_force_.insert(fault.id);
+    if (traits.holds_up() && !traits.touches_disk()) holding_up_.emplace(fault.id, at);
   }
   void note(const evidence::FaultEnded& fault, raft::Time at) {
     if (finishing_) return;

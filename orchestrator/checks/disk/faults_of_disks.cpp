@@ -14,6 +14,17 @@ namespace {
 
 using node::DiskEffect;
 
+bool may_cause(const evidence::FaultStarted& fault, const evidence::DiskEvent& disk) {
+  if (!fault.machine || std::ranges::count(fault.targets, disk.node) == 0) return false;
+  return std::visit(
+      [&]<class Fault>(const Fault& one) {
+        if constexpr (Fault::kTraits.touches_disk())
+          return Fault::kEffect == disk.report.effect && node::concerns(one, disk.report.file);
+        return false;
+      },
+      *fault.machine);
+}
+
 class DiskFaultsTookEffect final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
@@ -49,8 +60,8 @@ class DiskFaultsTookEffect final : public Check {
   using Strike = std::map<raft::NodeId, std::size_t>;
 
   void on_start(const evidence::FaultStarted& fault) {
-    if (fault.machine && node::disk_order_of(*fault.machine)) lasting_.push_back({fault, false});
-    if (fault.fault != "power_loss" && fault.fault != "corrupt_file") return;
+    if (!fault.traits().touches_disk()) return;
+    if (fault.traits().lasts()) return lasting_.push_back({fault, false});
     Strike& strike = strikes_.emplace_back();
     for (const raft::NodeId node : fault.targets) {
       if (!blows_[node].empty()) strike[node] = blows_[node].size() - 1;
@@ -62,12 +73,8 @@ class DiskFaultsTookEffect final : public Check {
     if (node::is_miss(effect) && !blows_[disk.node].empty()) blows_[disk.node].back().miss = disk;
     const bool hides = effect == DiskEffect::unseen || effect == DiskEffect::undamaged;
     if (hides && !disk.may_not_match && missed_.empty()) missed_ = disk.sentence();
-    const std::string_view name = effect == DiskEffect::delayed  ? node::SlowDisk::kName
-                                  : effect == DiskEffect::failed ? node::FailingDisk::kName
-                                  : effect == DiskEffect::full   ? node::FullDisk::kName
-                                                                 : "";
     const auto latest = std::find_if(lasting_.rbegin(), lasting_.rend(), [&](const Lasting& one) {
-      return one.fault.fault == name && std::ranges::count(one.fault.targets, disk.node) > 0;
+      return may_cause(one.fault, disk);
     });
     if (latest != lasting_.rend()) latest->had_effect = true;
   }

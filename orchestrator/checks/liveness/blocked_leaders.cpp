@@ -7,7 +7,7 @@ namespace checks {
 
 void BlockedLeaders::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
-    if (started->machine && !node::disk_order_of(*started->machine))
+    if (started->traits().holds_up() && !started->traits().touches_disk())
       faults_.push_back({started->id, started->targets, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     for (Fault& fault : faults_) {

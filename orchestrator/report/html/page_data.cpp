@@ -162,7 +162,8 @@ void PageData::on(const evidence::FaultEvent& event) {
       },
       event.detail);
   if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
-    mark.field("fault", fault->fault).field("lasts", fault->rule || fault->machine);
+    mark.field("fault", fault->fault).field("lasts", fault->traits().lasts());
+    mark.field("holds_up", fault->traits().holds_up());
     mark.begin_array("nodes");
     for (const raft::NodeId node : fault->targets)
       mark.element(node.value);

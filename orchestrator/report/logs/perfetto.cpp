@@ -165,8 +165,7 @@ class Perfetto final : public Export {
     name_track(kFaults, kEvents, "events");
     if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
       const std::string text = fmt::format("{}: {}", started->fault, fault_text(*started));
-      const bool lasts = started->rule || started->machine || started->fault == "pause";
-      if (!lasts) return instant(line, kFaults, kEvents);
+      if (!started->traits().lasts()) return instant(line, kFaults, kEvents);
       faults_[started->id] = text;
       return fault("b", started->id, text);
     }

@@ -20,7 +20,8 @@ void Silence::on_fault(const evidence::FaultEvent& event) {
     down_.insert(exited->node);
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     // A kill does not last: the node is down until it starts.
-    if (fault->rule || fault->machine) faults_[fault->id] = {fault->fault, fault->targets};
+    const squall::FaultTraits traits = fault->traits();
+    if (traits.lasts()) faults_[fault->id] = {fault->fault, fault->targets, traits.holds_up()};
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     faults_.erase(ended->id);
   }
@@ -70,8 +71,7 @@ std::string Silence::between(raft::NodeId src, raft::NodeId dst) const {
   const auto add = [&text](const std::string& more) { text += (text.empty() ? "" : ", ") + more; };
   for (const auto& [id, fault] : faults_) {
     const auto& targets = fault.targets;
-    const bool slows = fault.kind == "pause" || fault.kind == "slow" || fault.kind == "clock";
-    if (slows && std::find(targets.begin(), targets.end(), src) != targets.end()) {
+    if (fault.holds_up && std::find(targets.begin(), targets.end(), src) != targets.end()) {
       add(fmt::format("{} has {}", node::node_name(src), fault_name(id)));
     }
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains why a node heard nothing from another: the network lost or holds the messages, or their
-// sender was down or paused.
+// sender was down or held up.
 #pragma once
 
 #include <cstdint>
@@ -31,6 +31,7 @@ class Silence {
   struct Fault {
     std::string kind;
     std::vector<raft::NodeId> targets;
+    bool holds_up = false;
   };
   struct Counts {
     std::set<std::uint64_t> damaged;            // messages whose delivery ends no silence

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/node_faults.h"
 #include "orchestrator/run/faults/ending_processes.h"
 #include "orchestrator/run/faults/partition_phases.h"
 #include "orchestrator/run/steps/describe.h"
@@ -150,12 +151,13 @@ class RunningFault final : public RunningStep {
     for (const raft::NodeId node : running)
       context.send(node, node::ResetConnections{fault.port});
     if (!running.empty())
-      context.record(FaultStarted{step_.id, "reset", running, {}, step_.may_not_match});
+      context.record(FaultStarted{
+          step_.id, std::string(node::ConnectionReset::kName), running, {}, step_.may_not_match});
   }
 
   // With may_not_match, the fault waits for the next process of a node that is down.
   void start(const scenario::MachineFault& fault, const std::vector<Nodes>&, RunContext& context) {
-    const bool of_disk = node::disk_order_of(fault.effect).has_value();
+    const bool of_disk = squall::traits_of(fault.effect).touches_disk();
     if (!of_disk) running_targets(context);
     if (outcome) return;
     context.faults().begin({step_.id,

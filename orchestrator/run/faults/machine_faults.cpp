@@ -51,7 +51,7 @@ std::vector<std::pair<std::string, MachineFaults::Nodes>> MachineFaults::on_exit
   std::vector<std::pair<std::string, Nodes>> pauses;
   current_.erase(node);
   for (Active& active : active_) {
-    if (!is_pause(active.fault)) continue;
+    if (squall::traits_of(active.fault).span != squall::Lasts::until_exit) continue;
     if (std::erase(active.nodes, node) != 0) pauses.emplace_back(active.id, active.nodes);
   }
   return pauses;
@@ -63,7 +63,7 @@ std::vector<node::MachineFault> MachineFaults::update(raft::NodeId node, bool re
   std::vector<node::MachineFault> changes;
   for (std::size_t type = 0; type < next.size(); ++type) {
     if (next[type] == current[type] || (!ready && !is_pause(next[type]))) continue;
-    if (node::disk_order_of(next[type])) continue;
+    if (squall::traits_of(next[type]).touches_disk()) continue;
     current[type] = next[type];
     changes.push_back(next[type]);
   }

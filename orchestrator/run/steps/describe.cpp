@@ -55,6 +55,9 @@ std::string text_of(scenario::Duration duration) {
 std::string text_of(std::uint64_t number) {
   return fmt::format("{}", number);
 }
+std::string text_of(const std::string& text) {
+  return text;
+}
 std::string text_of(squall::Rate rate) {
   return fmt::format("{}", static_cast<double>(rate.ppm) / 1e6);
 }

@@ -122,7 +122,9 @@ Running begin(const scenario::DisconnectStep& step, int number, RunContext&) {
           cut_around({node}, then.view().size(), scenario::PartitionFault::Direction::both);
       if (links.empty() || then.faults().is_active(id)) continue;
       const proxy::Rule rule{id, {.links = links}, proxy::Partition{}};
-      then.faults().begin({id, "partition", {node}, rule, /*may_not_match=*/true}, {node}, {});
+      then.faults().begin(
+          {id, std::string(proxy::Partition::kName), {node}, rule, /*may_not_match=*/true}, {node},
+          {});
     }
     return begin_settling(then);
   });

@@ -5,10 +5,13 @@
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/writer.h"
 
 namespace scenario {
 namespace {
+
+using squall::FaultNeed;
 
 bool lists(const NodeKind::Words& words, std::string_view one) {
   return std::any_of(words.begin(), words.end(),
@@ -21,7 +24,8 @@ struct KindNeed {
   bool (*met)(const NodeKind&);
   std::string_view lack;  // completes "the kind libraft ..."
   std::vector<std::string_view> words;
-  bool guess_suffices = false;  // where the word aims a fault
+  bool guess_suffices = false;           // where the word aims a fault
+  std::optional<FaultNeed> of_faults{};  // the faults whose traits state this need it, too
 };
 
 bool reports_roles(const NodeKind& kind) {
@@ -37,9 +41,9 @@ const std::vector<KindNeed>& kind_needs() {
         "term_unchanged", "election_duration", "transfer"}},
       {[](const NodeKind& k) { return k.persists; },
        "persists nothing",
-       {"fault=kill", "fault=terminate", "fault=wipe", "fault=blackout", "fault=restart_all",
-        "fault=rolling_restart", "fault=power_loss", "fault=corrupt_file", "fault=slow_disk",
-        "fault=disk_error", "fault=disk_full"}},
+       {},
+       false,
+       FaultNeed::persistence},
       {[](const NodeKind& k) { return lists(k.evidence, "applied"); },
        "reports no applied entries",
        {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
@@ -53,15 +57,18 @@ const std::vector<KindNeed>& kind_needs() {
        {"snapshot", "log_bytes", "snapshot_bytes"}},
       {[](const NodeKind& k) { return k.program.has_disk; },
        "has no disk of its own",
-       {"fault=power_loss", "fault=corrupt_file", "fault=slow_disk", "fault=disk_error",
-        "fault=disk_full"}},
+       {},
+       false,
+       FaultNeed::own_disk},
       {[](const NodeKind& k) { return lists(k.evidence, "causes"); },
        "does not report every event",
        {"type=timed_out", "type=vote_denied", "type=append_rejected", "type=progress_changed",
         "type=transfer", "type=refused", "entries"}},
       {[](const NodeKind& k) { return k.speaks.takes_time; },
        "is a program with its own clock",
-       {"fault=clock", "fault=freeze_timers"}},
+       {},
+       false,
+       FaultNeed::time_from_squall},
       {[](const NodeKind& k) { return k.speaks.takes_time && lists(k.serves, "elect"); },
        "may not vote while its timers are frozen",
        {"elect"}},
@@ -72,13 +79,15 @@ const std::vector<KindNeed>& kind_needs() {
          return k.sessions || k.speaks.sends_packets || lists(k.serves, "duplicates");
        },
        "has no sessions, so it would execute a forwarded request twice",
-       {"fault=duplicate"}},
+       {},
+       false,
+       FaultNeed::duplicate_detection},
       {[](const NodeKind& k) { return k.speaks.has_texts; },
        "speaks lin-kv, where a failed cas returns no value",
        {"swapped=false", "type=counter", "type=bank", "type=unique_ids"}},
       {[](const NodeKind& k) { return lists(k.serves, "members"); },
        "does not change its members",
-       {"add", "add_learner", "promote", "demote", "remove"}},
+       {"add", "promote", "demote", "remove"}},
       {[](const NodeKind& k) { return lists(k.serves, "transfer"); },
        "does not transfer leadership",
        {"transfer"}},
@@ -131,6 +140,22 @@ bool is_word_at(std::string_view word, const YamlNode& node, const std::string& 
   return word == value || word == node.key + value;
 }
 
+// As an error quotes them. Nothing if the node can do without.
+std::optional<std::string> words_that_need(const KindNeed& need, const YamlNode& node,
+                                           const std::string& above) {
+  const auto with_value = [&] {
+    return node.key.empty() ? node.text : node.key + ": " + node.text;
+  };
+  if (need.of_faults && node.key == "fault") {
+    const std::optional<squall::FaultTraits> traits = traits_of_fault(node.text);
+    if (traits && traits->needs(*need.of_faults)) return with_value();
+  }
+  for (const std::string_view word : need.words) {
+    if (is_word_at(word, node, above)) return word.find('=') == word.npos ? node.key : with_value();
+  }
+  return std::nullopt;
+}
+
 // Whether a step or a threshold can fail the run. It might do so because of a wrong guess.
 bool expects_something(const YamlNode& node) {
   const YamlNode* may_fail = node.find("may_fail");
@@ -142,9 +167,9 @@ bool expects_something(const YamlNode& node) {
 
 // Whether this key of the map says whom a fault hits.
 bool aims_a_fault(const YamlNode& map, const YamlNode& entry) {
-  if (map.find("mark") != nullptr) return entry.key == "nodes";
-  if (map.find("fault") == nullptr) return entry.key == "disconnect";
-  return lists({"target", "isolate", "groups", "links", "src", "dst", "by"}, entry.key);
+  const bool prepares_or_starts_one =
+      map.find("mark") || map.find("fault") || map.find("disconnect");
+  return prepares_or_starts_one && is_aim_key(entry.key);
 }
 
 enum class Guess : std::uint8_t { nowhere, in_aims, here };
@@ -153,14 +178,10 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
                   Reading& reading) {
   for (const KindNeed& need : kind_needs()) {
     if (need.met(kind) || (guess == Guess::here && need.guess_suffices)) continue;
-    for (const std::string_view word : need.words) {
-      if (!is_word_at(word, node, above)) continue;
-      const std::string shown = word.find('=') == word.npos ? node.key
-                                : node.key.empty()          ? node.text
-                                                            : node.key + ": " + node.text;
-      return reading.fail(node.key.empty() ? node.at : node.key_at,
-                          fmt::format("'{}' {} {} {}", shown, kNotForKind, kind.name, need.lack));
-    }
+    const std::optional<std::string> shown = words_that_need(need, node, above);
+    if (!shown) continue;
+    return reading.fail(node.key.empty() ? node.at : node.key_at,
+                        fmt::format("'{}' {} {} {}", *shown, kNotForKind, kind.name, need.lack));
   }
   for (const YamlNode& child : node.children) {
     const bool aims = guess == Guess::in_aims && aims_a_fault(node, child);
@@ -334,6 +355,13 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
     if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);
   }
+}
+
+std::vector<std::string_view> words_with_needs() {
+  std::vector<std::string_view> words;
+  for (const KindNeed& need : kind_needs())
+    words.insert(words.end(), need.words.begin(), need.words.end());
+  return words;
 }
 
 bool is_about_kinds(const Errors& errors) {

@@ -52,6 +52,8 @@ std::vector<std::string> ignored_settings(const Scenario& scenario);
 // Reports each setting, operation and step of `file` that a kind lacks. In a workload without a
 // `mix`, puts replace the writes that a kind lacks.
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading);
+// The words that fit_to_kinds() looks for, apart from faults: "key", "key.key" or "key=value".
+std::vector<std::string_view> words_with_needs();
 // Whether all errors name something that a kind lacks, so that the file is right for other kinds.
 bool is_about_kinds(const Errors& errors);
 // Removes the defaults that fit_to_kinds() would refuse from a written scenario.

@@ -9,6 +9,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -73,12 +74,9 @@ std::string quoted_word(const std::string& word) {
   return text + "'";
 }
 
+// A swizzle is a series of partitions.
 std::string_view name_of_fault(const FaultStep& step) {
-  if (const auto* kill = std::get_if<KillFault>(&step.fault)) return kill->how.name;
-  if (const auto* link = std::get_if<LinkFault>(&step.fault)) return squall::name_of(link->effect);
-  if (const auto* machine = std::get_if<MachineFault>(&step.fault))
-    return squall::name_of(machine->effect);
-  return std::holds_alternative<ResetFault>(step.fault) ? "reset" : "partition";
+  return std::holds_alternative<SwizzleFault>(step.fault) ? proxy::Partition::kName : name_of(step);
 }
 
 }  // namespace

@@ -198,7 +198,7 @@ void Coverage::on_fault(const evidence::FaultEvent& event) {
     ++activity_["faults"];
     if (!started->cut().empty()) ++activity_["partitions"];
     end(started->id);
-    if (started->rule || started->machine)
+    if (started->traits().lasts())
       faults_.push_back({started->id, started->fault, started->targets, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     end(ended->id);

@@ -8,7 +8,7 @@ namespace search {
 void UnderFaults::on_fault(const evidence::FaultEvent& event) {
   const bool was_calm = in_force_.empty();
   if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
-    if (started->rule || started->machine) in_force_.insert("fault " + started->id);
+    if (started->traits().lasts()) in_force_.insert("fault " + started->id);
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     in_force_.erase("fault " + ended->id);
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/grammar/draw.h"
@@ -76,28 +77,48 @@ Plan plan_of(const Grammar& grammar, const Lineage& lineage) {
 }
 
 bool is_disk_fault(const std::string& fault) {
-  return fault == "power_loss" || fault == "corrupt_file" || fault == node::SlowDisk::kName ||
-         fault == node::FailingDisk::kName || fault == node::FullDisk::kName;
+  const auto traits = scenario::traits_of_fault(fault);
+  return traits && traits->touches_disk();
+}
+
+bool damages_files(const std::string& fault) {
+  const node::ProcessFault* row = node::process_fault(fault);
+  return row != nullptr && row->end == node::ProcessEnd::damaged;
+}
+
+std::optional<squall::FaultTraits> traits_at(const Tree& step) {
+  const Tree* fault = step.find("fault");
+  return fault ? scenario::traits_of_fault(fault->text) : std::nullopt;
 }
 
 bool ends_processes(const Tree& step) {
-  static const Words kFaults = {"kill",        "terminate",       "wipe",       "blackout",
-                                "restart_all", "rolling_restart", "power_loss", "corrupt_file",
-                                "disk_error",  "disk_full"};
-  return kFaults.contains(text_at(step, "fault"));
+  const auto traits = traits_at(step);
+  return traits && traits->may_end_process();
+}
+
+bool ends_all_targets_at_once(const Tree& step) {
+  const auto traits = traits_at(step);
+  return traits && traits->may_end_process() && traits->impact != squall::NodeImpact::ended_in_turn;
+}
+
+const Tree* target_of(const Tree& step) {
+  for (const Tree& child : step.children) {
+    if (scenario::has_role(child.key, squall::KeyRole::target)) return &child;
+  }
+  return nullptr;
 }
 
 // Whether no step ends more than a minority, or one node. `few` has the targets that are so small.
 bool ends_few(const Tree& tree, Words& few) {
   if (tree.key == "as") few.insert(tree.text);
   if (tree.find("when") && !ends_few(*tree.find("when"), few)) return false;
-  const Tree* named = tree.find(tree.find("isolate") ? "isolate" : "target");
+  const Tree* named = target_of(tree);
   if (named && is_list(*named) && named->children.size() == 1) named = &named->children.front();
   const std::string target = named ? named->text : "";
   const bool is_node = target.starts_with('n') && number_from(target.substr(1));
   const bool small = is_node || few.contains(target.substr(0, target.find('+')));
   if (tree.find("id") && small) few.insert(text_at(tree, "id"));
-  if (ends_processes(tree) && !small && text_at(tree, "fault") != "rolling_restart") return false;
+  if (!small && ends_all_targets_at_once(tree)) return false;
   return std::all_of(tree.children.begin(), tree.children.end(),
                      [&](const Tree& child) { return ends_few(child, few); });
 }
@@ -269,7 +290,7 @@ class Generator {
     if (limits_.faults.empty() && !limits_.spares_disks && !needs_every_node_) return true;
     Words faults;
     collect_faults(steps, faults);
-    if (needs_every_node_ && faults.contains("corrupt_file")) return false;
+    if (needs_every_node_ && std::ranges::any_of(faults, damages_files)) return false;
     if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
     if (limits_.faults.empty()) return true;
     for (const std::string& allowed : limits_.faults)

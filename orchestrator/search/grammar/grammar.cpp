@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/machine_faults.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/writer.h"
 
@@ -77,7 +78,7 @@ void add_fault_words(const Tree& tree, std::set<std::string>& words, bool is_nam
   is_name = (is_name || tree.key == "fault") && tree.key != "weight";
   if (is_name && !tree.text.empty() && !tree.text.starts_with('$')) words.insert(tree.text);
   if (changes_members(tree.key)) words.insert("membership");
-  if (tree.key == "elect") words.insert("freeze_timers");
+  if (tree.key == "elect") words.emplace(node::FreezeTimers::kName);
   if (tree.key == "transfer") words.insert("transfer");
   for (const Tree& child : tree.children)
     add_fault_words(child, words, is_name);

@@ -4,27 +4,17 @@
 #include <algorithm>
 #include <set>
 
+#include "orchestrator/scenario/meaning.h"
+
 namespace search {
 namespace {
 
-// These say how the run is judged. A correct system could fail with other values.
 bool is_criterion(const Tree& tree) {
-  static const std::set<std::string> kKeys = {
-      "version",       "name",       "seed",     "finish", "checks",          "thresholds",
-      "time_limit",    "time_scale", "timeout",  "kind",   "max_clock_drift", "may_fail",
-      "may_not_match", "expect",     "wait_for", "needs",  "scaled_by",       "agree",
-      "put",           "get",        "append",   "cas",    "only_if",         "unless"};
-  return kKeys.contains(tree.key);
+  return scenario::has_role(tree.key, squall::KeyRole::criterion);
 }
 
-// For these keys a smaller value is a simpler scenario. A smaller timeout or limit is a harsher
-// one.
 bool is_amount(const Tree& tree) {
-  static const std::set<std::string> kKeys = {
-      "nodes",   "clients", "keys",     "rate",  "value_size", "times",
-      "count",   "after",   "percent",  "sleep", "duration",   "restart_after",
-      "latency", "jitter",  "interval", "stall", "per_event"};
-  return kKeys.contains(tree.key);
+  return scenario::is_amount_key(tree.key);
 }
 
 // 473 becomes 400.

@@ -3,6 +3,7 @@
 // more seeds fail with it. No change adds a fault that the scenario did not have.
 #include <set>
 
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/search/shrink/shrinker.h"
 
 namespace search {
@@ -56,11 +57,11 @@ void Shrinker::await_a_leader() {
 
 // Another seed has another leader, and draws other nodes.
 bool Shrinker::aim_by_role(const Path& path) {
-  static const std::set<std::string> kAims = {"target", "isolate", "src", "dst", "nodes", "by"};
   static const std::set<std::string> kDrawn = {"one", "minority", "majority", "some"};
   const Tree aim = at_path(tree_, path);
   const bool is_one = aim.children.size() == 1 && is_node_name(aim.children.front().text);
-  if (!kAims.contains(aim.key) || !(is_one || is_node_name(aim.text) || kDrawn.contains(aim.text)))
+  if (!scenario::is_aim_key(aim.key) ||
+      !(is_one || is_node_name(aim.text) || kDrawn.contains(aim.text)))
     return false;
   bool changed = false;
   for (const char* role : {"leader", "follower", "followers", "all"}) {
@@ -72,10 +73,8 @@ bool Shrinker::aim_by_role(const Path& path) {
 }
 
 bool Shrinker::raise_number(const Path& path) {
-  static const std::set<std::string> kKeys = {"clients", "rate",     "times",   "count",
-                                              "sleep",   "duration", "latency", "restart_after"};
   const Tree amount = at_path(tree_, path);
-  if (!kKeys.contains(amount.key)) return false;
+  if (!scenario::has_role(amount.key, squall::KeyRole::pressure)) return false;
   Tree candidate = tree_;
   std::string& text = at_path(candidate, path).text;
   if (const auto duration = duration_from(amount.text); duration && duration->count() > 0) {

@@ -84,8 +84,8 @@ function silence(run, row) {
   const deniesIt = (event) => run.events.at[event] >= at - waited && src[run.events.message[event]] === node;
   const denial = role > 0 && run.nodes.map((voter) => lastOf(run, voter, at, ["vote_denied"], deniesIt)).find(Boolean);
   if (denial) return denial;
-  const hinders = ({fault, nodes, from, to}) =>
-    ["pause", "slow", "clock"].includes(fault) && (nodes.includes(leader) || nodes.includes(node)) && from <= at && to >= at - waited;
+  const hinders = ({holds_up: holdsUp, nodes, from, to}) =>
+    holdsUp && (nodes.includes(leader) || nodes.includes(node)) && from <= at && to >= at - waited;
   return item("marks", run.faults.findLast(hinders)?.row);
 }
 

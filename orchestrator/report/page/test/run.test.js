@@ -57,6 +57,14 @@ test("an answer leads back to the append of its own entry, not to the sender's l
 test("a timeout leads to the lost message and its fault", () => {
   assert.deepEqual(timeout, [item("events", 7), item("messages", 2), item("marks", 2)]);
 });
+test("a timeout leads to a fault of the leader if the data says that it holds a node up", () => {
+  for (const holdsUp of [true, false]) {
+    const other = data();
+    other.marks[2].holds_up = holdsUp;
+    other.fates[1].rule = "";
+    assert.deepEqual(chainOf(new Run(other), item("events", 7)).slice(1), holdsUp ? [item("marks", 2)] : []);
+  }
+});
 test("effects are the inverse of causes, and places the inverse of items", () => {
   for (const chain of [answer, timeout]) {
     chain.slice(1).forEach((cause, i) => assert.deepEqual(effectsOf(run, cause), [chain[i]]));

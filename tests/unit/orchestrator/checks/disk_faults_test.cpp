@@ -74,5 +74,11 @@ TEST_F(DiskFaults, a_crash_on_the_full_disk_of_the_machine_is_unknown) {
   EXPECT_EQ(after_crash("write wal: no space left on device"), Verdict::unknown);
 }
 
+TEST_F(DiskFaults, an_injected_lack_of_room_is_not_blamed_on_the_machine) {
+  run_.fault("fault_started", R"("id":"q","fault":"disk_error","targets":["n2"],)"
+                              R"("calls":"write","errno":"EDQUOT")");
+  EXPECT_EQ(after_crash("n2 says: disk quota exceeded"), Verdict::fail);
+}
+
 }  // namespace
 }  // namespace checks

@@ -31,13 +31,16 @@ TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
   scenario::step_value(any).list(listing);
   unsigned words = 0;
   for (const scenario::Word& word : listing.words) {
-    const bool is_fault = word.map.starts_with("fault: ");
-    if (!is_fault && (word.map != "step actions" || word.fallback != "required")) continue;
+    if (word.map != "step actions" || word.fallback != "required") continue;
     ++words;
-    const std::string wanted = is_fault ? word.map : word.key;
-    EXPECT_TRUE(wanted == "fault" || drawn.contains(wanted)) << wanted;
+    EXPECT_TRUE(word.key == "fault" || drawn.contains(word.key)) << word.key;
   }
-  EXPECT_GT(words, 100U);
+  for (const auto& [map, group] : listing.shared) {
+    if (group != "every fault") continue;
+    ++words;
+    EXPECT_TRUE(drawn.contains(map)) << map;
+  }
+  EXPECT_GT(words, 50U);
 }
 
 TEST(Swarm, a_scenario_goes_without_some_faults) {

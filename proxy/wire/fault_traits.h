@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a fault means. Each fault states it once, as `kTraits` beside its name. The scenario reader,
+// the generator, the replay, the checks, the logs and the page ask the traits, and keep no list of
+// names.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <variant>
+
+namespace squall {
+
+enum class ActsOn : std::uint8_t { messages, connections, process, disk };
+
+enum class Lasts : std::uint8_t {
+  no_time,
+  until_healed,  // also for the next process of its node
+  until_exit,    // of the process, or until it is healed
+};
+
+// What a fault does to a node that it is aimed at.
+enum class NodeImpact : std::uint8_t {
+  none,
+  wrong_clock,
+  frozen_timers,
+  slowed,
+  stopped,
+  may_end,  // a correct node may exit because of it
+  ended,
+  ended_in_turn,  // one node is down at a time
+};
+
+// What a kind of node must have for the fault to test it fairly.
+enum class FaultNeed : std::uint8_t {
+  nothing,
+  own_network,
+  persistence,
+  own_disk,  // and persistence
+  time_from_squall,
+  duplicate_detection,
+};
+
+struct FaultTraits {
+  // No trait has a default, so a fault that omits one does not compile.
+  constexpr FaultTraits(ActsOn place, Lasts time, NodeImpact effect, FaultNeed requirement)
+      : acts_on(place), span(time), impact(effect), need(requirement) {}
+
+  constexpr bool lasts() const { return span != Lasts::no_time; }
+  constexpr bool touches_disk() const { return acts_on == ActsOn::disk; }
+  constexpr bool needs(FaultNeed one) const {
+    return need == one || (need == FaultNeed::own_disk && one == FaultNeed::persistence);
+  }
+  constexpr bool may_end_process() const {
+    return impact == NodeImpact::may_end || impact == NodeImpact::ended ||
+           impact == NodeImpact::ended_in_turn;
+  }
+  // The node's lateness is then no sign of a busy machine.
+  constexpr bool makes_late() const {
+    return impact == NodeImpact::slowed || impact == NodeImpact::stopped;
+  }
+  constexpr bool upsets_timers() const {
+    return impact == NodeImpact::wrong_clock || impact == NodeImpact::frozen_timers;
+  }
+  // The node is up, but may send nothing when it should.
+  constexpr bool holds_up() const { return makes_late() || upsets_timers(); }
+
+  ActsOn acts_on;
+  Lasts span;
+  NodeImpact impact;
+  FaultNeed need;
+};
+
+// The traits of most faults of the network.
+inline constexpr FaultTraits kOfMessages{ActsOn::messages, Lasts::until_healed, NodeImpact::none,
+                                         FaultNeed::nothing};
+
+template <class... Faults>
+FaultTraits traits_of(const std::variant<Faults...>& fault) {
+  constexpr FaultTraits kAll[] = {Faults::kTraits...};
+  return kAll[fault.index()];
+}
+
+// Of the alternative with this name. The value of the variant does not matter.
+template <class... Faults>
+std::optional<FaultTraits> traits_among(const std::variant<Faults...>& /*faults*/,
+                                        std::string_view name) {
+  std::optional<FaultTraits> found;
+  ((found = Faults::kName == name ? Faults::kTraits : found), ...);
+  return found;
+}
+
+}  // namespace squall
