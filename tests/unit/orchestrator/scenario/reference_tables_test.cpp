@@ -234,8 +234,8 @@ std::map<std::string, std::string> fields_by_fault(const std::variant<Faults...>
 
 Names logged_faults() {
   Names names;
-  for (const Word& word : all_words().words) {
-    if (word.map.starts_with("fault: ")) names.insert(word.map.substr(7));
+  for (const auto& [map, group] : all_words().shared) {
+    if (map.starts_with("fault: ")) names.insert(map.substr(7));
   }
   names.erase("swizzle");  // its phases are logged as other faults
   return names;

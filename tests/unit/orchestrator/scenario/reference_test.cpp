@@ -83,7 +83,9 @@ TEST(Explain, shows_an_example_of_every_step_fault_and_condition_within_80_colum
   std::set<std::string> words;
   for (const Word& word : all_words().words) {
     if (word.map == "step actions" || word.map == "conditions") words.insert(word.key);
-    if (word.map.starts_with("fault: ")) words.insert(word.map.substr(7));
+  }
+  for (const auto& [map, group] : all_words().shared) {
+    if (map.starts_with("fault: ")) words.insert(map.substr(7));
   }
   ASSERT_GT(words.size(), 80U);
   const std::string list = explained("");
