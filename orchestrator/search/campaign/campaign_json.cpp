@@ -90,11 +90,13 @@ struct FieldReader {
   static bool get(json::JsonValue in, std::uint64_t& value) { return assign(in.number(), value); }
   static bool get(json::JsonValue in, double& value) { return assign(in.real(), value); }
   static bool get(json::JsonValue in, bool& value) { return assign(in.flag(), value); }
+  // An unknown word is no verdict.
   static bool get(json::JsonValue in, TrialVerdict& verdict) {
     const auto words = words_of(verdict);
     const auto* found = std::ranges::find(words, in.text().value_or(""));
-    if (found != words.end()) verdict = static_cast<TrialVerdict>(found - words.begin());
-    return found != words.end();
+    verdict = found == words.end() ? TrialVerdict::harness_error
+                                   : static_cast<TrialVerdict>(found - words.begin());
+    return in.text().has_value();
   }
   static bool get(json::JsonValue in, Group& group) {
     FieldReader inside{in};
