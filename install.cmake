@@ -18,6 +18,14 @@ install(FILES ${PROJECT_SOURCE_DIR}/node/kind/squall_kind.h TYPE INCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
   DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
+# The manual links to these notes, which live beside their code.
+foreach(folder raft orchestrator/linearizability scenarios/lab tests/benchmark
+    tests/benchmark/linearizability tests/compatibility tests/unit/orchestrator/falsifier)
+  install(FILES ${PROJECT_SOURCE_DIR}/${folder}/README.md
+    DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder})
+endforeach()
+install(FILES ${PROJECT_SOURCE_DIR}/tests/golden/bugs.md
+  DESTINATION ${CMAKE_INSTALL_DOCDIR}/tests/golden)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
 
 install(CODE "

@@ -10,6 +10,9 @@ cpack --config "$1/CPackConfig.cmake" -B "$home/package" >/dev/null
 dpkg-deb --field "$home"/package/*.deb Depends | grep -q libzmq
 dpkg-deb --extract "$home"/package/*.deb "$home"
 [[ -s $home/usr/share/doc/squall/docs/tutorial.md ]]
+# Each page that the installed manual links to is installed too.
+grep -roP --include='*.md' '\]\(\K[\w./-]+\.md' "$home/usr/share/doc/squall" |
+  while IFS=: read -r page link; do ls "$(dirname "$page")/$link" >/dev/null; done
 
 expect 0 'first_light' squall ls
 expect 0 'PASS' squall run --simulate lab/basic_agree
