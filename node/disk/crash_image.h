@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The crash image: the files that a power loss leaves. `kill -9` loses no written data, because the
-// page cache survives it. docs/disks.md says which images are possible.
+// page cache survives it. docs/reference/disks.md says which images are possible.
 #pragma once
 
 #include <cstdint>

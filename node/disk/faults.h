@@ -164,7 +164,7 @@ constexpr std::array<std::string_view, 4> words_of(Loses) {
   return {"random", "all", "suffix", "sectors"};  // `bytes` is for a simulated kill alone
 }
 
-// docs/disks.md compares the two.
+// docs/reference/disks.md compares the two.
 enum class FileSystem : std::uint8_t { common, posix };
 constexpr std::array<std::string_view, 2> words_of(FileSystem) {
   return {"linux", "posix"};

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The changes of a state folder that are not durable yet, and how to undo them. docs/disks.md
-// derives the rules. Where file systems differ, the log holds a change to be durable: a kernel may
-// write anything back early, so that never makes an impossible crash image.
+// The changes of a state folder that are not durable yet, and how to undo them.
+// docs/reference/disks.md derives the rules. Where file systems differ, the log holds a change to
+// be durable: a kernel may write anything back early, so that never makes an impossible crash
+// image.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The chained digest of a log: digest(i) = XXH64(seed = digest(i - 1), index, term, kind, command),
-// digest(0) = 0. docs/evidence.md gives the exact bytes. If two logs have the same digest at an
-// index, they have the same entries up to that index.
+// digest(0) = 0. docs/reference/evidence.md gives the exact bytes. If two logs have the same digest
+// at an index, they have the same entries up to that index.
 #pragma once
 
 #include <array>

@@ -146,9 +146,9 @@ struct squall_host {
   // Server kinds: answers request(), at most once.
   void (*reply)(squall_host*, const squall_reply*);
 
-  // Reports; docs/evidence.md has the events and their fields. A log kind must report its role,
-  // since clients need the leader. It may do so at the end of the step in which the role changes.
-  // Repeating an unchanged role or commit index has no effect.
+  // Reports; docs/reference/evidence.md has the events and their fields. A log kind must report its
+  // role, since clients need the leader. It may do so at the end of the step in which the role
+  // changes. Repeating an unchanged role or commit index has no effect.
   // `details` is null, or a JSON object with `reason` and `votes` of the event role_changed.
   void (*role)(squall_host*, uint32_t role, uint64_t term, uint64_t leader, const char* details);
   // A leader gives the match index of each voter, its own included.

@@ -36,7 +36,8 @@
 //   {"type":"answer","id":4,"outcome":"refused","reason":"not_leader","leader":"n2"}
 //   {"type":"machine_changed","id":7}     the machine fault with this id is in effect
 //   {"type":"logged","event":"vote_granted"}
-//                                         the node wrote this event to its log (docs/evidence.md)
+//                                         the node wrote this event to its log
+//                                         (docs/reference/evidence.md)
 //   {"type":"status", ...}                sent when role, term or leader change, after entries were
 //                                         applied (at most every 10 ms), and for a status_request
 #pragma once

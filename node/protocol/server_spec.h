@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How to run an unmodified server and its client driver: the keys of a kind file with
-// `speaks: ip`. docs/your-server.md explains them. The texts still have their placeholders.
+// `speaks: ip`. docs/reference/kinds.md explains them. The texts still have their placeholders.
 #pragma once
 
 #include <chrono>

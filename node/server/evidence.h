@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the lines of a node's log, whose format docs/evidence.md documents.
+// Writes the lines of a node's log, whose format docs/reference/evidence.md documents.
 #pragma once
 
 #include <string>

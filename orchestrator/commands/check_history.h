@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `squall check-history FILE...`: checks recorded histories for linearizability.
-// docs/linearizability.md describes the formats.
+// docs/reference/histories.md describes the formats.
 #pragma once
 
 #include <filesystem>

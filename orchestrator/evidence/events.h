@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The evidence of a run as typed events: one struct for each event that docs/evidence.md lists. An
-// Observer receives them one by one, during the run or from its folder afterwards. The events that
-// the orchestrator writes are in run_events.h.
+// The evidence of a run as typed events: one struct for each event that docs/reference/evidence.md
+// lists. An Observer receives them one by one, during the run or from its folder afterwards. The
+// events that the orchestrator writes are in run_events.h.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The versions of a run folder's format; docs/compatibility.md lists them. The reader turns the
-// lines of every version into today's events (format_1.h). All that others need to know about an
-// old version is which facts it did not record.
+// The versions of a run folder's format; docs/reference/compatibility.md lists them. The reader
+// turns the lines of every version into today's events (format_1.h). All that others need to know
+// about an old version is which facts it did not record.
 #pragma once
 
 #include <cstdint>

@@ -18,7 +18,7 @@ namespace evidence {
 
 class LineDecoder {
  public:
-  // Throws HarnessError for a line that docs/evidence.md does not allow.
+  // Throws HarnessError for a line that docs/reference/evidence.md does not allow.
   template <class Event>
   void add_lines(std::string_view lines, EventQueue<Event>& queue);
 

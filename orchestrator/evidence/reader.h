@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the evidence files of a run. `kill -9` may tear the line that a process is writing. The
 // reader skips such a line: it is either the last one and has no newline, or the first line of the
-// next incarnation follows it directly. Any other line that docs/evidence.md doesn't allow is
-// damage, for example one with a wrong number or checksum. The reader then returns no more events
-// of that file. So the events that it does return are a prefix of those that were written, and no
-// check sees a node that looks faulty because a line is missing. Folders of earlier releases give
-// the same events (format.h).
+// next incarnation follows it directly. Any other line that docs/reference/evidence.md doesn't
+// allow is damage, for example one with a wrong number or checksum. The reader then returns no more
+// events of that file. So the events that it does return are a prefix of those that were written,
+// and no check sees a node that looks faulty because a line is missing. Folders of earlier releases
+// give the same events (format.h).
 #pragma once
 
 #include <filesystem>

@@ -31,7 +31,7 @@ struct Stalled {
 // ---- faults.jsonl ----
 // kName is the line's `event`.
 
-// The evidence that the nodes' kinds offer, as bits. docs/bring-your-own-raft.md explains them.
+// The evidence that the nodes' kinds offer, as bits. docs/reference/kinds.md explains them.
 namespace offer {
 inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, kStore = 16,
                           kSessions = 32, kAll = 63;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The folder of a run, OUT/<scenario>/<UTC time>-<seed>/, and the paths of its files.
-// docs/evidence.md describes each file.
+// docs/reference/evidence.md describes each file.
 #pragma once
 
 #include <chrono>

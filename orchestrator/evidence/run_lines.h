@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the lines of faults.jsonl and history.jsonl. docs/evidence.md describes them; decode.h
-// reads them back.
+// Writes the lines of faults.jsonl and history.jsonl. docs/reference/evidence.md describes them;
+// decode.h reads them back.
 #pragma once
 
 #include <string>

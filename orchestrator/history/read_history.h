@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the histories of other tools, and squall's own. docs/linearizability.md describes the
+// Reads the histories of other tools, and squall's own. docs/reference/histories.md describes the
 // formats.
 #pragma once
 

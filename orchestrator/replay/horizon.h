@@ -4,7 +4,7 @@
 // take effect any more. What is in flight is never forgotten, however old it is: a request without
 // an outcome, an entry that a node may read from its disk at the next start.
 //
-// docs/checks.md says what the checks can't prove about the forgotten part.
+// docs/reference/checks.md says what the checks can't prove about the forgotten part.
 #pragma once
 
 #include <cstddef>

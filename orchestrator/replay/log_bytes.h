@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bytes of log entries on disk and in digests. This code follows docs/evidence.md and shares
-// only the encoding of integers with node/, so that the checks can find mistakes there.
+// The bytes of log entries on disk and in digests. This code follows docs/reference/evidence.md and
+// shares only the encoding of integers with node/, so that the checks can find mistakes there.
 #pragma once
 
 #include <cstdint>

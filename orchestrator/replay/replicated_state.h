@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The complete state of the state machine, keys and client sessions, and its bytes. `state_digest`
-// is the digest of these bytes. This code follows docs/evidence.md and shares only the encoding of
-// integers with node/. store_model.h also keeps the values of the past.
+// is the digest of these bytes. This code follows docs/reference/evidence.md and shares only the
+// encoding of integers with node/. store_model.h also keeps the values of the past.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clients' sessions. This code follows the rules in docs/evidence.md and shares nothing with
-// node/, so that it can find mistakes there. The request numbers of a client take effect once each,
-// in ascending order. If there are too many sessions, the one that the log used least recently is
-// evicted.
+// The clients' sessions. This code follows the rules in docs/reference/evidence.md and shares
+// nothing with node/, so that it can find mistakes there. The request numbers of a client take
+// effect once each, in ascending order. If there are too many sessions, the one that the log used
+// least recently is evicted.
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,7 @@
 
 namespace report {
 
-// The one line of result.json; docs/evidence.md documents its fields.
+// The one line of result.json; docs/reference/evidence.md documents its fields.
 std::string result_json(const checks::Result& result);
 
 // Replaces result.json in the run's folder atomically. Throws std::runtime_error.

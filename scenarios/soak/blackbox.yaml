@@ -1,5 +1,5 @@
 # The grammar that `squall soak` uses for a program that reports no roles. It needs only clients:
-# squall guesses the leader from the traffic. docs/grammars.md explains the keys.
+# squall guesses the leader from the traffic. docs/reference/grammars.md explains the keys.
 grammar: blackbox
 description: Faults whose damage a client can see, for a kind that reports nothing.
 most_down: all

@@ -1,4 +1,5 @@
-# The grammar that `squall soak` uses if it gets no other. docs/grammars.md explains the keys.
+# The grammar that `squall soak` uses if it gets no other. docs/reference/grammars.md explains the
+# keys.
 grammar: default
 description: Every fault that Raft must survive, on three to seven nodes with random settings.
 most_down: all

@@ -81,6 +81,11 @@ class Links(unittest.TestCase):
         text = f"// See docs/concepts.md#glossary, {wrong[0]} and ({wrong[1]})."
         self.assertEqual(list(broken_mentions(text)), wrong)
 
+    def test_all_pages_that_the_tree_mentions_exist(self):
+        broken = [f"{path.relative_to(ROOT)}: {mention}" for path in all_files()
+                  for mention in broken_mentions(path.read_text("utf-8", errors="replace"))]
+        self.assertFalse(broken, "\n" + "\n".join(broken))
+
     def test_the_contents_list_every_page(self):
         docs = ROOT / "docs"
         contents = (docs / "README.md").read_text()

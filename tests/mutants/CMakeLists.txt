@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The gallery of wrong Rafts: see docs/gallery.md.
+# The gallery of wrong Rafts: see docs/gallery/README.md.
 set(gallery ${CMAKE_CURRENT_SOURCE_DIR}/gallery --build ${CMAKE_BINARY_DIR})
 
 add_test(NAME gallery.check COMMAND ${gallery} check)

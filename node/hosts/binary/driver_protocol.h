@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lines between a host and the client driver of its server: the client half of Maelstrom's
-// protocol, with requests for the leader and the members. docs/your-server.md lists them.
+// protocol, with requests for the leader and the members. docs/reference/protocols.md lists them.
 #pragma once
 
 #include <map>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of a program in virtual time: which messages wait for the next one, and when it is due.
-// docs/bring-your-own-raft.md has the protocol.
+// docs/reference/protocols.md has the protocol.
 #pragma once
 
 #include <optional>

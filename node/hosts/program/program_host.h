@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The node around a program that speaks Maelstrom's protocol, with the workload lin-kv.
-// docs/bring-your-own-raft.md lists the messages, and the reports that a program may add.
+// docs/reference/protocols.md lists the messages, and the reports that a program may add.
 #pragma once
 
 #include "node/hosts/launch.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of a program's host that turns its reports into evidence.
-// docs/bring-your-own-raft.md lists the reports.
+// docs/reference/protocols.md lists the reports.
 #pragma once
 
 #include <optional>

@@ -27,7 +27,7 @@ constexpr const char* kCommitted =
     "Leader Completeness (Figure 3, section 5.4, paraphrased): a server never deletes entries "
     "that it knows to be committed.";
 constexpr const char* kTrueRejection =
-    "The reason for rejecting entries must be true (docs/evidence.md, append_rejected).";
+    "The reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected).";
 constexpr const char* kFollowerMatch =
     "matchIndex (Figure 2): \"index of highest log entry known to be replicated on server "
     "(initialized to 0, increases monotonically)\"; only a positive acknowledgement advances it, "

@@ -4,7 +4,7 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kCause = "Each transition names its cause (docs/evidence.md).";
+constexpr const char* kCause = "Each transition names its cause (docs/reference/evidence.md).";
 constexpr const char* kLog =
     "Persistent state (Figure 2 and section 5.3, paraphrased): log indexes are consecutive, "
     "terms never decrease, and durable state survives a crash.";

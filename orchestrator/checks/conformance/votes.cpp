@@ -25,7 +25,7 @@ constexpr const char* kSticky =
     "within the minimum election timeout of hearing from a current leader, it does not "
     "update its term or grant its vote\".";
 constexpr const char* kTrueReason =
-    "The reason for denying a vote must be true (docs/evidence.md, vote_denied).";
+    "The reason for denying a vote must be true (docs/reference/evidence.md, vote_denied).";
 
 bool free_to_vote(const State& s, const evidence::RequestVote& request, raft::NodeId candidate) {
   const bool later = request.pre_vote && request.term > s.term;

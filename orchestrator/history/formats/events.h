@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the events of a client history: the invocations of operations and their completions.
-// docs/linearizability.md describes the layouts.
+// docs/reference/histories.md describes the layouts.
 #pragma once
 
 #include <cstdint>

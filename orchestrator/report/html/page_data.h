@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects everything that the page shows of a run, and writes it as the JSON object of
-// docs/report-data.md. The sentences are those of `squall logs`.
+// docs/reference/report-data.md. The sentences are those of `squall logs`.
 //
 // A long run does not fit into a page. Faults, elections and the lines that prove a failure are
 // always kept. The details (messages, operations, routine events) are kept for one span of time:

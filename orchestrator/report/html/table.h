@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes a table as a JSON object with one field per column. A plain column is an array. A packed
-// column needs about a byte per row or less; docs/report-data.md defines it, and page/src/table.js
-// reads it.
+// column needs about a byte per row or less; docs/reference/report-data.md defines it, and
+// page/src/table.js reads it.
 #pragma once
 
 #include <cstdint>

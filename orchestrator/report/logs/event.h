@@ -20,7 +20,7 @@ inline evidence::Where where_of(const LogEvent& event) {
   return std::visit([](const auto* e) { return e->where; }, event);
 }
 
-// As in docs/evidence.md.
+// As in docs/reference/evidence.md.
 inline std::string_view name_of_event(const LogEvent& event) {
   if (const auto* operation = std::get_if<const evidence::Operation*>(&event)) {
     return evidence::name_of((*operation)->phase);

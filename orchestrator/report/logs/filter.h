@@ -15,7 +15,7 @@ namespace report {
 // An event must meet all conditions that are set.
 struct LogFilter {
   std::set<raft::NodeId> nodes;               // empty: all nodes
-  std::set<std::string, std::less<>> events;  // names as in docs/evidence.md; empty: all
+  std::set<std::string, std::less<>> events;  // names as in docs/reference/evidence.md; empty: all
   std::set<Topic> topics;                     // empty: all
   // The events of this term, and the attempts to begin it, which happen in the term before.
   std::optional<raft::Term> term;

@@ -16,7 +16,7 @@ namespace report {
 // As typed on the command line; all may be empty.
 struct LogWords {
   std::vector<std::string> nodes{};   // "n1"
-  std::vector<std::string> events{};  // as in docs/evidence.md
+  std::vector<std::string> events{};  // as in docs/reference/evidence.md
   std::vector<std::string> just{};    // topics
   std::vector<std::string> ignore{};  // topics
   std::optional<std::uint64_t> term{};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A node kind is the implementation under test, as its YAML file describes it.
-// docs/bring-your-own-raft.md explains the keys.
+// docs/reference/kinds.md explains the keys.
 #pragma once
 
 #include <chrono>

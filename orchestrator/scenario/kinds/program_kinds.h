@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of a kind file for a program on stdin and stdout, and the command that builds it.
-// docs/bring-your-own-raft.md explains them.
+// docs/reference/kinds.md explains them.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of a kind file that describes an unmodified server. docs/your-server.md explains it.
+// The part of a kind file that describes an unmodified server. docs/reference/kinds.md explains it.
 #pragma once
 
 #include <filesystem>

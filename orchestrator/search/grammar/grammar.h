@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A grammar describes a family of scenarios: templates for the cluster and the workload, and
-// weighted motifs, which are short schedules of faults. docs/grammars.md explains the file.
+// weighted motifs, which are short schedules of faults. docs/reference/grammars.md explains the
+// file.
 #pragma once
 
 #include <set>

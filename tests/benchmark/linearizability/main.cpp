@@ -256,7 +256,7 @@ int main(int argc, char** argv) {
   app.add_option("--repetitions", options.porcupine.repetitions, "measurements per row")
       ->check(CLI::PositiveNumber);
   app.add_option("--porcupine-program", options.porcupine.program,
-                 "a program that calls Porcupine; see docs/linearizability.md")
+                 "a program that calls Porcupine; see README.md")
       ->check(CLI::ExistingFile);
   app.add_option("--seconds", options.porcupine.seconds, "Porcupine's time limit for one history")
       ->check(CLI::PositiveNumber);

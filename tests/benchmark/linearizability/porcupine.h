@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs Porcupine on the same parsed history, passed as a file of events.
-// The user supplies the program; docs/linearizability.md describes its input and output.
+// The user supplies the program; README.md describes its input and output.
 #pragma once
 
 #include <filesystem>

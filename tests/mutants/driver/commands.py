@@ -174,7 +174,7 @@ def break_testbed(options):
 
 
 def write_pages(options):
-    """write docs/gallery/FAMILY.md for the families of these mutants"""
+    """write the pages in docs/gallery/ for the families of these mutants"""
     build = Build(options.build)
     bench = Bench(build.bin, simulate=True)
 

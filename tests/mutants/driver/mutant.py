@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The patches of the gallery and their headers. docs/gallery.md describes the format."""
+"""The patches of the gallery and their headers. docs/gallery/README.md describes the format."""
 import dataclasses
 import difflib
 import os

@@ -7,7 +7,7 @@ from .trial import Judges
 
 GOALS = {Judges.ALL: 100, Judges.HARM: 90, Judges.CLIENTS: 70}  # percent of the mutants
 SOON = 10  # seconds; five of six mutants must be caught within them
-CAUGHT_BY_THE_LAB = "efhikmnsty"  # classics; see docs/gallery.md
+CAUGHT_BY_THE_LAB = "efhikmnsty"  # classics; see docs/gallery/README.md
 
 
 @dataclasses.dataclass

@@ -16,7 +16,7 @@ const raft::Entry kCommand =
 const raft::Entry kConfiguration = entry(2, raft::EntryKind::configuration, "n1,n2");
 
 // The expected digests were computed with another implementation of XXH64, from the bytes that
-// docs/evidence.md documents.
+// docs/reference/evidence.md documents.
 TEST(Digest, chains_the_documented_bytes) {
   DigestChain chain;
   EXPECT_EQ(chain.at(raft::Index{0}), 0u);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A run, read from the JSON of docs/report-data.md. Times are microseconds since the run began, and
-// nodes count from 1. An item is anything that the user can select: {table, row}.
+// A run, read from the JSON of docs/reference/report-data.md. Times are microseconds since the run
+// began, and nodes count from 1. An item is anything that the user can select: {table, row}.
 
 import {readTable, rowsBy, search} from "./table.js";
 import {duration} from "./view.js";

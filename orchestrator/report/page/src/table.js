@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the tables of docs/report-data.md. A packed column is unpacked when it is first used.
+// Reads the tables of docs/reference/report-data.md. A packed column is unpacked when it is first
+// used.
 
 import {unzlibSync} from "fflate";
 
