@@ -77,7 +77,13 @@ void Disk::lose_power(Medium& medium, PowerLoss how) {
   if (halted_) order(HaltAt{});
   const bool has_changes =
       !unsynced.files.empty() || !unsynced.names.empty() || !unsynced.unseen.empty();
-  if (has_changes || changed_ == Changed::lately) return;
+  if (has_changes || changed_ == Changed::lately) {
+    if (owes_sync_ && unsynced.unseen.empty()) {
+      report({DiskEffect::unsynced, DiskCall::sync, ".",
+              "state folder had no sync since the cluster was formed"});
+    }
+    return;
+  }
   const bool is_idle = changed_ == Changed::before_write_back;
   report({is_idle ? DiskEffect::idle : DiskEffect::unwritten, DiskCall::write, ".",
           fmt::format("state folder had no write {}, so the power loss could remove nothing",
@@ -103,6 +109,7 @@ void Disk::process_started() {
 void Disk::write_back() {
   if (is_halted()) return;
   undo_.all_synced();
+  owes_sync_ = true;
   if (changed_ == Changed::lately) changed_ = Changed::before_write_back;
 }
 
@@ -161,6 +168,7 @@ Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes)
   RAFT_ASSERT(bytes == 0 || call == DiskCall::write || call == DiskCall::resize);
   RAFT_ASSERT(!is_halted());  // the caller has asked halts()
   if (is_among(DiskCalls::write, call) && call != DiskCall::remove) changed_ = Changed::lately;
+  if (is_among(DiskCalls::sync, call)) owes_sync_ = false;
   if (reports_calls_ && call != DiskCall::read) {
     report({DiskEffect::called, call, std::string(path),
             call_text(call, path) + (bytes > 0 ? fmt::format(", {} bytes", bytes) : "")});

@@ -97,6 +97,7 @@ class Disk {
   std::optional<CorruptFile> corruption_;
 
   Changed changed_ = Changed::never;  // by a call that stores something
+  bool owes_sync_ = false;            // it has not synced since write_back()
   bool stopping_ = false;
   bool disturbed_ = false;  // a call of the current process has failed or hung
   bool damaged_ = false;

@@ -52,10 +52,11 @@ enum class DiskEffect : std::uint8_t {
   unwritten,  // a power loss met a state folder that the node has never changed
   idle,       // the same, since squall made the first files durable
   differed,   // the node has met a behaviour that Linux does not have
+  unsynced,   // a power loss met changes, but no sync since squall made the first files durable
 };
-constexpr std::array<std::string_view, 14> words_of(DiskEffect) {
-  return {"called", "delayed",   "failed", "full",    "halted",    "lost", "damaged",
-          "torn",   "undamaged", "unseen", "refused", "unwritten", "idle", "differed"};
+constexpr std::array<std::string_view, 15> words_of(DiskEffect) {
+  return {"called",    "delayed", "failed",  "full",      "halted", "lost",     "damaged", "torn",
+          "undamaged", "unseen",  "refused", "unwritten", "idle",   "differed", "unsynced"};
 }
 
 // The errors that a failing disk can give. A scenario that names none gets EIO.
@@ -218,7 +219,8 @@ using DiskOrder = WithLastingDiskFaults<PowerLoss, CorruptFile, HaltAt>;
 // Whether the effect says that a power_loss or corrupt_file has missed the node's data.
 constexpr bool is_miss(DiskEffect effect) {
   return effect == DiskEffect::undamaged || effect == DiskEffect::unseen ||
-         effect == DiskEffect::unwritten || effect == DiskEffect::idle;
+         effect == DiskEffect::unwritten || effect == DiskEffect::idle ||
+         effect == DiskEffect::unsynced;
 }
 
 struct DiskReport {

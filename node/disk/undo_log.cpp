@@ -112,7 +112,7 @@ void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, s
   const std::uint64_t size = medium.size(file);
   revive_stale_pages(*unsynced, offset, offset + length, size);
   if (offset + length > size) unsynced->resized_after = name_changes_;
-  if (offset < size && std::min(length, size - offset) > kMostUndoBytes) return all_synced();
+  if (offset < size && std::min(length, size - offset) > kMostUndoBytes) return overflow();
   add(*unsynced, {offset, length, size, offset < size ? medium.read(file, offset, length) : ""});
 }
 
@@ -127,7 +127,7 @@ void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
     revive_stale_pages(*unsynced, size, old_size, old_size);
     // Undoing it extends the file with zeros.
     const std::uint64_t length = end_of_data(medium, file, size, old_size) - size;
-    if (length > kMostUndoBytes) return all_synced();
+    if (length > kMostUndoBytes) return overflow();
     cut_off = medium.read(file, size, length);
   }
   add(*unsynced, {size, 0, old_size, std::move(cut_off)});
@@ -210,13 +210,19 @@ void UndoLog::folder_synced(FileId folder) {
 void UndoLog::all_synced() {
   names_.clear();
   moved_in_.clear();
+  has_overflowed_ = false;
   for (auto file = files_.begin(); file != files_.end();)
     forget_changes((file++)->first);
   RAFT_ASSERT(bytes_ == 0);
 }
 
+void UndoLog::overflow() {
+  all_synced();
+  has_overflowed_ = true;
+}
+
 void UndoLog::write_back_if_large() {
-  if (bytes_ > kMostUndoBytes || files_.size() > kMostUndoFiles) all_synced();
+  if (bytes_ > kMostUndoBytes || files_.size() > kMostUndoFiles) overflow();
 }
 
 void UndoLog::lose_sight_of(FileId file, std::string_view path, std::string_view how) {
@@ -276,8 +282,11 @@ UndoLog::Unsynced UndoLog::release() {
   Unsynced all;
   for (auto& [file, unseen] : std::exchange(unseen_, {})) {
     file_synced(file);  // the node may have called msync
-    all.unseen.push_back(std::move(unseen));
+    // SQLite builds this index of its log anew at each start.
+    if (!unseen.path.ends_with("-shm")) all.unseen.push_back(std::move(unseen));
   }
+  if (std::exchange(has_overflowed_, false))
+    all.unseen.push_back({{}, "from before too many were unsynced at once"});
   for (auto& [file, unseen] : std::exchange(moved_in_, {}))
     all.unseen.push_back(std::move(unseen));
   if (blind_) all.unseen.push_back(*std::exchange(blind_, std::nullopt));

@@ -109,6 +109,8 @@ class UndoLog {
   void revive_stale_pages(UnsyncedFile& file, std::uint64_t from, std::uint64_t to,
                           std::uint64_t size);
   void forget_changes(FileId file);
+  // Takes all changes as durable, for lack of room to undo them.
+  void overflow();
   void write_back_if_large();
   void check_invariants() const;
 
@@ -117,6 +119,7 @@ class UndoLog {
   std::map<FileId, Unseen> unseen_;
   std::map<FileId, Unseen> moved_in_;  // until their next sync
   std::optional<Unseen> blind_;
+  bool has_overflowed_ = false;
   std::map<FileId, Tail> tails_;
   std::uint64_t bytes_ = 0;
   std::uint64_t name_changes_ = 0;

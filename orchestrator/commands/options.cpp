@@ -13,6 +13,7 @@
 #include "orchestrator/built_from.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/scenario/writer.h"
 #include "proxy/edge/diagnostics.h"
@@ -53,6 +54,7 @@ template <class Options>
 void add_output(CLI::App& app, Options& options, const std::string& default_keep) {
   options.commit = commands::built_from();
   app.add_option("--out", options.out, "folder for the runs")
+      ->transform(scenario::with_home)
       ->type_name("DIR")
       ->capture_default_str();
   app.add_option_function<std::string>(

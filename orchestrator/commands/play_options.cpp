@@ -4,6 +4,7 @@
 
 #include "orchestrator/built_from.h"
 #include "orchestrator/commands/options.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/web/play.h"
 
 namespace command_line {
@@ -19,7 +20,9 @@ void add_play(CLI::App& app, Command& chosen) {
   add("--rate", options->rate, "client operations per second; 0: none", whole_number(0, 1000));
   add("--seed", options->seed, "the seed of all random choices", any_seed());
   play->add_flag("--simulate", options->simulate, "use virtual time: pause, step, change speed");
-  play->add_option("--out", options->out, "folder for the runs (default: runs)")->type_name("DIR");
+  play->add_option("--out", options->out, "folder for the runs (default: runs)")
+      ->transform(scenario::with_home)
+      ->type_name("DIR");
   add_port(*play, options->port);
   play->callback([options, &chosen] { chosen = [options] { return commands::play(*options); }; });
 }

@@ -4,6 +4,7 @@
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/report.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 
 namespace command_line {
 
@@ -14,6 +15,7 @@ void add_report(CLI::App& app, Command& chosen) {
       ->expected(0, 2)
       ->default_str("runs/latest");
   report->add_option("--out", options->out, "write the page to FILE")
+      ->transform(scenario::with_home)
       ->type_name("FILE")
       ->default_str("report.html in the run's folder");
   add_duration(*report, "--around", options->around,

@@ -66,6 +66,12 @@ constexpr Trying kTryings[] = {
 - sleep: 200ms
 - {fault: power_loss, target: all})",
      "Disk faults reach only {state}. Give the server that folder for all its data.", true},
+    {"the data is gone with the state folders", "", R"(
+- put: {key: k1, value: one, timeout: 1m}
+- {fault: wipe, target: all}
+- restart: all
+- get: {key: k1, value: "", timeout: 1m})",
+     "Disk faults reach only {state}. Give the server that folder for all its data."},
     {"the leadership moves to a follower", "transfer", R"(
 - wait_for: {leader: stable, timeout: 1m}
 - transfer: {to: follower, timeout: 1m})",
@@ -106,10 +112,14 @@ class Witness final : public evidence::Observer {
 
   void on_fault(const evidence::FaultEvent& event) override {
     const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
-    if (disk != nullptr && disk->report.effect == node::DiskEffect::unseen) hides_writes_ = true;
+    if (disk == nullptr) return;
+    const node::DiskEffect effect = disk->report.effect;
+    if (effect == node::DiskEffect::unseen || effect == node::DiskEffect::unsynced)
+      hides_writes_ = true;
   }
 
-  // The server writes into its state folder in a way that the supervisor cannot follow.
+  // The server writes into its state folder in a way that the supervisor cannot follow, or
+  // without a sync.
   bool hides_writes() const { return hides_writes_; }
 
   std::string quotes() const {

@@ -46,6 +46,7 @@ void Interpreter::add_steps(const std::vector<scenario::Step>& steps) {
 
 Output Interpreter::start(raft::Time now) {
   context_.set_now(now);
+  started_at_ = now;
   RunStarted started{scenario_.name,    scenario_.seed, origin_.cluster, scenario_.cluster.nodes,
                      origin_.run_again, origin_.commit, std::nullopt,    {}};
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario_)) {
@@ -106,7 +107,8 @@ std::optional<raft::Time> Interpreter::wake_at() const {
 }
 
 raft::Duration Interpreter::time_to_form() const {
-  return phase_ == Phase::forming ? *forming_limit_ : context_.formed.took;
+  const bool is_forming = forming_limit_ && (phase_ == Phase::booting || phase_ == Phase::forming);
+  return is_forming ? ready_timeout_ + *forming_limit_ : context_.formed.took;
 }
 
 Counts Interpreter::counts() {
@@ -252,7 +254,7 @@ bool Interpreter::advance_boot() {
     context_.send(node, node::Go{});
   if (forming_limit_) {
     phase_ = Phase::forming;
-    running_ = begin_forming(*forming_limit_, context_);
+    running_ = begin_forming(started_at_, *forming_limit_, context_);
   } else {
     begin_stepping();
   }

@@ -79,6 +79,7 @@ class Interpreter {
   Origin origin_;
   RunContext context_;
   std::optional<PolledRoles> polled_roles_;  // of servers
+  raft::Time started_at_{};
   raft::Duration ready_timeout_;
   std::optional<raft::Duration> forming_limit_;
   bool reports_causes_ = true;

@@ -30,7 +30,7 @@ struct Moment {
 
 // How a cluster of servers came to serve clients before the first step (steps/forming.h).
 struct Formed {
-  raft::Duration took{};
+  raft::Duration took{};  // from the start of the processes
   std::vector<raft::NodeId> serving{};
   bool is_presumed = false;  // the other nodes refused, and nothing showed that they follow
 };

@@ -71,6 +71,15 @@ class Store:
 
 class Server:
     def __init__(self, way, habits):
+        if "logs_here" in habits:
+            self.diary = os.open("diary", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+            os.chdir(os.environ["ELSEWHERE"])
+        if "maps_an_index" in habits:
+            index = os.open("db-shm", os.O_RDWR | os.O_CREAT)
+            os.ftruncate(index, 4096)
+            self.index = mmap.mmap(index, 4096)
+        if "opens_late" in habits:
+            time.sleep(1.3)
         self.habits, self.store = habits, Store(way, habits)
         self.serves_from = time.monotonic() + (1.2 if "slow_start" in habits else 0)
         self.is_fenced = False
@@ -88,11 +97,18 @@ class Server:
         refuses = op.get("from") is None and "never_creates" in self.habits
         if op["type"] == "cas" and (found != op["from"] or refuses):
             return {"type": "error", "code": 22}
+        if "takes_no_writes" in self.habits and op["key"].startswith("k"):
+            return {"type": "error", "code": 11}
         try:
             self.store.put(op["key"], op.get("value", op.get("to")))
         except OSError:
             self.is_fenced = True
             return {"type": "error", "code": 13}
+        if "logs_here" in self.habits:
+            os.write(self.diary, b"a write\n")
+        for number in range(140 * ("many_files" in self.habits and op["key"] == "x")):
+            with open(f"file{number}", "w") as file:
+                file.write("unsynced")
         return {"type": op["type"] + "_ok"}
 
 

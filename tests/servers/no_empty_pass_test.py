@@ -20,7 +20,8 @@ HABITS = ["slow_start", "slow_answers", "children", "locks", "late_exit"]
 def one_node(way, *habits):
     server = [*PYTHON, str(HERE / "habits_server.py")]
     return {"speaks": "ip", "command": [*server, "7000", way, *habits], "ready": {"port": 7000},
-            "driver": [*server, "--driver", "7000"], "ignores": ["all"], "time_scale": 1}
+            "driver": [*server, "--driver", "7000"], "ignores": ["all"], "time_scale": 1,
+            "environment": {"ELSEWHERE": "{config}"}}
 
 
 @needs_namespaces
@@ -76,6 +77,30 @@ class OneNode(Case):
         self.run_steps(UNKNOWN, ["never_syncs"], "put: {key: x}, " + POWER_LOSS,
                        "finish: {converge: false}", says="no read was answered")
 
+    def test_a_write_that_is_overwritten_unread_tests_no_power_loss(self):
+        self.run_steps(UNKNOWN, ["never_syncs"], f"put: {{key: x}}, {POWER_LOSS}, put: {{key: x}}",
+                       says="still had its write")
+
+    def test_reads_without_an_acknowledged_write_are_no_pass(self):
+        self.run_steps(UNKNOWN, ["takes_no_writes"], "sleep: 1s",
+                       "workload: {rate: 100, give_up_after: 50ms, request_timeout: 50ms}",
+                       says="no write was acknowledged before the finish")
+
+    def test_a_log_in_the_state_folder_is_not_the_data(self):
+        self.run_steps(UNKNOWN, ["never_syncs", "logs_here"], "put: {key: x}, " + POWER_LOSS,
+                       says="no sync since the cluster was formed .is the node's data outside")
+
+    def test_writes_that_squall_could_not_undo_are_no_pass(self):
+        self.run_steps(UNKNOWN, ["never_syncs", "many_files"], "put: {key: x}, " + POWER_LOSS,
+                       says="too many were unsynced")
+
+    def test_the_mapped_index_of_sqlite_hides_no_data(self):
+        self.run_steps(PASS, ["maps_an_index"], "put: {key: x}, " + POWER_LOSS)
+
+    def test_a_port_that_opens_late_extends_the_limits_after_a_restart(self):
+        self.run_steps(PASS, ["opens_late"],
+                       f"put: {{key: x}}, {POWER_LOSS}, get: {{key: x, timeout: 700ms}}")
+
     def test_a_pause_that_the_finish_ends_at_once_tests_nothing(self):
         self.run_steps(UNKNOWN, [], "put: {key: x}, {fault: pause, target: n1, duration: 1s}",
                        says="add a `sleep`")
@@ -87,7 +112,7 @@ class OneNode(Case):
                        'cas: {key: y, from: "", to: c}')
 
     def test_a_server_may_refuse_writes_after_a_disk_error_until_the_finish_restarts_it(self):
-        steps = "{fault: disk_full, target: n1, duration: 200ms}, sleep: 300ms"
+        steps = "put: {key: x}, {fault: disk_full, target: n1, duration: 200ms}, sleep: 300ms"
         self.run_steps(PASS, [], steps, "workload: {clients: 1, rate: 100, mix: {put: 1}}")
         self.squall(PASS, "check", "--deep")
 

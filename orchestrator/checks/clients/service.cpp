@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -21,18 +22,29 @@ class ServiceMetFaults final : public Check {
 
   void on_operation(const evidence::Operation& event) override {
     using Phase = evidence::Operation::Phase;
+    const bool is_read = event.op == node::OpKind::get;
     if (event.phase == Phase::invoke && !first_invoked_) first_invoked_ = event.at;
+    if (event.phase == Phase::invoke && !is_read && !first_attempt_) first_attempt_ = event.at;
     const bool is_ok = event.phase == Phase::ok;
     if (!is_ok && event.error != node::ClientError::mismatch) return;
     note_service(event.at);
     const bool is_cas = event.op == node::OpKind::cas;
-    if (event.op == node::OpKind::get || is_cas) last_observed_ = event.at;
-    const bool wrote = is_ok && event.op != node::OpKind::get && (!is_cas || event.swapped);
-    if (wrote && !first_written_) first_written_ = event.at;
+    const Answer answer{event.at, is_read || is_cas,
+                        is_ok && !is_read && (!is_cas || event.swapped),
+                        event.op == node::OpKind::put};
+    if (answer.observes) last_observed_ = event.at;
+    if (answer.writes && !first_written_) first_written_ = event.at;
+    if (!run().offers(evidence::offer::kApplied)) answers_[event.key].push_back(answer);
   }
 
  private:
   using Moment = std::optional<raft::Time>;
+  struct Answer {
+    raft::Time at{};
+    bool observes = false;
+    bool writes = false;
+    bool overwrites = false;  // whatever the key held
+  };
 
   void note(const evidence::RunStarted& started, raft::Time) {
     judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0;
@@ -55,12 +67,15 @@ class ServiceMetFaults final : public Check {
     holding_up_.erase(fault.id);
   }
   void note(const evidence::NodeKilled& killed, raft::Time at) {
-    if (killed.how == node::ProcessEnd::power_lost) last_power_loss_ = at;
+    if (killed.how == node::ProcessEnd::power_lost) power_losses_.push_back(at);
   }
   void note(const evidence::DiskEvent& disk, raft::Time) {
     if (disk.report.effect == node::DiskEffect::halted) struck_at_a_call_ = true;
   }
-  void note(const evidence::AnsweredLate&, raft::Time at) { note_service(at); }
+  void note(const evidence::AnsweredLate&, raft::Time at) {
+    note_service(at);
+    answered_late_ = true;
+  }
   void note(const evidence::Finishing& finishing, raft::Time at) {
     finishing_ = at;
     converges_ = finishing.converge;
@@ -73,7 +88,8 @@ class ServiceMetFaults final : public Check {
   Conclusion conclude(const Ending&) override {
     // The other checks say why a run ended early.
     if (run().offers(evidence::offer::kApplied) || !finishing_) return {{}, {}, false};
-    for (const std::string& gap : {lack_of_service(), lack_of_writes(), fault_without_time()}) {
+    for (const std::string& gap :
+         {lack_of_service(), unseen_power_losses(), lack_of_writes(), fault_without_time()}) {
       if (!gap.empty()) return cannot_tell(gap);
     }
     return {{}, {}, false};
@@ -92,14 +108,38 @@ class ServiceMetFaults final : public Check {
   }
 
   std::string lack_of_writes() const {
-    if (!judges_history_ || !first_fault_) return {};
-    const bool was_written = first_written_ && *first_written_ <= last_power_loss_;
-    if (last_power_loss_ && !was_written && !struck_at_a_call_)
+    if (!judges_history_) return {};
+    // The finish writes too, but after all faults.
+    const bool was_written = answered_late_ || (first_written_ && *first_written_ <= *finishing_);
+    const raft::Duration patience = 2 * run().course().settings().longest_timeout;
+    if (!was_written && first_attempt_ && *first_attempt_ + patience < *finishing_)
+      return "no write was acknowledged before the finish, so the reads had nothing to find";
+    if (!first_written_ || !first_fault_ || last_observed_ >= first_fault_) return {};
+    return "no read was answered after the first fault, so a lost write would not have shown";
+  }
+
+  std::string unseen_power_losses() const {
+    if (!judges_history_ || power_losses_.empty() || struck_at_a_call_) return {};
+    if (!first_written_ || *first_written_ > power_losses_.back())
       return "no write was acknowledged before a power loss, so none could be lost";
-    const raft::Time harm = last_power_loss_.value_or(*first_fault_);
-    if (!first_written_ || last_observed_ >= harm) return {};
-    return fmt::format("no read was answered after the {}, so a lost write would not have shown",
-                       last_power_loss_ ? "last power loss" : "first fault");
+    for (const raft::Time loss : power_losses_) {
+      const auto shows_it = [loss](const auto& of_key) { return would_show(of_key.second, loss); };
+      if (std::ranges::any_of(answers_, shows_it)) return {};
+    }
+    return "no read was answered after a power loss for a key that still had its write from "
+           "before it, so a lost write would not have shown";
+  }
+
+  static bool would_show(const std::vector<Answer>& answers, raft::Time loss) {
+    bool was_written = false;
+    for (const Answer& answer : answers) {
+      if (answer.at <= loss) {
+        was_written = was_written || answer.writes;
+      } else if (answer.observes || answer.overwrites) {
+        return was_written && answer.observes;
+      }
+    }
+    return false;
   }
 
   // A fault's step does not wait for its duration.
@@ -119,9 +159,13 @@ class ServiceMetFaults final : public Check {
   bool has_formed_ = false;
   bool converges_ = true;
   bool struck_at_a_call_ = false;  // a power loss may then test a write that is under way
-  Moment first_invoked_, first_served_, first_written_, last_observed_;
-  Moment first_fault_, last_fault_, last_power_loss_, finishing_;
-  std::set<std::string> in_force_;                // at the end of the last step
+  bool answered_late_ = false;     // the history then lacks answers that the nodes gave
+  Moment first_invoked_, first_served_, last_observed_;
+  Moment first_attempt_, first_written_;  // of writes
+  Moment first_fault_, last_fault_, finishing_;
+  std::vector<raft::Time> power_losses_;
+  std::map<std::string, std::vector<Answer>> answers_;  // by key
+  std::set<std::string> in_force_;                      // at the end of the last step
   std::map<std::string, raft::Time> holding_up_;  // those of them that act on a process, since when
 };
 

@@ -2,6 +2,7 @@
 #include "orchestrator/checks/disk/faults_of_disks.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <map>
 
@@ -81,16 +82,30 @@ class DiskFaultsTookEffect final : public Check {
 
   // The report that shows that the fault has met no node's data. A node may be idle because it
   // lags, or because nobody writes. But each acknowledged write is on one node of every majority.
+  // If no node syncs and all lose their power, the clients must see a loss; so if they see none,
+  // the changes were not those of the data.
   const evidence::DiskEvent* miss_of(const Strike& strike) const {
     const evidence::DiskEvent* first = nullptr;
     for (const auto& [node, index] : strike) {
       const auto& [at, miss] = blows_.at(node)[index];
       if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
-      const bool must_have_data = 2 * strike.size() > nodes_ && first_write_ <= at;
+      const bool has_had_time = first_write_ <= at - run().course().settings().longest_timeout;
+      const bool must_have_data =
+          (2 * strike.size() > nodes_ && first_write_ <= at) || (has_had_time && !has_met_data());
       if (miss->report.effect == DiskEffect::idle && !must_have_data) return nullptr;
+      const bool must_have_lost = strike.size() == nodes_ && first_write_ <= at;
+      if (miss->report.effect == DiskEffect::unsynced && !must_have_lost) return nullptr;
       if (first == nullptr) first = &*miss;
     }
     return first;
+  }
+
+  bool has_met_data() const {
+    return std::ranges::any_of(blows_, [](const auto& of_node) {
+      return std::ranges::any_of(of_node.second, [](const Blow& blow) {
+        return !blow.miss || blow.miss->report.effect == DiskEffect::unsynced;
+      });
+    });
   }
 
   Conclusion conclude(const Ending&) override {
@@ -141,7 +156,10 @@ bool tells_of_a_full_disk(std::string_view text) {
     const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
     return !std::ranges::search(text, words, {}, lower, lower).empty();
   };
-  return has("no space left on device") || has("disk quota exceeded");
+  return std::ranges::any_of(
+      std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
+                 "errno=28", "os error 28", "disk is full", "disk full"},
+      has);
 }
 
 void doubt_failure(CheckResult& result, const replay::DiskHistory& disks) {

@@ -24,8 +24,11 @@ constexpr unsigned kSteadyRefusals = 5;
 
 class RunningForming final : public RunningStep {
  public:
-  RunningForming(raft::Duration limit, const RunContext& context)
-      : began_(context.now()), limit_(limit), time_for_followers_(kLeastFormingLimit / 3) {
+  RunningForming(raft::Time started, raft::Duration limit, const RunContext& context)
+      : started_(started),
+        began_(context.now()),
+        limit_(limit),
+        time_for_followers_(kLeastFormingLimit / 3) {
     if (scenario::kind_of(context.scenario().cluster.settings).serves_within)
       time_for_followers_ = limit / 3;
     for (const raft::NodeId node : context.view().configuration().members())
@@ -138,7 +141,7 @@ class RunningForming final : public RunningStep {
     const std::vector<raft::NodeId> nodes = serving();
     const bool is_presumed =
         nodes.size() < members_.size() && !scenario::knows_leader(context.scenario());
-    context.formed = {context.now() - began_, nodes, is_presumed};
+    context.formed = {context.now() - started_, nodes, is_presumed};
     const std::string took = measured_text(context.formed.took);
     std::string observed = is_presumed
                                ? fmt::format(
@@ -149,6 +152,7 @@ class RunningForming final : public RunningStep {
     outcome = StepResult{true, text, std::move(observed), Expectation::About::scenario};
   }
 
+  raft::Time started_;
   raft::Time began_;
   raft::Duration limit_;
   raft::Duration time_for_followers_;
@@ -171,8 +175,8 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) 
   return limit;
 }
 
-Running begin_forming(raft::Duration limit, RunContext& context) {
-  return std::make_unique<RunningForming>(limit, context);
+Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context) {
+  return std::make_unique<RunningForming>(started, limit, context);
 }
 
 }  // namespace run

@@ -14,7 +14,7 @@ namespace run {
 // How long the cluster may take to serve clients; nullopt if its runs do not wait for that.
 std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
 
-// Sets RunContext::formed if its outcome is met.
-Running begin_forming(raft::Duration limit, RunContext& context);
+// Sets RunContext::formed if its outcome is met. The nodes were `started` then.
+Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context);
 
 }  // namespace run

@@ -201,7 +201,8 @@ class Repetition final : public Chain {
   }
 
   bool is_at_limit(const RunContext& context) const {
-    if (step_.duration && context.now() >= began_ + *step_.duration) return true;
+    const raft::Duration start_up = step_.required ? context.with_start_up({}) : raft::Duration{};
+    if (step_.duration && context.now() >= began_ + *step_.duration + start_up) return true;
     return rounds_ == times_ && (times_ > 0 || (!step_.duration && !step_.until));
   }
 
