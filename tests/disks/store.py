@@ -43,10 +43,10 @@ def drive(path, habit):
         with open(path, "a+") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
-            values = json.loads(file.read() or "{}")
+            values = dict(map(json.loads, file))
             reply = answer(request, values, habit == "forgets" and request.get("key") == "k1")
-            file.truncate(0)
-            json.dump(values, file)
+            if request["type"] == "write":  # one append, which no kill can tear
+                file.write(json.dumps([request["key"], request["value"]]) + "\n")
         reply |= {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"]}
         print(json.dumps({"body": reply}), flush=True)
 

@@ -74,11 +74,11 @@ class OneNode(Case):
 
     def test_a_power_loss_needs_a_write_before_it_and_a_read_after_it(self):
         self.run_steps(UNKNOWN, ["never_syncs"], POWER_LOSS, says="no write was acknowledged")
-        self.run_steps(UNKNOWN, ["never_syncs"], "put: {key: x}, " + POWER_LOSS,
+        self.run_steps(UNKNOWN, [], "put: {key: x}, " + POWER_LOSS,
                        "finish: {converge: false}", says="no read was answered")
 
     def test_a_write_that_is_overwritten_unread_tests_no_power_loss(self):
-        self.run_steps(UNKNOWN, ["never_syncs"], f"put: {{key: x}}, {POWER_LOSS}, put: {{key: x}}",
+        self.run_steps(UNKNOWN, [], f"put: {{key: x}}, {POWER_LOSS}, put: {{key: x}}",
                        says="still had its write")
 
     def test_reads_without_an_acknowledged_write_are_no_pass(self):
