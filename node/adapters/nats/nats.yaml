@@ -25,3 +25,6 @@ caveats:
   power_loss: >-
     NATS acknowledges a write before it syncs it, and syncs every two minutes. That is documented.
     Version 2.10 added the option sync_interval.
+  disk_full: >-
+    When its disk is full, NATS 2.9 turns JetStream off and deletes the node's log of metadata. If a
+    majority does so, the streams are gone after a restart.
