@@ -4,8 +4,8 @@ import json
 import pathlib
 import subprocess
 
-from kit import (FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE, Case,
-                 needs_namespaces)
+from kit import (FAIL, HARNESS_ERROR, HERE as KINDS, PASS, ROOT, SQUALL, UNKNOWN, USAGE,
+                 WITH_OWN_MOUNTS, Case, needs_mounts, needs_namespaces)
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOME_ENTRIES = "agree: {nodes: 3, times: 5}"
@@ -182,11 +182,12 @@ class Servers(Case):
         self.squall(UNKNOWN, "run", self.alone("needs_io_uring", steps),
                     says="io_uring_setup failed with ENOSYS.* This followed: No crash")
 
+    @needs_mounts
     def test_a_full_disk_of_the_machine_is_a_harness_error(self):
         small = 'mkdir -p runs && mount -t tmpfs -o size=200m none runs && exec "$@"'
         for later in ("", ", " + self.OUTAGE % ""):
             scenario = self.alone("allocates", "put: {key: wake, value: a}, sleep: 10s" + later)
-            done = subprocess.run(["unshare", "-rm", "sh", "-c", small, "sh", SQUALL, "run",
+            done = subprocess.run([*WITH_OWN_MOUNTS, "sh", "-c", small, "sh", SQUALL, "run",
                                    scenario], cwd=self.folder, text=True, capture_output=True)
             self.assertEqual(done.returncode, HARNESS_ERROR, done.stdout + done.stderr)
             self.assertIn("machine's own disk", " ".join(done.stderr.split()))

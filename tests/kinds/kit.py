@@ -11,12 +11,18 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
 PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE = range(5)
+WITH_OWN_MOUNTS = ["unshare", "--map-root-user", "--mount"]
 
 
 def needs_namespaces(case):
     as_root = ["--map-root-user"] if os.getuid() else []
     allowed = subprocess.call(["unshare", "--net", *as_root, "true"]) == 0
     return unittest.skipUnless(allowed, "this machine refuses network namespaces")(case)
+
+
+def needs_mounts(case):
+    allowed = subprocess.call([*WITH_OWN_MOUNTS, "true"], stderr=subprocess.DEVNULL) == 0
+    return unittest.skipUnless(allowed, "this machine refuses mount namespaces")(case)
 
 
 class Case(unittest.TestCase):

@@ -6,7 +6,8 @@ import select
 import subprocess
 import tempfile
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, Case, needs_namespaces
+from kit import (FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, USAGE, WITH_OWN_MOUNTS, Case,
+                 needs_mounts)
 
 # The last process is an orphan in a session of its own, and deaf to SIGTERM.
 BUILD = """sleep 600 &
@@ -62,11 +63,11 @@ class Killed(Case):
 
 
 class Advice(Case):
-    @needs_namespaces
+    @needs_mounts
     def test_a_lack_of_space_is_stated_in_a_unit_that_shows_it(self):
         (self.folder / "small").mkdir()
         script = 'mount -t tmpfs -o size=100k none small && exec "$0" run --out small first_light'
-        done = subprocess.run(["unshare", "--map-root-user", "--mount", "sh", "-c", script, SQUALL],
+        done = subprocess.run([*WITH_OWN_MOUNTS, "sh", "-c", script, SQUALL],
                               cwd=self.folder, text=True, capture_output=True)
         self.assertEqual(done.returncode, HARNESS_ERROR)
         self.assertRegex(" ".join(done.stderr.split()), r"about [1-9][\d.]* [kM]B .* 102.4 kB left")

@@ -49,7 +49,7 @@ class AsOnLinux : public Supervised {
  protected:
   // Returns what the calls say.
   std::string compare(const std::function<void()>& calls) {
-    const std::string said = run(calls);
+    std::string said = run(calls);
     EXPECT_EQ(said, Child(nullptr, outside_, calls).words());
     EXPECT_TRUE(tree_of(state_) == tree_of(outside_));
     return said;

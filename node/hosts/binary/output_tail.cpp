@@ -65,7 +65,7 @@ std::string OutputTail::cause() const {
 }
 
 std::string OutputTail::cause_in_context() const {
-  const std::string whole = cause();
+  std::string whole = cause();
   // A cause can be made of two lines, which "; " joins.
   const std::size_t at =
       tail_.rfind(whole.substr(0, std::min(whole.find("; "), kBytesToFindCause)));

@@ -89,7 +89,7 @@ class DiskFaultsTookEffect final : public Check {
     for (const auto& [node, index] : strike) {
       const auto& [at, miss] = blows_.at(node)[index];
       if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
-      const bool has_had_time = first_write_ <= at - run().course().settings().longest_timeout;
+      const bool has_had_time = first_write_ <= at - time_to_replicate();
       const bool must_have_data =
           (2 * strike.size() > nodes_ && first_write_ <= at) || (has_had_time && !has_met_data());
       if (miss->report.effect == DiskEffect::idle && !must_have_data) return nullptr;
@@ -98,6 +98,12 @@ class DiskFaultsTookEffect final : public Check {
       if (first == nullptr) first = &*miss;
     }
     return first;
+  }
+
+  // A follower may get a write some time after its acknowledgement.
+  raft::Duration time_to_replicate() const {
+    return std::max<raft::Duration>(run().course().settings().longest_timeout,
+                                    std::chrono::milliseconds(300));
   }
 
   bool has_met_data() const {
@@ -153,8 +159,8 @@ std::unique_ptr<Check> disk_faults_took_effect() {
 
 bool tells_of_a_full_disk(std::string_view text) {
   const auto has = [text](std::string_view words) {
-    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
-    return !std::ranges::search(text, words, {}, lower, lower).empty();
+    const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
+    return std::search(text.begin(), text.end(), words.begin(), words.end(), same) != text.end();
   };
   return std::ranges::any_of(
       std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",

@@ -16,6 +16,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reference.h"
+#include "orchestrator/scenario/writer.h"
 #include "tests/unit/orchestrator/scenario/pages.h"
 
 namespace scenario::tables {
