@@ -100,7 +100,7 @@ class Bench:
 @functools.cache
 def check_names():
     """The checks that a scenario can select."""
-    source = (ROOT / "orchestrator/scenario/check_names.cpp").read_text()
+    source = (ROOT / "orchestrator/scenario/check_names.h").read_text()
     return re.findall(r'"([a-z_]+)"', source)
 
 
