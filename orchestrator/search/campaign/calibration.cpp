@@ -108,8 +108,10 @@ void read_cuts(Measurement& run) {
   while (const evidence::FaultEvent* event = faults.next()) {
     if (const auto* cut = std::get_if<evidence::FaultStarted>(&event->detail))
       run.cuts.push_back({cut->targets.at(0), event->at});
-    if (std::holds_alternative<evidence::FaultEnded>(event->detail) && !run.cuts.empty())
-      run.cuts.back().until = event->at;
+    const bool ends_cut = std::holds_alternative<evidence::FaultEnded>(event->detail) ||
+                          std::holds_alternative<evidence::RunEnded>(event->detail);
+    if (ends_cut && !run.cuts.empty())
+      run.cuts.back().until = std::min(run.cuts.back().until, event->at);
     if (std::holds_alternative<evidence::AnsweredLate>(event->detail) && run.cuts.empty())
       run.answered_late = true;
   }

@@ -14,6 +14,10 @@ namespace {
 constexpr Seconds kUsualFailover{0.2};
 // Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
 constexpr Seconds kLongestUsualAnswer{0.1};
+// Between two successes of the calibration's clients, while the cluster serves.
+constexpr Seconds kLongestUsualGap{0.8};
+// A cut ends soon after the service is back, so this long a silence before its end is no gap.
+constexpr Seconds kStandstill{15};
 
 std::set<raft::NodeId> serving_between(const std::vector<Success>& successes, raft::Time from,
                                        raft::Time until) {
@@ -35,13 +39,18 @@ std::optional<Seconds> median_answer(const std::vector<Success>& successes, raft
   return answers[answers.size() / 2];
 }
 
-// Requests in flight show nothing, nor does a leader that acknowledges writes on its own.
+// Requests in flight show nothing, nor does a leader that acknowledges writes on its own. The
+// service may also go on until the nodes notice the cut, and stop only then.
 std::optional<Seconds> served_after(const std::vector<Success>& successes, const Cut& cut) {
-  const auto first = std::ranges::find_if(successes, [&](const Success& success) {
-    return success.invoked > cut.from && success.answered < cut.until && success.node != cut.node;
-  });
-  if (first == successes.end()) return std::nullopt;
-  return first->answered - cut.from;
+  std::optional<Seconds> outage;
+  raft::Time last = cut.from;
+  for (const Success& success : successes) {
+    if (success.invoked <= cut.from || success.answered >= cut.until || success.node == cut.node)
+      continue;
+    if (!outage || success.answered - last > kLongestUsualGap) outage = success.answered - cut.from;
+    last = success.answered;
+  }
+  return cut.until - last > kStandstill ? std::nullopt : outage;
 }
 
 }  // namespace

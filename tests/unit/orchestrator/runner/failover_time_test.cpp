@@ -30,6 +30,14 @@ TEST(FailoverTime, is_the_longest_of_all_cuts) {
   EXPECT_NEAR(timing.failover.value_or(Seconds{}).count(), 2.4, 0.001);
 }
 
+TEST(FailoverTime, counts_an_outage_that_begins_only_when_the_cut_is_noticed) {
+  std::vector<Success> successes{served(2, 0, 0), served(2, 1100, 1100)};
+  EXPECT_EQ(timing_of(successes, {cut_off(1, 1000, 24'000)}).needed, raft::NodeId{1});
+  successes.push_back(served(2, 4000, 4000));
+  const Timing timing = timing_of(successes, {cut_off(1, 1000, 4200)});
+  EXPECT_NEAR(timing.failover.value_or(Seconds{}).count(), 3.0, 0.001);
+}
+
 TEST(FailoverTime, leaves_out_a_cut_while_another_node_is_still_away) {
   const Timing timing = timing_of(
       {served(1, 0, 0), served(2, 10, 10), served(2, 2000, 2000), served(3, 18'000, 18'000)},
