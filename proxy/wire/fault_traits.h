@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a fault means. Each fault states it once, as `kTraits` beside its name. The scenario reader,
-// the generator, the replay, the checks, the logs and the page ask the traits, and keep no list of
-// names.
+// The traits of faults. Each fault states them once, as `kTraits` beside its name. The scenario
+// reader, the generator, the replay, the checks, the logs and the page ask the traits, and keep no
+// list of names.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ enum class Lasts : std::uint8_t {
   until_exit,    // of the process, or until it is healed
 };
 
-// What a fault does to a node that it is aimed at.
+// The effect of a fault on a node that it is aimed at.
 enum class NodeImpact : std::uint8_t {
   none,
   wrong_clock,
@@ -31,7 +31,7 @@ enum class NodeImpact : std::uint8_t {
   ended_in_turn,  // one node is down at a time
 };
 
-// What a kind of node must have for the fault to test it fairly.
+// The capability that a kind of node needs for the fault to test it fairly.
 enum class FaultNeed : std::uint8_t {
   nothing,
   own_network,

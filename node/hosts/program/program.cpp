@@ -132,7 +132,7 @@ void for_each_child(const Visit& visit) {
   ::close(processes);
 }
 
-// What the keeper has been told to do with the program. It only ever gets more urgent.
+// The keeper's order for the program. It only ever gets more urgent.
 enum class Order : std::uint8_t { keep, terminate, quit, kill };
 
 // Waits for the next signal. A SIGTERM from sigqueue() has no limit of time.

@@ -52,7 +52,7 @@ class DiskFaultsTookEffect final : public Check {
     evidence::FaultStarted fault;
     bool had_effect = false;
   };
-  // What a power_loss or corrupt_file has done to one node.
+  // The effect of a power_loss or corrupt_file on one node.
   struct Blow {
     raft::Time at{};
     std::optional<evidence::DiskEvent> miss{};

@@ -41,7 +41,7 @@ FinalReads::FinalReads(RunContext& context)
       sees_store_(scenario::offers(context.scenario(), "store")),
       keys_(final_keys(context, sees_store_)),
       nodes_(sees_store_ ? 1 : context.view().size()) {
-  // A single one was the leader of a system whose followers serve nobody.
+  // If only one node served, it led a system whose followers serve nobody.
   if (context.formed.serving.size() < 2) return;
   for (const raft::NodeId node : context.formed.serving) {
     if (context.view().configuration().contains(node)) owing_.insert(node);
