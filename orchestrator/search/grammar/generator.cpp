@@ -287,9 +287,12 @@ class Generator {
 
   bool is_within_limits(const Tree& steps, Words& few) const {
     if (!grammar_.majority_may_be_down && !ends_few(steps, few)) return false;
-    if (limits_.faults.empty() && !limits_.spares_disks && !needs_every_node_) return true;
+    const bool names_faults = !limits_.faults.empty() || !limits_.without.empty();
+    if (!names_faults && !limits_.spares_disks && !needs_every_node_) return true;
     Words faults;
     collect_faults(steps, faults);
+    const auto is_drawn = [&](const std::string& fault) { return faults.contains(fault); };
+    if (std::ranges::any_of(limits_.without, is_drawn)) return false;
     if (needs_every_node_ && std::ranges::any_of(faults, damages_files)) return false;
     if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
     if (limits_.faults.empty()) return true;
@@ -316,7 +319,7 @@ class Generator {
       add(std::move(steps));
       return add(draw_steps(drawer, grammar_.between));
     }
-    throw GrammarError({}, "no motif keeps within --faults and most_down");
+    throw GrammarError({}, "no motif keeps within --faults, --without and most_down");
   }
 
   void add(Tree steps) {
@@ -354,9 +357,11 @@ class Generator {
 scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, const Limits& limits) {
   Tree root = Generator(grammar, limits, plan_of(grammar, lineage)).draw(lineage.back());
   // The grammar was written for other nodes than these, so a refusal is no mistake in it.
-  const bool adapts = entry(root, "cluster").find("kind") || !limits.nodes.empty();
+  // A step that --without has removed may have set an id, which a later step uses.
+  const bool is_changed = !limits.nodes.empty() || !limits.kind.empty() || !limits.without.empty();
+  const bool adapts = entry(root, "cluster").find("kind") || is_changed;
   // A misspelt key must not vanish with the steps that the grammar's own kind lacks.
-  if (adapts && limits.nodes.empty() && limits.kind.empty()) {
+  if (adapts && !is_changed) {
     const scenario::ReadResult whole = scenario::read_scenario_tree(root, grammar.name);
     if (const auto* errors = std::get_if<scenario::Errors>(&whole)) {
       for (const scenario::Error& error : *errors)

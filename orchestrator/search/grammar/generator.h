@@ -2,14 +2,21 @@
 // Draws the scenarios of `squall soak` from a grammar. Equal arguments give an equal scenario.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/search/grammar/grammar.h"
 
 namespace search {
+
+// The workloads that a soak tells apart. `register` stands for all types that read and write single
+// keys.
+inline constexpr std::array<std::string_view, 5> kWorkloads = {"register", "set", "transactions",
+                                                               "locks", "watch"};
 
 // The user's wishes, which override the grammar. Empty fields leave the choice to it.
 struct Limits {
@@ -22,6 +29,8 @@ struct Limits {
   std::string kind{};  // of the nodes; settings and steps that it refuses are left out
   std::optional<unsigned> time_scale{};  // of a kind that states none
   bool spares_disks = false;             // the machine allows no disk faults
+  std::vector<std::string> without{};    // no step has one of these faults
+  std::vector<std::string> workloads{};  // one of these, named as in kWorkloads
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,
