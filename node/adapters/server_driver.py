@@ -1,23 +1,29 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the client drivers of the shipped servers share: the JSON lines, and a small HTTP client.
 
-No driver uses a client library. Libraries reconnect and resend by themselves, and then nobody
-knows whether a failed request had an effect.
+A driver that uses a client library must turn its retries off. Libraries reconnect and resend by
+themselves, and then nobody knows whether a failed request had an effect.
 """
 import asyncio
+import contextlib
 import json
 import os
 import sys
-from collections.abc import Awaitable, Callable
-from typing import Any
+import time
+from collections.abc import AsyncGenerator, Awaitable, Callable
+from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
+Step = list[Any]  # of a transaction: ["r", key, list or None] or ["append", key, element]
+Changes = AsyncGenerator[tuple[int, str], None]  # of one key: each revision with its value
 
 NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10, 11, 12, 13, 21, 22
+CONFLICT = 30
 LONGEST_LINE = 1 << 26
 PATIENCE_SECONDS = 30  # squall's clients give up by themselves; this only frees the connection
 STATUS_SECONDS = 1
+ABANDONED_SECONDS = 10  # a watcher that has not asked for so long has moved to another node
 
 
 class Failure(Exception):
@@ -28,6 +34,21 @@ class Failure(Exception):
 
 # How a server that is down, slow or cut off shows. Any other exception is a bug of the driver.
 TROUBLE = (Failure, OSError, EOFError, asyncio.TimeoutError)
+
+
+class Grant(NamedTuple):
+    """A lock that the server has granted."""
+    token: int
+    lease: str | None = None  # comes back in later requests, perhaps at another node's driver
+    ttl_ms: int | None = None  # if the server has granted another time than was asked for
+
+
+class Hold(NamedTuple):
+    """A lock that a client believes to hold."""
+    key: str
+    owner: str
+    token: int
+    lease: str | None
 
 
 class Driver:
@@ -53,6 +74,36 @@ class Driver:
             if await self.cas(key, old, (old or "") + value):
                 return
 
+    async def add(self, key: str, element: str) -> None:
+        raise Failure(NOT_SUPPORTED, "add")
+
+    async def read_set(self, key: str) -> list[str]:
+        """An element that the server has twice is listed twice."""
+        raise Failure(NOT_SUPPORTED, "read_set")
+
+    async def txn(self, steps: list[Step]) -> list[Step] | None:
+        """The steps with the lists that were read, or None if a conflict has aborted them."""
+        raise Failure(NOT_SUPPORTED, "txn")
+
+    async def acquire(self, key: str, owner: str, ttl_ms: int) -> Grant | None:
+        """None if the lock is held."""
+        raise Failure(NOT_SUPPORTED, "acquire")
+
+    async def renew(self, hold: Hold, ttl_ms: int) -> bool:
+        """False if the lease has ended, as with release and fenced_write."""
+        raise Failure(NOT_SUPPORTED, "renew")
+
+    async def release(self, hold: Hold) -> bool:
+        raise Failure(NOT_SUPPORTED, "release")
+
+    async def fenced_write(self, hold: Hold, value: str) -> bool:
+        raise Failure(NOT_SUPPORTED, "fenced_write")
+
+    def watch(self, key: str, after: int) -> Changes:
+        """An asynchronous generator of the changes after a revision, as they arrive. It ends or
+        raises when the stream breaks, and cleans up in a `finally`."""
+        raise Failure(NOT_SUPPORTED, "watch")
+
     async def status(self) -> Json:
         raise Failure(NOT_SUPPORTED, "status")
 
@@ -64,11 +115,23 @@ class Driver:
         raise Failure(NOT_SUPPORTED, "transfer")
 
 
+def run_steps(steps: list[Step], lists: dict[str, list[str]]) -> list[Step]:
+    """Runs a transaction on `lists`, which it changes. Returns the steps with what they read."""
+    done = []
+    for verb, key, element in steps:
+        if verb == "append":
+            lists.setdefault(key, []).append(element)
+        done.append([verb, key, element if verb == "append" else list(lists.get(key, []))])
+    return done
+
+
 async def harmless(request: Awaitable[Any]) -> Any:
     """Awaits a request that changes no value, so that its failure is definite."""
     try:
         return await request
     except TROUBLE as error:
+        if isinstance(error, Failure) and error.code == NOT_SUPPORTED:
+            raise
         raise Failure(NO_EFFECT, describe(error)) from error
 
 
@@ -135,7 +198,72 @@ class Http:
         return b"".join(chunks)
 
 
-async def perform(driver: Driver, body: Json) -> Json:
+class Stream:
+    """The changes that have arrived for one watcher, and that it has not fetched yet."""
+
+    def __init__(self, number: int, changes: Changes) -> None:
+        self.number = number
+        self.events: list[Json] = []
+        self.broken: str | None = None  # the reason
+        self.news = asyncio.Event()
+        self.wanted_until = time.monotonic()
+        self.task = spawn(self.collect(changes))
+
+    async def collect(self, changes: Changes) -> None:
+        try:
+            async with contextlib.aclosing(changes):
+                async for revision, value in changes:
+                    self.events.append({"revision": revision, "value": value})
+                    self.news.set()
+                    if time.monotonic() > self.wanted_until + ABANDONED_SECONDS:
+                        break
+            self.end("the stream has ended")
+        except TROUBLE as error:
+            self.end(describe(error))
+
+    def end(self, reason: str) -> None:
+        self.broken = reason
+        self.news.set()
+
+    def close(self) -> None:
+        self.task.cancel()
+        self.end("the client has opened another stream")
+
+    async def fetch(self, seconds: float) -> list[Json]:
+        self.wanted_until = time.monotonic() + seconds
+        if not self.events and self.broken is None:
+            self.news.clear()
+            with contextlib.suppress(asyncio.TimeoutError):
+                async with asyncio.timeout(seconds):
+                    await self.news.wait()
+        if not self.events and self.broken is not None:
+            raise Failure(NO_EFFECT, self.broken)
+        events, self.events = self.events, []
+        return events
+
+
+streams: dict[str, Stream] = {}  # by the name of the client
+
+
+def stream_of(driver: Driver, client: str, body: Json) -> Stream:
+    stream = streams.get(client)
+    if stream is None or stream.number != body["stream"]:
+        if stream is not None:
+            stream.close()
+        stream = streams[client] = Stream(body["stream"], driver.watch(body["key"], body["after"]))
+    return stream
+
+
+async def use_lock(driver: Driver, body: Json) -> bool:
+    hold = Hold(body["key"], body["owner"], body["token"], body.get("lease"))
+    if body["type"] == "renew":
+        return await driver.renew(hold, body["ttl_ms"])
+    if body["type"] == "release":
+        return await driver.release(hold)
+    return await driver.fenced_write(hold, body["value"])
+
+
+async def perform(driver: Driver, body: Json, client: str = "") -> Json:
     match body["type"]:
         case "init":
             pass
@@ -148,6 +276,26 @@ async def perform(driver: Driver, body: Json) -> Json:
         case "cas":
             if not await driver.cas(body["key"], body["from"], body["to"]):
                 raise Failure(MISMATCH, "the key holds another value")
+        case "add":
+            await driver.add(body["key"], body["element"])
+        case "read_set":
+            return {"elements": await harmless(driver.read_set(body["key"]))}
+        case "txn":
+            work = driver.txn(body["txn"])
+            steps = await (harmless(work) if all(step[0] == "r" for step in body["txn"]) else work)
+            if steps is None:
+                raise Failure(CONFLICT, "another transaction came between")
+            return {"txn": steps}
+        case "acquire":
+            grant = await driver.acquire(body["key"], body["owner"], body["ttl_ms"])
+            if grant is None:
+                raise Failure(MISMATCH, "the lock is held")
+            return {name: value for name, value in grant._asdict().items() if value is not None}
+        case "renew" | "release" | "fenced_write":
+            if not await use_lock(driver, body):
+                raise Failure(MISMATCH, "the lease has ended")
+        case "watch":
+            return {"events": await stream_of(driver, client, body).fetch(body["wait_ms"] / 1000)}
         case "status":
             try:
                 async with asyncio.timeout(STATUS_SECONDS):
@@ -168,7 +316,7 @@ async def answer(driver: Driver, request: Json) -> None:
     body = request["body"]
     try:
         async with asyncio.timeout(PATIENCE_SECONDS):
-            reply = {"type": body["type"] + "_ok", **await perform(driver, body)}
+            reply = {"type": body["type"] + "_ok", **await perform(driver, body, request["src"])}
     except TROUBLE as error:
         code = error.code if isinstance(error, Failure) else UNKNOWN
         reply = {"type": "error", "code": code, "text": describe(error)}
@@ -181,7 +329,7 @@ async def answer(driver: Driver, request: Json) -> None:
 tasks: set[asyncio.Task[None]] = set()  # the event loop keeps only weak references
 
 
-def spawn(work: Awaitable[None]) -> None:
+def spawn(work: Awaitable[None]) -> asyncio.Task[None]:
     """Runs `work` in the background. An exception ends the driver, so that no bug stays hidden."""
     async def guarded() -> None:
         try:
@@ -193,6 +341,7 @@ def spawn(work: Awaitable[None]) -> None:
     task = asyncio.create_task(guarded())
     tasks.add(task)
     task.add_done_callback(tasks.discard)
+    return task
 
 
 def serve(make_driver: Callable[[Json], Driver]) -> None:
