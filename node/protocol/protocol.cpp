@@ -15,7 +15,8 @@
 namespace node {
 namespace {
 
-constexpr std::array kOpKinds{"get", "put", "append", "cas"};
+constexpr std::array kOpKinds{"get", "put",     "append", "cas",     "add",          "read_set",
+                              "txn", "acquire", "renew",  "release", "fenced_write", "watch"};
 constexpr std::array kClientErrors{"not_leader", "transferring", "overloaded", "unconfirmed",
                                    "stale",      "expired",      "malformed",  "mismatch",
                                    "indefinite", "truncated"};
@@ -252,7 +253,7 @@ ClientRequest read_request(Reader& in) {
   request.request = in.number("request");
   if (in.has("since")) request.since = in.index("since");
   Operation& operation = request.operation;
-  operation.kind = in.one_of("op", OpKind::cas);
+  operation.kind = in.one_of("op", OpKind::watch);
   operation.key = in.text("key");
   if (operation.kind != OpKind::get) operation.value = in.text("value");
   if (operation.kind == OpKind::cas) operation.expected = in.text("expected");
@@ -440,7 +441,7 @@ const char* name_of(ClientError error) {
 }
 
 std::optional<OpKind> op_kind_from(std::string_view name) {
-  return named(name, OpKind::cas);
+  return named(name, OpKind::watch);
 }
 
 const std::vector<std::string_view>& logged_events() {

@@ -61,7 +61,19 @@ enum class OpKind : std::uint8_t {
   put,
   append,  // appends `value` to the key's string
   cas,     // compare-and-set: stores `value` if the key holds `expected`
+  // Only the driver of a server answers these. requests.h has their fields.
+  add,
+  read_set,
+  txn,
+  acquire,
+  renew,
+  release,
+  fenced_write,
+  watch,
 };
+constexpr bool is_of_register(OpKind kind) {
+  return kind <= OpKind::cas;
+}
 
 // An absent key holds the empty string.
 struct Operation {

@@ -72,7 +72,7 @@ void Server::on_requests(Requests& input) {
   std::vector<ClientRequest> commands;
   std::vector<ClientRequest> reads;
   for (ClientRequest& request : input.requests) {
-    if (!check_limits(request)) {
+    if (!check_limits(request) || !is_of_register(request.operation.kind)) {
       reply_error(request, ClientError::malformed);
     } else if (request.operation.kind == OpKind::get && settings_.raft.reads != raft::Reads::log) {
       reads.push_back(std::move(request));

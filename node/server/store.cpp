@@ -62,8 +62,9 @@ OpResult Store::execute(const Operation& operation) {
       if (result.swapped) values_[operation.key] = operation.value;
       return result;
     }
+    default:  // no command holds such an operation
+      return {};
   }
-  return {};
 }
 
 std::uint64_t Store::state_digest() const {

@@ -9,6 +9,7 @@
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/disk/faults_of_disks.h"
+#include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/scenario/check_names.h"
 
 namespace checks {
@@ -67,6 +68,13 @@ constexpr bool has_known_name(const Maker& maker) {
 static_assert(std::ranges::all_of(scenario::kCheckNames, has_maker), "a check has no row here");
 static_assert(std::ranges::all_of(kChecks, has_known_name), "scenarios cannot name a check");
 
+constexpr Maker kOfWorkloads[] = {
+    {"set", workloads::set},
+    {"transactions", workloads::transactions},
+    {"locks", workloads::locks},
+    {"watch", workloads::watch},
+};
+
 constexpr Maker kMandatory[] = {
     {"expectations", expectations, kAnyKind, true},
     {"faults_took_effect", faults_took_effect, kAnyKind},
@@ -79,7 +87,7 @@ constexpr Maker kMandatory[] = {
 
 CheckResult Check::finish(std::string name, const Ending& ending) {
   const Conclusion end = conclude(ending);
-  CheckResult result{std::move(name), Verdict::pass, end.saw, {}, {}};
+  CheckResult result{std::move(name), Verdict::pass, end.saw, {}, {}, {}, end.documented};
   if (violation_ && !ending.doubt.empty()) {
     result.verdict = Verdict::unknown;
     result.message = fmt::format("{}. Because of that it is unknown whether this happened: {}",
@@ -127,6 +135,17 @@ squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::strin
     checks.back().check->attach(run);
   }
   return checks;
+}
+
+std::optional<NamedCheck> make_workload_check(std::string_view workload,
+                                              const replay::Replay& run) {
+  for (const Maker& maker : kOfWorkloads) {
+    if (maker.name != workload) continue;
+    NamedCheck named{maker.name, maker.make()};
+    named.check->attach(run);
+    return named;
+  }
+  return std::nullopt;
 }
 
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run) {

@@ -57,6 +57,7 @@ class Check : public evidence::Observer {
     std::string saw;      // the basis of the verdict; if empty, the verdict is unknown
     std::string unknown;  // why the verdict is unknown; empty if it is known
     bool applies = true;  // false: the run has nothing that the check judges
+    std::vector<Amount> documented{};
   };
   virtual Conclusion conclude(const Ending& ending) = 0;
   static Conclusion having_seen(std::string saw, std::string unknown = {}) {
@@ -87,6 +88,8 @@ struct NamedCheck {
 // the evidence that it needs.
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,
                                                     const replay::Replay& run);
+// The check of the run's workload, if that has one of its own.
+std::optional<NamedCheck> make_workload_check(std::string_view workload, const replay::Replay& run);
 // The checks that judge every run, whatever checks its scenario names.
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run);
 

@@ -125,6 +125,12 @@ class Judge::Impl final : public evidence::Observer {
       checks = make_checks(scenario::check_names(), replay_);
     }
     checks_ = *std::move(checks);
+    if (!started || started->workload.empty()) return;
+    if (auto check = make_workload_check(started->workload, replay_)) {
+      checks_.insert(checks_.begin(), *std::move(check));
+    } else {
+      unknown_check_ = fmt::format("there is no check for the workload '{}'", started->workload);
+    }
   }
 
   void note_wipe(const evidence::FaultEvent& event) {

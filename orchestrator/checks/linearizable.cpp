@@ -37,16 +37,15 @@ constexpr std::size_t kPictureColumns = 68;
 
 Kind kind_of(node::OpKind op) {
   switch (op) {
-    case node::OpKind::get:
-      return Kind::read;
     case node::OpKind::put:
       return Kind::write;
     case node::OpKind::append:
       return Kind::append;
     case node::OpKind::cas:
       return Kind::cas;
+    default:
+      return Kind::read;
   }
-  return Kind::read;
 }
 
 class Linearizable final : public Check {
@@ -54,6 +53,7 @@ class Linearizable final : public Check {
   // The order of the lines in the history is the order in real time: the orchestrator writes an
   // invocation before it sends the request, and an answer when it arrives.
   void on_operation(const evidence::Operation& event) override {
+    if (!node::is_of_register(event.op)) return;
     ++now_;
     Place& place = places_[run().requests().latest()];
     if (event.phase == evidence::Operation::Phase::invoke) return invoked(event, place);

@@ -26,6 +26,14 @@ struct Involved {
   raft::Time at{};
 };
 
+// Behaviour that the kind documents, measured in place of a failure.
+struct Amount {
+  std::string what;  // completes "312 of 2,040 ...": "acknowledged writes lost"
+  std::uint64_t count = 0;
+  std::uint64_t of = 0;
+  std::string detail{};  // "between 4.1 s and 6.0 s"
+};
+
 struct CheckResult {
   std::string name;
   Verdict verdict = Verdict::unknown;
@@ -33,6 +41,7 @@ struct CheckResult {
   std::string message;                 // fail and unknown: the reason
   std::vector<evidence::Where> lines;  // fail: the lines that prove it, the first wrong one first
   std::vector<Involved> involved{};    // fail: other nodes whose logs help to understand it
+  std::vector<Amount> documented{};
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.

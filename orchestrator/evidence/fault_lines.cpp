@@ -95,6 +95,36 @@ proxy::Match read_match(Fields& f) {
 
 // ---- Events ----
 
+void write_promises(JsonLine& line, const node::Promises& promises) {
+  line.begin_object("promises")
+      .field("fresh_reads", promises.fresh_reads)
+      .field("fresh_set_reads", promises.fresh_set_reads)
+      .field("survives_power_loss", promises.survives_power_loss)
+      .field("survives_failover", promises.survives_failover)
+      .field("writes_once", promises.writes_once)
+      .field("isolation",
+             words_of(promises.isolation).at(static_cast<std::size_t>(promises.isolation)))
+      .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)))
+      .end_object();
+}
+template <class Level>
+Level read_level(Fields& f, std::string_view name) {
+  const auto words = words_of(Level{});
+  const auto* found = std::find(words.begin(), words.end(), f.view(name));
+  if (found != words.end()) return static_cast<Level>(found - words.begin());
+  f.fail(fmt::format("the promise of {} is unknown", name));
+  return {};
+}
+node::Promises read_promises(Fields&& f) {
+  return {.fresh_reads = f.flag("fresh_reads"),
+          .fresh_set_reads = f.flag("fresh_set_reads"),
+          .survives_power_loss = f.flag("survives_power_loss"),
+          .survives_failover = f.flag("survives_failover"),
+          .writes_once = f.flag("writes_once"),
+          .isolation = read_level<node::Isolation>(f, "isolation"),
+          .events = read_level<node::Delivery>(f, "events")};
+}
+
 void write(JsonLine& line, const RunStarted& e) {
   line.field("format", kFormatVersion)
       .field("scenario", e.scenario)
@@ -110,6 +140,8 @@ void write(JsonLine& line, const RunStarted& e) {
   if (e.checks) {
     write_array(line, "checks", *e.checks, [](const std::string& name) { return name; });
   }
+  if (!e.workload.empty()) line.field("workload", e.workload);
+  if (e.promises != node::Promises{}) write_promises(line, e.promises);
 }
 void read(Fields& f, RunStarted& e) {
   e.scenario = f.text("scenario");
@@ -121,6 +153,8 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("commit")) e.commit = f.text("commit");
   if (f.has("offers")) e.offered = f.texts("offers");
   if (f.has("checks")) e.checks = f.texts("checks");
+  if (f.has("workload")) e.workload = f.text("workload");
+  if (f.has("promises")) e.promises = read_promises(f.nested("promises"));
 }
 
 template <class Event>

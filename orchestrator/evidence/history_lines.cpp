@@ -16,7 +16,7 @@ namespace {
 using Phase = Operation::Phase;
 
 bool returns_value(const Operation& event) {
-  return event.op == node::OpKind::get || event.op == node::OpKind::cas;
+  return event.op != node::OpKind::put && event.op != node::OpKind::append;
 }
 
 void write_request(proxy::JsonLine& line, const Operation& event) {

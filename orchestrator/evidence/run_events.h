@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "node/protocol/process_faults.h"
+#include "node/protocol/promises.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/where.h"
 #include "proxy/rules.h"
@@ -50,6 +51,8 @@ struct RunStarted {
   std::optional<std::vector<std::string>> checks;     // that judge the run; nullopt: all
   std::string kind{};                                 // of the nodes: "squall-node"; empty: unknown
   std::optional<std::vector<std::string>> offered{};  // nullopt: all for squall-node, else none
+  std::string workload{};     // its type, if it has a check of its own; else empty
+  node::Promises promises{};  // by which the run is judged
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;
@@ -219,7 +222,9 @@ struct Operation {
   std::uint64_t request = 0;
   node::OpKind op = node::OpKind::get;
   std::string key;
-  std::string value;     // invoke: to be written; ok: found by a get or a compare-and-set
+  // Of a register, invoke: to be written; ok: found by a get or a compare-and-set. Else the fields
+  // of the request or of the reply (node/protocol/requests.h).
+  std::string value;
   std::string expected;  // invoke of a compare-and-set
   bool swapped = false;  // ok of a compare-and-set
   // ok: the command's index in the log, or the index of the state that a read saw.

@@ -54,6 +54,9 @@ Output Interpreter::start(raft::Time now) {
     if (kind != &scenario::default_kind()) started.offered = scenario::offered_by(scenario_);
   }
   if (!scenario_.checks.empty()) started.checks = scenario_.checks;
+  if (scenario_.workload && !scenario_.workload->is_of_registers())
+    started.workload = name_of(scenario_.workload->type);
+  started.promises = scenario::promises_of(scenario_);
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {
     context_.start(node);

@@ -33,13 +33,16 @@ bool any_node_reads_through_log(const ClusterSpec& c) {
   return false;
 }
 
-constexpr std::string_view kWorkloadTypes[] = {"mixed",   "register", "append",     "cas",
-                                               "counter", "bank",     "unique_ids", "list_append"};
+constexpr std::string_view kWorkloadTypes[] = {
+    "mixed",      "register",    "append", "cas",          "counter", "bank",
+    "unique_ids", "list_append", "set",    "transactions", "locks",   "watch"};
+constexpr std::string_view kHeldTo[] = {"kind", "all"};
 
 Mix mix_of(WorkloadSpec::Type type) {
   using Type = WorkloadSpec::Type;
   if (type == Type::mixed) return {};
-  if (type == Type::registers) return {50, 50, 0, 0};
+  if (type == Type::set) return {10, 90, 0, 0};  // a read returns many elements
+  if (type == Type::registers || type > Type::set) return {50, 50, 0, 0};
   if (type == Type::append || type == Type::list_append) return {50, 0, 50, 0};
   return type == Type::unique_ids ? Mix{0, 0, 0, 100} : Mix{50, 0, 0, 50};
 }
@@ -49,6 +52,17 @@ bool mix_fits_type(const WorkloadSpec& w) {
   return w.type == WorkloadSpec::Type::mixed ||
          ((own.put > 0 || w.mix.put == 0) && (own.append > 0 || w.mix.append == 0) &&
           (own.cas > 0 || w.mix.cas == 0));
+}
+
+void fields_beyond_registers(Form& f, WorkloadSpec& w) {
+  const bool has_locks = w.type == WorkloadSpec::Type::locks;
+  if (has_locks || !f.writing()) f.optional("ttl", duration(w.ttl, milliseconds(10), hours(1)));
+  f.check(has_locks || w.ttl == WorkloadSpec{}.ttl, {"ttl"}, "only `type: locks` has a ttl");
+  f.check(w.is_of_registers() || (!w.private_keys && w.value_bytes == 0),
+          {"private_keys", "value_size"},
+          fmt::format("`type: {}` has no private_keys and no value_size", name_of(w.type)));
+  f.check(w.type != WorkloadSpec::Type::watch || w.clients >= 2, {"clients"},
+          "`type: watch` needs two clients at least: one watches, and one writes");
 }
 
 Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
@@ -92,6 +106,7 @@ Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
     f.check(w.request_timeout <= w.give_up_after, {"give_up_after", "request_timeout"},
             fmt::format("give_up_after {} is less than request_timeout {}",
                         duration_text(w.give_up_after), duration_text(w.request_timeout)));
+    fields_beyond_registers(f, w);
   });
 }
 
@@ -170,6 +185,9 @@ Value scenario_value(Scenario& s) {
     f.optional("thresholds", as_criterion(thresholds_value(s.thresholds)));
     f.optional("finish", as_criterion(finish_value(s.finish)));
     f.optional("checks", as_criterion(checks_value(s.checks)));
+    f.optional("promises",
+               as_criterion(maybe<Scenario::HeldTo>(
+                   s.promises, [](Scenario::HeldTo& held) { return enumerator(held, kHeldTo); })));
     f.optional("time_limit", as_criterion(duration(s.time_limit, seconds(1), hours(24))));
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
@@ -186,6 +204,10 @@ Value scenario_value(Scenario& s) {
     f.optional("log_network", word(s.log_network, kLogs));
     if (s.log_disk || !f.writing()) f.optional("log_disk", flag(s.log_disk));
   });
+}
+
+std::string_view name_of(WorkloadSpec::Type type) {
+  return kWorkloadTypes[static_cast<std::size_t>(type)];
 }
 
 Scenario in_real_time(const Scenario& scenario) {

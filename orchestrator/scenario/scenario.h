@@ -93,9 +93,16 @@ struct WorkloadSpec {
     counter,
     bank,
     unique_ids,
-    list_append
+    list_append,
+    // These have requests of their own, which only the driver of a server answers.
+    set,
+    transactions,
+    locks,
+    watch,
   };
   Type type = Type::mixed;
+  bool is_of_registers() const { return type < Type::set; }
+  Duration ttl{1'000'000};       // of a lock
   bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
   std::uint64_t operations = 0;  // of each client; 0: no limit
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
@@ -401,6 +408,9 @@ struct Scenario {
   std::vector<Step> steps;
   Finish finish{};
   std::vector<std::string> checks{};  // of check_names(); empty: all checks that apply
+  // Whether the run is judged by the promises of its kinds, or by the strongest ones.
+  enum class HeldTo : std::uint8_t { kind, all };
+  std::optional<HeldTo> promises{};
   Duration time_limit{120'000'000};
   bool deliver_stale = false;  // deliver messages from and to incarnations that have ended
   // Whether network.jsonl has a line for each message, or omits untouched ones after
@@ -434,5 +444,6 @@ DiskNeeds disk_needs_of(const Scenario& scenario);
 // As a scenario spells them: "1500ms", "leader+1".
 std::string duration_text(Duration duration);
 std::string_view name_of(PartitionFault::Shape shape);
+std::string_view name_of(WorkloadSpec::Type type);
 
 }  // namespace scenario

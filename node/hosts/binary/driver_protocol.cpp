@@ -9,6 +9,7 @@
 
 #include "node/hosts/binary/packet.h"
 #include "node/hosts/program/maelstrom.h"
+#include "node/protocol/requests.h"
 
 namespace node {
 namespace {
@@ -18,6 +19,7 @@ using Refusal = raft::Proposal::Refusal;
 
 constexpr std::size_t kMostPending = 100'000;  // a driver need not answer
 constexpr int kDeepestReply = 20;
+constexpr int kTransactionConflict = 30;
 
 class BadReply : public std::runtime_error {
  public:
@@ -40,6 +42,31 @@ Refusal refusal_of_error(int code) {
   if (code == kAlreadyExists) return Refusal::no_change;
   if (code == kNotSupported || code == kMalformedRequest) return Refusal::invalid;
   return Refusal::not_leader;
+}
+
+bool is_answer_to(const TxnStep& answered, const TxnStep& asked) {
+  return answered.appends == asked.appends && answered.key == asked.key &&
+         answered.element == asked.element;
+}
+
+// The fields of a reply, without those that squall does not know.
+std::string checked_fields(OpKind op, std::string_view asked, const DriverJson& body) {
+  const auto reply = reply_fields(op, body.dump());
+  if (!reply) throw BadReply(fmt::format("answers {}, but {}", name_of(op), reply.error()));
+  if (op == OpKind::txn) {
+    const auto request = request_fields(op, asked);
+    if (!request || !std::ranges::equal(reply->txn, request->txn, is_answer_to))
+      throw BadReply("answers txn with other steps than those of the request");
+  }
+  return text_of(op, *reply);
+}
+
+// An aborted transaction ends, so that a read that sees its appends shows.
+std::variant<OpResult, ClientError> outcome_of_driver_error(int code, OpKind op) {
+  if (op == OpKind::txn && code == kTransactionConflict) return ClientError::mismatch;
+  if (op == OpKind::read_set && code == kKeyDoesNotExist)
+    return OpResult{text_of(op, ReplyFields{})};
+  return outcome_of_error(code, op);
 }
 
 }  // namespace
@@ -66,6 +93,12 @@ std::string DriverProtocol::init() {
 
 std::string DriverProtocol::request(const ClientRequest& request) {
   const Operation& op = request.operation;
+  if (!is_of_register(op.kind)) {
+    DriverJson body = DriverJson::parse(op.value);
+    if (op.kind != OpKind::txn) body["key"] = op.key;
+    return line_for({name_of(op.kind), request.client, request.request, op.kind, op.key, op.value},
+                    std::move(body));
+  }
   DriverJson body{{"key", op.key}};
   if (op.kind == OpKind::cas) {
     body["from"] = op.expected.empty() ? DriverJson() : DriverJson(op.expected);
@@ -127,6 +160,7 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
   if (pending.type == "status") return {read_status(body)};
   if (pending.client.empty()) return {Answer{pending.id, Refusal::none, {}}};
   OpResult result{{}, pending.op == OpKind::cas};
+  if (!is_of_register(pending.op)) result.value = checked_fields(pending.op, pending.fields, body);
   if (pending.op == OpKind::get && !body.at("value").is_null())
     result.value = body.at("value").get<std::string>();
   return {ClientReply{pending.client, pending.id, std::move(result), {}, {}, {}}};
@@ -145,9 +179,10 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   if (!text.is_null()) error += ": " + (text.is_string() ? text.get<std::string>() : text.dump());
   if (pending.type == "status") return {DriverStatus{}, error};
   if (pending.client.empty()) return {Answer{pending.id, refusal_of_error(code), {}}, error};
-  if (code == kKeyDoesNotExist || code == kPreconditionFailed) error.clear();
-  return {ClientReply{pending.client, pending.id, outcome_of_error(code, pending.op), {}, {}, {}},
-          error};
+  auto outcome = outcome_of_driver_error(code, pending.op);
+  const auto* failure = std::get_if<ClientError>(&outcome);
+  if (failure == nullptr || *failure == ClientError::mismatch) error.clear();
+  return {ClientReply{pending.client, pending.id, std::move(outcome), {}, {}, {}}, error};
 }
 
 DriverStatus DriverProtocol::read_status(const DriverJson& body) const {

@@ -52,6 +52,7 @@ class DriverProtocol {
     std::uint64_t id = 0;  // of the client's request, or of the orchestrator's
     OpKind op = OpKind::get;
     std::string key{};
+    std::string fields{};  // of an operation beyond registers
   };
 
   std::string line_for(Pending pending, nlohmann::json body);

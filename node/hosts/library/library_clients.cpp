@@ -20,7 +20,7 @@ void LibraryHost::on_requests(std::vector<ClientRequest>& requests) {
   Reads reads;
   for (ClientRequest& request : requests) {
     const Operation& op = request.operation;
-    if (!check_limits(request)) {
+    if (!check_limits(request) || !is_of_register(request.operation.kind)) {
       to_client(error_reply(request.client, request.request, ClientError::malformed));
     } else if (!store_) {
       const squall_request given{

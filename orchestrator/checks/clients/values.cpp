@@ -21,6 +21,7 @@ class ByValues : public Check {
  public:
   void on_operation(const evidence::Operation& event) final {
     using Phase = evidence::Operation::Phase;
+    if (!node::is_of_register(event.op)) return;
     Key& key = keys_[event.key];
     ++now_;
     if (event.op == node::OpKind::get) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "node/protocol/promises.h"
 #include "node/protocol/server_spec.h"
 #include "node/protocol/way_in.h"
 
@@ -40,6 +41,11 @@ struct NodeKind {
   Words settings{};
   Words ignores{};
   Words operations{};
+  Words workloads{};  // beyond registers
+  node::Promises promises{};
+  // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
+  bool promises_by_default = true;
+  Words data_files{};  // patterns within its state folder
   Words serves{};
   Words evidence{};
   bool sessions = false;

@@ -214,6 +214,19 @@ void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& r
   }
 }
 
+void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeKind& kind,
+                     Reading& reading) {
+  const YamlNode* workload = file.find("workload");
+  if (workload == nullptr || !scenario.workload || scenario.workload->is_of_registers()) return;
+  const std::string_view type = name_of(scenario.workload->type);
+  if (lists(kind.workloads, type)) return;
+  const YamlNode* given = workload->find("type");
+  reading.fail(given != nullptr ? given->key_at : workload->key_at,
+               fmt::format("'type: {}' {} {} {}", type, kNotForKind, kind.name,
+                           kind.speaks.has_driver ? "does not list it in its workloads"
+                                                  : "is no server with a driver"));
+}
+
 // A kind without a feature behaves as if it were off.
 bool turns_feature_off(const YamlNode& setting) {
   return lists({"reads=log", "snapshot_threshold=0", "trailing_entries=0"},
@@ -282,6 +295,24 @@ bool offers(const Scenario& scenario, std::string_view word) {
   });
 }
 
+node::Promises promises_of(const Scenario& scenario) {
+  node::Promises weakest;
+  if (scenario.promises == Scenario::HeldTo::all) return weakest;
+  const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
+  for (const NodeKind* kind : kinds_of(scenario)) {
+    if (!kind->promises_by_default && has_registers && !scenario.promises) continue;
+    const node::Promises& own = kind->promises;
+    weakest.fresh_reads &= own.fresh_reads;
+    weakest.fresh_set_reads &= own.fresh_set_reads;
+    weakest.survives_power_loss &= own.survives_power_loss;
+    weakest.survives_failover &= own.survives_failover;
+    weakest.writes_once &= own.writes_once;
+    weakest.isolation = std::max(weakest.isolation, own.isolation);
+    weakest.events = std::max(weakest.events, own.events);
+  }
+  return weakest;
+}
+
 bool knows_leader(const Scenario& scenario) {
   return offers(scenario, "roles") || offers(scenario, "leader");
 }
@@ -327,6 +358,8 @@ std::vector<std::string> ignored_settings(const Scenario& scenario) {
 
 void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  for (const NodeKind* kind : kinds)
+    refuse_workload(file, scenario, *kind, reading);
   if (kinds == std::vector{&default_kind()}) return;
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {

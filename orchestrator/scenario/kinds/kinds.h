@@ -40,6 +40,8 @@ std::vector<std::string> kind_settings();
 // The evidence that all kinds of the scenario offer, with "store" and "sessions" if all have them.
 std::vector<std::string> offered_by(const Scenario& scenario);
 bool offers(const Scenario& scenario, std::string_view word);
+// The promises by which a run of the scenario is judged.
+node::Promises promises_of(const Scenario& scenario);
 // Whether squall learns who leads: by the kinds' reports, or by asking their drivers.
 bool knows_leader(const Scenario& scenario);
 // Whether this key of `cluster` has an effect on the kind.

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a system promises its clients. squall fails a run for a broken promise, and measures the
+// weaker behaviour that the system documents. Each default is the strongest promise.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace node {
+
+enum class Isolation : std::uint8_t {
+  strict_serializable,
+  serializable,
+  snapshot_isolation,
+  read_committed,
+};
+constexpr std::array<std::string_view, 4> words_of(Isolation) {
+  return {"strict_serializable", "serializable", "snapshot_isolation", "read_committed"};
+}
+
+// How often a watcher gets an event.
+enum class Delivery : std::uint8_t { exactly_once, at_least_once, at_most_once };
+constexpr std::array<std::string_view, 3> words_of(Delivery) {
+  return {"exactly_once", "at_least_once", "at_most_once"};
+}
+
+struct Promises {
+  bool fresh_reads = true;      // of a register
+  bool fresh_set_reads = true;  // of a set
+  bool survives_power_loss = true;
+  bool survives_failover = true;
+  // False: a write may take effect several times before its answer, even if that is a refusal.
+  bool writes_once = true;
+  Isolation isolation = Isolation::strict_serializable;
+  Delivery events = Delivery::exactly_once;
+
+  friend bool operator==(const Promises&, const Promises&) = default;
+};
+
+}  // namespace node

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/protocol/requests.h"
+
+#include <algorithm>
+#include <limits>
+#include <stdexcept>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "raft/assert.h"
+
+namespace node {
+namespace {
+
+using FieldsJson = nlohmann::json;
+
+constexpr int kDeepestFields = 20;
+// A year. Times that are computed from it cannot overflow.
+constexpr std::int64_t kLongestTtlMs = 365LL * 24 * 3600 * 1000;
+
+class BadField : public std::runtime_error {
+ public:
+  BadField(std::string_view name, std::string_view wanted)
+      : std::runtime_error(fmt::format("needs '{}' to be {}", name, wanted)) {}
+};
+
+const FieldsJson& field_or_null(const FieldsJson& object, const char* name) {
+  static const FieldsJson null;
+  const auto found = object.find(name);
+  return found == object.end() ? null : *found;
+}
+
+std::string text_field(const FieldsJson& object, const char* name) {
+  const FieldsJson& field = field_or_null(object, name);
+  if (!field.is_string()) throw BadField(name, "a string");
+  return field.get<std::string>();
+}
+
+std::int64_t number_field(const FieldsJson& object, const char* name, std::int64_t least = 0,
+                          std::int64_t most = std::numeric_limits<std::int64_t>::max()) {
+  const FieldsJson& field = field_or_null(object, name);
+  if (!field.is_number_unsigned() ||
+      field.get<std::uint64_t>() > static_cast<std::uint64_t>(most) ||
+      field.get<std::int64_t>() < least) {
+    throw BadField(name, fmt::format("a whole number from {} to {}", least, most));
+  }
+  return field.get<std::int64_t>();
+}
+
+const FieldsJson& list_field(const FieldsJson& object, const char* name) {
+  const FieldsJson& field = field_or_null(object, name);
+  if (!field.is_array()) throw BadField(name, "a list");
+  return field;
+}
+
+bool is_list_of_texts(const FieldsJson& list) {
+  return list.is_array() && std::all_of(list.begin(), list.end(),
+                                        [](const FieldsJson& one) { return one.is_string(); });
+}
+
+FieldsJson json_of_steps(const std::vector<TxnStep>& steps, bool is_reply) {
+  FieldsJson list = FieldsJson::array();
+  for (const TxnStep& step : steps) {
+    FieldsJson argument;
+    if (step.appends) argument = step.element;
+    if (!step.appends && is_reply) argument = step.list;
+    list.push_back(FieldsJson::array({step.appends ? "append" : "r", step.key, argument}));
+  }
+  return list;
+}
+
+std::vector<TxnStep> steps_field(const FieldsJson& object) {
+  std::vector<TxnStep> steps;
+  for (const FieldsJson& step : list_field(object, "txn")) {
+    const bool has_shape = step.is_array() && step.size() == 3 && step[1].is_string();
+    if (has_shape && step[0] == "append" && step[2].is_string()) {
+      steps.push_back({true, step[1], step[2], {}});
+    } else if (has_shape && step[0] == "r" && step[2].is_null()) {
+      steps.push_back({false, step[1], {}, {}});
+    } else if (has_shape && step[0] == "r" && is_list_of_texts(step[2])) {
+      steps.push_back({false, step[1], {}, step[2].get<std::vector<std::string>>()});
+    } else {
+      throw BadField("txn", R"(a list of ["append", KEY, STRING] and ["r", KEY, [STRING, ...]])");
+    }
+  }
+  return steps;
+}
+
+bool names_a_grant(OpKind kind) {
+  return kind == OpKind::renew || kind == OpKind::release || kind == OpKind::fenced_write;
+}
+
+RequestFields request_in(OpKind kind, const FieldsJson& object) {
+  RequestFields request;
+  if (kind == OpKind::add) request.element = text_field(object, "element");
+  if (kind == OpKind::txn) request.txn = steps_field(object);
+  if (kind == OpKind::acquire || names_a_grant(kind)) request.owner = text_field(object, "owner");
+  if (kind == OpKind::acquire || kind == OpKind::renew)
+    request.ttl_ms = number_field(object, "ttl_ms", 1, kLongestTtlMs);
+  if (names_a_grant(kind)) {
+    request.token = number_field(object, "token");
+    request.lease = text_field(object, "lease");
+  }
+  if (kind == OpKind::fenced_write) request.value = text_field(object, "value");
+  if (kind == OpKind::watch) {
+    request.stream = number_field(object, "stream");
+    request.after = number_field(object, "after");
+    request.wait_ms = number_field(object, "wait_ms");
+  }
+  return request;
+}
+
+ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
+  ReplyFields reply;
+  if (kind == OpKind::read_set) {
+    const FieldsJson& elements = field_or_null(object, "elements");
+    if (!is_list_of_texts(elements)) throw BadField("elements", "a list of strings");
+    reply.elements = elements.get<std::vector<std::string>>();
+  } else if (kind == OpKind::txn) {
+    reply.txn = steps_field(object);
+  } else if (kind == OpKind::acquire) {
+    reply.token = number_field(object, "token");
+    if (!field_or_null(object, "lease").is_null()) reply.lease = text_field(object, "lease");
+    if (!field_or_null(object, "ttl_ms").is_null())
+      reply.ttl_ms = number_field(object, "ttl_ms", 1, kLongestTtlMs);
+  } else if (kind == OpKind::watch) {
+    for (const FieldsJson& event : list_field(object, "events"))
+      reply.events.push_back({number_field(event, "revision", 1), text_field(event, "value")});
+  }
+  return reply;
+}
+
+template <class Fields>
+squall::Result<Fields> parse_fields(OpKind kind, std::string_view text,
+                                    Fields (*read)(OpKind, const FieldsJson&)) {
+  RAFT_ASSERT(!is_of_register(kind));
+  const auto shallow = [](int depth, FieldsJson::parse_event_t, FieldsJson&) {
+    return depth <= kDeepestFields;
+  };
+  const FieldsJson object = FieldsJson::parse(text, shallow, false);
+  if (!object.is_object()) return squall::Error{"is no JSON object"};
+  try {
+    return read(kind, object);
+  } catch (const BadField& error) {
+    return squall::Error{error.what()};
+  }
+}
+
+std::string dump_fields(const FieldsJson& object) {
+  return object.dump(-1, ' ', false, FieldsJson::error_handler_t::replace);
+}
+
+}  // namespace
+
+std::string text_of(OpKind kind, const RequestFields& request) {
+  RAFT_ASSERT(!is_of_register(kind));
+  FieldsJson object = FieldsJson::object();
+  if (kind == OpKind::add) object["element"] = request.element;
+  if (kind == OpKind::txn) object["txn"] = json_of_steps(request.txn, false);
+  if (kind == OpKind::acquire || names_a_grant(kind)) object["owner"] = request.owner;
+  if (kind == OpKind::acquire || kind == OpKind::renew) object["ttl_ms"] = request.ttl_ms;
+  if (names_a_grant(kind)) {
+    object["token"] = request.token;
+    object["lease"] = request.lease;
+  }
+  if (kind == OpKind::fenced_write) object["value"] = request.value;
+  if (kind == OpKind::watch) {
+    object["stream"] = request.stream;
+    object["after"] = request.after;
+    object["wait_ms"] = request.wait_ms;
+  }
+  return dump_fields(object);
+}
+
+std::string text_of(OpKind kind, const ReplyFields& reply) {
+  RAFT_ASSERT(!is_of_register(kind));
+  FieldsJson object = FieldsJson::object();
+  if (kind == OpKind::read_set) object["elements"] = reply.elements;
+  if (kind == OpKind::txn) object["txn"] = json_of_steps(reply.txn, true);
+  if (kind == OpKind::acquire) {
+    object["token"] = reply.token;
+    if (!reply.lease.empty()) object["lease"] = reply.lease;
+    if (reply.ttl_ms) object["ttl_ms"] = *reply.ttl_ms;
+  }
+  if (kind == OpKind::watch) {
+    FieldsJson& events = object["events"] = FieldsJson::array();
+    for (const WatchEvent& event : reply.events)
+      events.push_back({{"revision", event.revision}, {"value", event.value}});
+  }
+  return dump_fields(object);
+}
+
+squall::Result<RequestFields> request_fields(OpKind kind, std::string_view text) {
+  return parse_fields(kind, text, request_in);
+}
+
+squall::Result<ReplyFields> reply_fields(OpKind kind, std::string_view text) {
+  return parse_fields(kind, text, reply_in);
+}
+
+bool only_reads(const Operation& operation) {
+  if (operation.kind != OpKind::txn) {
+    return operation.kind == OpKind::get || operation.kind == OpKind::read_set ||
+           operation.kind == OpKind::watch;
+  }
+  const auto request = request_fields(operation.kind, operation.value);
+  return request && std::none_of(request->txn.begin(), request->txn.end(),
+                                 [](const TxnStep& step) { return step.appends; });
+}
+
+}  // namespace node
