@@ -10,6 +10,7 @@
 #include <string_view>
 #include <tuple>
 #include <variant>
+#include <vector>
 
 #include "proxy/wire/parameters.h"
 
@@ -193,6 +194,7 @@ struct CorruptFile {
   std::string file = "*";  // see is_file_of()
   Damage damage = Damage::flip_bit;
   FilePart part = FilePart::any;
+  std::vector<std::string> among{};  // unless empty, the file must also match one of these
 
   friend bool operator==(const CorruptFile&, const CorruptFile&) = default;
 };

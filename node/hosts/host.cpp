@@ -112,6 +112,8 @@ void Host::on_control_message(Control& input) {
     on_reset(*reset);
   } else if (const auto* join = std::get_if<Join>(&input.message)) {
     on_join(*join);
+  } else if (const auto* set = std::get_if<SetProcess>(&input.message)) {
+    on_set_process(*set);
   } else if (std::holds_alternative<Stop>(input.message)) {
     on_stop_request();
   }

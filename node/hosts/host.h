@@ -49,6 +49,7 @@ class Host : public Node {
   virtual void on_step_end() {}
   virtual void on_reset(const ResetConnections& /*reset*/) {}
   virtual void on_join(const Join& /*join*/) {}
+  virtual void on_set_process(const SetProcess& /*set*/) {}
   virtual void on_stop_request() { stop(); }  // calls stop(), now or later
   virtual void on_stop() {}
   virtual bool hears_before_go() const { return false; }

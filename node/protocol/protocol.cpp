@@ -128,6 +128,12 @@ std::string encode_one(const Join& join) {
   return Writer("join").field("members", join.members).finish();
 }
 
+std::string encode_one(const SetProcess& set) {
+  Writer writer("set_process");
+  writer.field("id", set.id).field("process", set.process).field("state", name_of(set.state));
+  return writer.finish();
+}
+
 std::string encode_one(const ChangeMachine& change) {
   if (const auto* timers = std::get_if<FreezeTimers>(&change.fault)) {
     return Writer(FreezeTimers::kName)
@@ -214,6 +220,7 @@ std::string encode_one(const Status& status) {
     writer.field("state_bytes", sizes->state_bytes).field("snapshot_bytes", sizes->snapshot_bytes);
   }
   if (!status.key.empty()) writer.field("key", status.key).field("value", status.value);
+  if (!status.awaits.empty()) writer.field("awaits", status.awaits);
   return writer.finish();
 }
 
@@ -304,6 +311,9 @@ ToNode read_to_node(Reader& in) {
     return ResetConnections{static_cast<std::uint16_t>(in.number("port", UINT16_MAX))};
   }
   if (type == "join") return Join{in.nodes("members")};
+  if (type == "set_process")
+    return SetProcess{in.number("id"), in.text("process"),
+                      in.one_of("state", ProcessState::killed)};
   if (type == "watch") return Watch{in.flag("progress"), in.texts("events")};
   if (type == FreezeTimers::kName) {
     return ChangeMachine{in.number("id"), FreezeTimers{in.flag("frozen")}};
@@ -385,6 +395,7 @@ Status read_status(Reader& in) {
   }
   if (in.has("key")) status.key = in.text("key");
   if (!status.key.empty()) status.value = in.text("value");
+  if (in.has("awaits")) status.awaits = in.text("awaits");
   return status;
 }
 
@@ -434,6 +445,11 @@ bool is_certain(ClientError error) {
 
 const char* name_of(OpKind kind) {
   return kOpKinds.at(static_cast<std::size_t>(kind));
+}
+
+const char* name_of(ProcessState state) {
+  constexpr std::array kNames{"running", "paused", "terminated", "killed"};
+  return kNames.at(static_cast<std::size_t>(state));
 }
 
 const char* name_of(ClientError error) {

@@ -11,7 +11,8 @@
 //   {"type":"transfer_leadership","id":5,"target":"n2"}
 //   {"type":"reset_connections","port":2380}
 //   {"type":"join","members":["n1","n2","n3","n4"]}
-//                                         only a node that sends packets acts on these two
+//   {"type":"set_process","id":9,"process":"sentinel","state":"paused"}
+//                                         only a node that sends packets acts on these three
 //   {"type":"status_request","id":3}
 //   {"type":"watch","progress":true,"events":["vote_granted"]}
 //                                         send a `logged` message for each of these events and, if
@@ -168,6 +169,7 @@ struct Status {
   std::optional<Sizes> sizes{};             // only if `id` is set
   std::string key{};                        // of the StatusRequest
   std::string value{};                      // of that key in the node's own store
+  std::string awaits{};  // of a server, if `id` is set: why its cluster has not formed yet
 };
 
 // Makes these nodes voters or learners, or removes them. Other members keep their role. A repeated
@@ -196,6 +198,15 @@ struct ResetConnections {
 // Starts the server of a node that the cluster has added. A node that has a server ignores it.
 struct Join {
   std::vector<raft::NodeId> members;  // including the node
+};
+
+// Of one process of a server. If faults overlap, the later state in this list counts.
+enum class ProcessState : std::uint8_t { running, paused, terminated, killed };
+// The node answers with MachineChanged: once the process has stopped, has ended, or is ready.
+struct SetProcess {
+  std::uint64_t id = 0;
+  std::string process;
+  ProcessState state = ProcessState::running;
 };
 
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.
@@ -229,8 +240,9 @@ struct Ready {
   std::int64_t pid = 0;
 };
 
-using ToNode = std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers,
-                            TransferLeadership, ChangeMachine, Watch, ResetConnections, Join>;
+using ToNode =
+    std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers, TransferLeadership,
+                 ChangeMachine, Watch, ResetConnections, Join, SetProcess>;
 using FromNode = std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged, Logged>;
 
 inline constexpr std::size_t kMaxClientName = 64;
@@ -246,6 +258,7 @@ squall::Result<FromNode> decode_from_node(std::string_view json);
 
 const char* name_of(OpKind kind);
 const char* name_of(ClientError error);
+const char* name_of(ProcessState state);
 std::optional<OpKind> op_kind_from(std::string_view name);
 // The events of a node's log that a Watch can name: all but those of its start.
 const std::vector<std::string_view>& logged_events();

@@ -4,17 +4,22 @@
 #include <nlohmann/json.hpp>
 
 namespace node {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerProcess, name, command, command_of_first, bootstrap,
+                                   ready_port, ready_text)
+
 namespace {
 
 template <class Spec, class Visit>
 void for_each_spec_field(Spec& spec, const Visit& visit) {
-  visit("command", spec.command);
+  visit("processes", spec.processes);
   visit("environment", spec.environment);
   visit("files", spec.files);
   visit("setup", spec.setup);
   visit("setup_of_first", spec.setup_of_first);
-  visit("ready_port", spec.ready_port);
-  visit("ready_text", spec.ready_text);
+  visit("initiate", spec.initiate);
+  visit("formed", spec.formed);
+  visit("user", spec.user);
   visit("driver", spec.driver);
   visit("tells_leader", spec.tells_leader);
   visit("join", spec.join);

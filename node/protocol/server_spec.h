@@ -14,19 +14,36 @@
 
 namespace node {
 
-struct ServerSpec {
+// One of the processes of a node.
+struct ServerProcess {
   using Command = std::vector<std::string>;
 
+  std::string name{};  // empty if the kind has only `command`
   Command command{};
+  Command command_of_first{};  // if not empty, in its place on n1
+  Command bootstrap{};         // if not empty, in the place of both at the first start of n1
+
+  // The process is ready when all of these hold that are set. None may depend on a quorum.
+  std::uint16_t ready_port = 0;  // takes TCP connections at the node's address
+  std::string ready_text{};      // is in its output
+
+  friend bool operator==(const ServerProcess&, const ServerProcess&) = default;
+};
+
+struct ServerSpec {
+  using Command = ServerProcess::Command;
+
+  // They start in this order. The first is the main one, which `join` and `left_text` concern.
+  std::vector<ServerProcess> processes{ServerProcess{}};
+  std::chrono::microseconds ready_timeout{20'000'000};  // of each process, and of other commands
+
   std::map<std::string, std::string> environment{};  // of all commands, and of the driver
   std::map<std::string, std::string> files{};        // by name; written to {config} at each start
   std::vector<Command> setup{};                      // before the first start on an empty disk
   std::vector<Command> setup_of_first{};             // if not empty, in its place on n1
-
-  // The node is ready when all of these hold that are set. None may depend on a quorum.
-  std::uint16_t ready_port = 0;  // takes TCP connections at the node's address
-  std::string ready_text{};      // is in the server's output
-  std::chrono::microseconds ready_timeout{20'000'000};
+  std::vector<Command> initiate{};  // once in a run, on the first member, when all nodes are ready
+  Command formed{};                 // on each member, until it succeeds
+  std::string user{};               // of all commands but the driver, if squall is root
 
   Command driver{};
   bool tells_leader = false;  // the driver answers `status`

@@ -25,7 +25,7 @@ node::ServerSpec spec_of(const scenario::NodeKind& kind, std::filesystem::path l
     return paths != nullptr ? paths->to(folder) : folder;
   };
   node::ServerSpec spec = kind.server;
-  spec.command = kind.command;
+  spec.processes.front().command = kind.command;
   spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     spec.path += (spec.path.empty() ? "" : ":") + plain(folder).string();

@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -70,7 +71,8 @@ class ProcessCluster final : public Cluster {
     bool kill_asked = false;
     bool stop_asked = false;
     node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
-    std::optional<std::uint64_t> pausing;  // the id of a pause that has not taken effect yet
+    std::optional<std::uint64_t> pausing;    // the id of a pause that has not taken effect yet
+    std::set<std::string> paused_processes;  // by their keepers' names; they outlast a pause of all
   };
 
   // Waits for events until `deadline` and handles all that have come. May return early.

@@ -86,7 +86,7 @@ bool ProcessTree::pause() const {
 }
 
 // Children continue first, so that no parent finds its child stopped.
-void ProcessTree::resume() const {
+void ProcessTree::resume(const std::set<std::string>& /*but*/) const {
   const std::vector<ListedProcess> all = below_keepers(host_);
   for (auto process = all.rbegin(); process != all.rend(); ++process)
     ::kill(process->pid, SIGCONT);

@@ -5,6 +5,8 @@
 // all orphans. The keepers get no signal, because they must clean up even if squall is killed.
 #pragma once
 
+#include <set>
+#include <string>
 #include <vector>
 
 #include <sys/types.h>
@@ -21,7 +23,8 @@ class ProcessTree {
   // Sends SIGSTOP to each process that is not stopped. Returns true if none of them was running.
   // One that was may have forked meanwhile, so a pause takes calls until then.
   bool pause() const;
-  void resume() const;
+  // Leaves out the processes below the keepers with these names.
+  void resume(const std::set<std::string>& but = {}) const;
   void kill() const;
 
   // Notes the keepers, which outlive the host until the last of their processes has ended.

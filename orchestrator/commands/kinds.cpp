@@ -28,7 +28,7 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("runs", {!missing.empty()                    ? "not here: " + missing
                : scenario::runs_in_simulator(kind) ? "on processes and simulated"
                                                    : "on processes"});
-  if (!kind.package.empty()) row("package", {kind.package});
+  row("package", kind.packages);
   row("speaks", {std::string(kind.speaks.name)});
   row("settings", kind.settings);
   row("ignores", kind.ignores);

@@ -257,6 +257,7 @@ void read(Fields& f, TargetResolved& e) {
 void write(JsonLine& line, const FaultStarted& e) {
   line.field("id", e.id).field("fault", e.fault);
   write_nodes(line, "targets", e.targets);
+  if (!e.process.empty()) line.field("process", e.process);
   if (e.rule) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
@@ -271,6 +272,7 @@ void read(Fields& f, FaultStarted& e) {
   e.id = f.text("id");
   e.fault = f.text("fault");
   if (f.has("targets")) e.targets = f.nodes("targets");
+  if (f.has("process")) e.process = f.text("process");
   if (f.has("may_not_match")) e.may_not_match = f.flag("may_not_match");
   ParameterFields parameters(f);
   if (auto fault = squall::read_fault<proxy::Fault>(parameters, e.fault)) {

@@ -124,6 +124,7 @@ struct FaultStarted {
   std::optional<proxy::Rule> rule{};            // of a fault of the network
   bool may_not_match = false;                   // the rule may meet no message
   std::optional<node::MachineFault> machine{};  // of a fault of the nodes' machines
+  std::string process{};  // of a fault that hits only one process of each node
 
   // A fault that this release does not know may do anything for as long as it lasts.
   squall::FaultTraits traits() const;

@@ -199,6 +199,7 @@ struct FaultStep {
   std::optional<Duration> duration{};  // then the fault heals
   // If false, the verdict is unknown when the fault matched no node or no message.
   bool may_not_match = false;
+  std::string process{};  // of a kill, terminate or pause: it hits only this process of a server
   friend bool operator==(const FaultStep&, const FaultStep&) = default;
 };
 

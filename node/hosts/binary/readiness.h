@@ -14,8 +14,8 @@ namespace node {
 
 class Readiness {
  public:
-  Readiness(raft::NodeId self, const ServerSpec& spec)
-      : self_(self), port_(spec.ready_port), text_(spec.ready_text) {}
+  Readiness(raft::NodeId self, const ServerProcess& process)
+      : self_(self), port_(process.ready_port), text_(process.ready_text) {}
 
   // `waited` is the time since the start. Throws if the port stays on another address.
   bool is_reached(const OutputTail& output, raft::Duration waited);

@@ -22,7 +22,7 @@ WatchedProcess::Plan ServerCommands::in_work_folder(std::string_view what,
                                                     const ServerSpec::Command& command) const {
   WatchedProcess::Plan plan = plan_for(what, command, folder_.work());
   plan.options.errors = ProgramOptions::Errors::in_output;
-  plan.watched_texts = {spec_.ready_text, spec_.left_text};
+  plan.watched_texts = {spec_.processes.front().ready_text, spec_.left_text};
   return plan;
 }
 

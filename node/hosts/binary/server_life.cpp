@@ -34,7 +34,7 @@ ServerLife::ServerLife(Owner& owner, const ServerSpec& spec, const ServerSetting
       commands_(commands),
       poller_(poller),
       bit_(bit),
-      readiness_(settings.raft.self, spec) {}
+      readiness_(settings.raft.self, spec.processes.front()) {}
 
 void ServerLife::begin() {
   begin_as(folder_.standing());
@@ -131,8 +131,9 @@ void ServerLife::continue_setup() {
 
 void ServerLife::start_server() {
   enter(Phase::awaiting_server);
-  readiness_ = Readiness(settings_.raft.self, spec_);
-  const auto& command = has_joined_ && !spec_.join.empty() ? spec_.join : spec_.command;
+  readiness_ = Readiness(settings_.raft.self, spec_.processes.front());
+  const auto& command =
+      has_joined_ && !spec_.join.empty() ? spec_.join : spec_.processes.front().command;
   process_.emplace(commands_.in_work_folder("the server", command), poller_, bit_);
 }
 

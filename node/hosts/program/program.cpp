@@ -315,6 +315,10 @@ void Program::quit() const {
   if (!end_) ::kill(keeper_, SIGQUIT);
 }
 
+void Program::kill() const {
+  if (!end_) ::kill(keeper_, SIGHUP);
+}
+
 void Program::send(std::string_view line) {
   if (unsent_.size() < kMostUnsent) unsent_.append(line) += '\n';
   flush();

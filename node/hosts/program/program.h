@@ -18,6 +18,11 @@
 
 namespace node {
 
+struct OtherUser {
+  uid_t uid = 0;
+  gid_t gid = 0;
+};
+
 struct ProgramOptions {
   enum class Errors : std::uint8_t {
     shared,     // with the caller
@@ -29,6 +34,8 @@ struct ProgramOptions {
   unsigned grace_seconds = 1;                        // in the destructor; 0: SIGKILL at once
   // If set, the program has this file in place of a shared stderr, and a process group of its own.
   std::string error_file{};
+  std::string keeper_name{};  // if set, /proc shows it; at most 15 characters
+  std::optional<OtherUser> user{};
 };
 
 class Program {
@@ -46,6 +53,11 @@ class Program {
 
   // Sends SIGQUIT, on which Go and the JVM print their stacks, and SIGKILL a second later.
   void quit() const;
+
+  // Sends SIGKILL to the program and to all processes that it has started.
+  void kill() const;
+  // All processes of the program are below this one, until end() is set.
+  pid_t keeper() const { return keeper_; }
 
   // Readable when exchange() has something to do.
   int descriptor() const { return events_.get(); }

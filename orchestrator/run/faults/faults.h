@@ -48,6 +48,10 @@ class Faults {
   // An active fault of machines affects these nodes from now on; for those that it affected before,
   // it is not interrupted. Returns false if it is not active.
   bool move_to(const std::string& id, Nodes nodes);
+  // Ends the faults that keep single processes of this node down. Returns false if there are none.
+  bool restart_processes(raft::NodeId node);
+  // Whether a single process of this node is down, or has not been ready since it was.
+  bool lacks_process(raft::NodeId node) const;
   bool is_active(const std::string& id) const { return active_.contains(id); }
   // A fault drops every message on every link.
   bool loses_everything() const;
@@ -97,6 +101,11 @@ class Faults {
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);
   void update_machine(raft::NodeId node, std::vector<Confirmation>& awaited);
+  // Sends the node the state that the active faults give to this process of it.
+  void update_process(raft::NodeId node, const std::string& process,
+                      std::vector<Confirmation>& awaited);
+  // The fault of single processes no longer concerns these nodes.
+  void release_processes(const std::string& id, const Nodes& nodes);
   void add(Change change);
   template <class Confirmed>
   void confirm(Confirmed&& confirmed);
@@ -104,8 +113,9 @@ class Faults {
 
   RunContext& run_;
   MachineFaults machines_;
-  std::map<std::string, Active> active_;  // by id
-  std::vector<Change> changes_;           // not recorded yet, in the order of the requests
+  std::map<std::string, Active> active_;            // by id
+  std::map<std::uint64_t, raft::NodeId> starting_;  // single processes, by their confirmation
+  std::vector<Change> changes_;  // not recorded yet, in the order of the requests
 };
 
 }  // namespace run

@@ -36,7 +36,8 @@ struct NodeKind {
   node::WayIn speaks{};
   std::string library{};  // an absolute path, or "builtin"
   Words command{};        // with placeholders
-  std::string package{};
+  Words packages{};
+  Words options{};  // such as SYNC=always, for which the file has other keys
   std::string messages{};
   Words settings{};
   Words ignores{};
@@ -52,7 +53,7 @@ struct NodeKind {
   bool persists = true;                  // false: a restarted node has forgotten everything
   unsigned names_from = 1;               // a program calls the first node n1, or n0
   std::optional<unsigned> time_scale{};  // see time_scale.h
-  node::ServerSpec server{};             // if it sends packets; its `command` is the one above
+  node::ServerSpec server{};             // if it sends packets; its main command is the one above
   ProgramTraits program{};
   Words build{};           // see program_kinds.h
   std::string argument{};  // what must follow the colon in its name; empty: nothing

@@ -31,6 +31,22 @@ Value some_of(NodeKind::Words& field, const std::vector<std::string_view>& words
   return list<std::string>(field, "words", [words](std::string& one) { return word(one, words); });
 }
 
+// One name, or a list of them.
+Value packages_value(NodeKind::Words& field) {
+  Value value = command_value(field);
+  value.expected = "a text, or a list of texts";
+  value.read = [&field, read_list = value.read](const YamlNode& node, Reading& reading) {
+    if (node.kind == YamlNode::Kind::sequence) return read_list(node, reading);
+    text(field.emplace_back(), kLongestKindText).read(node, reading);
+    std::erase(field, "");
+  };
+  return value;
+}
+
+std::string advice_to_install(const NodeKind& kind) {
+  return kind.packages.empty() ? "" : fmt::format(": install {}", fmt::join(kind.packages, " "));
+}
+
 void start_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> names(node::kWaysIn.size());
   std::ranges::transform(node::kWaysIn, names.begin(), &node::WayIn::name);
@@ -44,7 +60,7 @@ void start_fields(Form& f, NodeKind& k) {
           {"speaks", "library", "command"},
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
-  f.optional("package", text(k.package, kLongestKindText));
+  f.optional("package", packages_value(k.packages));
   if (k.speaks.is_binary()) server_fields(f, k);
   if (k.speaks.is_program()) program_fields(f, k);
   if (k.speaks.has_own_files) {
@@ -313,14 +329,14 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
                        kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
   }
   if (kind.speaks.is_installed && !is_program(kind.command.front())) {
-    return fmt::format(
-        "the kind {} needs the program {}, which is not there{}{}", kind.name, kind.command.front(),
-        kind.package.empty() ? "" : ": install " + kind.package, advice_on_relative_paths(kind));
+    return fmt::format("the kind {} needs the program {}, which is not there{}{}", kind.name,
+                       kind.command.front(), advice_to_install(kind),
+                       advice_on_relative_paths(kind));
   }
   if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
   return fmt::format("the kind {} needs {}{}", kind.name, kind.library,
-                     kind.package.empty() ? ", which does not exist"
-                                          : ": install " + kind.package + " and build again");
+                     kind.packages.empty() ? ", which does not exist"
+                                           : advice_to_install(kind) + " and build again");
 }
 
 Value kind_value(std::optional<NodeKind>& field) {

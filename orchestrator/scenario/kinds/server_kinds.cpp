@@ -88,18 +88,18 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("setup", list<ServerCommand>(server.setup, "commands", command_value));
   f.optional("setup_of_first",
              list<ServerCommand>(server.setup_of_first, "commands", command_value));
-  f.required("ready", map("ready", [&server, &kind](Form& inside) {
-               inside.optional("port", number(server.ready_port, 1, UINT16_MAX));
-               inside.optional("text", text(server.ready_text, kLongestServerWord));
-               inside.optional("timeout",
-                               duration(server.ready_timeout, std::chrono::milliseconds(1),
-                                        std::chrono::minutes(10)));
-               inside.optional("serves_within",
-                               maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
-                                              std::chrono::hours(1)));
-               inside.check(inside.has("port") || inside.has("text"), {"port", "text"},
-                            "ready needs 'port' or 'text'");
-             }));
+  f.required(
+      "ready", map("ready", [&server, &kind](Form& inside) {
+        inside.optional("port", number(server.processes.front().ready_port, 1, UINT16_MAX));
+        inside.optional("text", text(server.processes.front().ready_text, kLongestServerWord));
+        inside.optional("timeout", duration(server.ready_timeout, std::chrono::milliseconds(1),
+                                            std::chrono::minutes(10)));
+        inside.optional("serves_within",
+                        maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
+                                       std::chrono::hours(1)));
+        inside.check(inside.has("port") || inside.has("text"), {"port", "text"},
+                     "ready needs 'port' or 'text'");
+      }));
   f.required("driver", command_value(server.driver));
   f.optional("join", command_value(server.join));
   f.optional("left", text(server.left_text, kLongestServerWord));
@@ -126,7 +126,7 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
       if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
       if (!join.empty() && join.front() == kind.command.front()) join.front() = word;
       kind.command.front() = word;
-      kind.package.clear();
+      kind.packages.clear();
     } else {
       kind.command.push_back(word);
       if (!join.empty()) join.push_back(word);

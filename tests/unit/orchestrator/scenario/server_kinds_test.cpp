@@ -16,7 +16,7 @@ NodeKind database() {
   NodeKind kind;
   kind.command = {"db", "--new"};
   kind.server.join = {"db", "--existing"};
-  kind.package = "db-server";
+  kind.packages = {"db-server"};
   return kind;
 }
 
@@ -27,7 +27,7 @@ TEST(VariedServer, has_another_binary_more_flags_and_an_environment) {
   EXPECT_THAT(kind.command, ElementsAre("/opt/db2", "--new", "--fast", "--label=a b", ""));
   EXPECT_THAT(kind.server.join, ElementsAre("/opt/db2", "--existing", "--fast", "--label=a b", ""));
   EXPECT_THAT(kind.server.environment, ElementsAre(Pair("READS", "stale")));
-  EXPECT_EQ(kind.package, "");
+  EXPECT_TRUE(kind.packages.empty());
 }
 
 TEST(VariedServer, is_the_same_when_its_text_is_read_in_another_folder) {
