@@ -21,6 +21,7 @@ Changes = AsyncGenerator[tuple[int, str], None]  # of one key: each revision wit
 NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10, 11, 12, 13, 21, 22
 CONFLICT = 30
 LONGEST_LINE = 1 << 26
+CHUNKED = b"\r\ntransfer-encoding: chunked"
 PATIENCE_SECONDS = 30  # squall's clients give up by themselves; this only frees the connection
 STATUS_SECONDS = 1
 ABANDONED_SECONDS = 10  # a watcher that has not asked for so long has moved to another node
@@ -162,10 +163,8 @@ class Http:
 
     async def request(self, line: str, body: str = "", headers: str = "") -> tuple[int, bytes]:
         reader, writer = await self.connection()
-        content = body.encode()
         try:
-            writer.write(f"{line} HTTP/1.1\r\nHost: {self.address}\r\n{headers}"
-                         f"Content-Length: {len(content)}\r\n\r\n".encode() + content)
+            writer.write(self.message(line, body, headers))
             head = (await reader.readuntil(b"\r\n\r\n")).lower()
             answer = await self.content(reader, head)
         except BaseException:
@@ -177,6 +176,27 @@ class Http:
             self.idle.append((reader, writer))
         return int(head.split(None, 2)[1]), answer
 
+    async def lines(self, line: str, body: str, headers: str = "") -> AsyncGenerator[bytes, None]:
+        """The lines of an answer that may never end, as they arrive."""
+        reader, writer = await self.connection()
+        try:
+            writer.write(self.message(line, body, headers))
+            head = (await reader.readuntil(b"\r\n\r\n")).lower()
+            rest = b"" if CHUNKED in head else await self.content(reader, head)
+            while CHUNKED in head and (chunk := await self.chunk(reader)):
+                *whole, rest = (rest + chunk).split(b"\n")
+                for one in whole:
+                    yield one
+            for one in rest.splitlines():
+                yield one
+        finally:
+            writer.close()
+
+    def message(self, line: str, body: str, headers: str) -> bytes:
+        content = body.encode()
+        return (f"{line} HTTP/1.1\r\nHost: {self.address}\r\n{headers}"
+                f"Content-Length: {len(content)}\r\n\r\n".encode() + content)
+
     async def connection(self) -> Connection:
         while self.idle:
             reader, writer = self.idle.pop()
@@ -187,15 +207,20 @@ class Http:
 
     @staticmethod
     async def content(reader: asyncio.StreamReader, head: bytes) -> bytes:
-        if b"\r\ntransfer-encoding: chunked" not in head:
+        if CHUNKED not in head:
             length = head.partition(b"\r\ncontent-length:")[2].partition(b"\r")[0]
             return await (reader.readexactly(int(length)) if length else reader.read())
         chunks = []
-        while size := int(await reader.readuntil(b"\r\n"), 16):
-            chunks.append((await reader.readexactly(size + 2))[:-2])
+        while chunk := await Http.chunk(reader):
+            chunks.append(chunk)
         while await reader.readuntil(b"\r\n") != b"\r\n":  # the trailers
             pass
         return b"".join(chunks)
+
+    @staticmethod
+    async def chunk(reader: asyncio.StreamReader) -> bytes:
+        size = int(await reader.readuntil(b"\r\n"), 16)
+        return (await reader.readexactly(size + 2))[:-2] if size else b""
 
 
 class Stream:

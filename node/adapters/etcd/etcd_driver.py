@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for etcd 3.4 and later, on the JSON gateway of its gRPC API."""
 import base64
+import contextlib
 import json
+import math
 import time
 
-from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Driver, Failure,
-                           Http, Json, choice, harmless, serve)
+from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Changes, Driver,
+                           Failure, Grant, Hold, Http, Json, Step, choice, harmless, run_steps,
+                           serve)
 
 SERIALIZABLE = choice("READS", "linearizable", "serializable") == "serializable"
+PLAIN_RENEWALS = choice("RENEWALS", "confirmed", "plain") == "plain"
 
 # With this header a member that knows no leader refuses at once, instead of waiting for one.
 NEEDS_LEADER = "Grpc-Metadata-hasleader: true\r\n"
@@ -15,6 +19,7 @@ NEEDS_LEADER = "Grpc-Metadata-hasleader: true\r\n"
 # shares its code with "request timed out".
 REFUSALS = {"etcdserver: no leader", "etcdserver: too many requests", "etcdserver: not leader",
             "etcdserver: rpc not supported for learner", "etcdserver: unhealthy cluster",
+            "etcdserver: requested lease not found",  # found out later, but before any change
             "etcdserver: re-configuration failed due to not enough started members",
             "etcdserver: can only promote a learner member which is in sync with leader"}
 MEMBERS_SECONDS = 0.5  # for so long, status reuses the list of members
@@ -28,6 +33,35 @@ def encode_key(key: str) -> str:
     return encode("/" + key)  # etcd has no empty key
 
 
+def decode(text: str) -> str:
+    return base64.b64decode(text).decode(errors="replace")
+
+
+def put(key: str, value: str, **rest: str) -> Json:
+    return {"request_put": {"key": encode_key(key), "value": encode(value), **rest}}
+
+
+def created_at(key: str, revision: int) -> Json:
+    """A comparison. An absent key has the revision 0."""
+    return {"key": encode_key(key), "target": "CREATE", "create_revision": revision}
+
+
+def parse(content: bytes) -> Json:
+    try:
+        answer: Json = json.loads(content)
+    except ValueError:
+        raise Failure(UNKNOWN, f"no JSON: {content[:200]!r}") from None
+    return answer
+
+
+def result_of(message: Json) -> Json:
+    """Unwraps one message of a gRPC stream."""
+    if "result" not in message:
+        raise Failure(UNKNOWN, json.dumps(message.get("error", message)))
+    result: Json = message["result"]
+    return result
+
+
 class Etcd(Driver):
     def __init__(self, init: Json) -> None:
         super().__init__(init)
@@ -37,21 +71,24 @@ class Etcd(Driver):
 
     async def call(self, path: str, request: Json, headers: str = NEEDS_LEADER) -> Json:
         status, content = await self.http.request(f"POST /v3/{path}", json.dumps(request), headers)
-        try:
-            answer: Json = json.loads(content)
-        except ValueError:
-            raise Failure(UNKNOWN, f"HTTP {status}: {content[:200]!r}") from None
+        answer = parse(content)
         if status != 200:
-            text = answer.get("message", f"HTTP {status}")
+            text = answer.get("message") or f"HTTP {status}: {content[:200]!r}"
             raise Failure(NO_EFFECT if text in REFUSALS else UNKNOWN, text)
         return answer
 
+    async def range(self, request: Json, serializable: bool = False) -> Json:
+        return await self.call("kv/range", {**request, "serializable": serializable},
+                               "" if serializable else NEEDS_LEADER)
+
+    async def provided(self, comparisons: list[Json], *changes: Json) -> int | None:
+        """Returns the revision of the changes, or None if a comparison has failed."""
+        answer = await self.call("kv/txn", {"compare": comparisons, "success": changes})
+        return int(answer["header"]["revision"]) if answer.get("succeeded") else None
+
     async def get(self, key: str, serializable: bool) -> str | None:
-        answer = await self.call("kv/range", {"key": encode_key(key), "serializable": serializable},
-                                 "" if serializable else NEEDS_LEADER)
-        if "kvs" not in answer:
-            return None
-        return base64.b64decode(answer["kvs"][0].get("value", "")).decode(errors="replace")
+        answer = await self.range({"key": encode_key(key)}, serializable)
+        return decode(answer["kvs"][0].get("value", "")) if "kvs" in answer else None
 
     async def read(self, key: str) -> str | None:
         return await self.get(key, SERIALIZABLE)
@@ -62,16 +99,90 @@ class Etcd(Driver):
     async def cas(self, key: str, old: str | None, new: str) -> bool:
         holds = ({"target": "VERSION", "version": 0} if old is None
                  else {"target": "VALUE", "value": encode(old)})
-        answer = await self.call("kv/txn", {
-            "compare": [{"key": encode_key(key), "result": "EQUAL", **holds}],
-            "success": [{"request_put": {"key": encode_key(key), "value": encode(new)}}]})
-        return bool(answer.get("succeeded"))
+        return await self.provided([{"key": encode_key(key), **holds}], put(key, new)) is not None
 
     async def append(self, key: str, value: str) -> None:
         # The transaction checks the old value, so the cheaper, local read is enough.
         old = await harmless(self.get(key, serializable=True))
         if not await self.cas(key, old, (old or "") + value):
             await super().append(key, value)
+
+    async def add(self, key: str, element: str) -> None:
+        await self.write(f"{key}/{element}", "")
+
+    async def read_set(self, key: str) -> list[str]:
+        answer = await self.range({"key": encode_key(key + "/"), "keys_only": True,
+                                   "range_end": encode_key(key + "0")},  # "0" follows "/"
+                                  SERIALIZABLE)
+        # The version counts the writes of a key, so it shows an add that took effect twice.
+        return [decode(pair["key"]).removeprefix(f"/{key}/")
+                for pair in answer.get("kvs", []) for _ in range(int(pair["version"]))]
+
+    async def txn(self, steps: list[Step]) -> list[Step] | None:
+        """Reads all keys at once, and writes only if none of them has changed since."""
+        keys = sorted({key for _, key, _ in steps})
+        reads = [{"request_range": {"key": encode_key(key), "serializable": SERIALIZABLE}}
+                 for key in keys]
+        answer = await harmless(
+            self.call("kv/txn", {"success": reads}, "" if SERIALIZABLE else NEEDS_LEADER))
+        pairs = {key: response["response_range"].get("kvs", [{}])[0]
+                 for key, response in zip(keys, answer["responses"], strict=True)}
+        lists = {key: decode(pair.get("value", "")).split() for key, pair in pairs.items()}
+        done = run_steps(steps, lists)
+        written = sorted({key for verb, key, _ in steps if verb == "append"})
+        if not written:
+            return done
+        unchanged = [
+            {"key": encode_key(key), "target": "MOD", "mod_revision": pair.get("mod_revision", 0)}
+            for key, pair in pairs.items()]
+        changes = [put(key, " ".join(lists[key])) for key in written]
+        return done if await self.provided(unchanged, *changes) else None
+
+    async def acquire(self, key: str, owner: str, ttl_ms: int) -> Grant | None:
+        """A lock is a key with a lease. Its token is the revision that created the key."""
+        # Most tries find the lock held. The read saves them three entries of the log.
+        if await harmless(self.get(key, serializable=False)) is not None:
+            return None
+        lease = await harmless(self.call("lease/grant", {"TTL": math.ceil(ttl_ms / 1000)}))
+        token = await self.provided([created_at(key, 0)], put(key, owner, lease=lease["ID"]))
+        return Grant(token, lease["ID"], int(lease["TTL"]) * 1000) if token else None
+
+    async def renew(self, hold: Hold, ttl_ms: int) -> bool:
+        """A keep-alive asks no quorum, so a deposed leader may answer it, either way. A read in
+        the same term shows that none has."""
+        kept = result_of(await self.call("lease/keepalive", {"ID": hold.lease}))
+        alive = int(kept.get("TTL", 0)) > 0
+        if PLAIN_RENEWALS:
+            return alive
+        try:
+            answer = await self.range({"key": encode_key(hold.key)})
+        except Failure as error:  # even after a refusal, the keep-alive may have had its effect
+            raise Failure(UNKNOWN, str(error)) from error
+        if int(answer.get("kvs", [{}])[0].get("create_revision", 0)) != hold.token:
+            return False
+        if not alive or answer["header"]["raft_term"] != kept["header"]["raft_term"]:
+            raise Failure(UNKNOWN, "a deposed leader may have answered the keep-alive")
+        return True
+
+    async def while_held(self, hold: Hold, change: Json) -> bool:
+        return await self.provided([created_at(hold.key, hold.token)], change) is not None
+
+    async def release(self, hold: Hold) -> bool:
+        return await self.while_held(hold, {"request_delete_range": {"key": encode_key(hold.key)}})
+
+    async def fenced_write(self, hold: Hold, value: str) -> bool:
+        return await self.while_held(hold, put(f"{hold.key}/guarded", value))
+
+    async def watch(self, key: str, after: int) -> Changes:
+        request = {"create_request": {"key": encode_key(key), "start_revision": after + 1}}
+        lines = self.http.lines("POST /v3/watch", json.dumps(request), NEEDS_LEADER)
+        async with contextlib.aclosing(lines):
+            async for line in lines:
+                result = result_of(parse(line))
+                for event in result.get("events", []):
+                    yield int(event["kv"]["mod_revision"]), decode(event["kv"].get("value", ""))
+                if result.get("canceled"):
+                    raise Failure(UNKNOWN, f"etcd has canceled the watch: {json.dumps(result)}")
 
     def peer_url(self, name: str) -> str:
         return f"http://{self.addresses[name]}:2380"

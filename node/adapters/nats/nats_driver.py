@@ -4,18 +4,24 @@
 NATS orders writes, but promises no fresh reads, not even at the leader. So by default a read first
 writes a fence, and then follows the key's revisions up to it. READS=leader and READS=direct are the
 two plain reads of the client libraries.
+
+A set is the messages of one subject. Its reads, and watches, use a consumer without
+acknowledgements, as the "ordered consumer" of the client libraries does.
 """
 import asyncio
 import base64
-import itertools
+import contextlib
 import json
 import sys
 import time
+from collections.abc import AsyncGenerator
 
-from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Driver, Failure, Http, Json, choice,
-                           connect, describe, harmless, serve, spawn)
+from nats_client import Client
+from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Changes, Driver, Failure, Http, Json,
+                           choice, describe, harmless, serve, spawn)
 
 READS = choice("READS", "fenced", "leader", "direct")
+choice("SYNC", "late", "always")  # the kind file acts on it, but would ignore a misspelt value
 
 STREAM = "KV_squall"
 NO_MESSAGE, NO_STREAM = 10037, 10059
@@ -24,8 +30,10 @@ CONFLICTS = (10071, 10164)
 MOST_REPLICAS = 5
 REVISIONS = 1_000_000  # of one key; a fenced read must find them without a gap
 LEADER_SECONDS = 0.2  # for so long, status reuses its answer; elections take seconds
+HEARTBEAT_SECONDS = 1  # of an idle consumer
+SILENCE_SECONDS = 4  # a consumer that sends nothing for so long is taken for lost
 
-Message = tuple[bytes, bytes]  # the headers and the payload
+Stored = tuple[int, str, str]  # the sequence number, subject and value of a message
 
 
 def subject_of(key: str, part: str = "value") -> str:
@@ -44,66 +52,6 @@ def succeeded(answer: Json) -> Json:
     if "error" in answer:
         raise Failure(UNKNOWN, answer["error"].get("description", "an error without a text"))
     return answer
-
-
-class Client:
-    """Requests and replies on one connection, which is opened anew after it has ended."""
-
-    def __init__(self, address: str, inbox: str) -> None:
-        self.address, self.inbox = address, inbox
-        self.writer: asyncio.StreamWriter | None = None
-        self.connecting = asyncio.Lock()
-        self.numbers = itertools.count()
-        self.waiting: dict[bytes, asyncio.Future[Message]] = {}
-
-    async def connection(self) -> asyncio.StreamWriter:
-        async with self.connecting:
-            if self.writer is None:
-                reader, self.writer = await connect(self.address, 4222)
-                self.writer.write(b'CONNECT {"verbose":false,"headers":true,"no_responders":true,'
-                                  b'"protocol":1}\r\nSUB %s.* 1\r\n' % self.inbox.encode())
-                spawn(self.receive(reader, self.writer))
-            return self.writer
-
-    async def receive(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        try:
-            while True:
-                verb, *words = (await reader.readuntil(b"\r\n")).split()
-                if verb == b"PING":
-                    writer.write(b"PONG\r\n")
-                elif verb in (b"MSG", b"HMSG"):
-                    content = (await reader.readexactly(int(words[-1]) + 2))[:-2]
-                    split = int(words[-2]) if verb == b"HMSG" else 0
-                    reply = self.waiting.get(words[0])
-                    if reply and not reply.done():
-                        reply.set_result((content[:split], content[split:]))
-        except TROUBLE:
-            writer.close()
-            self.writer = None
-            for reply in self.waiting.values():
-                if not reply.done():
-                    reply.set_exception(Failure(UNKNOWN, "the connection ended"))
-
-    async def request(self, subject: str, body: str = "", header: str = "") -> Message:
-        writer = await self.connection()
-        inbox = f"{self.inbox}.{next(self.numbers)}"
-        head = f"NATS/1.0\r\n{header}\r\n\r\n" if header else ""
-        size = len(head) + len(body.encode())
-        sizes = f"{len(head)} {size}" if header else size
-        verb = "HPUB" if header else "PUB"
-        reply = self.waiting[inbox.encode()] = asyncio.get_running_loop().create_future()
-        try:
-            writer.write(f"{verb} {subject} {inbox} {sizes}\r\n{head}{body}\r\n".encode())
-            headers, payload = await reply
-        finally:
-            del self.waiting[inbox.encode()]
-        if headers.startswith(b"NATS/1.0 503"):  # the server had nobody to give the request to
-            raise Failure(NO_EFFECT, "no responders")
-        return headers, payload
-
-    async def call(self, subject: str, body: str = "", header: str = "") -> Json:
-        answer: Json = json.loads((await self.request(subject, body, header))[1])
-        return answer
 
 
 class Nats(Driver):
@@ -167,7 +115,7 @@ class Nats(Driver):
     async def read(self, key: str) -> str | None:
         if READS != "direct":
             return (await (self.get_fresh(key) if READS == "fenced" else self.get(key)))[0]
-        headers, payload = await self.client.request(
+        _, _, headers, payload = await self.client.request(
             f"$JS.API.DIRECT.GET.{STREAM}.{subject_of(key)}")
         status = headers.partition(b"\r\n")[0]
         if status.startswith(b"NATS/1.0 404"):
@@ -202,6 +150,55 @@ class Nats(Driver):
         except TROUBLE as error:
             raise Failure(UNKNOWN, describe(error)) from error
         return value, revision
+
+    async def consume(self, subjects: str, after: int) -> AsyncGenerator[Stored, None]:
+        """NATS leaves it to the client to notice a delivery that the network has lost. So a gap in
+        the numbers of the deliveries, which heartbeats also tell, ends the stream."""
+        async with self.client.subscription() as subscription:
+            async with asyncio.timeout(SILENCE_SECONDS):
+                succeeded(await self.client.call(f"$JS.API.CONSUMER.CREATE.{STREAM}", json.dumps({
+                    "stream_name": STREAM,
+                    "config": {
+                        "deliver_subject": subscription.subject, "filter_subject": subjects,
+                        "deliver_policy": "by_start_sequence", "opt_start_seq": after + 1,
+                        "ack_policy": "none", "max_deliver": 1, "num_replicas": 1,
+                        "mem_storage": True, "idle_heartbeat": HEARTBEAT_SECONDS * 10**9}})))
+            delivered = 0
+            while True:
+                async with asyncio.timeout(SILENCE_SECONDS):
+                    message = await subscription.next()
+                if message.reply.startswith("$JS.ACK."):
+                    # It ends with the numbers in the stream and consumer, a time and a count.
+                    sequence, number = map(int, message.reply.split(".")[-4:-2])
+                    delivered += 1
+                    if number != delivered:
+                        raise Failure(UNKNOWN, f"delivery {number} came in place of {delivered}")
+                    yield sequence, message.subject, message.payload.decode(errors="replace")
+                elif b"Nats-Last-Consumer: %d\r" % delivered not in message.headers:
+                    raise Failure(UNKNOWN, f"after delivery {delivered} came {message.headers!r}")
+
+    async def add(self, key: str, element: str) -> None:
+        # NATS promises to store a message only once if it has an ID.
+        answer = await self.client.call(subject_of(key), element, f"Nats-Msg-Id: {key}.{element}")
+        if succeeded(answer).get("duplicate"):  # the first copy need not be committed yet
+            raise Failure(UNKNOWN, "the message arrived twice")
+
+    async def read_set(self, key: str) -> list[str]:
+        """Any replica may serve the consumer. One that has the fence has all before it."""
+        fence = succeeded(await self.client.call(subject_of(key, "fence"), "fence"))["seq"]
+        elements = []
+        async with contextlib.aclosing(self.consume(subject_of(key, "*"), 0)) as messages:
+            async for sequence, subject, value in messages:
+                if subject == subject_of(key):
+                    elements.append(value)
+                if sequence >= fence:
+                    break
+        return elements
+
+    async def watch(self, key: str, after: int) -> Changes:
+        async with contextlib.aclosing(self.consume(subject_of(key), after)) as messages:
+            async for sequence, _, value in messages:
+                yield sequence, value
 
     async def status(self) -> Json:
         """The leader of the bucket's stream. The monitoring port answers without other nodes."""

@@ -15,6 +15,9 @@ files:
           "columns": {"key": {"type": "string"}, "value": {"type": "string"}},
           "indexes": [["key"]]
         },
+        "Element": {
+          "columns": {"key": {"type": "string"}, "value": {"type": "string"}}
+        },
         "Fence": {
           "columns": {"key": {"type": "string"}},
           "indexes": [["key"]]

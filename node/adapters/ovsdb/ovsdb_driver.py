@@ -3,7 +3,8 @@
 
 ovsdb(7) promises linearizable transactions only if they write, and only "at least once". So each
 transaction also inserts a row with a unique name into the table Fence: it passes through the log,
-and fails if the server executes it again. With READS=local or WRITES=plain, reads or writes do not.
+and fails if the server executes it again. With READS=local or WRITES=plain, reads or writes do not,
+nor do the adds to a set with ADDS=plain.
 
 The argument is the folder of the server's control socket.
 """
@@ -18,11 +19,12 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from server_driver import (TROUBLE, UNKNOWN, Connection, Driver, Failure, Json, choice, connect,
-                           serve, spawn)
+from server_driver import (TROUBLE, UNKNOWN, Connection, Driver, Failure, Json, Step, choice,
+                           connect, harmless, run_steps, serve, spawn)
 
 LOCAL_READS = choice("READS", "fenced", "local") == "local"
 PLAIN_WRITES = choice("WRITES", "fenced", "plain") == "plain"
+PLAIN_ADDS = choice("ADDS", "fenced", "plain") == "plain"
 
 DATABASE = "squall"
 
@@ -99,6 +101,10 @@ def absent(table: str, key: str) -> Json:
             "columns": ["key"], "until": "==", "rows": []}
 
 
+def unchanged(key: str, found: list[Json]) -> Json:
+    return rows("wait", key, timeout=0, columns=["value"], until="==", rows=found)
+
+
 def fence(name: str) -> Json:
     return {"op": "insert", "table": "Fence", "row": {"key": name}}
 
@@ -121,15 +127,17 @@ class Ovsdb(Driver):
         results: list[Json] = await self.database.call("transact", DATABASE, *operations)
         return results
 
+    async def perform(self, *operations: Json, fenced: bool) -> list[Json]:
+        fences = [fence(next(self.fence_names))] if fenced else []
+        return succeeded(await self.transact(*operations, *fences))[:len(operations)]
+
     async def read(self, key: str) -> str | None:
-        results = await self.transact(rows("select", key, columns=["value"]),
-                                      *([] if LOCAL_READS else [fence(next(self.fence_names))]))
-        found = succeeded(results)[0]["rows"]
+        results = await self.perform(rows("select", key, columns=["value"]), fenced=not LOCAL_READS)
+        found = results[0]["rows"]
         return str(found[0]["value"]) if found else None
 
     async def write(self, key: str, value: str) -> None:
-        succeeded(await self.transact(rows("delete", key), insert(key, value),
-                                      *([] if PLAIN_WRITES else [fence(next(self.fence_names))])))
+        await self.perform(rows("delete", key), insert(key, value), fenced=not PLAIN_WRITES)
 
     async def cas(self, key: str, old: str | None, new: str) -> bool:
         name = next(self.fence_names)
@@ -144,6 +152,38 @@ class Ovsdb(Driver):
             return False
         succeeded(results)
         return True
+
+    async def add(self, key: str, element: str) -> None:
+        await self.perform({**insert(key, element), "table": "Element"}, fenced=not PLAIN_ADDS)
+
+    async def read_set(self, key: str) -> list[str]:
+        # A select merges rows that are equal in its columns. The UUID keeps copies apart.
+        select = rows("select", key, table="Element", columns=["_uuid", "value"])
+        results = await self.perform(select, fenced=not LOCAL_READS)
+        return [row["value"] for row in results[0]["rows"]]
+
+    async def txn(self, steps: list[Step]) -> list[Step] | None:
+        """Reads all keys at once, and writes only if none of them has changed since."""
+        keys = sorted({key for _, key, _ in steps})
+        written = sorted({key for verb, key, _ in steps if verb == "append"})
+        selects = [rows("select", key, columns=["value"]) for key in keys]
+        # The write checks what was read, so that may be stale.
+        results = await harmless(self.perform(*selects, fenced=not written and not LOCAL_READS))
+        found = {key: result["rows"] for key, result in zip(keys, results, strict=True)}
+        lists = {key: found[key][0]["value"].split() for key in keys if found[key]}
+        done = run_steps(steps, lists)
+        if not written:
+            return done
+        name = next(self.fence_names)
+        # The first condition keeps a second execution from looking like a conflict.
+        results = await self.transact(
+            absent("Fence", name), *(unchanged(key, found[key]) for key in keys),
+            *(rows("delete", key) for key in written),
+            *(insert(key, " ".join(lists[key])) for key in written), fence(name))
+        if any((result or {}).get("error") == "timed out" for result in results[1:1 + len(keys)]):
+            return None
+        succeeded(results)
+        return done
 
     async def status(self) -> Json:
         text = await self.control.call("cluster/status", DATABASE)
