@@ -4,6 +4,7 @@ add_test(NAME packaging.manual
 add_test(NAME packaging.install COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh
   ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/installed)
 set_tests_properties(packaging.manual packaging.install PROPERTIES LABELS quick TIMEOUT 60)
+squall_script_test(packaging packages_test Packages quick)
 
 if(NOT SQUALL_SANITIZE)
   add_test(NAME packaging.deb COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deb.sh ${CMAKE_BINARY_DIR})

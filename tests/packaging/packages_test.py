@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The script `squall` provides the packages that kind files name. apt, dpkg's database and the
+build are played by scripts, so nothing is downloaded, installed or built."""
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+STAND_INS = {
+    "apt-get": 'if [ "$1" = download ]; then cp "$HOME/debs/$2"_*.deb .; '
+               'else echo "$@" >> "$HOME/apt"; fi',
+    "dpkg-query": 'for word; do case $word in db-*) ;; [a-z]*) echo "installed $word";; esac; done',
+    "sudo": 'exec "$@"',
+    "cmake": "true",
+}
+
+
+@unittest.skipUnless(shutil.which("dpkg-deb"), "this machine has no dpkg")
+class Packages(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.home = pathlib.Path(folder.name)
+        for name, text in STAND_INS.items():
+            self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
+        self.write("build/bin/squall", "#!/bin/sh\n")
+        self.write("checkout/squall", (ROOT / "squall").read_text())
+        self.write("checkout/node/adapters/db/db.yaml",
+                   "speaks: ip\npackage: [db-server,  # its program\n  'db-tools']\n"
+                   "command:\n  - squall-test-db\n  - --flag\n")
+        self.write("checkout/scenarios/servers/db/loss.yaml", 'cluster: {kind: "db:A=b", nodes: 3}')
+        self.write("checkout/scenarios/plain.yaml", "# kind: db\ncluster: {nodes: 3}")
+        self.write("debs/db-server/lib/systemd/system/db.service", "")
+        self.write("debs/db-server/usr/bin/squall-test-db", "")
+        (self.home / "debs/db-server/usr/bin/db-alias").symlink_to("db-tool")
+        self.write("debs/db-tools/usr/bin/db-tool", "")
+        for name in "db-server", "db-tools":
+            self.write(f"debs/{name}/DEBIAN/control", f"Package: {name}\nVersion: 1\n"
+                       "Architecture: all\nMaintainer: nobody\nDescription: none\n")
+            subprocess.run(["dpkg-deb", "-Znone", "--nocheck", "-b", name, f"{name}_1_all.deb"],
+                           cwd=self.home / "debs", check=True, capture_output=True)
+
+    def write(self, name, text):
+        (self.home / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.home / name).write_text(text)
+        (self.home / name).chmod(0o755)
+
+    def provided(self, *arguments):
+        """The packages that get installed, and the programs that get unpacked."""
+        shutil.rmtree(self.home / "build/programs", ignore_errors=True)
+        self.write("apt", "")
+        subprocess.run(["checkout/squall", *arguments], cwd=self.home, check=True,
+                       stdin=subprocess.DEVNULL, capture_output=True,
+                       env={"HOME": str(self.home), "SQUALL_BUILD": "build",
+                            "PATH": f"{self.home}/bin:{os.defpath}"})
+        return ((self.home / "apt").read_text().partition(" install ")[2].split(),
+                sorted(path.name for path in self.home.glob("build/programs/usr/bin/*")))
+
+    def test_a_service_is_unpacked_and_the_rest_is_installed(self):
+        self.write("my kinds/mine.yaml", "speaks: ip\ncommand: [squall-test-db]\n"
+                                         "package:\n  - db-server\n  - db-tools\nname: mine\n")
+        self.write("my kinds/s.yaml", "cluster:\n  kind: mine.yaml\n")
+        self.write("checkout/tests/kinds/of_the_suite.txt", "# a comment\ndb\n")
+        for arguments in (["soak", "--kind", "db"], ["run", "--kind=db:A=b --flag", "plain"],
+                          ["kinds", "--verify", "my kinds/mine.yaml"], ["run", "my kinds/s.yaml"],
+                          ["run", "checkout/scenarios/servers"], ["run", "servers/db/loss"],
+                          ["run", "loss"], ["test"]):
+            with self.subTest(arguments):
+                self.assertEqual(self.provided(*arguments),
+                                 (["db-tools"], ["db-alias", "squall-test-db"]))
+        self.assertEqual(os.readlink(self.home / "build/programs/usr/bin/db-alias"),
+                         "/usr/bin/db-tool")
+
+    def test_a_command_that_starts_no_such_kind_gets_nothing(self):
+        for arguments in ([], ["run", "plain"], ["validate", "loss"], ["kinds"],
+                          ["run", "--kind", "other", "loss"], ["run", "plain", "--out", "db"]):
+            with self.subTest(arguments):
+                self.assertEqual(self.provided(*arguments), ([], []))
+
+    def test_a_program_that_is_there_needs_no_package(self):
+        self.write("bin/squall-test-db", "")
+        self.assertEqual(self.provided("soak", "--kind", "db"), (["db-tools"], []))
+
+    def test_only_names_of_packages_reach_apt(self):
+        self.write("odd.yaml", "speaks: ip\npackage: [--purge, db-tools-, 'db-*', db-tools]\n")
+        self.assertEqual(self.provided("soak", "--kind", "odd.yaml"), (["db-tools"], []))
+
+
+if __name__ == "__main__":
+    unittest.main()
