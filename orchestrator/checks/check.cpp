@@ -80,6 +80,7 @@ constexpr Maker kMandatory[] = {
     {"faults_took_effect", faults_took_effect, kAnyKind},
     {"disk_faults_took_effect", disk_faults_took_effect, kAnyKind},
     {"service_met_faults", from_clients::service_met_faults, kAnyKind},
+    {"only_written_values", from_clients::only_written_values, kAnyKind},
     {"conservation", conservation, kAnyKind},
 };
 

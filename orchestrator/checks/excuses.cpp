@@ -35,6 +35,11 @@ void Excuses::on_node(const evidence::NodeEvent& event) {
     add({event.at, "the failover to " + node::node_name(event.node), event.where});
 }
 
+raft::Time Excuses::strict_until(raft::Duration election_timeout) const {
+  if (all_.empty()) return raft::Time::max();
+  return all_.front().at - (promises_.survives_failover ? raft::Duration{} : election_timeout);
+}
+
 // The lines of different files arrive in no fixed order.
 void Excuses::add(Excuse excuse) {
   const auto is_later = [&](const Excuse& other) { return other.at > excuse.at; };

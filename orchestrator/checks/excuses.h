@@ -33,6 +33,9 @@ class Excuses {
   std::optional<Excuse> first() const {
     return all_.empty() ? std::nullopt : std::optional(all_.front());
   }
+  // Until then, the run must keep every acknowledged write. A failover is noticed up to an
+  // election timeout after it.
+  raft::Time strict_until(raft::Duration election_timeout) const;
   // The beginning of the run, for times in messages.
   raft::Time start() const { return start_; }
 

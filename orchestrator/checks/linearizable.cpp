@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
+#include "orchestrator/checks/excuses.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/check.h"
 #include "orchestrator/linearizability/picture.h"
@@ -54,7 +55,11 @@ class Linearizable final : public Check {
   // invocation before it sends the request, and an answer when it arrives.
   void on_operation(const evidence::Operation& event) override {
     if (!node::is_of_register(event.op)) return;
+    const node::Promises& promises = excuses_.promises();
+    // A write that takes effect twice fits no order. values.cpp still judges the reads.
+    if (!promises.writes_once || (!promises.fresh_reads && event.op == node::OpKind::get)) return;
     ++now_;
+    if (excuses_.allows_losses()) times_.push_back(event.at);
     Place& place = places_[run().requests().latest()];
     if (event.phase == evidence::Operation::Phase::invoke) return invoked(event, place);
     if (!std::exchange(place.open, false)) return;
@@ -76,7 +81,10 @@ class Linearizable final : public Check {
     if (2 * void_calls_.size() > history_.operations.size()) remove_void();
   }
 
+  void on_fault(const evidence::FaultEvent& event) override { excuses_.on_fault(event); }
+
   void on_node(const evidence::NodeEvent& event) override {
+    if (excuses_.allows_losses()) excuses_.on_node(event);
     if (std::holds_alternative<evidence::Applied>(event.detail)) read_log();
   }
 
@@ -90,6 +98,7 @@ class Linearizable final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     remove_void();
+    forget_what_is_excused();
     std::erase_if(history_.operations, [](const linearizability::Operation& operation) {
       return !operation.completed() && !operation.mutates();
     });
@@ -142,6 +151,21 @@ class Linearizable final : public Check {
     raft::Time at{};
     linearizability::Timestamp call = 0;
   };
+
+  // Once the kind may lose writes, any older value may return at any time.
+  void forget_what_is_excused() {
+    if (!excuses_.first()) return;
+    const raft::Time until = excuses_.strict_until(run().course().settings().longest_timeout);
+    const auto last = static_cast<linearizability::Timestamp>(
+        std::lower_bound(times_.begin(), times_.end(), until) - times_.begin());
+    std::erase_if(history_.operations, [last](const auto& one) { return one.call > last; });
+    std::erase_if(copies_, [last](const auto& pair) { return pair.second > last; });
+    for (linearizability::Operation& operation : history_.operations) {
+      if (operation.ret <= last) continue;
+      operation.ret = linearizability::kNever;
+      operation.outcome = linearizability::Operation{}.outcome;
+    }
+  }
 
   // Sorted by call, so that this finds the operation unless it was settled.
   Operations::iterator find(linearizability::Timestamp invoked_at) {
@@ -270,6 +294,9 @@ class Linearizable final : public Check {
       text += fmt::format("{}{} by {}", separator, keys, name);
       separator = ", ";
     }
+    if (!excuses_.promises().fresh_reads) text += "; without the reads, which may be stale";
+    if (const auto excuse = excuses_.first())
+      text += fmt::format("; until {}, after which writes may be lost", excuse->what);
     return text;
   }
 
@@ -305,6 +332,8 @@ class Linearizable final : public Check {
              lines_of(key.log_order_flaw->operations));
   }
 
+  Excuses excuses_;
+  std::vector<raft::Time> times_;  // of the timestamps from 1, if the kind may lose writes
   linearizability::History history_;
   std::vector<linearizability::Timestamp> void_calls_;  // of operations that restrict nothing
   std::uint64_t settled_ = 0;  // operations that are not in history_ any more

@@ -10,6 +10,7 @@ namespace checks::from_clients {
 std::unique_ptr<Check> acknowledged_writes_survive();
 std::unique_ptr<Check> no_stale_read();
 std::unique_ptr<Check> exactly_once();
+std::unique_ptr<Check> only_written_values();
 std::unique_ptr<Check> convergence();
 std::unique_ptr<Check> liveness();
 // Mandatory. It shows in a result only if it objects.

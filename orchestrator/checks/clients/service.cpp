@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/checks/clients/from_clients.h"
 
 namespace checks::from_clients {
@@ -22,16 +23,18 @@ class ServiceMetFaults final : public Check {
 
   void on_operation(const evidence::Operation& event) override {
     using Phase = evidence::Operation::Phase;
-    const bool is_read = event.op == node::OpKind::get;
+    const bool is_read = node::only_reads({event.op, {}, event.value, {}});
     if (event.phase == Phase::invoke && !first_invoked_) first_invoked_ = event.at;
     if (event.phase == Phase::invoke && !is_read && !first_attempt_) first_attempt_ = event.at;
     const bool is_ok = event.phase == Phase::ok;
     if (!is_ok && event.error != node::ClientError::mismatch) return;
     note_service(event.at);
     const bool is_cas = event.op == node::OpKind::cas;
-    const Answer answer{event.at, is_read || is_cas,
+    const bool returns_state =
+        is_cas || event.op == node::OpKind::acquire || (is_ok && event.op == node::OpKind::txn);
+    const Answer answer{event.at, is_read || returns_state,
                         is_ok && !is_read && (!is_cas || event.swapped),
-                        event.op == node::OpKind::put};
+                        event.op == node::OpKind::put && !is_watched_};
     if (answer.observes) last_observed_ = event.at;
     if (answer.writes && !first_written_) first_written_ = event.at;
     if (!run().offers(evidence::offer::kApplied)) answers_[event.key].push_back(answer);
@@ -47,7 +50,9 @@ class ServiceMetFaults final : public Check {
   };
 
   void note(const evidence::RunStarted& started, raft::Time) {
-    judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0;
+    judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0 ||
+                      !started.workload.empty();
+    is_watched_ = started.workload == "watch";
   }
   void note(const evidence::StepFired&, raft::Time) { has_stepped_ = true; }
   void note(const evidence::Expectation& expectation, raft::Time) {
@@ -155,6 +160,7 @@ class ServiceMetFaults final : public Check {
   }
 
   bool judges_history_ = true;
+  bool is_watched_ = false;  // a put then hides no earlier write
   bool has_stepped_ = false;
   bool has_formed_ = false;
   bool converges_ = true;

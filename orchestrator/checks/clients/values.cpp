@@ -9,6 +9,7 @@
 
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/clients/node_ends.h"
+#include "orchestrator/checks/excuses.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
@@ -17,11 +18,19 @@ namespace {
 // The client that reads every key after the last step.
 constexpr std::string_view kFinalReader = "final";
 
+// The key that the finish writes before them.
+constexpr std::string_view kProbeKey = "probe";
+
 class ByValues : public Check {
  public:
+  void on_fault(const evidence::FaultEvent& event) override { excuses_.on_fault(event); }
+  void on_node(const evidence::NodeEvent& event) final {
+    if (excuses_.allows_losses()) excuses_.on_node(event);
+  }
+
   void on_operation(const evidence::Operation& event) final {
     using Phase = evidence::Operation::Phase;
-    if (!node::is_of_register(event.op)) return;
+    if (!node::is_of_register(event.op) || !applies()) return;
     Key& key = keys_[event.key];
     ++now_;
     if (event.op == node::OpKind::get) {
@@ -58,6 +67,7 @@ class ByValues : public Check {
   };
   using Writes = std::vector<const Write*>;
 
+  virtual bool applies() const { return true; }
   // `writes` made the value, the last one first. Of the writes that were acknowledged before the
   // read began, `newest` began last.
   virtual void on_read(const evidence::Operation& read, const Writes& writes,
@@ -67,6 +77,11 @@ class ByValues : public Check {
     if (reads_ == 0) return {{}, {}, false};
     return having_seen(fmt::format("{} judged by value", evidence::count(reads_, "read")));
   }
+  std::uint64_t writes() const { return writes_; }
+  // Whether each value of the key names its writes.
+  bool has_unique_values(const std::string& key) const { return !keys_.at(key).ambiguous; }
+
+  Excuses excuses_;
   std::uint64_t reads_ = 0;
 
  private:
@@ -78,6 +93,7 @@ class ByValues : public Check {
   };
 
   void invoked(Key& key, const evidence::Operation& event) {
+    ++writes_;
     const bool appends = event.op == node::OpKind::append;
     const auto [place, is_new] = key.by_value.try_emplace(
         event.value,
@@ -110,6 +126,7 @@ class ByValues : public Check {
   }
 
   std::uint64_t now_ = 0;
+  std::uint64_t writes_ = 0;
   std::map<std::string, Key> keys_;
   std::map<std::string, Write*> open_;  // by client: its write, or `newest` for its read
 };
@@ -121,7 +138,10 @@ class NothingMissed final : public ByValues {
  public:
   explicit NothingMissed(bool at_the_end) : at_the_end_(at_the_end) {}
 
-  void on_fault(const evidence::FaultEvent& event) override { ends_.on_fault(event); }
+  void on_fault(const evidence::FaultEvent& event) override {
+    ByValues::on_fault(event);
+    ends_.on_fault(event);
+  }
 
  private:
   static constexpr const char* kLostWrite =
@@ -136,9 +156,16 @@ class NothingMissed final : public ByValues {
     evidence::Where where{};
   };
 
+  struct Miss {
+    raft::Time at{};
+    std::string message;
+    std::vector<evidence::Where> lines;
+  };
+
   void on_read(const evidence::Operation& read, const Writes& writes,
                const Write* newest) override {
-    if (writes.empty()) return;
+    // The finish reads the probe again and again, until the node has caught up.
+    if (writes.empty() || (read.key == kProbeKey && !excuses_.promises().fresh_reads)) return;
     const bool is_judged = (read.client == kFinalReader) == at_the_end_;
     if (is_judged) ++reads_;
     if (newest == nullptr) return;
@@ -157,8 +184,11 @@ class NothingMissed final : public ByValues {
     if (last.write != &missed) last = {&missed, missed.answered_at, missed.where};
     const auto cause = ends_.cause_in({missed.invoked_at, last.at, read.at});
     const bool follows_loss = cause && cause->hit_most_disks;
-    if (follows_loss) missing_.insert(missed.name);
+    const bool is_strict = excuses_.promises().fresh_reads && !excuses_.allows_losses();
+    if (follows_loss && is_strict) missing_.insert(missed.name);
     if (!is_judged) return;
+    ++misses_;
+    if (first_miss_ || (!at_the_end_ && !excuses_.promises().fresh_reads)) return;
     std::string message =
         fmt::format("{} {} acknowledged the write {} to {}. Later {} answered the read {} with {}.",
                     at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
@@ -171,12 +201,29 @@ class NothingMissed final : public ByValues {
       if (last.where != missed.where) lines.push_back(last.where);
       lines.push_back(cause->where);
     }
-    violated(std::move(message), std::move(lines));
+    // The excuse for a loss may be noticed only later.
+    if (!excuses_.allows_losses()) violated(message, lines);
+    first_miss_ = {read.at, std::move(message), std::move(lines)};
+  }
+
+  void judge_by_promises(Conclusion& conclusion) {
+    const raft::Time until = excuses_.strict_until(run().course().settings().longest_timeout);
+    if (first_miss_ && first_miss_->at < until)
+      return violated(first_miss_->message, first_miss_->lines);
+    if (reads_ == 0) return;
+    if (!at_the_end_ && !excuses_.promises().fresh_reads) {
+      conclusion.documented.push_back({"reads were stale", misses_, reads_});
+    } else if (const auto excuse = excuses_.first()) {
+      const char* what = at_the_end_ ? "final reads missed an acknowledged write"
+                                     : "reads missed an acknowledged write";
+      conclusion.documented.push_back({what, misses_, reads_, "after " + excuse->what});
+    }
   }
 
   // Later writes may hide a loss from the final reads.
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion = judged_reads();
+    judge_by_promises(conclusion);
     if (at_the_end_ && !missing_.empty()) {
       conclusion.unknown = fmt::format(
           "a read missed the write {} after most disks were hit by a fault, and no later read "
@@ -187,6 +234,8 @@ class NothingMissed final : public ByValues {
   }
 
   bool at_the_end_;
+  std::uint64_t misses_ = 0;
+  std::optional<Miss> first_miss_;
   NodeEnds ends_;
   std::map<std::string, Sighting> sightings_;  // by key
   std::set<std::string> missing_;              // names of writes that were missed after a loss
@@ -210,6 +259,53 @@ class OnceInValues final : public ByValues {
   Conclusion conclude(const Ending&) override { return judged_reads(); }
 };
 
+// The check `linearizable` leaves out what weaker promises allow. No promise allows a value that
+// nobody wrote.
+class OnlyWrittenValues final : public ByValues {
+  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
+    if (!has_unique_values(read.key)) return;
+    ++reads_;
+    const std::string answer =
+        fmt::format("{} answered the read {} of {}", node::node_name(read.node),
+                    evidence::request_name(read.client, read.request), read.key);
+    if (writes.empty()) {
+      return violated(fmt::format("Unwritten value: {} with '{}', which no client had written.",
+                                  answer, read.value.substr(0, 40)),
+                      {read.where});
+    }
+    std::set<const Write*> seen;
+    for (const Write* write : writes) {
+      if (!seen.insert(write).second || write->failed) on_extra_effect(answer, read, *write);
+    }
+  }
+
+  void on_extra_effect(const std::string& answer, const evidence::Operation& read,
+                       const Write& write) {
+    repeated_.insert(&write);
+    if (!excuses_.promises().writes_once) return;
+    violated(fmt::format("Repeated write: a write takes effect at most once, and a failed one "
+                         "never. {} with a value that has the write {}{}.",
+                         answer, write.name, write.failed ? ", which had failed" : " twice"),
+             {read.where, write.where});
+  }
+
+  bool applies() const override {
+    const node::Promises& promises = excuses_.promises();
+    return !promises.fresh_reads || !promises.writes_once || excuses_.allows_losses();
+  }
+
+  Conclusion conclude(const Ending&) override {
+    Conclusion conclusion = judged_reads();
+    if (!repeated_.empty() && !failed()) {
+      conclusion.documented.push_back(
+          {"writes took effect twice, or although they had failed", repeated_.size(), writes()});
+    }
+    return conclusion;
+  }
+
+  std::set<const Write*> repeated_;
+};
+
 class SameEverywhere final : public ByValues {
   static constexpr const char* kRule =
       "Convergence: after the faults, the cluster takes writes and all nodes give the same "
@@ -220,6 +316,8 @@ class SameEverywhere final : public ByValues {
     ++reads_;
     answering_.insert(read.node);
     const evidence::Operation before = std::exchange(last_, read);
+    // The check `acknowledged_writes_survive` judges or counts the differences then.
+    if (!excuses_.promises().fresh_reads || excuses_.first()) return;
     // A write without an answer may take effect between two reads.
     if (before.key != read.key || before.value == read.value || writes.empty() ||
         writes[0]->acknowledged == kNever)
@@ -267,6 +365,10 @@ std::unique_ptr<Check> no_stale_read() {
 
 std::unique_ptr<Check> exactly_once() {
   return std::make_unique<OnceInValues>();
+}
+
+std::unique_ptr<Check> only_written_values() {
+  return std::make_unique<OnlyWrittenValues>();
 }
 
 std::unique_ptr<Check> convergence() {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks {
@@ -41,10 +42,10 @@ class DiskFaultsTookEffect final : public Check {
   }
 
   void on_operation(const evidence::Operation& event) override {
-    const bool writes =
-        event.op == node::OpKind::put || event.op == node::OpKind::append || event.swapped;
-    if (writes && event.phase == evidence::Operation::Phase::ok)
-      first_write_ = std::min(first_write_, event.at);
+    if (event.phase != evidence::Operation::Phase::ok || first_write_ <= event.at) return;
+    if (event.op == node::OpKind::cas ? event.swapped
+                                      : !node::only_reads({event.op, {}, event.value, {}}))
+      first_write_ = event.at;
   }
 
  private:

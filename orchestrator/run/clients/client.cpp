@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/protocol/requests.h"
 #include "raft/assert.h"
 
 namespace run {
@@ -29,6 +30,7 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
   ++request_;
   first_number_ = last_number_ + 1;
   operation_ = std::move(operation);
+  only_reads_ = node::only_reads(operation_);
   conduct_ = std::move(conduct);
   target_first_node();
   since_ = known_;
@@ -61,7 +63,7 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
     rest.give_up_after = give_up_at_ - now;
     return invoke(operation_, now, out, std::move(rest));
   }
-  if (!settings_.sessions && pending_attempts_ > 0 && operation_.kind != node::OpKind::get) {
+  if (!settings_.sessions && pending_attempts_ > 0 && !only_reads_) {
     return give_up(now, out);
   }
   state_ = State::waiting;
@@ -211,7 +213,7 @@ bool Client::may_ask(raft::NodeId node) const {
 }
 
 bool Client::goes_to_any_node() const {
-  return settings_.reads_from_any && operation_.kind == node::OpKind::get;
+  return settings_.reads_from_any && only_reads_ && conduct_.only.empty();
 }
 
 void Client::set_target(raft::NodeId node) {

@@ -103,6 +103,7 @@ class Client {
   std::uint64_t first_number_ = 0;  // of the operation's first and last attempt, as nodes see them
   std::uint64_t last_number_ = 0;
   node::Operation operation_;
+  bool only_reads_ = false;
   std::uint64_t attempts_ = 0;
   unsigned pending_attempts_ = 0;  // attempts that may take effect, or already did
   unsigned redirects_ = 0;         // followed since the last pause

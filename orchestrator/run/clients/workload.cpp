@@ -22,8 +22,8 @@ std::string padded(std::string id, std::size_t size) {
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
                    bool sessions, bool numbers_attempts)
-    : spec_(spec), random_(seed), appended_(spec.keys) {
-  for (std::size_t i = 0; i < spec.keys; ++i)
+    : spec_(spec), random_(seed), usage_(usage_of(spec, nodes)), appended_(spec.keys) {
+  for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
   clients_.reserve(spec.clients);
   for (unsigned i = 1; i <= spec.clients; ++i) {
@@ -46,6 +46,15 @@ void Workload::run(raft::Time now) {
   draw_starts(now);
 }
 
+void Workload::run_for_finish(raft::Time now) {
+  finishing_ = true;
+  running_ = true;
+  // The steps may have ended with a rate at which no client would ask again in time.
+  set_rate(std::max(spec_.rate,
+                    spec_.clients / std::chrono::duration<double>(spec_.request_timeout).count()),
+           now);
+}
+
 void Workload::release(raft::Time now) {
   if (--holds_ == 0) draw_starts(now);
 }
@@ -58,6 +67,7 @@ void Workload::set_rate(double rate, raft::Time now) {
 }
 
 bool Workload::has_work(const ClientState& state) const {
+  if (finishing_) return running_ && usage_->waits_at_finish(position_of(state));
   return running_ && (spec_.operations == 0 || state.client.request() < spec_.operations);
 }
 
@@ -72,6 +82,15 @@ std::vector<std::string> Workload::written_keys() const {
   for (const std::size_t key : written_)
     keys.push_back(keys_[key]);
   return keys;
+}
+
+std::vector<node::Operation> Workload::reads_of_all() const {
+  if (usage_) return usage_->reads_of_all();
+  std::vector<node::Operation> reads;
+  reads.reserve(keys_.size());
+  for (const std::string& key : keys_)
+    reads.push_back({node::OpKind::get, key, {}, {}});
+  return reads;
 }
 
 bool Workload::is_finished() const {
@@ -100,8 +119,7 @@ void Workload::on_reply(raft::NodeId from, const node::ClientReply& reply, raft:
                         ClientOutput& out) {
   ClientState* state = find_client(reply.client);
   if (!state) return;
-  step(static_cast<std::size_t>(state - clients_.data()), out,
-       [&](Client& client) { client.on_reply(from, reply, now, out); });
+  step(position_of(*state), out, [&](Client& client) { client.on_reply(from, reply, now, out); });
 }
 
 void Workload::on_wake(raft::Time now, ClientOutput& out) {
@@ -147,11 +165,16 @@ void Workload::step(std::size_t index, ClientOutput& out, Step&& act) {
 
 void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   state.next_start = now + draw_interarrival();
-  state.key = spec_.private_keys ? static_cast<std::size_t>(&state - clients_.data())
-                                 : random_.below(keys_.size());
+  const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
+  if (!usage_) return state.client.invoke(draw_operation(state, id), now, out);
+  Usage::Call call = usage_->next(position_of(state), id, random_);
+  state.client.invoke(std::move(call.operation), now, out, std::move(call.conduct));
+}
+
+node::Operation Workload::draw_operation(ClientState& state, const std::string& id) {
+  state.key = spec_.private_keys ? position_of(state) : random_.below(keys_.size());
   node::Operation operation{
       .kind = draw_kind(), .key = keys_[state.key], .value = {}, .expected = {}};
-  const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
   if (operation.kind == node::OpKind::cas && state.unknown_keys.contains(state.key))
     operation.kind = node::OpKind::put;
   if (operation.kind == node::OpKind::put && unread_.contains(state.key))
@@ -174,10 +197,11 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   } else if (operation.kind == node::OpKind::put) {
     operation.value = padded(id, spec_.value_bytes);
   }
-  state.client.invoke(std::move(operation), now, out);
+  return operation;
 }
 
 void Workload::on_operation_end(ClientState& state, const evidence::Operation& end) {
+  if (usage_) usage_->on_end(position_of(state), state.client.operation(), end);
   switch (end.phase) {
     case evidence::Operation::Phase::ok:
       ++counts_.ok;
@@ -190,6 +214,7 @@ void Workload::on_operation_end(ClientState& state, const evidence::Operation& e
       ++counts_.info;
       return;
   }
+  if (usage_) return;
   const node::Operation& operation = state.client.operation();
   if (operation.kind == node::OpKind::get) {
     unread_.erase(state.key);

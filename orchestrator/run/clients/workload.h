@@ -6,7 +6,7 @@
 // Every write carries a unique value: "c3.17" is the 17th operation of client c3. An append ends
 // the value with a space. A compare-and-set expects the value that its client saw last. Once enough
 // bytes were appended to a key, a put takes the place of the next append, so that values stay small
-// in long runs.
+// in long runs. usage/ chooses the operations of the workloads beyond registers.
 #pragma once
 
 #include <queue>
@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "orchestrator/run/clients/client.h"
+#include "orchestrator/run/clients/usage/usage.h"
 #include "orchestrator/run/clients/workload_model.h"
 #include "orchestrator/scenario/scenario.h"
 
@@ -35,6 +36,8 @@ class Workload {
 
   // Clients start new operations from now on, until pause().
   void run(raft::Time now);
+  // The same for the clients to which the cluster still owes something.
+  void run_for_finish(raft::Time now);
   // Clients finish their open operations and start no new ones.
   void pause();
   // The same for the time of one step. Clients work again once each hold() has its release().
@@ -63,9 +66,15 @@ class Workload {
   }
   const WorkloadModel& model() const { return model_; }
   const Counts& counts() const { return counts_; }
+  raft::Duration give_up_after() const { return spec_.give_up_after; }
+  // Null if the workload has registers.
+  Usage* usage() { return usage_.get(); }
+  // Of registers.
   const std::vector<std::string>& keys() const { return keys_; }
   // Those with an acknowledged write.
   std::vector<std::string> written_keys() const;
+  // Together they read all that the clients may have written.
+  std::vector<node::Operation> reads_of_all() const;
 
  private:
   struct ClientState {
@@ -89,10 +98,14 @@ class Workload {
   };
 
   void begin(ClientState& state, raft::Time now, ClientOutput& out);
+  node::Operation draw_operation(ClientState& state, const std::string& id);
   void on_operation_end(ClientState& state, const evidence::Operation& end);
   template <class Step>
   void step(std::size_t index, ClientOutput& out, Step&& act);
   void draw_starts(raft::Time now);
+  std::size_t position_of(const ClientState& state) const {
+    return static_cast<std::size_t>(&state - clients_.data());
+  }
   bool has_work(const ClientState& state) const;
   void schedule(std::size_t index);
   std::optional<raft::Time> next_wake(const ClientState& state) const;
@@ -103,7 +116,9 @@ class Workload {
   scenario::WorkloadSpec spec_;
   raft::Random random_;
   WorkloadModel model_{spec_.type};
+  std::unique_ptr<Usage> usage_;
   bool running_ = false;
+  bool finishing_ = false;
   unsigned holds_ = 0;
   std::vector<ClientState> clients_;
   std::vector<std::string> keys_;

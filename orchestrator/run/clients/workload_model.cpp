@@ -44,7 +44,7 @@ std::int64_t WorkloadModel::number_in(const std::string& value) const {
 
 std::string WorkloadModel::next_number(const std::string& client, const std::string& seen,
                                        raft::Random& random) {
-  if (type_ < Type::counter) return {};
+  if (!is_application()) return {};
   const std::int64_t number = number_in(seen);
   if (type_ != Type::bank) return fmt::format("{} ", number + 1);
   if (withdrawn_[client] > 0) return fmt::format("{} ", number + withdrawn_[client]);
@@ -53,7 +53,7 @@ std::string WorkloadModel::next_number(const std::string& client, const std::str
 }
 
 void WorkloadModel::on_history(const evidence::Operation& event, bool of_workload) {
-  if (type_ < Type::counter) return;
+  if (!is_application()) return;
   Key& key = keys_[event.key];
   key.is_foreign = key.is_foreign || (!of_workload && event.op != node::OpKind::get);
   if (key.is_foreign) return;

@@ -63,6 +63,7 @@ class WorkloadModel {
     std::size_t appended = 0;
   };
 
+  bool is_application() const { return type_ >= Type::counter && type_ <= Type::list_append; }
   std::int64_t number_in(const std::string& value) const;
   void end_change(const evidence::Operation& end, const Open& open, Key& key);
   void judge_number(const evidence::Operation& end, const Open& open, const Key& key);

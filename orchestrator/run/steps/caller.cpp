@@ -24,6 +24,8 @@ void Caller::act(RunContext& context, const Act& action) {
       asked_.insert(request.to);
     if (out.history.empty()) return;
     ok_.reset();
+    end_.reset();
+    if (client_.idle()) end_ = out.history.back();
     if (out.history.back().phase == evidence::Operation::Phase::ok) ok_ = out.history.back();
   });
 }

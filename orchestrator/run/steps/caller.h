@@ -17,6 +17,12 @@ class Caller {
   raft::Time wake_at() const { return client_.wake_at().value_or(raft::Time::max()); }
   // The outcome of the latest operation, if it is over and took effect.
   const std::optional<evidence::Operation>& ok() const { return ok_; }
+  // The same for any outcome.
+  const std::optional<evidence::Operation>& end() const { return end_; }
+  // A unique name for the next operation: "final.7".
+  std::string next_id() const {
+    return client_.name() + '.' + std::to_string(client_.request() + 1);
+  }
 
   // A node has served an operation after this client had given it up.
   bool was_answered_late() const { return answered_late_; }
@@ -39,6 +45,7 @@ class Caller {
   bool sessions_;
   bool answered_late_ = false;
   std::optional<evidence::Operation> ok_;
+  std::optional<evidence::Operation> end_;
   std::set<raft::NodeId> asked_;
   std::set<raft::NodeId> heard_;
 };

@@ -16,6 +16,7 @@ namespace {
 // Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
 // states cover all keys.
 constexpr std::size_t kMostFinalReads = 1'000;
+constexpr raft::Duration kPauseAfterStaleRead{20'000};
 
 // Without digests, a write is judged only if its key is read.
 std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
@@ -34,12 +35,29 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   return keys;
 }
 
+bool reads_may_be_stale(const scenario::Scenario& scenario) {
+  const node::Promises promises = scenario::promises_of(scenario);
+  return !promises.fresh_reads || !promises.fresh_set_reads ||
+         promises.isolation != node::Isolation::strict_serializable;
+}
+
+std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, bool may_be_stale) {
+  std::vector<node::Operation> reads;
+  if (context.workload() != nullptr && context.workload()->usage() != nullptr)
+    reads = context.workload()->reads_of_all();
+  for (std::string& key : final_keys(context, sees_store))
+    reads.push_back({node::OpKind::get, std::move(key), {}, {}});
+  if (may_be_stale) std::rotate(reads.begin(), reads.end() - 1, reads.end());
+  return reads;
+}
+
 }  // namespace
 
-FinalReads::FinalReads(RunContext& context)
-    : reader_("final", context),
+FinalReads::FinalReads(Caller& reader, RunContext& context)
+    : reader_(reader),
       sees_store_(scenario::offers(context.scenario(), "store")),
-      keys_(final_keys(context, sees_store_)),
+      may_be_stale_(!sees_store_ && reads_may_be_stale(context.scenario())),
+      reads_(final_reads(context, sees_store_, may_be_stale_)),
       nodes_(sees_store_ ? 1 : context.view().size()) {
   // If only one node served, it led a system whose followers serve nobody.
   if (context.formed.serving.size() < 2) return;
@@ -51,8 +69,16 @@ FinalReads::FinalReads(RunContext& context)
 std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   reader_.wake(context);
   if (!reader_.idle()) return std::nullopt;
+  if (again_at_) {
+    if (context.now() < *again_at_) return std::nullopt;
+    again_at_.reset();
+    read(context);
+    return std::nullopt;
+  }
   const bool has_insisted = std::exchange(insists_, false);
-  const bool is_answered = reader_.ok().has_value();
+  const bool is_answered = has_begun_ && reader_.ok();
+  has_begun_ = true;
+  if (is_answered && waits_for_the_probe(context)) return std::nullopt;
   const raft::Duration took = context.now() - std::exchange(read_at_, context.now());
   if (is_answered) {
     answering_.insert(reader_.ok()->node);
@@ -62,9 +88,9 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
     gone_.insert(node_);
   }
   // The last node's turn is not left out if nobody has answered for this key.
-  while (key_ < keys_.size() && is_left_out(node_) && (key_is_read_ || node_.value < nodes_))
+  while (key_ < reads_.size() && is_left_out(node_) && (key_is_read_ || node_.value < nodes_))
     next_node();
-  if (key_ < keys_.size()) {
+  if (key_ < reads_.size()) {
     read(context);
   } else {
     record_gaps(context);
@@ -72,7 +98,20 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   return is_answered || has_insisted ? std::optional(took) : std::nullopt;
 }
 
+// The probe is the first write after the workload, so a node that shows it has all earlier ones.
+bool FinalReads::waits_for_the_probe(const RunContext& context) {
+  if (!may_be_stale_ || key_ > 0 || !reader_.ok().value().value.empty()) return false;
+  stale_since_ = stale_since_.value_or(context.now());
+  if (context.now() - *stale_since_ >= context.finish_timeout()) {
+    behind_.insert(reader_.ok().value().node);
+    return false;
+  }
+  again_at_ = context.now() + context.scaled(kPauseAfterStaleRead);
+  return true;
+}
+
 void FinalReads::next_node() {
+  stale_since_.reset();
   if (node_.value < nodes_) {
     ++node_;
     return;
@@ -84,7 +123,8 @@ void FinalReads::next_node() {
 
 // Each read of such a node would cost a timeout.
 bool FinalReads::is_left_out(raft::NodeId node) const {
-  return gone_.contains(node) || (reader_.is_silent(node) && !owing_.contains(node));
+  return gone_.contains(node) || behind_.contains(node) ||
+         (reader_.is_silent(node) && !owing_.contains(node));
 }
 
 void FinalReads::read(RunContext& context) {
@@ -93,7 +133,7 @@ void FinalReads::read(RunContext& context) {
   insists_ = can_answer && owing_.contains(node_);
   Conduct conduct;
   if (insists_) conduct.only = {node_};
-  reader_.invoke({node::OpKind::get, keys_[key_], {}, {}}, context, std::move(conduct));
+  reader_.invoke(reads_[key_], context, std::move(conduct));
 }
 
 void FinalReads::record_gaps(RunContext& context) const {
@@ -104,6 +144,15 @@ void FinalReads::record_gaps(RunContext& context) const {
                               fmt::format("{} answered no final read within {}", describe(gone),
                                           scenario::duration_text(context.finish_timeout()))),
                    context);
+  }
+  if (!behind_.empty()) {
+    record_outcome(
+        impossible(
+            "each node catches up after the faults",
+            fmt::format("{} did not show the last write within {}, so the final reads may be stale",
+                        describe(std::vector(behind_.begin(), behind_.end())),
+                        scenario::duration_text(context.finish_timeout()))),
+        context);
   }
   if (context.formed.is_presumed && answering_.size() == nodes_) {
     record_outcome(

@@ -14,35 +14,42 @@ namespace run {
 
 class FinalReads {
  public:
-  explicit FinalReads(RunContext& context);
+  // `reader` is idle, and outlives this.
+  FinalReads(Caller& reader, RunContext& context);
 
   // Begins the next read if none is open, and repeats one that was not answered. Returns the time
   // that the read before it took, if that does not count against the finish's timeout: the number
   // of keys is the scenario's choice.
   std::optional<raft::Duration> advance(RunContext& context);
-  bool is_over() const { return key_ == keys_.size() && reader_.idle(); }
+  bool is_over() const { return key_ == reads_.size() && reader_.idle(); }
   // The open read waits for one node, with a time limit of its own.
-  bool insists() const { return insists_; }
-  Caller& reader() { return reader_; }
-  const Caller& reader() const { return reader_; }
+  bool insists() const { return insists_ || again_at_; }
+  raft::Time wake_at() const { return again_at_.value_or(reader_.wake_at()); }
 
  private:
+  bool waits_for_the_probe(const RunContext& context);
   void next_node();
   bool is_left_out(raft::NodeId node) const;
   void read(RunContext& context);
   void record_gaps(RunContext& context) const;
 
-  Caller reader_;
+  Caller& reader_;
   bool sees_store_;
-  std::vector<std::string> keys_;
+  // The first read is then of the probe, and is repeated until the node has caught up with it.
+  bool may_be_stale_;
+  std::vector<node::Operation> reads_;
   std::size_t nodes_;  // the number of reads of each key
   std::size_t key_ = 0;
   raft::NodeId node_{1};
+  bool has_begun_ = false;
   bool key_is_read_ = false;
   raft::Time read_at_{};  // when the latest read began
   bool insists_ = false;
-  std::set<raft::NodeId> owing_;  // members that served before the first step
-  std::set<raft::NodeId> gone_;   // those of them that serve no more
+  std::optional<raft::Time> stale_since_;
+  std::optional<raft::Time> again_at_;
+  std::set<raft::NodeId> owing_;   // members that served before the first step
+  std::set<raft::NodeId> gone_;    // those of them that serve no more
+  std::set<raft::NodeId> behind_;  // nodes that never showed the probe
   std::set<raft::NodeId> answering_;
 };
 

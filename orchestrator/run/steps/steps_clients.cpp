@@ -152,22 +152,26 @@ class RunningReadAll final : public RunningStep {
   }
 
   bool advance(RunContext& context) override {
-    const std::vector<std::string>& keys = context.workload()->keys();
     if (!context.workload()->idle() || !reader_.client.idle()) return false;
+    if (reads_.empty()) reads_ = context.workload()->reads_of_all();
+    if (reads_.empty()) {
+      give_up(context);
+      return true;
+    }
     // A node may end any session. The next read begins a new one.
     const bool has_expired =
         asked_ > 0 && reader_.end && reader_.end->error == node::ClientError::expired;
     if (has_expired && ++expiries_ <= kMostExpiries) {
       --asked_;
-    } else if (asked_ > 0 && (!reader_.succeeded() || asked_ == keys.size())) {
+    } else if (asked_ > 0 && (!reader_.succeeded() || asked_ == reads_.size())) {
       outcome = StepResult{reader_.succeeded(), "every key can be read",
-                           fmt::format("{}: {}", keys[asked_ - 1], reader_.state()),
+                           fmt::format("{}: {}", reads_[asked_ - 1].key, reader_.state()),
                            Expectation::About::time, true};
       give_up(context);
       return true;
     }
     context.with_clients([&](ClientOutput& out) {
-      reader_.client.invoke({node::OpKind::get, keys[asked_++], {}, {}}, context.now(), out,
+      reader_.client.invoke(reads_[asked_++], context.now(), out,
                             {.first = known_leader(context), .give_up_after = timeout_});
     });
     return false;
@@ -177,6 +181,7 @@ class RunningReadAll final : public RunningStep {
  private:
   static constexpr unsigned kMostExpiries = 100;
 
+  std::vector<node::Operation> reads_;
   unsigned expiries_ = 0;
   raft::Duration timeout_;
   Clerk& reader_;

@@ -10,6 +10,7 @@
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/final_reads.h"
+#include "orchestrator/run/steps/final_requests.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
@@ -34,7 +35,9 @@ std::optional<raft::NodeId> disturbing_outsider(const RunContext& context) {
 class RunningFinish final : public RunningStep {
  public:
   explicit RunningFinish(RunContext& context)
-      : probe_("probe", context), sees_entries_(scenario::offers(context.scenario(), "applied")) {
+      : probe_("probe", context),
+        final_("final", context),
+        sees_entries_(scenario::offers(context.scenario(), "applied")) {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
@@ -58,8 +61,8 @@ class RunningFinish final : public RunningStep {
       const Phase before = phase_;
       advance_phase(context);
       if (phase_ == Phase::over) return true;
-      const bool has_deadline =
-          phase_ != Phase::restarting && phase_ != Phase::draining && !insists_on_a_node();
+      const bool has_deadline = phase_ != Phase::restarting && phase_ != Phase::draining &&
+                                phase_ != Phase::requesting && !insists_on_a_node();
       if (has_deadline && context.now() >= deadline_) return not_converged(context);
       if (phase_ == before) return false;
     }
@@ -71,10 +74,12 @@ class RunningFinish final : public RunningStep {
         return healed_ ? std::nullopt : std::optional(healed_by_);
       case Phase::draining:
         return clients_until_;
+      case Phase::requesting:
+        return requests_->wake_at();
       default:
         break;
     }
-    const raft::Time read = reads_ ? reads_->reader().wake_at() : raft::Time::max();
+    const raft::Time read = reads_ ? reads_->wake_at() : raft::Time::max();
     if (insists_on_a_node()) return read;
     const bool is_looking = phase_ == Phase::converging && probe_.idle();
     const raft::Time look = asked_ ? answers_due_ : next_ask_;
@@ -83,16 +88,16 @@ class RunningFinish final : public RunningStep {
 
   void on_reply(raft::NodeId from, const node::ClientReply& reply, RunContext& context) override {
     probe_.on_reply(from, reply, context);
-    if (reads_) reads_->reader().on_reply(from, reply, context);
+    final_.on_reply(from, reply, context);
   }
 
   void give_up(RunContext& context) override {
     probe_.give_up(context);
-    if (reads_) reads_->reader().give_up(context);
+    final_.give_up(context);
   }
 
  private:
-  enum class Phase { restarting, draining, probing, reading, converging, over };
+  enum class Phase { restarting, draining, probing, requesting, reading, converging, over };
 
   // A node may stop on an error of its disk only after the fault has ended; it starts again. The
   // cluster goes on without nodes that refuse their files, if the others are a quorum.
@@ -137,7 +142,14 @@ class RunningFinish final : public RunningStep {
         return;
       case Phase::probing:
         catching_up_->look_at_leader(context);
-        if (probe(context)) phase_ = Phase::reading;
+        if (!probe(context)) return;
+        if (context.workload() && context.workload()->usage()) requests_.emplace(final_, context);
+        phase_ = requests_ ? Phase::requesting : Phase::reading;
+        return;
+      case Phase::requesting:
+        if (!requests_->advance(context)) return;
+        deadline_ += context.now() - requests_->began();
+        phase_ = Phase::reading;
         return;
       case Phase::reading:
         read_next_key(context);
@@ -188,7 +200,7 @@ class RunningFinish final : public RunningStep {
   }
 
   void read_next_key(RunContext& context) {
-    if (!reads_) reads_.emplace(context);
+    if (!reads_) reads_.emplace(final_, context);
     if (const auto took = reads_->advance(context)) {
       deadline_ += *took;
       catching_up_.emplace(deadline_);
@@ -282,7 +294,9 @@ class RunningFinish final : public RunningStep {
   raft::Time clients_until_{};
   raft::Time deadline_{};  // covers the probe and convergence
   Caller probe_;
+  Caller final_;
   std::string no_probe_ = "the probe was not committed";
+  std::optional<FinalRequests> requests_;
   std::optional<FinalReads> reads_;
   bool sees_entries_;
   unsigned probes_ = 0;

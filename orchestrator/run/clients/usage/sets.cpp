@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Clients add unique elements to sets. Nothing overwrites an element, so each loss stays visible.
+#include "orchestrator/run/clients/usage/growing_keys.h"
+#include "orchestrator/run/clients/usage/usage.h"
+
+namespace run {
+namespace {
+
+constexpr std::size_t kLargestSet = 250;
+
+class SetUsage final : public Usage {
+ public:
+  explicit SetUsage(const scenario::WorkloadSpec& spec)
+      : mix_(spec.mix), keys_('s', spec.keys, kLargestSet) {}
+
+  Call next(std::size_t, const std::string& id, raft::Random& random) override {
+    if (draws_read(mix_, random))
+      return {operation_with(node::OpKind::read_set, keys_.draw_to_read(random))};
+    return {operation_with(node::OpKind::add, keys_.draw_to_write(random), {.element = id})};
+  }
+
+  std::vector<node::Operation> reads_of_all() const override {
+    std::vector<node::Operation> reads;
+    for (const std::string& key : keys_.written())
+      reads.push_back(operation_with(node::OpKind::read_set, key));
+    return reads;
+  }
+
+ private:
+  scenario::Mix mix_;
+  GrowingKeys keys_;
+};
+
+}  // namespace
+
+std::unique_ptr<Usage> usage_of_sets(const scenario::WorkloadSpec& spec) {
+  return std::make_unique<SetUsage>(spec);
+}
+
+}  // namespace run
