@@ -1,6 +1,6 @@
 # The grammar that `squall soak` uses for an unmodified server. --kind replaces etcd.
 grammar: servers
-description: The black-box faults, broken connections, and a disk that fails.
+description: The black-box faults, broken connections, and a disk that fails, under each workload of the kind.
 extends: blackbox
 
 # Only one node's disk fails, because a server may never start from it again.
@@ -8,6 +8,13 @@ let: {frail: {one_of: [n1, n2, n3]}}
 
 scenario:
   cluster: {kind: etcd}
+  promises: kind
+
+workloads:
+  set: {keys: 1..4}
+  transactions: {keys: 2..5, mix: {one_of: [{read: 50, put: 50}, {read: 70, put: 30}]}}
+  locks: {keys: 2..4, ttl: 1s}
+  watch: {keys: 1..3}
 
 motifs:
   broken_connections:
@@ -24,3 +31,75 @@ motifs:
       - sleep: 1.5T
       - restart: all
       - sleep: 1T
+
+  damaged_file:
+    only_for: data_files
+    weight: 2
+    steps:
+      - {fault: corrupt_file, target: $frail, damage: {one_of: [flip_bit, flip_bit, zero_block, truncate]}, restart_after: 0ms}
+      - sleep: $a_while
+
+  one_process:
+    only_for: processes
+    weight: 5
+    steps:
+      - one_of:
+          - {fault: kill, target: $victim, process: $process, restart_after: 0.5T..3T}
+          - {fault: pause, target: $victim, process: $process, duration: 2T..3T}
+      - sleep: 3T
+
+  # A leader that acknowledges writes without a majority loses them to its successor.
+  adds_to_a_deposed_leader:
+    only_for: set
+    weight: 4
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, isolate: old, duration: 4T..6T}
+      - sleep: 6T
+
+  # A node that replays its log twice, or from the wrong place, doubles or revives elements.
+  recover_twice:
+    only_for: set
+    weight: 3
+    steps:
+      - {mark: old, nodes: $victim}
+      - repeat: {times: 2, steps: [{fault: {one_of: [kill, power_loss]}, target: old, restart_after: 0ms}, {sleep: 1T..2T}]}
+
+  # Slow commits make transactions overlap, and the leader changes while they are open.
+  overlapping_transactions:
+    only_for: transactions
+    weight: 6
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: delay, latency: 0.02T..0.1T, distribution: exponential, duration: 4T}
+      - sleep: 1T..2T
+      - $depose
+      - sleep: 3T
+
+  # The old leader returns when each lease that it knows is overdue.
+  leader_outlasts_the_leases:
+    only_for: locks
+    weight: 5
+    steps:
+      - {mark: old, nodes: leader}
+      - one_of:
+          - {fault: pause, target: old, duration: 4T..6T}
+          - {fault: partition, isolate: old, duration: 4T..6T}
+      - sleep: 7T
+
+  # Leases and tokens must come back from the disks.
+  restart_with_leases:
+    only_for: locks
+    weight: 3
+    steps: [{fault: kill, target: all, restart_after: 0ms}, {sleep: 4T}]
+
+  # Watchers of a node fall behind, and then reconnect to it or to another one.
+  watchers_fall_behind:
+    only_for: watch
+    weight: 6
+    steps:
+      - {mark: old, nodes: $victim}
+      - {fault: partition, isolate: old, duration: 2T..4T}
+      - sleep: 2T
+      - one_of: [~, {fault: kill, target: old, restart_after: $downtime}]
+      - sleep: 3T

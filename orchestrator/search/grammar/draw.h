@@ -4,11 +4,14 @@
 //   3..8, 5ms..60ms   a number or duration from this range
 //   2T, 0.5T..3T      a multiple of the variable T, a duration
 //   {one_of: [a, b]}  one of these; {weight: 3, value: a} counts three times; `~` omits the key
-//   $name             the value of a variable, or a new draw of a rule; $node is any node
+//   $name             the value of a variable, or a new draw of a rule; $node is any node,
+//                     and $process any process of the kind
 //   with: ...         in a map: the keys of this map, or of these maps
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "orchestrator/search/grammar/grammar.h"
@@ -28,6 +31,8 @@ class Drawer {
   // A drawer with the same variables and other random numbers.
   Drawer with_seed(std::uint64_t seed) const;
   void set_nodes(std::uint64_t nodes) { nodes_ = nodes; }
+  // Precondition: there is one at least.
+  void set_processes(std::vector<std::string> names) { processes_ = std::move(names); }
 
   // Draws the entries of the map in their order, and keeps them as variables.
   void let(const Tree& map);
@@ -48,6 +53,7 @@ class Drawer {
   raft::Random random_;
   Tree variables_{.kind = Tree::Kind::map};
   std::uint64_t nodes_ = 1;
+  std::vector<std::string> processes_{"main"};
   std::size_t drawn_ = 0;  // values so far
   std::size_t depth_ = 0;  // of rules that are being drawn
 };

@@ -11,6 +11,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/grammar/draw.h"
+#include "orchestrator/search/grammar/workloads.h"
 
 namespace search {
 namespace {
@@ -25,6 +26,7 @@ constexpr std::size_t kMostMotifs = 1000;
 struct Plan {
   std::uint64_t frame = 0;
   std::vector<std::uint64_t> motifs;
+  std::uint64_t turn = 0;  // consecutive seeds take the workloads in turn
 };
 
 void vary(Plan& plan, raft::Random& random) {
@@ -58,7 +60,7 @@ void vary(Plan& plan, raft::Random& random) {
 
 Plan plan_of(const Grammar& grammar, const Lineage& lineage) {
   raft::Random random(raft::mix(lineage.front()));
-  Plan plan{random.next(), {}};
+  Plan plan{random.next(), {}, lineage.front() - 1};
   Drawer drawer(grammar.rules, plan.frame);
   drawer.let(grammar.let);
   const std::uint64_t count =
@@ -207,13 +209,12 @@ class Generator {
         plan_(std::move(plan)),
         drawer_(grammar.rules, plan_.frame) {
     drawer_.let(grammar.let);
-    for (const Motif& motif : grammar.motifs)
-      weights_.push_back(motif.weight);
     leave_out_faults();
   }
 
   Tree draw(std::uint64_t seed) {
     Tree root = draw_settings(seed);
+    fit_to_kind(root);
     add(draw_steps(drawer_, grammar_.first));
     for (const std::uint64_t motif : plan_.motifs)
       add_motif(motif);
@@ -279,6 +280,20 @@ class Generator {
     has_clients_ = root.find("workload") != nullptr;
     needs_every_node_ = !limits_.nodes.empty() && nodes < 3;
     return root;
+  }
+
+  void fit_to_kind(Tree& root) {
+    const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"));
+    if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
+    const std::string workload =
+        choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);
+    if (const Tree* changes = grammar_.workloads.find(workload))
+      change_workload(entry(root, "workload"), workload, drawer_.draw(*changes));
+    for (const Motif& motif : grammar_.motifs)
+      weights_.push_back(applies(motif, workload, kind) ? motif.weight : 0);
+    if (std::ranges::max(weights_) == 0)
+      throw GrammarError(
+          {}, fmt::format("no motif applies to this kind with the workload {}", workload));
   }
 
   static Tree draw_steps(Drawer& drawer, const Tree& pattern) {
@@ -390,6 +405,7 @@ void check_grammar(const Grammar& grammar, unsigned times) {
   std::uint64_t seed = 0;
   for (const Motif& motif : grammar.motifs) {
     single.motifs = {motif};
+    single.motifs.front().only_for.clear();
     for (unsigned i = 0; i < times; ++i)
       generate(single, {++seed});
   }

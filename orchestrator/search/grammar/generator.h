@@ -2,7 +2,6 @@
 // Draws the scenarios of `squall soak` from a grammar. Equal arguments give an equal scenario.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,11 +11,6 @@
 #include "orchestrator/search/grammar/grammar.h"
 
 namespace search {
-
-// The workloads that a soak tells apart. `register` stands for all types that read and write single
-// keys.
-inline constexpr std::array<std::string_view, 5> kWorkloads = {"register", "set", "transactions",
-                                                               "locks", "watch"};
 
 // The user's wishes, which override the grammar. Empty fields leave the choice to it.
 struct Limits {

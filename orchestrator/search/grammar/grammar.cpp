@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "node/protocol/machine_faults.h"
 #include "orchestrator/scenario/suggest.h"
@@ -62,7 +63,7 @@ Tree with_base(const Tree& root) {
 }
 
 Motif read_motif(const Tree& tree) {
-  require_keys_among(tree, "a motif", {"weight", "let", "steps"});
+  require_keys_among(tree, "a motif", {"weight", "let", "steps", "only_for"});
   if (!tree.find("steps")) {
     throw GrammarError(tree.key_at, fmt::format("the motif '{}' needs 'steps'", tree.key));
   }
@@ -70,6 +71,13 @@ Motif read_motif(const Tree& tree) {
   if (const Tree* weight = tree.find("weight")) {
     motif.weight = number_from(weight->text).value_or(UINT64_MAX);
     if (motif.weight > 1000) throw GrammarError(weight->at, "expected a weight from 0 to 1000");
+  }
+  if (const Tree* condition = tree.find("only_for")) {
+    std::vector<std::string_view> words(kWorkloads.begin(), kWorkloads.end());
+    words.insert(words.end(), {"data_files", "processes"});
+    if (std::ranges::count(words, condition->text) == 0)
+      throw GrammarError(condition->at, fmt::format("expected one of {}", fmt::join(words, ", ")));
+    motif.only_for = condition->text;
   }
   return motif;
 }
@@ -121,7 +129,7 @@ Grammar read_grammar(const scenario::Document& document) {
   }
   require_keys_among(document.root, "the grammar",
                      {"grammar", "description", "extends", "most_down", "let", "rules", "scenario",
-                      "motif_count", "swarm", "first", "between", "last", "motifs"});
+                      "motif_count", "swarm", "first", "between", "last", "motifs", "workloads"});
   const Tree root = with_base(document.root);
   Grammar grammar;
   grammar.name = text_at(root, "grammar");
@@ -135,6 +143,10 @@ Grammar read_grammar(const scenario::Document& document) {
   grammar.let = optional_map(root, "let");
   grammar.rules = optional_map(root, "rules");
   grammar.settings = optional_map(root, "scenario");
+  grammar.workloads = optional_map(root, "workloads");
+  require_keys_among(grammar.workloads, "workloads", {kWorkloads.begin() + 1, kWorkloads.end()});
+  for (const Tree& workload : grammar.workloads.children)
+    optional_map(grammar.workloads, workload.key);
   grammar.count = root.find("motif_count") ? *root.find("motif_count") : scalar("3..6");
   grammar.swarm = optional_part(root, "swarm");
   grammar.first = optional_part(root, "first");

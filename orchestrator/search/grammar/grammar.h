@@ -4,9 +4,11 @@
 // file.
 #pragma once
 
+#include <array>
 #include <set>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/search/grammar/tree.h"
@@ -25,11 +27,18 @@ class GrammarError : public std::runtime_error {
   scenario::Position at_;
 };
 
+// The workloads that a soak tells apart. `register` stands for all types that read and write single
+// keys.
+inline constexpr std::array<std::string_view, 5> kWorkloads = {"register", "set", "transactions",
+                                                               "locks", "watch"};
+
 struct Motif {
   std::string name;
   std::uint64_t weight = 1;
   Tree let;  // variables, drawn anew for each use of the motif
   Tree steps;
+  // A workload that the scenario must have, or a key that its kind must have. Empty: none.
+  std::string only_for{};
 };
 
 // All trees are templates, see draw.h.
@@ -37,14 +46,15 @@ struct Grammar {
   std::string name;
   std::string text;  // all of it on one line: equal texts draw equal scenarios
   bool majority_may_be_down = false;
-  Tree let;       // variables, drawn once for each scenario
-  Tree rules;     // templates with names, drawn at each use
-  Tree settings;  // the keys of the scenario apart from its name, seed and steps
-  Tree count;     // of motifs in a scenario
-  Tree swarm;     // the chance in percent that a scenario goes without a fault, for each fault
-  Tree first;     // steps before the first motif,
-  Tree between;   // after each motif,
-  Tree last;      // and at the end
+  Tree let;        // variables, drawn once for each scenario
+  Tree rules;      // templates with names, drawn at each use
+  Tree settings;   // the keys of the scenario apart from its name, seed and steps
+  Tree workloads;  // by name, beyond registers: the keys that change in `workload`
+  Tree count;      // of motifs in a scenario
+  Tree swarm;      // the chance in percent that a scenario goes without a fault, for each fault
+  Tree first;      // steps before the first motif,
+  Tree between;    // after each motif,
+  Tree last;       // and at the end
   std::vector<Motif> motifs;
   std::vector<std::string> faults;  // that they can draw, and `membership` and `transfer`
 };

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/grammar/workloads.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace search {
+
+KindFeatures features_of(const std::string& kind) {
+  if (kind.empty()) return {};
+  const auto found = scenario::find_kind(kind);
+  const auto* read = std::get_if<scenario::NodeKind>(&found);
+  if (read == nullptr) return {};
+  KindFeatures features{.workloads = read->workloads,
+                        .names_data_files = !read->data_files.empty()};
+  if (read->server.processes.size() < 2) return features;
+  for (const node::ServerProcess& process : read->server.processes)
+    features.processes.push_back(process.name);
+  return features;
+}
+
+std::string choose_workload(const Grammar& grammar, const Tree& settings, const KindFeatures& kind,
+                            const std::vector<std::string>& wanted, std::uint64_t turn) {
+  const Tree* workload = settings.find("workload");
+  const std::string stated = workload != nullptr ? text_at(*workload, "type") : "";
+  const bool is_beyond_registers = std::ranges::count(kWorkloads, stated) > 0;
+  std::vector<std::string> possible{is_beyond_registers ? stated : std::string(kWorkloads.front())};
+  if (workload != nullptr && stated.empty()) {
+    for (const Tree& other : grammar.workloads.children) {
+      if (std::ranges::count(kind.workloads, other.key) > 0) possible.push_back(other.key);
+    }
+  }
+  std::vector<std::string> left = possible;
+  std::erase_if(left, [&](const std::string& one) {
+    return !wanted.empty() && std::ranges::count(wanted, one) == 0;
+  });
+  if (left.empty()) {
+    throw GrammarError({}, fmt::format("with this kind, the grammar has no workload but {}",
+                                       fmt::join(possible, ", ")));
+  }
+  return left[turn % left.size()];
+}
+
+void change_workload(Tree& workload, const std::string& type, const Tree& changes) {
+  for (const char* of_registers : {"mix", "value_size", "private_keys"})
+    drop(workload, of_registers);
+  put(workload, "type", scalar(type));
+  for (const Tree& change : changes.children)
+    entry(workload, change.key) = change;
+}
+
+bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind) {
+  if (motif.only_for == "data_files") return kind.names_data_files;
+  if (motif.only_for == "processes") return !kind.processes.empty();
+  return motif.only_for.empty() || motif.only_for == workload;
+}
+
+}  // namespace search

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Fits a drawn scenario to what its kind has: one of its workloads, and the motifs for that.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "orchestrator/search/grammar/grammar.h"
+
+namespace search {
+
+struct KindFeatures {
+  std::vector<std::string> workloads{};
+  std::vector<std::string> processes{};  // empty unless a node has several
+  bool names_data_files = false;
+};
+// None for the default kind, and for one that cannot be read: the scenario's reader reports that.
+KindFeatures features_of(const std::string& kind);
+
+// One of kWorkloads that the grammar, the kind and the user all want. `settings` are those of the
+// scenario; if they state a type of workload, it stays. Throws GrammarError if none is left.
+std::string choose_workload(const Grammar& grammar, const Tree& settings, const KindFeatures& kind,
+                            const std::vector<std::string>& wanted, std::uint64_t turn);
+// Turns a workload of registers into one of this type.
+void change_workload(Tree& workload, const std::string& type, const Tree& changes);
+bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind);
+
+}  // namespace search

@@ -1,0 +1,12 @@
+# The leader sleeps for longer than a lease lasts. When it wakes up, each lease that it knows is overdue.
+version: 1
+name: blackbox locks paused leader
+description: No lease ends early, and no outdated token is accepted.
+tags: [blackbox, workload, locks, pause]
+include: parts/cluster.yml
+workload: {type: locks, keys: 3, ttl: 1s}
+steps:
+  - include: parts/served.yml
+  - sleep: 500ms
+  - {fault: pause, target: leader, duration: 1500ms}
+  - sleep: 3s

@@ -1,0 +1,12 @@
+# All nodes lose their power at one instant. The check counts what the unsynced bytes held.
+version: 1
+name: blackbox set power loss
+description: No acknowledged element is lost in a power loss.
+tags: [blackbox, workload, set, crash, disk]
+include: parts/cluster.yml
+workload: {type: set}
+steps:
+  - include: parts/served.yml
+  - sleep: 1s
+  - {fault: power_loss, target: all, loses: all, restart_after: 100ms}
+  - include: parts/served.yml
