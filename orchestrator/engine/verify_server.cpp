@@ -12,6 +12,7 @@
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
 
 namespace commands {
 namespace {
@@ -20,7 +21,8 @@ constexpr std::size_t kIndent = 9;  // of the text below a step
 
 struct Trying {
   std::string_view title;
-  std::string_view word;  // the kind must list it among its operations, evidence or services
+  std::string_view
+      word;  // the kind must list it among its operations, evidence, services or workloads
   std::string_view steps;
   std::string_view advice;
   bool needs_supervisor = false;
@@ -85,6 +87,15 @@ constexpr Trying kTryings[] = {
 - add: {nodes: leaving, timeout: 1m}
 - get: {key: k1, value: one, at: leaving, timeout: 1m})",
      "Check `left`, `join`, and the driver's answers to `change_members` and `status`."},
+    {"a set has each element that was added", "set", "- sleep: 1s",
+     "Check the driver's answers to `add` and `read_set`. An absent key has no elements."},
+    {"transactions keep their isolation", "transactions", "- sleep: 1s",
+     "Check the driver's answer to `txn`, and `isolation` among the kind's `promises`."},
+    {"a lock has one holder, and its lease ends", "locks", "- sleep: 2s",
+     "A lock that is held is the error 22. Does the client library renew leases by itself?"},
+    {"watchers see each write in order", "watch", "- sleep: 1s",
+     "A new `stream` begins after the revision `after`. Check `events` among the kind's "
+     "`promises`."},
 };
 
 // Keeps the end of what the clients and the drivers were told in one run.
@@ -151,10 +162,28 @@ bool applies(const Trying& trying, const scenario::NodeKind& kind) {
     return std::ranges::count(*words, trying.word) > 0;
   };
   return trying.word.empty() ||
-         std::ranges::any_of(std::array{&kind.operations, &kind.evidence, &kind.serves}, lists_it);
+         std::ranges::any_of(
+             std::array{&kind.operations, &kind.evidence, &kind.serves, &kind.workloads}, lists_it);
+}
+
+// The workload's check needs the finish, and times that suit the kind.
+scenario::Scenario scenario_of_workload(const Trying& trying, const scenario::NodeKind& kind) {
+  const std::string text = fmt::format(
+      "version: 1\nname: verify\nchecks: [no_crash]\nworkload: {{type: register, clients: 6, keys: "
+      "2}}\nsteps:\n{}\n",
+      trying.steps);
+  auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
+  scenario.cluster.settings.kind = kind;
+  using Type = scenario::WorkloadSpec::Type;
+  for (const Type type : {Type::set, Type::transactions, Type::locks, Type::watch}) {
+    if (name_of(type) == trying.word) scenario.workload.value().type = type;
+  }
+  return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
 }
 
 scenario::Scenario scenario_for(const Trying& trying, const scenario::NodeKind& kind) {
+  if (std::ranges::count(kind.workloads, trying.word) > 0)
+    return scenario_of_workload(trying, kind);
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
       "steps:\n{}\n",

@@ -54,6 +54,40 @@ TEST_F(DriverProtocolTest, MatchesRepliesInAnyOrderAndOnlyOnce) {
   EXPECT_THAT(refusal(reply_line(2, R"("type":"cas_ok")")), HasSubstr("for the second time"));
 }
 
+TEST_F(DriverProtocolTest, PassesOnTheFieldsOfAWorkload) {
+  EXPECT_THAT(
+      protocol_.request({"c1", 1, {OpKind::acquire, "l1", R"({"owner":"o","ttl_ms":9})", ""}}),
+      HasSubstr(R"({"key":"l1","msg_id":1,"owner":"o","ttl_ms":9,"type":"acquire"})"));
+  const auto granted =
+      std::get<ClientReply>(reply(1, R"("type":"acquire_ok","token":4,"mood":"fine")").content);
+  EXPECT_EQ(std::get<OpResult>(granted.outcome).value, R"({"token":4})");
+}
+
+TEST_F(DriverProtocolTest, RefusesAReplyThatAWorkloadCannotJudge) {
+  const std::string txn = R"({"txn":[["r","t1",null]]})";
+  const std::vector<std::tuple<OpKind, std::string, std::string, std::string>> cases = {
+      {OpKind::acquire, "{}", R"("type":"acquire_ok","token":"4")", "'token' to be a whole number"},
+      {OpKind::acquire, "{}", R"("type":"acquire_ok","token":18446744073709551615)", "'token'"},
+      {OpKind::read_set, "{}", R"("type":"read_set_ok","elements":[1])", "a list of strings"},
+      {OpKind::watch, "{}", R"("type":"watch_ok","events":[{"revision":0,"value":"a"}])",
+       "'revision'"},
+      {OpKind::watch, "{}", R"("type":"watch_ok","events":[7])", "'revision'"},
+      {OpKind::txn, txn, R"("type":"txn_ok","txn":[["r","t2",[]]])", "other steps"},
+      {OpKind::txn, txn, R"("type":"txn_ok","txn":[["r","t1","a"]])", "'txn' to be a list of"},
+  };
+  int id = 0;
+  for (const auto& [kind, asked, answer, complaint] : cases) {
+    protocol_.request({"c1", 1, {kind, "k", asked, ""}});
+    EXPECT_THAT(refusal(reply_line(++id, answer)), HasSubstr(complaint));
+  }
+}
+
+TEST_F(DriverProtocolTest, EndsAnAbortedTransactionWithoutARetry) {
+  protocol_.request({"c1", 1, {OpKind::txn, "t1", R"({"txn":[["append","t1","a"]]})", ""}});
+  const auto aborted = std::get<ClientReply>(reply(1, R"("type":"error","code":30)").content);
+  EXPECT_EQ(std::get<ClientError>(aborted.outcome), ClientError::mismatch);
+}
+
 TEST_F(DriverProtocolTest, NamesTheOperationOfAnError) {
   protocol_.request({"c2", 17, {OpKind::put, "k3", "a", ""}});
   EXPECT_EQ(reply(1, R"("type":"error","code":13,"text":"timeout")").error,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/grammar/generator.h"
 
+#include <map>
 #include <set>
 
 #include <gtest/gtest.h>
@@ -43,6 +44,32 @@ TEST(Generator, draws_every_fault_and_the_rare_settings) {
                            "node_settings:", "value_size: 5000", "kind: reply",
                            "through_proxy: true", "type: log_truncated"})
     EXPECT_NE(all.find(word), all.npos) << word;
+}
+
+TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
+  const auto type_at = [](std::uint64_t seed, const Limits& limits) {
+    return name_of(generate(built_in_grammar("servers"), {seed}, limits).workload.value().type);
+  };
+  std::set<std::string_view> types;
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    types.insert(type_at(seed, {.kind = "etcd"}));
+    EXPECT_EQ(type_at(seed, {.kind = "etcd", .workloads = {"locks"}}), "locks");
+  }
+  EXPECT_EQ(types, (std::set<std::string_view>{"mixed", "set", "transactions", "locks", "watch"}));
+  EXPECT_THROW(type_at(1, {.kind = "nats", .workloads = {"locks"}}), GrammarError);
+}
+
+TEST(Generator, draws_a_motif_only_where_it_applies) {
+  std::map<std::string, std::string> drawn;
+  for (const std::string workload : {"locks", "watch"}) {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+      drawn[workload] += scenario::write_scenario(
+          generate(built_in_grammar("servers"), {seed}, {.kind = "etcd", .workloads = {workload}}));
+    }
+  }
+  EXPECT_NE(drawn["locks"].find("leader outlasts the leases"), std::string::npos);
+  EXPECT_EQ(drawn["watch"].find("leader outlasts the leases"), std::string::npos);
+  EXPECT_EQ(drawn["watch"].find("one process"), std::string::npos);
 }
 
 TEST(Generator, keeps_within_the_limits) {

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// Registers of a kind that promises less than linearizability.
+#include <map>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "orchestrator/checks/check.h"
+
+namespace checks {
+namespace {
+
+class PromisedRun {
+ public:
+  using Phase = evidence::Operation::Phase;
+
+  explicit PromisedRun(const node::Promises& promises) {
+    evidence::RunStarted started;
+    started.nodes = 3;
+    started.kind = "toy";
+    started.offered.emplace();
+    started.promises = promises;
+    fault(started);
+    checks_ =
+        *make_checks({"linearizable", "no_stale_read", "acknowledged_writes_survive"}, replay_);
+    for (NamedCheck& mandatory : make_mandatory_checks(replay_)) {
+      if (mandatory.name == "only_written_values") checks_.push_back(std::move(mandatory));
+    }
+    fault(started);
+  }
+
+  PromisedRun& put(const std::string& value, Phase end = Phase::ok) {
+    return call("c1", node::OpKind::put, value, end);
+  }
+  PromisedRun& get(const std::string& value, const std::string& client = "c2") {
+    return call(client, node::OpKind::get, value, Phase::ok);
+  }
+  PromisedRun& end_n1(node::ProcessEnd how) {
+    fault(evidence::NodeKilled{raft::NodeId{1}, 1, how});
+    return *this;
+  }
+
+  // The names of the checks that fail, and then the amounts.
+  std::vector<std::string> findings() {
+    std::vector<std::string> found;
+    for (NamedCheck& one : checks_) {
+      const CheckResult result = one.check->finish(one.name, {});
+      if (result.verdict == Verdict::fail) found.push_back(one.name);
+      for (const Amount& amount : result.documented) {
+        found.push_back(std::to_string(amount.count) + " of " + std::to_string(amount.of) + " " +
+                        amount.what);
+      }
+    }
+    return found;
+  }
+
+ private:
+  template <class Event>
+  void feed(void (evidence::Observer::*on_event)(const Event&), Event& event) {
+    event.at = now_ += std::chrono::seconds(1);
+    event.where.line = ++line_;
+    (replay_.*on_event)(event);
+    for (NamedCheck& one : checks_)
+      (one.check.get()->*on_event)(event);
+  }
+
+  void fault(evidence::FaultEvent::Detail detail) {
+    evidence::FaultEvent event;
+    event.detail = std::move(detail);
+    feed(&evidence::Observer::on_fault, event);
+  }
+
+  PromisedRun& call(const std::string& client, node::OpKind op, const std::string& value,
+                    Phase end) {
+    evidence::Operation event;
+    event.client = client;
+    event.request = ++requests_[client];
+    event.op = op;
+    event.key = "k1";
+    event.node = raft::NodeId{1};
+    event.value = op == node::OpKind::put ? value : "";
+    feed(&evidence::Observer::on_operation, event);
+    event.phase = end;
+    event.value = op == node::OpKind::get ? value : "";
+    feed(&evidence::Observer::on_operation, event);
+    return *this;
+  }
+
+  replay::Replay replay_;
+  std::vector<NamedCheck> checks_;
+  std::map<std::string, std::uint64_t> requests_;
+  raft::Time now_{};
+  std::uint32_t line_ = 0;
+};
+
+using testing::Contains;
+using testing::ElementsAre;
+constexpr node::Promises kStaleReads{.fresh_reads = false};
+constexpr node::Promises kLateSync{.survives_power_loss = false};
+
+TEST(Promises, a_stale_read_fails_unless_the_kind_documents_it) {
+  EXPECT_THAT(PromisedRun({}).put("a").put("b").get("a").findings(),
+              ElementsAre("linearizable", "no_stale_read"));
+  EXPECT_THAT(PromisedRun(kStaleReads).put("a").put("b").get("a").get("b").findings(),
+              ElementsAre("1 of 2 reads were stale"));
+}
+
+TEST(Promises, stale_reads_excuse_no_lost_write) {
+  EXPECT_THAT(PromisedRun(kStaleReads).put("a").put("b").get("a", "final").findings(),
+              Contains("acknowledged_writes_survive"));
+}
+
+TEST(Promises, none_excuses_a_value_that_nobody_wrote) {
+  EXPECT_THAT(PromisedRun(kStaleReads).put("a").get("x").findings(),
+              Contains("only_written_values"));
+  EXPECT_THAT(
+      PromisedRun(kLateSync).put("a").end_n1(node::ProcessEnd::power_lost).get("x").findings(),
+      Contains("only_written_values"));
+}
+
+TEST(Promises, a_loss_is_counted_after_the_fault_that_the_kind_names) {
+  PromisedRun run(kLateSync);
+  run.put("a").put("b").end_n1(node::ProcessEnd::power_lost).get("a").get("a", "final");
+  EXPECT_THAT(run.findings(), ElementsAre("1 of 1 reads missed an acknowledged write",
+                                          "1 of 1 final reads missed an acknowledged write"));
+}
+
+TEST(Promises, a_loss_fails_before_that_fault_and_after_another) {
+  EXPECT_THAT(PromisedRun(kLateSync)
+                  .put("a")
+                  .put("b")
+                  .get("a")
+                  .end_n1(node::ProcessEnd::power_lost)
+                  .findings(),
+              testing::IsSupersetOf({"linearizable", "no_stale_read"}));
+  EXPECT_THAT(
+      PromisedRun(kLateSync).put("a").put("b").end_n1(node::ProcessEnd::killed).get("a").findings(),
+      ElementsAre("linearizable", "no_stale_read"));
+}
+
+TEST(Promises, a_kill_excuses_a_kind_that_survives_no_failover) {
+  PromisedRun run({.survives_failover = false});
+  run.put("a").put("b").end_n1(node::ProcessEnd::killed).get("a");
+  EXPECT_THAT(run.findings(), ElementsAre("1 of 1 reads missed an acknowledged write"));
+}
+
+TEST(Promises, a_failed_write_may_show_only_if_writes_are_at_least_once) {
+  const auto findings = [](const node::Promises& promises) {
+    return PromisedRun(promises).put("a").put("b", PromisedRun::Phase::fail).get("b").findings();
+  };
+  EXPECT_THAT(findings(kStaleReads), Contains("only_written_values"));
+  EXPECT_THAT(findings({.writes_once = false}),
+              ElementsAre("1 of 2 writes took effect twice, or although they had failed"));
+}
+
+}  // namespace
+}  // namespace checks
