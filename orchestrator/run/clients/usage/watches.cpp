@@ -9,8 +9,9 @@
 namespace run {
 namespace {
 
-// One request in so many reconnects without need.
-constexpr std::uint64_t kRequestsPerStream = 40;
+// A watcher reconnects without need after one in so many answers with events. It never leaves a
+// silent stream, since that would hide a stream that has stalled.
+constexpr std::uint64_t kAnswersPerStream = 30;
 
 class WatchUsage final : public Usage {
  public:
@@ -24,7 +25,8 @@ class WatchUsage final : public Usage {
   Call next(std::size_t client, const std::string& id, raft::Random& random) override {
     if (!is_watcher(client)) return {write(random.below(last_values_.size()), id)};
     Watcher& watcher = watchers_[client / 2];
-    if (watcher.node == raft::NodeId{} || random.below(kRequestsPerStream) == 0) {
+    const bool moves_on = watcher.got_events && random.below(kAnswersPerStream) == 0;
+    if (watcher.node == raft::NodeId{} || moves_on) {
       watcher.node = raft::NodeId{random.between(1, nodes_)};
       ++watcher.stream;
     }
@@ -45,7 +47,9 @@ class WatchUsage final : public Usage {
     if (!is_watcher(client)) return;
     Watcher& watcher = watchers_[client / 2];
     if (!is_ok) watcher.node = {};
-    for (const node::WatchEvent& event : reply_of(end).events) {
+    const std::vector<node::WatchEvent> events = reply_of(end).events;
+    watcher.got_events = !events.empty();
+    for (const node::WatchEvent& event : events) {
       watcher.revision = std::max(watcher.revision, event.revision);
       if (event.value.starts_with("final.")) watcher.final_values.push_back(event.value);
     }
@@ -74,6 +78,7 @@ class WatchUsage final : public Usage {
     raft::NodeId node{};  // 0: it has no stream
     std::int64_t stream = 0;
     std::int64_t revision = 0;  // the highest that it has seen
+    bool got_events = false;    // in the last answer
     // An event may arrive before the answer to its write.
     std::vector<std::string> final_values;
   };

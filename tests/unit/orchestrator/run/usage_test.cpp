@@ -133,6 +133,15 @@ TEST_F(UsageTest, a_watcher_goes_on_after_its_last_event_with_a_new_stream) {
   EXPECT_GT(third.stream, fields(second.operation).stream);
 }
 
+TEST_F(UsageTest, a_watcher_stays_with_a_silent_stream) {
+  begin(Type::watch, 1);
+  for (int i = 0; i < 300; ++i) {
+    const node::Operation operation = next(1).operation;
+    ASSERT_EQ(fields(operation).stream, 1);
+    end(1, operation, Phase::ok);
+  }
+}
+
 TEST_F(UsageTest, a_watcher_waits_for_the_acknowledged_write_of_the_finish) {
   begin(Type::watch, 1);
   end(Usage::kFinalClient, usage_->next_final("final.1").value(), Phase::info);
