@@ -2,4 +2,4 @@
 # The disk supervisor, on real child processes and real files.
 squall_test(supervisor_test LABEL quick LIBRARIES supervisor
   SOURCES as_on_linux_test.cpp bounds_test.cpp faults_test.cpp random_calls_test.cpp
-    signals_test.cpp supervised.cpp)
+    signals_test.cpp submitted_test.cpp supervised.cpp)

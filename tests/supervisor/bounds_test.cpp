@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the supervisor does not see, must not touch, and must not leave behind.
 #include <fcntl.h>
-#include <linux/aio_abi.h>
 #include <malloc.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -42,25 +41,6 @@ TEST_F(Supervised, PowerLossSparesFilesWithAWritableMappingAndSaysSo) {
                                             HasSubstr("`protected` through a shared mapping"),
                                             HasSubstr("`read` was not synced")));
   EXPECT_EQ(tree_of(state_), (Tree{{"mapped", "few"}, {"protected", "dew"}, {"read", "old"}}));
-}
-
-TEST_F(Supervised, PowerLossSparesAFileWrittenByIoSubmit) {
-  put_file(state_ + "/a", "old");
-  const std::string said = run([] {
-    aio_context_t context = 0;
-    if (::syscall(SYS_io_setup, 1, &context) != 0) return say("unavailable");
-    put_file("a", "new");
-    iocb block{};
-    block.aio_lio_opcode = IOCB_CMD_PWRITE;
-    block.aio_fildes = static_cast<std::uint32_t>(open_file("a"));
-    block.aio_buf = reinterpret_cast<std::uintptr_t>("f");
-    block.aio_nbytes = 1;
-    iocb* blocks[] = {&block};
-    say(::syscall(SYS_io_submit, context, 1, blocks));
-  });
-  if (said == "unavailable") GTEST_SKIP() << "io_setup fails here";
-  EXPECT_THAT(lose_power(), ElementsAre(HasSubstr("`a` through io_submit")));
-  EXPECT_EQ(content_of(state_ + "/a"), "few");
 }
 
 TEST_F(Supervised, PowerLossSparesAllOfAProcessThatForbidsTracing) {

@@ -142,6 +142,12 @@ void Call::note_sync(const Handle& file) {
   disk.undo().file_synced(file.id());
 }
 
+Answer Call::let_write_unseen(const InsideFile& file, const char* how) {
+  if (request.listener->is_cut_off) return Answer::error(EIO);
+  disk.undo().lose_sight_of(folder.hold(file.handle), file.path, how);
+  return Answer::pass();
+}
+
 void Call::report_once(node::DiskEffect effect, const std::string& path, const std::string& text) {
   if (request.listener->reported.insert(text).second)
     disk.report({effect, node::DiskCall::any, path, text});
@@ -175,8 +181,9 @@ Answer serve_call(Call& call) {
     case Syscall::mmap:
     case Syscall::mprotect:
     case Syscall::msync:
-    case Syscall::io_submit:
       return serve_mapping_call(call);
+    case Syscall::io_submit:
+      return serve_io_submit(call);
     case Syscall::io_uring_setup:
       return call.refuse("io_uring_setup", ENOSYS);
     case Syscall::openat2:  // it resolves paths by rules of its own; programs fall back on openat

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "node/disk/disk.h"
 #include "orchestrator/cluster/supervisor/caller.h"
@@ -44,6 +45,10 @@ struct Request {
   // Makes sure that the caller gets the answer, whatever signal arrives. Returns false if the
   // kernel does not react as expected.
   bool guard_answer() const;
+  // The next part of the call has a delay of its own.
+  void begin_next_part() {
+    *this = {.listener = listener, .notification = notification, .served_blocks = served_blocks};
+  }
   std::chrono::microseconds wake_at() const { return std::min(due, looks_again); }
 
   Listener* listener = nullptr;
@@ -54,6 +59,7 @@ struct Request {
   bool is_guarded = false;
   std::chrono::microseconds looks_again = node::kHangs;  // for the data of an empty pipe
   std::optional<Written> written{};
+  std::int64_t served_blocks = 0;  // of an io_submit
 };
 
 struct Answer {
@@ -101,6 +107,8 @@ struct Call {
   std::optional<Answer> sync(const Handle& file, const std::string& path);
   void note_sync(const Handle& file);
 
+  // Passes a call after which the file changes in a way that the model cannot follow.
+  Answer let_write_unseen(const InsideFile& file, const char* how);
   // Reports each text once for all processes of the listener.
   void report_once(node::DiskEffect effect, const std::string& path, const std::string& text);
   // Fails a call that the model cannot follow, as a system without that feature does.
@@ -130,5 +138,13 @@ Answer serve_write_call(Call& call);
 Answer serve_descriptor_call(Call& call);
 Answer serve_mapping_call(Call& call);
 Answer serve_path_call(Call& call);
+Answer serve_io_submit(Call& call);
+
+// Writes the caller's buffers as pwritev2 does. Without an offset it uses that of the descriptor.
+// After a synchronous write the request has `written`, and the sync is still to come.
+Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> parts,
+                     std::optional<off_t> offset, int flags);
+// The caller's array of `count` buffers; empty if it is invalid.
+std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count);
 
 }  // namespace cluster::supervision

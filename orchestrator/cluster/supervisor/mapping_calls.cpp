@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The system calls after which the kernel writes to a file without a further call: shared mappings
-// and asynchronous writes. The model cannot follow those writes, but it can follow their syncs.
+// The system calls of shared mappings, after which the kernel writes to a file without a further
+// call. The model cannot follow those writes, but it can follow their syncs.
 #include <fcntl.h>
-#include <linux/aio_abi.h>
 #include <sys/mman.h>
 
 #include "orchestrator/cluster/supervisor/call.h"
@@ -12,16 +11,10 @@ namespace {
 
 constexpr const char* kThroughMapping = "through a shared mapping";
 
-Answer let_write_unseen(Call& call, const InsideFile& file, const char* how) {
-  if (call.request.listener->is_cut_off) return Answer::error(EIO);
-  call.disk.undo().lose_sight_of(call.folder.hold(file.handle), file.path, how);
-  return Answer::pass();
-}
-
 Answer serve_mmap(Call& call) {
   const std::optional<InsideFile> file = call.writable_inside(call.integer(4));
   if (!file) return Answer::pass();
-  if ((call.integer(2) & PROT_WRITE) != 0) return let_write_unseen(call, *file, kThroughMapping);
+  if ((call.integer(2) & PROT_WRITE) != 0) return call.let_write_unseen(*file, kThroughMapping);
   call.request.listener->maps_files = true;
   return Answer::pass();
 }
@@ -59,27 +52,6 @@ Answer serve_msync(Call& call) {
   return Answer::pass();
 }
 
-Answer serve_io_submit(Call& call) {
-  for (std::int64_t i = 0; i < call.offset(1); ++i) {
-    std::uint64_t address = 0;
-    iocb block{};
-    const std::uint64_t slot = call.argument(2) + static_cast<std::uint64_t>(i) * sizeof address;
-    if (!call.caller.read(slot, &address, sizeof address) ||
-        !call.caller.read(address, &block, sizeof block))
-      break;
-    const auto opcode = block.aio_lio_opcode;
-    const bool syncs = opcode == IOCB_CMD_FSYNC || opcode == IOCB_CMD_FDSYNC;
-    if (!syncs && opcode != IOCB_CMD_PWRITE && opcode != IOCB_CMD_PWRITEV) continue;
-    const std::optional<InsideFile> file = call.file_inside(static_cast<int>(block.aio_fildes));
-    if (!file) continue;
-    if (call.request.listener->is_cut_off) return Answer::error(EIO);
-    if (!syncs) let_write_unseen(call, *file, "through io_submit");
-    // The write may be synchronous, which also makes the file's name durable.
-    call.note_sync(file->handle);
-  }
-  return Answer::pass();
-}
-
 }  // namespace
 
 Answer serve_mapping_call(Call& call) {
@@ -88,10 +60,8 @@ Answer serve_mapping_call(Call& call) {
       return serve_mmap(call);
     case Syscall::mprotect:
       return serve_mprotect(call);
-    case Syscall::msync:
-      return serve_msync(call);
     default:
-      return serve_io_submit(call);
+      return serve_msync(call);
   }
 }
 

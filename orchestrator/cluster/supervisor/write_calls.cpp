@@ -60,7 +60,7 @@ Answer perform(Call& call, const InsideFile& file, const Write& write, const Act
   // O_SYNC includes the bit of O_DSYNC.
   if ((file.flags & O_DSYNC) != 0 || (write.flags & kSyncFlags) != 0) {
     Request& request = call.request;
-    request = {request.listener, request.notification};  // the sync has a delay of its own
+    request.begin_next_part();
     request.written = {answer.value, write.offset ? std::nullopt : std::optional(position)};
   }
   return answer;
@@ -99,51 +99,17 @@ class Buffers {
   std::unique_ptr<void, void (*)(void*)> copy_;
 };
 
-// Empty if they are invalid.
-std::vector<iovec> parts_of(const Call& call) {
-  if (call.syscall == Syscall::write || call.syscall == Syscall::pwrite)
-    return {remote_part(call.argument(1), call.argument(2))};
-  const auto count = static_cast<std::uint32_t>(call.argument(2));
-  if (count > IOV_MAX) return {};
-  std::vector<iovec> parts(count);
-  if (!call.caller.read(call.argument(1), parts.data(), count * sizeof(iovec))) return {};
-  return parts;
-}
-
 Answer write_memory(Call& call, const InsideFile& file) {
-  std::vector<iovec> parts = parts_of(call);
-  Write write;
-  for (const iovec& part : parts) {
-    if (part.iov_len > SSIZE_MAX) return Answer::pass();
-    write.bytes = std::min(write.bytes + part.iov_len, kLongestWrite);
-  }
-  if (call.syscall != Syscall::write && call.syscall != Syscall::writev)
-    write.offset = call.offset(3);
-  if (call.syscall == Syscall::pwritev2) {
-    write.flags = call.integer(5);
-    if (write.offset == -1) write.offset.reset();
-  }
-  if (write.bytes == 0 || write.offset.value_or(0) < 0) return Answer::pass();
-
-  Buffers buffers(call.caller, std::move(parts), write.bytes);
-  iovec part = buffers.next();
-  if (part.iov_len == 0) return Answer::error(EFAULT);
-  if (part.iov_len < kLongestPart) write.bytes = part.iov_len;
-  return perform(call, file, write, [&](off_t offset, std::uint64_t bytes) -> ssize_t {
-    std::uint64_t done = 0;
-    while (part.iov_len > 0) {
-      part.iov_len = std::min(part.iov_len, bytes - done);
-      // The offset is explicit, because another thread could move that of the descriptor meanwhile.
-      const ssize_t written =
-          ::pwritev2(file.handle.get(), &part, 1, offset + static_cast<off_t>(done),
-                     write.flags & ~kSyncFlags);
-      if (written < 0 && done == 0) return written;
-      done += static_cast<std::uint64_t>(std::max<ssize_t>(written, 0));
-      if (std::cmp_less(written, part.iov_len) || done == bytes) break;
-      part = buffers.next();
-    }
-    return static_cast<ssize_t>(done);
-  });
+  const bool has_one_buffer = call.syscall == Syscall::write || call.syscall == Syscall::pwrite;
+  std::vector<iovec> parts =
+      has_one_buffer
+          ? std::vector{remote_part(call.argument(1), call.argument(2))}
+          : buffers_at(call, call.argument(1), static_cast<std::uint32_t>(call.argument(2)));
+  std::optional<off_t> offset;
+  if (call.syscall != Syscall::write && call.syscall != Syscall::writev) offset = call.offset(3);
+  const bool has_flags = call.syscall == Syscall::pwritev2;
+  if (has_flags && offset == -1) offset.reset();
+  return write_buffers(call, file, std::move(parts), offset, has_flags ? call.integer(5) : 0);
 }
 
 // ---- From a descriptor
@@ -258,6 +224,42 @@ Answer sync_written(Call& call, const InsideFile& file, const Written& written, 
 }
 
 }  // namespace
+
+std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count) {
+  if (count > IOV_MAX) return {};
+  std::vector<iovec> parts(count);
+  if (!call.caller.read(address, parts.data(), count * sizeof(iovec))) return {};
+  return parts;
+}
+
+Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> parts,
+                     std::optional<off_t> offset, int flags) {
+  Write write{0, offset, flags};
+  for (const iovec& part : parts) {
+    if (part.iov_len > SSIZE_MAX) return Answer::pass();
+    write.bytes = std::min(write.bytes + part.iov_len, kLongestWrite);
+  }
+  if (write.bytes == 0 || offset.value_or(0) < 0) return Answer::pass();
+
+  Buffers buffers(call.caller, std::move(parts), write.bytes);
+  iovec part = buffers.next();
+  if (part.iov_len == 0) return Answer::error(EFAULT);
+  if (part.iov_len < kLongestPart) write.bytes = part.iov_len;
+  return perform(call, file, write, [&](off_t begin, std::uint64_t bytes) -> ssize_t {
+    std::uint64_t done = 0;
+    while (part.iov_len > 0) {
+      part.iov_len = std::min(part.iov_len, bytes - done);
+      // The offset is explicit, because another thread could move that of the descriptor meanwhile.
+      const ssize_t written = ::pwritev2(
+          file.handle.get(), &part, 1, begin + static_cast<off_t>(done), write.flags & ~kSyncFlags);
+      if (written < 0 && done == 0) return written;
+      done += static_cast<std::uint64_t>(std::max<ssize_t>(written, 0));
+      if (std::cmp_less(written, part.iov_len) || done == bytes) break;
+      part = buffers.next();
+    }
+    return static_cast<ssize_t>(done);
+  });
+}
 
 Answer serve_write_call(Call& call) {
   const bool splices = call.syscall == Syscall::splice;
