@@ -11,6 +11,8 @@
 #include "orchestrator/engine/verify_kind.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/promise_keys.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {
@@ -33,6 +35,11 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("settings", kind.settings);
   row("ignores", kind.ignores);
   row("operations", kind.operations);
+  row("workloads", kind.workloads);
+  row("promises", scenario::weaker_promises(kind.promises));
+  row("processes", scenario::process_names(kind));
+  row("data_files", kind.data_files);
+  row("options", kind.options);
   row("serves", kind.serves);
   row("evidence", kind.evidence);
   if (!kind.persists) row("persists", {"nothing"});

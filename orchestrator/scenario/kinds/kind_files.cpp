@@ -9,10 +9,12 @@
 #include "default_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 #include "proxy/edge/diagnostics.h"
@@ -56,8 +58,9 @@ void start_fields(Form& f, NodeKind& k) {
   f.optional("library", text(k.library, kLongestKindText));
   f.optional("command", command_value(k.command));
   const bool is_library = k.speaks.is_library();
-  f.check(speaks.empty() || (f.has("library") == is_library && f.has("command") != is_library),
-          {"speaks", "library", "command"},
+  const bool has_command = f.has("command") || (k.speaks.is_binary() && f.has("processes"));
+  f.check(speaks.empty() || (f.has("library") == is_library && has_command != is_library),
+          {"speaks", "library", "command", "processes"},
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
   f.optional("package", packages_value(k.packages));
@@ -133,30 +136,50 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
   return kind;
 }
 
+// What follows the colon after a kind, as far as it changes the keys of the file.
+struct AfterColon {
+  std::string argument{};
+  NodeKind::Words assignments{};
+};
+
+// A mistake in an option shows at once, and not only when somebody chooses it.
+std::variant<NodeKind, Errors> read_with_options(const Document& document, const NodeKind& plain,
+                                                 const std::filesystem::path& path,
+                                                 const NodeKind::Words& chosen) {
+  const auto read_with = [&](const NodeKind::Words& assignments) {
+    return read_kind({with_options(document.root, assignments), true}, plain.source, path);
+  };
+  for (const std::string& option : plain.options) {
+    auto found = read_with({option});
+    auto* errors = std::get_if<Errors>(&found);
+    if (errors == nullptr) continue;
+    for (Error& error : *errors)
+      error.message += fmt::format(" (with the option {})", shown(option));
+    return found;
+  }
+  return read_with(chosen);
+}
+
 std::variant<NodeKind, Errors> read_and_build(const std::string& source,
                                               const std::filesystem::path& path,
-                                              const std::string& argument) {
+                                              const AfterColon& changes) {
   Document document = parse_yaml_file(path.string());
   auto found = read_kind(document, source, path);
   const auto* kind = std::get_if<NodeKind>(&found);
   if (kind == nullptr) return found;
-  const squall::Result<std::string> keys = built_keys(*kind, argument);
+  if (!kind->options.empty()) return read_with_options(document, *kind, path, changes.assignments);
+  const squall::Result<std::string> keys = built_keys(*kind, changes.argument);
   if (!keys) return Errors{{{}, {}, keys.error()}};
   if (keys->empty()) return found;
   Document built = parse_yaml(*keys, "the output of its build");
   if (!built.errors.empty()) return std::move(built.errors);
-  for (YamlNode& entry : built.root.children) {
-    std::erase_if(document.root.children,
-                  [&](const YamlNode& old) { return old.key == entry.key; });
-    const bool only_removes = entry.kind == YamlNode::Kind::sequence && entry.children.empty();
-    if (!only_removes) document.root.children.push_back(std::move(entry));
-  }
+  replace_keys(document.root, built.root);
   return read_kind(std::move(document), source, path);
 }
 
 std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
                                               const std::filesystem::path& beside,
-                                              const std::string& argument = {}) {
+                                              const AfterColon& changes = {}) {
   if (source == default_kind().name) return default_kind();
   const bool is_name = source.find_first_of("/.") == source.npos;
   std::filesystem::path path = is_name ? shipped_folder() / (source + ".yaml") : beside / source;
@@ -164,7 +187,7 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
   if (is_present(path)) {
     path = std::filesystem::absolute(path).lexically_normal();
     proxy::diagnostics::info(fmt::format("reads the kind {:?}", path.string()));
-    return read_and_build(is_name ? source : path.string(), path, argument);
+    return read_and_build(is_name ? source : path.string(), path, changes);
   }
   const std::vector<std::string> names = shipped_kinds();
   std::string hint = did_you_mean(source, {names.begin(), names.end()});
@@ -184,13 +207,14 @@ std::string absolute_argument(const std::string& text, const std::filesystem::pa
 
 std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::size_t colon,
                                                 const std::filesystem::path& beside) {
-  auto found = find_kind_file(source.substr(0, colon), beside);
+  auto found = find_kind_file(source.substr(0, colon), beside,
+                              {.assignments = assignments_in(source.substr(colon + 1))});
   auto* kind = std::get_if<NodeKind>(&found);
   if (kind == nullptr) return found;
   if (!kind->argument.empty()) {
     if (colon + 1 == source.size()) return found;
     const std::string argument = absolute_argument(source.substr(colon + 1), beside);
-    found = find_kind_file(source.substr(0, colon), beside, argument);
+    found = find_kind_file(source.substr(0, colon), beside, {.argument = argument});
     if (auto* built = std::get_if<NodeKind>(&found)) {
       built->source += ':' + argument;
       built->argument.clear();
@@ -229,6 +253,17 @@ bool is_program(const std::string& name) {
   for (std::string folder; std::getline(listed, folder, ':');)
     folders.emplace_back(folder);
   return std::ranges::any_of(folders, [&](const auto& one) { return is_present(one / name); });
+}
+
+// The first one that a process of the kind needs; empty if all are there.
+std::string missing_program(const NodeKind& kind) {
+  if (!kind.speaks.is_installed) return {};
+  if (!is_program(kind.command.front())) return kind.command.front();
+  for (const node::ServerProcess& process : kind.server.processes) {
+    if (!process.command.empty() && !is_program(process.command.front()))
+      return process.command.front();
+  }
+  return {};
 }
 
 }  // namespace
@@ -328,10 +363,9 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
                        kind.name,
                        kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
   }
-  if (kind.speaks.is_installed && !is_program(kind.command.front())) {
+  if (const std::string program = missing_program(kind); !program.empty()) {
     return fmt::format("the kind {} needs the program {}, which is not there{}{}", kind.name,
-                       kind.command.front(), advice_to_install(kind),
-                       advice_on_relative_paths(kind));
+                       program, advice_to_install(kind), advice_on_relative_paths(kind));
   }
   if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
   return fmt::format("the kind {} needs {}{}", kind.name, kind.library,

@@ -2,14 +2,17 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/process_keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/promise_keys.h"
+#include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
 
 namespace scenario {
@@ -18,6 +21,7 @@ namespace {
 using ServerCommand = node::ServerSpec::Command;
 
 constexpr std::size_t kLongestServerWord = 4096;
+constexpr std::size_t kLongestNameInKind = 255;
 
 // The texts may have several lines.
 Value texts_by_name(std::map<std::string, std::string>& field) {
@@ -34,6 +38,38 @@ Value texts_by_name(std::map<std::string, std::string>& field) {
     }
   };
   return value;
+}
+
+Value data_file_pattern(std::string& field) {
+  Value value = text(field, node::kLongestFilePattern);
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    if (field.starts_with('/') || field.starts_with("{state}") || field.starts_with("./") ||
+        field.starts_with("../") || field.ends_with('/')) {
+      reading.refuse(node, R"(a pattern of files within {state}, such as "wal/*.log")");
+    }
+  };
+  return value;
+}
+
+// The commands that may start the main process of a node.
+std::vector<ServerCommand*> main_commands_of(NodeKind& kind) {
+  node::ServerProcess& main = kind.server.processes.front();
+  std::vector all{&kind.command, &kind.server.join, &main.command_of_first, &main.bootstrap};
+  std::erase_if(all, [](const ServerCommand* command) { return command->empty(); });
+  return all;
+}
+
+// Each process that runs the binary of the main command gets the new one.
+void replace_binary(NodeKind& kind, const std::string& binary) {
+  const std::string old = kind.command.front();
+  std::vector all{&kind.command, &kind.server.join};
+  for (node::ServerProcess& process : kind.server.processes)
+    all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
+  for (ServerCommand* command : all) {
+    if (!command->empty() && command->front() == old) command->front() = binary;
+  }
+  kind.packages.clear();
 }
 
 // As a shell splits them, with quotes but without any expansion.
@@ -55,15 +91,6 @@ squall::Result<ServerCommand> words_in(std::string_view text) {
   }
   if (quote != 0) return squall::Error{"a quote is not closed"};
   return words;
-}
-
-bool is_assignment(std::string_view word) {
-  const auto is_of_name = [](unsigned char c) {
-    return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
-  };
-  const std::size_t sign = word.find('=');
-  return sign != std::string_view::npos && sign > 0 &&
-         std::ranges::all_of(word.substr(0, sign), is_of_name);
 }
 
 std::string quoted_word(const std::string& word) {
@@ -88,21 +115,36 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("setup", list<ServerCommand>(server.setup, "commands", command_value));
   f.optional("setup_of_first",
              list<ServerCommand>(server.setup_of_first, "commands", command_value));
-  f.required(
-      "ready", map("ready", [&server, &kind](Form& inside) {
-        inside.optional("port", number(server.processes.front().ready_port, 1, UINT16_MAX));
-        inside.optional("text", text(server.processes.front().ready_text, kLongestServerWord));
-        inside.optional("timeout", duration(server.ready_timeout, std::chrono::milliseconds(1),
-                                            std::chrono::minutes(10)));
-        inside.optional("serves_within",
-                        maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
-                                       std::chrono::hours(1)));
-        inside.check(inside.has("port") || inside.has("text"), {"port", "text"},
-                     "ready needs 'port' or 'text'");
-      }));
+  process_fields(f, kind);
+  f.optional("initiate", list<ServerCommand>(server.initiate, "commands", command_value));
+  f.optional("formed", command_value(server.formed));
+  f.optional("user", text(server.user, kLongestNameInKind));
   f.required("driver", command_value(server.driver));
   f.optional("join", command_value(server.join));
   f.optional("left", text(server.left_text, kLongestServerWord));
+  f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
+  promise_fields(f, kind);
+  f.optional("options", options_value(kind.options));
+}
+
+NodeKind::Words process_names(const NodeKind& kind) {
+  NodeKind::Words names;
+  for (const node::ServerProcess& process : kind.server.processes) {
+    if (!process.name.empty()) names.push_back(process.name);
+  }
+  return names;
+}
+
+bool is_founded_once(const NodeKind& kind) {
+  const auto has_bootstrap = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
+  return !kind.server.initiate.empty() || std::ranges::any_of(kind.server.processes, has_bootstrap);
+}
+
+NodeKind::Words assignments_in(std::string_view text) {
+  squall::Result<ServerCommand> words = words_in(text);
+  if (!words) return {};
+  std::erase_if(*words, [](const std::string& word) { return !is_assignment(word); });
+  return *std::move(words);
 }
 
 void caveat_fields(Form& f, NodeKind& kind) {
@@ -115,7 +157,6 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
   if (!words) return squall::Error{words.error()};
   if (words->empty()) return squall::Error{"a binary, a flag or NAME=VALUE must follow the colon"};
   join_words_of_binary(*words, beside);
-  ServerCommand& join = kind.server.join;
   std::string whole;
   for (std::string& word : *words) {
     word = with_home(word);
@@ -124,12 +165,10 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
       kind.server.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
     } else if (whole.empty() && !word.starts_with('-')) {
       if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
-      if (!join.empty() && join.front() == kind.command.front()) join.front() = word;
-      kind.command.front() = word;
-      kind.packages.clear();
+      replace_binary(kind, word);
     } else {
-      kind.command.push_back(word);
-      if (!join.empty()) join.push_back(word);
+      for (ServerCommand* command : main_commands_of(kind))
+        command->push_back(word);
     }
     whole += (whole.empty() ? "" : " ") + quoted_word(word);
   }
@@ -159,6 +198,17 @@ void check_own_network(Form& f, std::string_view key, std::string_view shown) {
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
   f.check(kind.speaks.has_own_network, {key},
           fmt::format("'{}' {} {} has no network of its own", shown, kNotForKind, kind.name));
+}
+
+void process_field(Form& f, std::string& process) {
+  f.optional("process", text(process, kLongestNameInKind));
+  if (f.reading() == nullptr || !f.has("process")) return;
+  const NodeKind& kind = kind_of(f.reading()->cluster.settings);
+  const NodeKind::Words names = process_names(kind);
+  f.check(std::ranges::count(names, process) > 0, {"process"},
+          fmt::format("'process: {}' {} {} has {}", shown(process), kNotForKind, kind.name,
+                      names.empty() ? "no key 'processes'"
+                                    : fmt::format("the processes {}", fmt::join(names, ", "))));
 }
 
 }  // namespace scenario

@@ -14,6 +14,13 @@ namespace scenario {
 void server_fields(Form& f, NodeKind& kind);
 void caveat_fields(Form& f, NodeKind& kind);  // any kind may have them
 
+// Empty for a kind without the key `processes`.
+NodeKind::Words process_names(const NodeKind& kind);
+// Whether the cluster comes into being by a command that runs only once in a run.
+bool is_founded_once(const NodeKind& kind);
+
+// The words NAME=VALUE in the text after the colon.
+NodeKind::Words assignments_in(std::string_view text);
 // Applies the text after the colon in `etcd:/opt/etcd --unsafe-no-fsync READS=serializable`. Its
 // first word may be another binary; NAME=VALUE sets the environment; other words are added to the
 // command. Returns the text with an absolute path for that binary, seen from `beside`.
@@ -25,5 +32,7 @@ std::vector<std::string> caveats_for(const Scenario& scenario);
 
 // Refuses the key unless the nodes of the scenario that is being read have their own network.
 void check_own_network(Form& f, std::string_view key, std::string_view shown);
+// The key `process` of a fault.
+void process_field(Form& f, std::string& process);
 
 }  // namespace scenario

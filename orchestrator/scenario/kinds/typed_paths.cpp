@@ -14,9 +14,11 @@ namespace {
 // `Kind` is NodeKind, with or without const.
 template <class Kind>
 auto commands_of(Kind& kind) {
-  std::vector all{&kind.command, &kind.server.driver, &kind.server.join,
+  std::vector all{&kind.command, &kind.server.driver, &kind.server.join, &kind.server.formed,
                   &kind.program.lockstep_command};
-  for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first}) {
+  for (auto& process : kind.server.processes)
+    all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
+  for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first, &kind.server.initiate}) {
     for (auto& command : *setup)
       all.push_back(&command);
   }

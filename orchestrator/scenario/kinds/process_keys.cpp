@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/process_keys.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+constexpr std::size_t kMostProcesses = 8;
+constexpr std::size_t kLongestProcessName = 32;
+constexpr std::size_t kLongestReadyText = 4096;
+// Lines of the log begin with these names, as with those of processes.
+constexpr std::array<std::string_view, 4> kOwnProcessNames{"driver", "squall", "initiate",
+                                                           "formed"};
+
+void first_node_fields(Form& f, node::ServerProcess& process) {
+  f.optional("command_of_first", command_value(process.command_of_first));
+  f.optional("bootstrap", command_value(process.bootstrap));
+}
+
+void readiness_fields(Form& f, node::ServerProcess& process) {
+  f.optional("port", number(process.ready_port, 1, UINT16_MAX));
+  f.optional("text", text(process.ready_text, kLongestReadyText));
+}
+
+void check_has_readiness(Form& f) {
+  f.check(f.has("port") || f.has("text"), {"port", "text"}, "ready needs 'port' or 'text'");
+}
+
+Value process_value(const std::string& name, node::ServerProcess& process) {
+  return map(name, [&process](Form& f) {
+    f.required("command", command_value(process.command));
+    first_node_fields(f, process);
+    Value ready = map("the ready of a process", [&process](Form& inside) {
+      readiness_fields(inside, process);
+      check_has_readiness(inside);
+    });
+    ready.list = {};  // the reference has these keys under the kind's own `ready`
+    f.required("ready", ready);
+  });
+}
+
+// Empty if it is a good name.
+std::string flaw_of_process_name(const std::string& name) {
+  constexpr const char* kLetters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+  if (name.empty() || name.size() > kLongestProcessName ||
+      name.find_first_not_of(kLetters) != std::string::npos) {
+    return fmt::format("the name of a process has 1 to {} letters, digits, '_', '-' or '.'",
+                       kLongestProcessName);
+  }
+  if (std::ranges::count(kOwnProcessNames, name) == 0) return {};
+  return fmt::format("the log has lines of its own under the name '{}': choose another one", name);
+}
+
+void read_processes(const YamlNode& all, Reading& reading, NodeKind& kind) {
+  std::vector<node::ServerProcess> processes;
+  for (const YamlNode& entry : all.children) {
+    if (const std::string flaw = flaw_of_process_name(entry.key); !flaw.empty())
+      return reading.fail(entry.key_at, flaw);
+    if (processes.size() == kMostProcesses)
+      return reading.fail(entry.key_at, fmt::format("at most {} processes", kMostProcesses));
+    node::ServerProcess process{.name = entry.key};
+    process_value("the process " + entry.key, process).read(entry, reading);
+    const auto rival =
+        std::ranges::find(processes, process.ready_port, &node::ServerProcess::ready_port);
+    if (process.ready_port != 0 && rival != processes.end()) {
+      reading.fail(entry.key_at, fmt::format("{} and {} share an address, and both have port {}",
+                                             rival->name, process.name, process.ready_port));
+    }
+    processes.push_back(std::move(process));
+  }
+  kind.command = std::exchange(processes.front().command, {});
+  kind.server.processes = std::move(processes);
+}
+
+Value processes_value(NodeKind& kind) {
+  Value value{.expected = "a map from names to processes"};
+  value.read = [&kind, expected = value.expected](const YamlNode& all, Reading& reading) {
+    if (all.kind != YamlNode::Kind::map) return reading.refuse(all, expected);
+    if (all.children.empty()) return reading.fail(all.at, "a node needs at least one process");
+    read_processes(all, reading, kind);
+  };
+  value.list = [](Listing& listing) {
+    node::ServerProcess any;
+    process_value("a process", any).list(listing);
+  };
+  return value;
+}
+
+Value ready_value(NodeKind& kind, bool has_processes) {
+  return map("ready", [&kind, has_processes](Form& f) {
+    node::ServerProcess misplaced;
+    readiness_fields(f, has_processes ? misplaced : kind.server.processes.front());
+    f.optional("timeout", duration(kind.server.ready_timeout, std::chrono::milliseconds(1),
+                                   std::chrono::minutes(10)));
+    f.optional("serves_within", maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
+                                               std::chrono::hours(1)));
+    if (!has_processes) return check_has_readiness(f);
+    f.check(!f.has("port") && !f.has("text"), {"port", "text"},
+            "with 'processes', 'port' and 'text' belong to the 'ready' of each process");
+  });
+}
+
+}  // namespace
+
+void process_fields(Form& f, NodeKind& kind) {
+  first_node_fields(f, kind.server.processes.front());
+  f.optional("processes", processes_value(kind));
+  if (!f.has("processes")) return f.required("ready", ready_value(kind, false));
+  f.optional("ready", ready_value(kind, true));
+  for (const char* key : {"command", "command_of_first", "bootstrap"}) {
+    f.check(!f.has(key), {key},
+            fmt::format("with 'processes', '{}' belongs to one of the processes", key));
+  }
+}
+
+}  // namespace scenario

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/promise_keys.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+// A list that may be empty.
+Value any_of_words(NodeKind::Words& field, const std::vector<std::string_view>& words) {
+  Value value = list<std::string>(field, fmt::format("{}", fmt::join(words, ", ")),
+                                  [words](std::string& one) { return word(one, words); });
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    field.clear();
+    if (node.kind != YamlNode::Kind::sequence || !node.children.empty()) read(node, reading);
+  };
+  return value;
+}
+
+template <class Enum>
+Value promised_level(Enum& field) {
+  const auto words = node::words_of(field);
+  return word(
+      {words.begin(), words.end()}, [&field] { return static_cast<std::size_t>(field); },
+      [&field](std::size_t index) { field = static_cast<Enum>(index); });
+}
+
+void fields_of_promises(Form& f, NodeKind& kind) {
+  node::Promises& promises = kind.promises;
+  const auto lists = [](const NodeKind::Words& words, const char* one) {
+    return std::ranges::count(words, one) > 0;
+  };
+  NodeKind::Words stale;
+  f.optional("stale", any_of_words(stale, {"read", "read_set"}));
+  promises.fresh_reads = !lists(stale, "read");
+  promises.fresh_set_reads = !lists(stale, "read_set");
+
+  NodeKind::Words survives{"power_loss", "failover"};
+  f.optional("survives", any_of_words(survives, {"power_loss", "failover"}));
+  promises.survives_power_loss = lists(survives, "power_loss");
+  promises.survives_failover = lists(survives, "failover");
+
+  f.optional("writes",
+             word<bool>(promises.writes_once, {{"at_most_once", true}, {"at_least_once", false}}));
+  f.optional("isolation", promised_level(promises.isolation));
+  f.optional("events", promised_level(promises.events));
+  f.optional("by_default", flag(kind.promises_by_default));
+}
+
+}  // namespace
+
+void promise_fields(Form& f, NodeKind& kind) {
+  f.optional("workloads", any_of_words(kind.workloads, {"set", "transactions", "locks", "watch"}));
+  f.optional("promises",
+             map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));
+}
+
+NodeKind::Words weaker_promises(const node::Promises& promises) {
+  const node::Promises strongest;
+  NodeKind::Words weaker;
+  if (!promises.fresh_reads) weaker.emplace_back("read may be stale");
+  if (!promises.fresh_set_reads) weaker.emplace_back("read_set may be stale");
+  if (!promises.survives_power_loss) weaker.emplace_back("a power loss may lose writes");
+  if (!promises.survives_failover) weaker.emplace_back("a failover may lose writes");
+  if (!promises.writes_once) weaker.emplace_back("writes at_least_once");
+  const auto add_level = [&weaker](const char* key, auto level) {
+    weaker.push_back(
+        fmt::format("{} {}", key, node::words_of(level).at(static_cast<std::size_t>(level))));
+  };
+  if (promises.isolation != strongest.isolation) add_level("isolation", promises.isolation);
+  if (promises.events != strongest.events) add_level("events", promises.events);
+  return weaker;
+}
+
+}  // namespace scenario

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/replaced_keys.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+namespace scenario {
+namespace {
+
+void check_option(const YamlNode& option, Reading& reading) {
+  if (!is_assignment(option.key)) {
+    reading.fail(option.key_at,
+                 "expected an option as NAME=VALUE, with capitals, digits or '_' in its NAME");
+  }
+  if (option.kind != YamlNode::Kind::map) return reading.refuse(option, "a map of keys to replace");
+  for (const char* fixed : {"options", "speaks"}) {
+    if (const YamlNode* entry = option.find(fixed))
+      reading.fail(entry->key_at, fmt::format("an option cannot replace '{}'", fixed));
+  }
+}
+
+}  // namespace
+
+void replace_keys(YamlNode& file, const YamlNode& keys) {
+  for (const YamlNode& entry : keys.children) {
+    std::erase_if(file.children, [&](const YamlNode& old) { return old.key == entry.key; });
+    const bool only_removes = entry.kind == YamlNode::Kind::sequence && entry.children.empty();
+    if (!only_removes) file.children.push_back(entry);
+  }
+}
+
+bool is_assignment(std::string_view word) {
+  const auto is_of_name = [](unsigned char c) {
+    return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
+  };
+  const std::size_t sign = word.find('=');
+  return sign != std::string_view::npos && sign > 0 &&
+         std::ranges::all_of(word.substr(0, sign), is_of_name);
+}
+
+Value options_value(NodeKind::Words& names) {
+  Value value{.expected = "a map from NAME=VALUE to keys"};
+  value.read = [&names, expected = value.expected](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
+    for (const YamlNode& option : node.children) {
+      check_option(option, reading);
+      names.push_back(option.key);
+    }
+  };
+  return value;
+}
+
+YamlNode with_options(YamlNode file, const NodeKind::Words& assignments) {
+  const YamlNode* found = file.find("options");
+  if (found == nullptr) return file;
+  const YamlNode options = *found;  // the loop moves the keys of the file
+  for (auto word = assignments.begin(); word != assignments.end(); ++word) {
+    const std::string variable = word->substr(0, word->find('=') + 1);
+    const auto sets_it = [&variable](const std::string& one) { return one.starts_with(variable); };
+    const YamlNode* keys = options.find(*word);
+    if (keys != nullptr && std::none_of(word + 1, assignments.end(), sets_it))
+      replace_keys(file, *keys);
+  }
+  return file;
+}
+
+}  // namespace scenario
