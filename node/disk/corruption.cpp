@@ -64,7 +64,10 @@ DiskReport corrupt_file(Medium& medium, const UndoLog& undo, const CorruptFile& 
                         raft::Random& random) {
   RAFT_ASSERT(undo.bytes() == 0);  // or a later power loss could repair the damage
   std::vector<NamedFile> files = medium.files();
-  std::erase_if(files, [&](const NamedFile& file) { return !is_file_of(how.file, file.path); });
+  std::erase_if(files, [&](const NamedFile& file) {
+    const auto matches = [&file](const std::string& one) { return is_file_of(one, file.path); };
+    return !matches(how.file) || (!how.among.empty() && std::ranges::none_of(how.among, matches));
+  });
   const bool has_files = !files.empty();
   while (!files.empty()) {
     const auto file = files.begin() + static_cast<std::ptrdiff_t>(random.below(files.size()));
@@ -78,9 +81,11 @@ DiskReport corrupt_file(Medium& medium, const UndoLog& undo, const CorruptFile& 
     if (offset) return damage_at(medium, *file, how.damage, *offset, tail, random);
     files.erase(file);
   }
+  const std::string patterns =
+      how.among.empty() ? how.file : fmt::format("{}", fmt::join(how.among, "`, `"));
   return {DiskEffect::undamaged, DiskCall::any, how.file,
-          has_files ? fmt::format("files `{}` have no data there to damage", how.file)
-                    : fmt::format("state folder has no file `{}` to damage", how.file)};
+          has_files ? fmt::format("files `{}` have no data there to damage", patterns)
+                    : fmt::format("state folder has no file `{}` to damage", patterns)};
 }
 
 }  // namespace node

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include "node/hosts/program/descendants.h"
 #include "node/hosts/program/own_exit.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
@@ -33,6 +34,12 @@ constexpr Time kPauseLook = std::chrono::microseconds(500);
 // When the run is over, nothing depends on the way in which a server stops. Some wait for many
 // seconds to hand over the leadership to peers that are stopping too.
 constexpr Time kLastStopTimeout = std::chrono::seconds(2);
+
+std::string keeper_of(const scenario::NodeKind& kind, const std::string& process) {
+  const auto& all = kind.server.processes;
+  const auto found = std::ranges::find(all, process, &node::ServerProcess::name);
+  return node::keeper_name_of(static_cast<std::size_t>(found - all.begin()));
+}
 
 }  // namespace
 
@@ -78,6 +85,7 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
   node.incarnation = incarnation;
   node.kill_asked = node.stop_asked = false;
   node.pausing.reset();
+  node.paused_processes.clear();
   const auto settings = server_settings(scenario_, id, incarnation);
   const std::uint64_t up = send_to_proxy(proxy::Change{
       proxy::NodeUp{static_cast<proxy::Address>(id.value),
@@ -117,6 +125,7 @@ void ProcessCluster::end(NodeId id, node::ProcessEnd how) {
   limit_stop(node, node.stop_timeout);
   node.stop_asked = true;
   node.pausing.reset();
+  node.paused_processes.clear();
   if (node.disk) node.disk->process_stopping();
   node.process->terminate();
   resume(node);
@@ -140,7 +149,7 @@ void ProcessCluster::kill_overdue_trees() {
 }
 
 void ProcessCluster::resume(Node& node) {
-  if (node.tree) node.tree->resume();
+  if (node.tree) node.tree->resume(node.paused_processes);
   node.process->resume();
 }
 
@@ -176,6 +185,12 @@ void ProcessCluster::send(NodeId id, const node::ToNode& message) {
   if (const auto* change = std::get_if<node::ChangeMachine>(&message)) {
     const auto* pause_or_end = std::get_if<node::Pause>(&change->fault);
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
+  }
+  if (const auto* set = std::get_if<node::SetProcess>(&message)) {
+    const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, id));
+    const std::string keeper = keeper_of(kind, set->process);
+    node.paused_processes.erase(keeper);
+    if (set->state == node::ProcessState::paused) node.paused_processes.insert(keeper);
   }
   if (std::holds_alternative<node::Stop>(message)) node.stop_asked = true;
   control_.send(node::node_name(id), node::encode(message));
@@ -428,6 +443,7 @@ void ProcessCluster::shut_down() {
 void ProcessCluster::stop_nodes() {
   for (Node& node : nodes_) {
     if (!node.process) continue;
+    node.paused_processes.clear();
     resume(node);
     if (node.connected == node.incarnation) {
       limit_stop(node, std::min(node.stop_timeout, kLastStopTimeout));

@@ -70,6 +70,7 @@ bool must_have_outcome(const scenario::Step& step) {
 }
 
 bool has_effect_of(const scenario::FaultStep& step, const evidence::FaultStarted& started) {
+  if (!step.process.empty()) return started.process == step.process;
   if (const auto* link = std::get_if<scenario::LinkFault>(&step.fault)) {
     const auto as_fault = [](const auto& effect) -> proxy::Fault { return effect; };
     return started.rule && started.rule->fault == std::visit(as_fault, link->effect) &&

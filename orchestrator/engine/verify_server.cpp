@@ -11,6 +11,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -26,6 +27,7 @@ struct Trying {
   std::string_view steps;
   std::string_view advice;
   bool needs_supervisor = false;
+  bool wipes_all = false;
 };
 
 // The times suit any time scale.
@@ -73,7 +75,7 @@ constexpr Trying kTryings[] = {
 - {fault: wipe, target: all}
 - restart: all
 - get: {key: k1, value: "", timeout: 1m})",
-     "Disk faults reach only {state}. Give the server that folder for all its data."},
+     "Disk faults reach only {state}. Give the server that folder for all its data.", false, true},
     {"the leadership moves to a follower", "transfer", R"(
 - wait_for: {leader: stable, timeout: 1m}
 - transfer: {to: follower, timeout: 1m})",
@@ -158,6 +160,7 @@ class Witness final : public evidence::Observer {
 };
 
 bool applies(const Trying& trying, const scenario::NodeKind& kind) {
+  if (trying.wipes_all && scenario::is_founded_once(kind)) return false;
   const auto lists_it = [&trying](const scenario::NodeKind::Words* words) {
     return std::ranges::count(*words, trying.word) > 0;
   };

@@ -159,6 +159,7 @@ Alternative fault_of(std::string_view word, bool chosen, FaultStep& step,
           [&step, word, traits, own_fields = std::move(own_fields)](Form& f, bool fresh) {
             f.shared_key(kEveryFault, "id", new_id(step.id));
             own_fields(f, fresh);
+            if (node::fault_of_one_process(word) != nullptr) process_field(f, step.process);
             if (traits.needs(squall::FaultNeed::own_network))
               check_own_network(f, "fault", fmt::format("fault: {}", word));
             f.shared_key(kEveryFault, "may_not_match", as_criterion(flag(step.may_not_match)));

@@ -2,6 +2,9 @@
 #include "node/hosts/binary/placeholders.h"
 
 #include <optional>
+#include <stdexcept>
+
+#include <fmt/format.h>
 
 #include "node/hosts/binary/packet.h"
 
@@ -15,6 +18,14 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
   const raft::Settings& raft = values.settings.raft;
   const auto in_ms = [](raft::Duration time) { return std::to_string(time.count() / 1000); };
   if (name == "name") return node_name(node);
+  if (name == "host" || name == "first_host") {
+    if (!values.why_no_host_names.empty()) {
+      throw std::runtime_error(fmt::format(
+          "the kind uses {{{}}}, but nodes can have no host names here: {}; use {{address}}", name,
+          values.why_no_host_names));
+    }
+    return node_name(name == "host" ? node : raft::NodeId{1});
+  }
   if (name == "number") return std::to_string(node.value);
   if (name == "address") return address_of(node);
   if (name == "first_address") return address_of(raft::NodeId{1});

@@ -21,6 +21,7 @@ struct Placeholders {
   std::string state{};
   std::string config{};
   std::string here{};
+  std::string why_no_host_names{};  // unless it is empty, fill() throws for {host}
 };
 
 }  // namespace node

@@ -35,10 +35,11 @@ bool Readiness::is_port_open(const OutputTail& output, raft::Duration waited) {
   } else if (!other_address_since_) {
     other_address_since_ = waited;
   } else if (waited - *other_address_since_ >= kOtherAddressPatience) {
-    throw std::runtime_error(fmt::format(
-        "the server has port {} on the wrong address: {}, and must listen on {{address}}, "
-        "which is {}{}",
-        port_, listeners_text(listeners), address_of(self_), output.last_lines()));
+    throw std::runtime_error(
+        fmt::format("the {} has port {} on the wrong address: {}, and must listen on {{address}}, "
+                    "which is {}{}",
+                    name_.empty() ? "server" : "process " + name_, port_, listeners_text(listeners),
+                    address_of(self_), output.last_lines()));
   }
   return state == PortState::open;
 }

@@ -15,7 +15,7 @@ namespace node {
 class Readiness {
  public:
   Readiness(raft::NodeId self, const ServerProcess& process)
-      : self_(self), port_(process.ready_port), text_(process.ready_text) {}
+      : self_(self), port_(process.ready_port), text_(process.ready_text), name_(process.name) {}
 
   // `waited` is the time since the start. Throws if the port stays on another address.
   bool is_reached(const OutputTail& output, raft::Duration waited);
@@ -29,6 +29,7 @@ class Readiness {
   raft::NodeId self_;
   std::uint16_t port_;
   std::string text_;
+  std::string name_;
   std::optional<raft::Duration> other_address_since_;
 };
 

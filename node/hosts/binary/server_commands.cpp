@@ -1,29 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/server_commands.h"
 
+#include <algorithm>
+#include <cctype>
 #include <stdexcept>
 
 #include <fmt/format.h>
+#include <unistd.h>
+
+#include "node/hosts/program/other_user.h"
 
 namespace node {
+namespace {
+
+// A path such as /root/db says nothing about the user.
+bool may_refuse_root(std::string output) {
+  std::ranges::transform(output, output.begin(), [](unsigned char letter) {
+    return static_cast<char>(std::tolower(letter));
+  });
+  constexpr std::array kWords{" root",     "\"root\"",     "'root'",
+                              "superuser", "unprivileged", "non-root"};
+  return std::ranges::any_of(
+      kWords, [&output](const char* word) { return output.find(word) != std::string::npos; });
+}
+
+}  // namespace
 
 ServerCommands::ServerCommands(const ServerSpec& spec, const ServerFolder& folder,
-                               const ServerSettings& settings, std::uint64_t nodes)
-    : spec_(spec), folder_(folder), placeholders_{settings,      nodes,           {},
-                                                  folder.work(), folder.config(), spec.here} {}
+                               const ServerSettings& settings, std::uint64_t nodes,
+                               std::string why_no_host_names)
+    : spec_(spec), folder_(folder), placeholders_{settings,
+                                                  nodes,
+                                                  {},
+                                                  folder.work(),
+                                                  folder.config(),
+                                                  spec.here,
+                                                  std::move(why_no_host_names)} {
+  if (!spec.user.empty() && ::geteuid() == 0) user_ = find_user(spec.user);
+}
 
 void ServerCommands::configure(std::vector<raft::NodeId> members) {
   placeholders_.members = std::move(members);
   for (const auto& [name, text] : spec_.files)
     folder_.write_config(name, placeholders_.fill(text));
+  if (user_) folder_.give_to(user_->uid, user_->gid);
 }
 
 WatchedProcess::Plan ServerCommands::in_work_folder(std::string_view what,
                                                     const ServerSpec::Command& command) const {
-  WatchedProcess::Plan plan = plan_for(what, command, folder_.work());
-  plan.options.errors = ProgramOptions::Errors::in_output;
-  plan.watched_texts = {spec_.processes.front().ready_text, spec_.left_text};
-  return plan;
+  return as_server(plan_for(what, command, folder_.work()));
+}
+
+WatchedProcess::Plan ServerCommands::in_config_folder(std::string_view what,
+                                                      const ServerSpec::Command& command) const {
+  return as_server(plan_for(what, command, folder_.config()));
 }
 
 WatchedProcess::Plan ServerCommands::driver() const {
@@ -34,6 +64,20 @@ WatchedProcess::Plan ServerCommands::driver() const {
 
 std::string ServerCommands::program_of(const ServerSpec::Command& command) const {
   return placeholders_.fill(command.front());
+}
+
+std::string ServerCommands::advice_on_root(const OutputTail& output) const {
+  if (user_ || ::geteuid() != 0 || !may_refuse_root(output.first_and_last_lines())) return {};
+  return ". If it refuses to run as root, add `user: nobody` to the kind's file";
+}
+
+WatchedProcess::Plan ServerCommands::as_server(WatchedProcess::Plan plan) const {
+  plan.options.errors = ProgramOptions::Errors::in_output;
+  plan.options.user = user_;
+  if (!user_) return plan;
+  for (const char* name : {"USER", "LOGNAME"})
+    plan.options.environment.try_emplace(name, spec_.user);
+  return plan;
 }
 
 WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,

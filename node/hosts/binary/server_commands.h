@@ -3,6 +3,7 @@
 // placeholders, and finds their programs.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,26 +18,32 @@ namespace node {
 class ServerCommands {
  public:
   ServerCommands(const ServerSpec& spec, const ServerFolder& folder, const ServerSettings& settings,
-                 std::uint64_t nodes);
+                 std::uint64_t nodes, std::string why_no_host_names);
 
   // Sets the members with which the server starts, and writes the kind's files.
   void configure(std::vector<raft::NodeId> members);
   const std::vector<raft::NodeId>& members() const { return placeholders_.members; }
 
-  // Both throw if the program is not there. `what` names the command in that error.
+  // These throw if the program is not there. `what` names the command in that error.
   WatchedProcess::Plan in_work_folder(std::string_view what,
                                       const ServerSpec::Command& command) const;
+  WatchedProcess::Plan in_config_folder(std::string_view what,
+                                        const ServerSpec::Command& command) const;
   WatchedProcess::Plan driver() const;
 
   std::string program_of(const ServerSpec::Command& command) const;
+  // For the end of an error about a command with this output, if that may have refused root.
+  std::string advice_on_root(const OutputTail& output) const;
 
  private:
+  WatchedProcess::Plan as_server(WatchedProcess::Plan plan) const;
   WatchedProcess::Plan plan_for(std::string_view what, const ServerSpec::Command& command,
                                 const std::filesystem::path& folder) const;
 
   const ServerSpec& spec_;
   const ServerFolder& folder_;
   Placeholders placeholders_;
+  std::optional<OtherUser> user_;
 };
 
 }  // namespace node

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/client_driver.h"
+#include "node/hosts/binary/founding.h"
+#include "node/hosts/binary/host_names.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_life.h"
 #include "node/hosts/host.h"
@@ -17,9 +19,10 @@ namespace {
 constexpr unsigned kPacketsBit = 1;
 constexpr unsigned kServerBit = 2;
 constexpr unsigned kDriverBit = 4;
+constexpr unsigned kFoundingBit = 8;
 
-// Connects the packets, the server's life and the driver with each other and with the run. The
-// three do not know each other.
+// Connects the packets, the server's life, the founding of the cluster and the driver with each
+// other and with the run. They do not know each other.
 class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
  public:
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
@@ -28,8 +31,11 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
         pump_(status_.node, nodes_, spec_.pcap,
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder),
-        commands_(spec_, folder_, settings_, nodes_),
+        commands_(spec_, folder_, settings_, nodes_,
+                  enter_host_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
         life_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
+        founding_(spec_, commands_, poller_, kFoundingBit,
+                  [this](std::string_view text) { log_printed(text); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
   }
@@ -60,7 +66,20 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     guarded([this] { life_.begin(); });
   }
 
-  void on_go() override { driver_.watch_status(); }
+  // All nodes get their first Go at the same time, when all are ready.
+  void on_go() override {
+    driver_.watch_status();
+    if (settings_.incarnation > 1 || !life_.is_member()) return;
+    guarded([this] { founding_.begin(commands_.members().front() == status_.node); });
+  }
+
+  void add_contents(Status& answer, const std::string& /*key*/) const override {
+    answer.awaits = founding_.awaits();
+  }
+
+  void on_set_process(const SetProcess& set) override {
+    guarded([&] { life_.set_process(set); });
+  }
 
   void on_wake() override {
     guarded([this] {
@@ -68,6 +87,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
       if ((readable & kPacketsBit) != 0) pump_.forward(now_);
       if ((readable & kServerBit) != 0) life_.read();
       if ((readable & kDriverBit) != 0) driver_.read();
+      if ((readable & kFoundingBit) != 0) founding_.read();
     });
   }
 
@@ -82,6 +102,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     pump_.repeat(now_);
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     life_.on_pulse(kPulse);
+    founding_.on_pulse(kPulse);
   }
 
   void on_message(const squall_message& message) override {
@@ -119,6 +140,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   void on_stop_request() override {
     if (failure_) std::rethrow_exception(failure_);
+    founding_.give_up();
     driver_.on_server_stopping();
     life_.request_stop();
   }
@@ -147,6 +169,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   void on_server_open() override { driver_.start(commands_.driver()); }
   void on_node_ready() override { report_ready(); }
   void on_server_stopped() override { stop(); }
+  void on_process_set(std::uint64_t id) override { on_answer(MachineChanged{id}); }
 
   void on_server_gone() override {
     driver_.drop();
@@ -180,6 +203,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   ServerCommands commands_;
   Poller poller_;
   ServerLife life_;
+  Founding founding_;
   ClientDriver driver_;
   Transcript transcript_;
   std::exception_ptr failure_;

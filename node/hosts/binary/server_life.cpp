@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/server_life.h"
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "node/hosts/program/own_exit.h"
 #include "node/server/exit_codes.h"
 
 namespace node {
@@ -22,6 +22,15 @@ bool daemonizes(const Program::End& end) {
   return end.exit_code == 0 && end.left_descendants;
 }
 
+OwnExit own_exit_of(const NodeProcess& process, const NodeProcess::End& end) {
+  OwnExit exit{end.how.exit_code, end.how.signal};
+  if (end.how.is_plain()) return exit;
+  exit.reason = end.tail.cause_in_context();
+  if (!process.spec().name.empty())
+    exit.reason.insert(0, title_of(process.spec()) + (exit.reason.empty() ? "" : ": "));
+  return exit;
+}
+
 }  // namespace
 
 ServerLife::ServerLife(Owner& owner, const ServerSpec& spec, const ServerSettings& settings,
@@ -33,8 +42,10 @@ ServerLife::ServerLife(Owner& owner, const ServerSpec& spec, const ServerSetting
       folder_(folder),
       commands_(commands),
       poller_(poller),
-      bit_(bit),
-      readiness_(settings.raft.self, spec.processes.front()) {}
+      bit_(bit) {
+  for (const ServerProcess& process : spec.processes)
+    processes_.emplace_back(settings.raft.self, process, processes_.size());
+}
 
 void ServerLife::begin() {
   begin_as(folder_.standing());
@@ -52,34 +63,46 @@ void ServerLife::join(const std::vector<raft::NodeId>& members) {
 void ServerLife::on_pulse(raft::Duration elapsed) {
   in_phase_ += elapsed;
   if (phase_ == Phase::between_joins && in_phase_ >= kJoinPause) start_server();
-  if (phase_ == Phase::awaiting_server) await_server();
+  for (NodeProcess& process : processes_)
+    await_process(process, elapsed);
+  tend_processes();
   if (phase_ == Phase::setting_up && in_phase_ > spec_.ready_timeout) {
     throw std::runtime_error(fmt::format("{} did not end {}{}", setup_name(),
                                          within_ready_timeout(spec_),
-                                         process_.value().tail().last_lines()));
+                                         running_setup_.value().tail().last_lines()));
   }
 }
 
 void ServerLife::read() {
-  WatchedProcess& process = process_.value();
-  const WatchedProcess::News news = process.read();
-  copy_to_stderr(output_.admit(news.log));
-  for (const std::string& text : news.log_lines)
-    owner_.log_printed(text);
-  const std::optional<Program::End> end = process.program().end();
-  if (!end) return;
-  const OutputTail tail = process.tail();
-  process_.reset();
-  finish_output();
-  if (phase_ == Phase::setting_up) return on_setup_end(*end, tail);
-  on_server_end(*end, tail);
+  if (running_setup_) return read_setup();
+  for (NodeProcess& process : processes_) {
+    const NodeProcess::News news = process.read();
+    log(news.output);
+    if (!news.end) continue;
+    finish_output();
+    on_process_end(process, *news.end);
+  }
+}
+
+void ServerLife::set_process(const SetProcess& set) {
+  const auto is_it = [&set](const NodeProcess& one) { return one.spec().name == set.process; };
+  const auto process = std::ranges::find_if(processes_, is_it);
+  if (process == processes_.end())
+    throw std::runtime_error(fmt::format("the node's kind has no process '{}'", set.process));
+  if (phase_ == Phase::stopping) return;
+  process->order(set.state);
+  unconfirmed_[set.id] = &*process;
+  tend_processes();
 }
 
 void ServerLife::request_stop() {
   if (phase_ == Phase::stopping) return;
-  if (!process_) return owner_.on_server_stopped();
+  running_setup_.reset();
+  if (std::ranges::none_of(processes_, &NodeProcess::runs)) return owner_.on_server_stopped();
   enter(Phase::stopping);
-  process_.value().program().terminate();
+  for (NodeProcess& process : processes_)
+    process.order(ProcessState::terminated);
+  tend_processes();
 }
 
 void ServerLife::finish_output() {
@@ -126,72 +149,126 @@ void ServerLife::continue_setup() {
     return start_server();
   }
   enter(Phase::setting_up);
-  process_.emplace(commands_.in_work_folder("the setup command", setup_.front()), poller_, bit_);
+  running_setup_.emplace(commands_.in_work_folder("the setup command", setup_.front()), poller_,
+                         bit_);
 }
 
 void ServerLife::start_server() {
   enter(Phase::awaiting_server);
-  readiness_ = Readiness(settings_.raft.self, spec_.processes.front());
-  const auto& command =
-      has_joined_ && !spec_.join.empty() ? spec_.join : spec_.processes.front().command;
-  process_.emplace(commands_.in_work_folder("the server", command), poller_, bit_);
+  tend_processes();
 }
 
-void ServerLife::await_server() {
-  const OutputTail& tail = process_.value().tail();
-  if (readiness_.is_reached(tail, in_phase_)) {
-    enter(Phase::awaiting_driver);
-    return owner_.on_server_open();
+// When the node starts, each process waits for those before it. Later each starts by itself.
+void ServerLife::tend_processes() {
+  const bool has_started = phase_ == Phase::awaiting_driver || phase_ == Phase::serving;
+  const bool has_no_server = phase_ == Phase::idle || phase_ == Phase::between_joins;
+  bool are_ready = true;
+  for (NodeProcess& process : processes_) {
+    const bool has_turn = has_started || (phase_ == Phase::awaiting_server && are_ready);
+    if (has_turn && process.wants_to_start()) start_process(process);
+    are_ready = are_ready && process.is_ready();
+    // A server that waits for its cluster may never get ready.
+    if (!process.obey() && !has_no_server && (has_started || !process.may_run())) continue;
+    std::erase_if(unconfirmed_, [&](const auto& order) {
+      if (order.second == &process) owner_.on_process_set(order.first);
+      return order.second == &process;
+    });
   }
-  if (in_phase_ <= spec_.ready_timeout) return;
+  if (phase_ != Phase::awaiting_server || !are_ready) return;
+  enter(Phase::awaiting_driver);
+  owner_.on_server_open();
+}
+
+void ServerLife::start_process(NodeProcess& process) {
+  const ServerProcess& spec = process.spec();
+  const bool is_first_node = settings_.raft.self.value == 1 && !has_joined_;
+  const bool is_first_start = settings_.incarnation == 1 && !is_ready_;
+  const ServerSpec::Command* command = &spec.command;
+  if (is_first_node && !spec.command_of_first.empty()) command = &spec.command_of_first;
+  if (is_first_node && is_first_start && !spec.bootstrap.empty()) command = &spec.bootstrap;
+  if (has_joined_ && process.is_main() && !spec_.join.empty()) command = &spec_.join;
+  WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), *command);
+  if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
+  process.start(std::move(plan), poller_, bit_);
+}
+
+void ServerLife::await_process(NodeProcess& process, raft::Duration elapsed) {
+  if (process.await_readiness(elapsed) <= spec_.ready_timeout) return;
   if (tries_to_join()) return become_ready(phase_);
-  throw std::runtime_error(fmt::format("the server was not ready {}: {}{}",
-                                       within_ready_timeout(spec_), readiness_.why_not(tail),
-                                       tail.last_lines()));
+  throw std::runtime_error(fmt::format("{} was not ready {}: {}", title_of(process.spec()),
+                                       within_ready_timeout(spec_), process.why_not_ready()));
 }
 
-void ServerLife::on_setup_end(const Program::End& end, const OutputTail& tail) {
-  if (end.exit_code != 0) {
-    throw std::runtime_error(
-        fmt::format("{} ended with {}{}", setup_name(), end.text(), tail.last_lines()));
+void ServerLife::log(const WatchedProcess::News& news) {
+  copy_to_stderr(output_.admit(news.log));
+  for (const std::string& text : news.log_lines)
+    owner_.log_printed(text);
+}
+
+void ServerLife::read_setup() {
+  WatchedProcess& setup = running_setup_.value();
+  log(setup.read());
+  const std::optional<Program::End>& end = setup.program().end();
+  if (!end) return;
+  finish_output();
+  if (end->exit_code != 0) {
+    throw std::runtime_error(fmt::format("{} ended with {}{}{}", setup_name(), end->text(),
+                                         setup.tail().last_lines(),
+                                         commands_.advice_on_root(setup.tail())));
   }
+  running_setup_.reset();
   setup_.pop_front();
   continue_setup();
 }
 
-void ServerLife::on_server_end(const Program::End& end, const OutputTail& tail) {
-  const bool has_left = tail.has_shown(spec_.left_text);
+void ServerLife::on_process_end(const NodeProcess& process, const NodeProcess::End& end) {
+  const bool has_left = end.tail.has_shown(spec_.left_text);
   if (has_left) folder_.store({Standing::Stage::left});
-  if (phase_ == Phase::stopping) {
-    leave_own_exit(folder_.work().parent_path(),
-                   {end.exit_code, end.signal, end.is_plain() ? "" : tail.cause_in_context()});
-    return owner_.on_server_stopped();
-  }
+  if (phase_ == Phase::stopping) return on_end_while_stopping(process, end);
   if (!has_left) {
-    if (!tries_to_join() || is_crash(end, tail) || daemonizes(end)) throw_for_end(end, tail);
-    owner_.log_printed(fmt::format(
-        "squall: the server ended with {} before it had joined, and starts again in {} s",
-        end.text(), kJoinPause.count()));
+    if (end.was_ordered && !own_exit_of(process, end).is_crash()) return tend_processes();
+    if (!process.is_main() || !tries_to_join() || is_crash(end.how, end.tail) ||
+        daemonizes(end.how))
+      throw_for_end(process, end);
+    owner_.log_printed(
+        fmt::format("squall: {} ended with {} before it had joined, and starts again in {} s",
+                    title_of(process.spec()), end.how.text(), kJoinPause.count()));
   }
+  for (NodeProcess& other : processes_)
+    other.drop();
   owner_.on_server_gone();
   become_ready(has_left ? Phase::idle : Phase::between_joins);
 }
 
+// The node ends as the first process that crashed, or else as the last one.
+void ServerLife::on_end_while_stopping(const NodeProcess& process, const NodeProcess::End& end) {
+  if (!own_exit_ || !own_exit_->is_crash()) own_exit_ = own_exit_of(process, end);
+  if (std::ranges::any_of(processes_, &NodeProcess::runs)) return;
+  leave_own_exit(folder_.work().parent_path(), *own_exit_);
+  owner_.on_server_stopped();
+}
+
 // A server that has never been ready is taken to be set up wrongly, and is not accused.
-void ServerLife::throw_for_end(const Program::End& end, const OutputTail& tail) const {
-  if (daemonizes(end)) {
-    throw std::runtime_error(
-        "the server daemonizes: its command ended and left a process behind; give it the "
-        "option that keeps it in the foreground" +
-        tail.last_lines());
+void ServerLife::throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const {
+  const std::string title = title_of(process.spec());
+  const Program::End& how = end.how;
+  const OutputTail& tail = end.tail;
+  if (daemonizes(how)) {
+    throw std::runtime_error(title +
+                             " daemonizes: its command ended and left a process behind; give it "
+                             "the option that keeps it in the foreground" +
+                             tail.last_lines());
   }
-  const bool serves = phase_ == Phase::serving;
+  const bool serves = phase_ == Phase::serving && end.was_ready;
+  const bool was_ready = serves || (end.was_ready && processes_.size() > 1);
   const std::string text =
-      fmt::format("the server ended with {}{}", end.text(), serves ? "" : " before it was ready");
+      fmt::format("{} ended with {}{}", title, how.text(), was_ready ? "" : " before it was ready");
   const bool has_run = is_joining_ ? has_called_peers_ : is_ready_ || settings_.incarnation > 1;
-  const bool was_not_loaded = !serves && (end.exit_code == 126 || end.exit_code == 127);
-  if (!has_run || was_not_loaded || (end.signal != 0 && ended_by_environment(-1, end.signal)))
-    throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()));
+  const bool was_not_loaded = !serves && (how.exit_code == 126 || how.exit_code == 127);
+  if (!has_run || was_not_loaded || (how.signal != 0 && ended_by_environment(-1, how.signal))) {
+    throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
+                             (has_run ? "" : commands_.advice_on_root(tail)));
+  }
   const std::string cause = tail.cause_in_context();
   throw KindCrashed(cause.empty() ? text : fmt::format("{}: {}", text, cause));
 }

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a node's server: its setup, its start, its joining and leaving of the cluster, and
-// its end. The functions throw KindCrashed for a crash, and std::runtime_error for a server that is
-// set up wrongly.
+// The life of a node's server: its setup, the start of its processes, its joining and leaving of
+// the cluster, and its end. The functions throw KindCrashed for a crash, and std::runtime_error for
+// a server that is set up wrongly.
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 
+#include "node/hosts/binary/node_process.h"
 #include "node/hosts/binary/output_limit.h"
-#include "node/hosts/binary/readiness.h"
 #include "node/hosts/binary/server_commands.h"
+#include "node/hosts/program/own_exit.h"
 
 namespace node {
 
@@ -19,7 +21,7 @@ class ServerLife {
    public:
     virtual ~Owner() = default;
     virtual void log_printed(std::string_view text) = 0;
-    // The server takes connections. The owner answers with on_driver_ready().
+    // All processes take connections. The owner answers with on_driver_ready().
     virtual void on_server_open() = 0;
     // The server has ended on purpose, and the node goes on without it.
     virtual void on_server_gone() = 0;
@@ -27,6 +29,8 @@ class ServerLife {
     virtual void on_node_ready() = 0;
     // After request_stop().
     virtual void on_server_stopped() = 0;
+    // After set_process() with this id.
+    virtual void on_process_set(std::uint64_t id) = 0;
   };
 
   // `bit` is in poller.readable() when read() has something to do.
@@ -38,10 +42,12 @@ class ServerLife {
   // Only these times count towards a timeout, since the time of a pause is not the server's.
   void on_pulse(raft::Duration elapsed);
   void read();
+  void set_process(const SetProcess& set);
   void request_stop();
   // Writes the held-back end of the server's output.
   void finish_output();
 
+  bool is_member() const { return phase_ != Phase::idle; }
   void on_driver_ready() { become_ready(Phase::serving); }
   void on_leader_known();
   void on_peer_called() { has_called_peers_ = true; }
@@ -62,10 +68,15 @@ class ServerLife {
   void begin_as(const Standing& standing);
   void continue_setup();
   void start_server();
-  void await_server();
-  void on_setup_end(const Program::End& end, const OutputTail& tail);
-  void on_server_end(const Program::End& end, const OutputTail& tail);
-  [[noreturn]] void throw_for_end(const Program::End& end, const OutputTail& tail) const;
+  // Starts, stops and confirms whatever is due.
+  void tend_processes();
+  void start_process(NodeProcess& process);
+  void await_process(NodeProcess& process, raft::Duration elapsed);
+  void log(const WatchedProcess::News& news);
+  void read_setup();
+  void on_process_end(const NodeProcess& process, const NodeProcess::End& end);
+  void on_end_while_stopping(const NodeProcess& process, const NodeProcess::End& end);
+  [[noreturn]] void throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const;
   std::string setup_name() const;
   // A new member needs its cluster in order to start. While a fault keeps the two apart, the server
   // may wait, or end on purpose. One that has called no peer is set up wrongly.
@@ -79,9 +90,11 @@ class ServerLife {
   Poller& poller_;
   const unsigned bit_;
 
-  std::optional<WatchedProcess> process_;  // the one command that runs in the work folder
   std::deque<ServerSpec::Command> setup_;  // the commands that have not ended
-  Readiness readiness_;
+  std::optional<WatchedProcess> running_setup_;
+  std::deque<NodeProcess> processes_;
+  std::map<std::uint64_t, const NodeProcess*> unconfirmed_;  // by the id of set_process()
+  std::optional<OwnExit> own_exit_;                          // while it stops
   OutputLimit output_;
 
   Phase phase_ = Phase::idle;

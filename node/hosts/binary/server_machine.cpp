@@ -71,6 +71,15 @@ void ServerFolder::write_config(const std::string& name, std::string_view text) 
   replace_file(config_ / name, text);
 }
 
+// It fails where the user has no id of its own. The server then sees root's files as its own.
+void ServerFolder::give_to(uid_t user, gid_t group) const {
+  std::vector paths{work_, config_};
+  paths.insert(paths.end(), std::filesystem::directory_iterator(config_), {});
+  for (const std::filesystem::path& path : paths) {
+    [[maybe_unused]] const int result = ::lchown(path.c_str(), user, group);
+  }
+}
+
 // The folder itself stays: the supervisor of the disk has it open.
 void ServerFolder::empty_work() const {
   for (const auto& entry : std::filesystem::directory_iterator(work_))

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include <sys/types.h>
+
 #include "node/hosts/binary/listeners.h"
 
 namespace node {
@@ -33,6 +35,8 @@ class ServerFolder {
   Standing standing() const;
   void store(const Standing& standing) const;
   void write_config(const std::string& name, std::string_view text) const;
+  // Of both folders and the kind's files. A server may insist on owning them.
+  void give_to(uid_t user, gid_t group) const;
   void empty_work() const;
   // From now on, a power loss leaves the present content of `work`.
   void sync_work() const;

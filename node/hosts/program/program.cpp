@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/hosts/program/other_user.h"
 #include "node/protocol/crash_cause.h"
 
 namespace node {
@@ -73,6 +74,8 @@ struct KeeperPlan {
   unsigned grace_seconds = 0;
   pid_t host = 0;
   bool has_own_group = false;
+  std::string keeper_name{};
+  std::optional<UserChange> user{};
 };
 
 void unblock_signals() {
@@ -83,16 +86,20 @@ void unblock_signals() {
 
 [[noreturn]] void become_program(const KeeperPlan& plan, pid_t group) {
   ::setpgid(0, group);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  const bool has_its_user = !plan.user || plan.user->enter();
+  const int error_of_user = errno;
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of the user clears it
   ::signal(SIGPIPE, SIG_DFL);
   unblock_signals();
   const char* name = plan.command.get()[0];
-  ::execvpe(name, plan.command.get(), plan.environment.get());
+  if (has_its_user) ::execvpe(name, plan.command.get(), plan.environment.get());
+  const int error = has_its_user ? errno : error_of_user;
   const auto part = [](const char* text) {
     return iovec{const_cast<char*>(text), std::strlen(text)};
   };
-  const std::array parts{part("cannot run "), part(name), part(": "),
-                         part(::strerrordesc_np(errno)), part("\n")};
+  const std::array parts{part("cannot run "), part(name),
+                         part(has_its_user ? ": " : " as another user: "),
+                         part(::strerrordesc_np(error)), part("\n")};
   [[maybe_unused]] const ssize_t written = ::writev(STDERR_FILENO, parts.data(), parts.size());
   ::_exit(kNotExecuted);
 }
@@ -198,8 +205,9 @@ void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
 // The keeper leaves the process group, so that it survives the kill -9 of the node. It holds the
 // program's stdout open and ends as the program did.
 [[noreturn]] void become_keeper(const KeeperPlan& plan) {
-  const pid_t group = plan.has_own_group ? 0 : ::getpgrp();
+  const pid_t group = plan.has_own_group || !plan.keeper_name.empty() ? 0 : ::getpgrp();
   ::setpgid(0, 0);
+  if (!plan.keeper_name.empty()) ::prctl(PR_SET_NAME, plan.keeper_name.c_str());
   sigset_t signals;
   ::sigemptyset(&signals);
   for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD})
@@ -269,9 +277,10 @@ Program::Program(const std::vector<std::string>& command, const std::string& fol
   Pipe survivors;
   if (options.errors == Errors::in_output)
     in.reader = proxy::Descriptor(::open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null");
-  const KeeperPlan plan{ExecWords(command), ExecWords(environment_with(options.environment)),
-                        folder.c_str(),     options.grace_seconds,
-                        ::getpid(),         own_file != nullptr};
+  const KeeperPlan plan{ExecWords(command),  ExecWords(environment_with(options.environment)),
+                        folder.c_str(),      options.grace_seconds,
+                        ::getpid(),          own_file != nullptr,
+                        options.keeper_name, std::optional<UserChange>(options.user)};
   keeper_ = ::fork();
   if (keeper_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
   if (keeper_ == 0) {

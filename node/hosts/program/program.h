@@ -34,7 +34,9 @@ struct ProgramOptions {
   unsigned grace_seconds = 1;                        // in the destructor; 0: SIGKILL at once
   // If set, the program has this file in place of a shared stderr, and a process group of its own.
   std::string error_file{};
-  std::string keeper_name{};  // if set, /proc shows it; at most 15 characters
+  // If set, /proc shows it, up to 15 characters. The program then has a process group of its own,
+  // so that it can stay paused when the group of the caller continues.
+  std::string keeper_name{};
   std::optional<OtherUser> user{};
 };
 

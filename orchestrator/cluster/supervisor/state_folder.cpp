@@ -105,9 +105,14 @@ std::optional<std::string> StateFolder::relative(std::string_view path) const {
   return std::string(path.substr(1));
 }
 
+// A server has a mount namespace of its own. A handle from there loses its path with the last
+// process, and allows no rename to a folder from elsewhere. So the file is opened by its name.
 node::FileId StateFolder::hold(const Handle& file) {
-  if (!holds(file.id()))
-    held_.emplace(file.id(), Handle(::open(file.proc_path().c_str(), O_PATH | O_CLOEXEC)));
+  if (holds(file.id())) return file.id();
+  std::optional<Handle> own = Handle::find(AT_FDCWD, file.path(), O_NOFOLLOW);
+  if (!own || own->id() != file.id())
+    own.emplace(::open(file.proc_path().c_str(), O_PATH | O_CLOEXEC));
+  held_.emplace(file.id(), *std::move(own));
   return file.id();
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 
@@ -15,7 +16,9 @@ namespace run {
 class Confirming {
  public:
   Confirming(std::string id, const RunContext& context)
-      : id_(std::move(id)), deadline_(context.now() + kConfirmPatience) {}
+      : id_(std::move(id)),
+        patience_(patience_in(context.scenario())),
+        deadline_(context.now() + patience_) {}
 
   // Returns true when the wait is over; `outcome` is set if it was in vain.
   bool is_over(const RunContext& context, std::optional<StepResult>& outcome) const {
@@ -23,14 +26,22 @@ class Confirming {
     if (context.now() < deadline_) return false;
     outcome = StepResult{false,
                          fmt::format("the fault{} changes within {}", id_.empty() ? "" : " " + id_,
-                                     scenario::duration_text(kConfirmPatience)),
+                                     scenario::duration_text(patience_)),
                          "not every node has confirmed it", Expectation::About::time};
     return true;
   }
   raft::Time deadline() const { return deadline_; }
 
  private:
+  // A single process of a server confirms once it has ended, or is ready again.
+  static raft::Duration patience_in(const scenario::Scenario& scenario) {
+    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+    if (kind.server.processes.front().name.empty()) return kConfirmPatience;
+    return kConfirmPatience + kind.stop_timeout + 2 * kind.server.ready_timeout;
+  }
+
   std::string id_;
+  raft::Duration patience_;
   raft::Time deadline_;
 };
 

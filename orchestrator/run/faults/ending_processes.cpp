@@ -104,8 +104,13 @@ void EndingProcesses::order_disks(const Nodes& nodes, RunContext& context) {
   for (const raft::NodeId node : nodes) {
     if (fault_.how.end == node::ProcessEnd::power_lost)
       context.order_disk(node, fault_.power, step_.may_not_match);
-    if (fault_.how.end == node::ProcessEnd::damaged)
-      context.order_disk(node, fault_.corruption, step_.may_not_match);
+    if (fault_.how.end != node::ProcessEnd::damaged) continue;
+    node::CorruptFile corruption = fault_.corruption;
+    if (corruption.file == node::CorruptFile{}.file) {
+      corruption.among =
+          scenario::kind_of(scenario::settings_of(context.scenario().cluster, node)).data_files;
+    }
+    context.order_disk(node, corruption, step_.may_not_match);
   }
 }
 

@@ -31,6 +31,7 @@ proxy::Match match_of(const scenario::LinkSelector& link,
 
 void Faults::begin(FaultStarted fault, Nodes isolated, std::optional<raft::Duration> duration) {
   heal(fault.id);
+  if (!fault.process.empty()) return begin_for_process(std::move(fault), duration);
   if (fault.machine && std::holds_alternative<node::Pause>(*fault.machine)) {
     std::erase_if(fault.targets, [&](raft::NodeId node) { return !run_.view().is_running(node); });
     isolated = fault.targets;
@@ -97,6 +98,10 @@ void Faults::call_at(raft::Time at, const std::string& id, std::function<void(Ru
 bool Faults::heal(const std::string& id) {
   const auto found = active_.find(id);
   if (found == active_.end()) return false;
+  if (const FaultStarted& fault = found->second.fault; !fault.process.empty()) {
+    release_processes(id, Nodes(fault.targets));
+    return true;
+  }
   const bool of_network = found->second.of_network;
   active_.erase(found);
   end(id, of_network ? run_.command(proxy::Change{proxy::RemoveRule{id}}) : 0);
@@ -105,7 +110,16 @@ bool Faults::heal(const std::string& id) {
 
 void Faults::heal_all() {
   std::uint64_t all_rules = 0;
-  for (const auto& [id, active] : std::exchange(active_, {})) {
+  std::vector<std::string> ids;
+  for (const auto& [id, active] : active_) {
+    if (!ends_process(active.fault)) ids.push_back(id);
+  }
+  for (const std::string& id : ids) {
+    if (!active_.at(id).fault.process.empty()) {
+      heal(id);
+      continue;
+    }
+    const Active active = std::move(active_.extract(id).mapped());
     if (active.of_network && all_rules == 0) {
       all_rules = run_.command(proxy::Change{proxy::HealAll{}});
     }
@@ -145,6 +159,7 @@ bool Faults::is_settled(const std::string& id) const {
 }
 
 void Faults::on_confirmed(std::uint64_t id) {
+  starting_.erase(id);
   confirm([id](const Confirmation& awaited) { return awaited.id == id; });
 }
 
@@ -155,6 +170,7 @@ void Faults::on_ready(raft::NodeId node) {
 }
 
 void Faults::on_exited(raft::NodeId node) {
+  forget_processes(node);
   for (auto& [id, paused] : machines_.on_exited(node)) {
     active_.at(id).fault.targets = paused;
     run_.view().isolate(id, std::move(paused));

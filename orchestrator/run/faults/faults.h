@@ -25,6 +25,9 @@ class RunContext;
 proxy::Match match_of(const scenario::LinkSelector& link,
                       const std::vector<std::vector<raft::NodeId>>& resolved);
 
+// Whether it is a kill or terminate of one process. Like that of a node, no `heal` undoes it.
+bool ends_process(const FaultStarted& fault);
+
 class Faults {
  public:
   using Nodes = std::vector<raft::NodeId>;
@@ -48,10 +51,11 @@ class Faults {
   // An active fault of machines affects these nodes from now on; for those that it affected before,
   // it is not interrupted. Returns false if it is not active.
   bool move_to(const std::string& id, Nodes nodes);
-  // Ends the faults that keep single processes of this node down. Returns false if there are none.
-  bool restart_processes(raft::NodeId node);
+  // Ends the faults that keep single processes of this node down.
+  void restart_processes(raft::NodeId node);
   // Whether a single process of this node is down, or has not been ready since it was.
   bool lacks_process(raft::NodeId node) const;
+  bool is_starting_process(raft::NodeId node) const;
   bool is_active(const std::string& id) const { return active_.contains(id); }
   // A fault drops every message on every link.
   bool loses_everything() const;
@@ -101,11 +105,13 @@ class Faults {
   // `command` removes the fault's rule; 0 for a fault of machines.
   void end(const std::string& id, std::uint64_t command);
   void update_machine(raft::NodeId node, std::vector<Confirmation>& awaited);
+  void begin_for_process(FaultStarted fault, std::optional<raft::Duration> duration);
   // Sends the node the state that the active faults give to this process of it.
   void update_process(raft::NodeId node, const std::string& process,
                       std::vector<Confirmation>& awaited);
   // The fault of single processes no longer concerns these nodes.
   void release_processes(const std::string& id, const Nodes& nodes);
+  void forget_processes(raft::NodeId node);  // of a node that has exited
   void add(Change change);
   template <class Confirmed>
   void confirm(Confirmed&& confirmed);

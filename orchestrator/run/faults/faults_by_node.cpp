@@ -30,6 +30,7 @@ void Faults::heal_nodes(const Nodes& nodes) {
   const std::map<std::string, Active> before = active_;
   for (const auto& [id, active] : before) {
     if (!active.fault.cut().empty()) reconnect(active, nodes);
+    if (!active.fault.process.empty() && !ends_process(active.fault)) release_processes(id, nodes);
     const Nodes rest = except_for(active.fault.targets, nodes);
     if (!active.fault.machine || rest == active.fault.targets) continue;
     if (rest.empty()) {

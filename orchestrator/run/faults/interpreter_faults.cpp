@@ -10,6 +10,7 @@
 #include "orchestrator/run/faults/partition_phases.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 
 namespace run {
 namespace {
@@ -48,13 +49,14 @@ class RunningFault final : public RunningStep {
   RunningFault(const scenario::FaultStep& step, int number, RunContext& context)
       : step_(step),
         number_(number),
+        id_(step.id),
         leader_deadline_(context.now() + context.scaled(kLeaderPatience)) {}
 
   bool advance(RunContext& context) override {
     if (!confirming_) {
       if (waits_for_leader(context)) return false;
       fire(context);
-      confirming_.emplace(step_.id, context);
+      confirming_.emplace(id_, context);
     }
     if (ending_ && !ending_->advance(context, outcome)) return false;
     if (!outcome && !ending_ && !confirming_->is_over(context, outcome)) return false;
@@ -96,6 +98,7 @@ class RunningFault final : public RunningStep {
     std::sort(targets_.begin(), targets_.end());
     targets_.erase(std::unique(targets_.begin(), targets_.end()), targets_.end());
     std::erase(targets_, raft::NodeId{});  // the clients
+    if (!step_.process.empty()) return start_for_process(context);
     std::visit([&](const auto& fault) { start(fault, resolved, context); }, step_.fault);
   }
 
@@ -113,6 +116,25 @@ class RunningFault final : public RunningStep {
                  describe(targets_) + (targets_.size() == 1 ? " is down" : " are down"));
     }
     return running;
+  }
+
+  void start_for_process(RunContext& context) {
+    Nodes nodes = running_targets(context);
+    if (nodes.empty()) return;
+    std::erase_if(nodes, [&](raft::NodeId node) { return !context.view().at(node).ready; });
+    if (nodes.empty()) {
+      return met_nobody(fmt::format("the fault '{}' meets a node that is ready", step_.id),
+                        describe(targets_) + " had not started all processes");
+    }
+    const auto* kill = std::get_if<scenario::KillFault>(&step_.fault);
+    // The processes that an earlier round of this step has ended must stay down.
+    for (unsigned round = 2; kill != nullptr && context.faults().is_active(id_); ++round)
+      id_ = fmt::format("{}.{}", step_.id, round);
+    const auto* how = node::fault_of_one_process(kill ? kill->how.name : node::Pause::kName);
+    context.faults().begin(
+        {.id = id_, .fault = std::string(how->name), .targets = nodes, .process = step_.process},
+        {}, kill ? kill->restart_after : step_.duration);
+    if (kill != nullptr && context.workload()) context.workload()->read_before_next_puts();
   }
 
   void start(const scenario::PartitionFault&, const std::vector<Nodes>& resolved,
@@ -140,9 +162,20 @@ class RunningFault final : public RunningStep {
                            {}, step_.duration);
   }
 
+  bool wipes_foundation(const RunContext& context) const {
+    const auto is_target = [this](raft::NodeId node) { return contains(targets_, node); };
+    return scenario::is_founded_once(scenario::kind_of(context.scenario().cluster.settings)) &&
+           std::ranges::all_of(context.view().configuration().members(), is_target);
+  }
+
   void start(const scenario::KillFault& fault, const std::vector<Nodes>& resolved,
              RunContext& context) {
     if (!reaches_dead_nodes(fault.how) && running_targets(context).empty()) return;
+    if (fault.how.end == node::ProcessEnd::wiped && wipes_foundation(context)) {
+      outcome = impossible("the cluster can form again after the wipe",
+                           "it wipes all members, and `initiate` and `bootstrap` run only once");
+      return;
+    }
     ending_.emplace(step_, targets_, resolved.back(), context);
   }
 
@@ -171,6 +204,7 @@ class RunningFault final : public RunningStep {
 
   const scenario::FaultStep& step_;
   int number_;
+  std::string id_;  // of the fault in the evidence
   raft::Time leader_deadline_;
   std::optional<Confirming> confirming_;  // once the fault was asked for
   std::optional<EndingProcesses> ending_;
@@ -180,12 +214,17 @@ class RunningFault final : public RunningStep {
 class RunningRestart final : public RunningStep {
  public:
   RunningRestart(Nodes nodes, RunContext& context) : nodes_(std::move(nodes)) {
-    for (raft::NodeId node : nodes_)
+    for (raft::NodeId node : nodes_) {
       context.start(node);
+      context.faults().restart_processes(node);
+    }
   }
   bool advance(RunContext& context) override {
     return std::all_of(nodes_.begin(), nodes_.end(), [&](raft::NodeId node) {
-      return has_started(context, node) && !context.view().at(node).ending;
+      const Faults& faults = context.faults();
+      const bool is_held_up = faults.is_paused(node) || faults.slow_disk_of(node).hangs();
+      return has_started(context, node) && !context.view().at(node).ending &&
+             (is_held_up || !faults.is_starting_process(node));
     });
   }
 
@@ -245,7 +284,7 @@ std::unique_ptr<RunningStep> begin(const scenario::RestartStep& step, int number
                                    RunContext& context) {
   const Nodes nodes = context.resolve(step.target, number);
   const bool all_run = std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId node) {
-    return context.view().is_running(node);
+    return context.view().is_running(node) && !context.faults().lacks_process(node);
   });
   std::unique_ptr<RunningStep> restart = begin_restart(nodes, context);
   using Kind = scenario::Target::Kind;

@@ -118,6 +118,7 @@ std::string words(const scenario::ResetFault& f) {
 
 std::string words(const scenario::FaultStep& s) {
   std::string text = std::visit([](const auto& fault) { return words(fault); }, s.fault);
+  if (!s.process.empty()) text += fmt::format(", only its process {}", s.process);
   if (s.duration) text += fmt::format(", for {}", duration_text(*s.duration));
   return text;
 }

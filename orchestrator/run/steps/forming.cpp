@@ -33,14 +33,19 @@ class RunningForming final : public RunningStep {
       time_for_followers_ = limit / 3;
     for (const raft::NodeId node : context.view().configuration().members())
       members_[node].ask_at = began_;
+    for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
+      if (!kind->server.initiate.empty() || !kind->server.formed.empty()) ask_hosts_at_ = began_;
+    }
   }
 
   bool advance(RunContext& context) override {
-    const bool is_formed = has_formed(context);
+    if (ask_hosts_at_) hear_hosts(context);
+    const bool is_formed = !ask_hosts_at_ && has_formed(context);
     if (is_formed || context.now() >= began_ + limit_) {
       conclude(is_formed, context);
       return true;
     }
+    if (ask_hosts_at_) return false;
     for (auto& [node, member] : members_) {
       if (!member.serves && context.now() >= member.ask_at) ask(node, member, context);
     }
@@ -49,6 +54,7 @@ class RunningForming final : public RunningStep {
 
   std::optional<raft::Time> wake_at() const override {
     raft::Time next = began_ + limit_;
+    if (ask_hosts_at_) return std::min(next, *ask_hosts_at_);
     for (const auto& [node, member] : members_) {
       if (!member.serves) next = std::min(next, member.ask_at);
     }
@@ -78,6 +84,20 @@ class RunningForming final : public RunningStep {
     unsigned refusals = 0;
     bool serves = false;  // it has answered a read
   };
+
+  // The hosts run the kind's `initiate` and `formed`, and say in their status what they await.
+  void hear_hosts(RunContext& context) {
+    awaited_.clear();
+    for (const auto& [node, member] : members_) {
+      const std::optional<node::Status>& answer = context.view().at(node).answer;
+      if (!answer || !answer->awaits.empty())
+        awaited_[answer ? answer->awaits : "no answer yet"].push_back(node);
+    }
+    if (awaited_.empty()) return ask_hosts_at_.reset();
+    if (context.now() < *ask_hosts_at_) return;
+    context.request_status();
+    ask_hosts_at_ = context.now() + kPauseAfterRefusal;
+  }
 
   void ask(raft::NodeId node, Member& member, RunContext& context) {
     member.request = ++requests_;
@@ -119,6 +139,17 @@ class RunningForming final : public RunningStep {
   }
 
   std::string what_is_missing() const {
+    std::vector<std::string> parts;
+    for (const auto& [text, nodes] : awaited_)
+      parts.push_back(fmt::format("on {}, {}", describe(nodes), text));
+    if (parts.empty()) parts.push_back(missing_answers());
+    return fmt::format(
+        "{}. No fault was injected. `ready: {{serves_within: ...}}` in the kind's file gives the "
+        "cluster more time",
+        fmt::join(parts, "; "));
+  }
+
+  std::string missing_answers() const {
     std::string text = written_at_ ? "" : "no write was acknowledged";
     for (const auto& [node, member] : members_) {
       if (member.serves) continue;
@@ -128,8 +159,7 @@ class RunningForming final : public RunningStep {
       text += fmt::format("{}{} {} {}", text.empty() ? "" : "; ", node::node_name(node), how,
                           written_at_ ? "read" : "write");
     }
-    return text + ". No fault was injected. `ready: {serves_within: ...}` in the kind's file " +
-           "gives the cluster more time";
+    return text;
   }
 
   void conclude(bool is_formed, RunContext& context) {
@@ -157,6 +187,8 @@ class RunningForming final : public RunningStep {
   raft::Duration limit_;
   raft::Duration time_for_followers_;
   std::map<raft::NodeId, Member> members_;
+  std::optional<raft::Time> ask_hosts_at_;                    // until none awaits anything
+  std::map<std::string, std::vector<raft::NodeId>> awaited_;  // with the nodes that await it
   std::uint64_t requests_ = 0;
   std::optional<raft::Time> written_at_;
   std::uint64_t first_read_ = 0;  // the number of that request

@@ -186,6 +186,14 @@ TEST(CorruptFile, aims_at_written_data_and_knows_the_tail) {
   }
 }
 
+TEST(CorruptFile, keeps_to_the_data_files_of_a_kind) {
+  DiskBench bench("data");
+  const DiskReport missed = bench.suffer(CorruptFile{.among = {"*.wal", "*.db"}}).at(0);
+  EXPECT_EQ(missed.text, "state folder has no file `*.wal`, `*.db` to damage");
+  bench.suffer(CorruptFile{.damage = Damage::remove, .among = {"*.wal", "?"}});
+  EXPECT_THAT(bench.folder.list(), IsEmpty());
+}
+
 TEST(CorruptFile, says_when_no_file_matches) {
   DiskBench bench("data");
   EXPECT_EQ(bench.suffer(CorruptFile{"*.wal"}).at(0).effect, DiskEffect::undamaged);

@@ -15,6 +15,8 @@ namespace {
 const std::vector<std::pair<ToNode, std::string>> kToNode{
     {Go{}, R"({"type":"go"})"},
     {Stop{}, R"({"type":"stop"})"},
+    {SetProcess{9, "db", ProcessState::paused},
+     R"({"type":"set_process","id":9,"process":"db","state":"paused"})"},
     {ResetConnections{2380}, R"({"type":"reset_connections","port":2380})"},
     {Join{{raft::NodeId{1}, raft::NodeId{4}}}, R"({"type":"join","members":["n1","n4"]})"},
     {StatusRequest{3}, R"({"type":"status_request","id":3})"},

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// One of the processes of a server's node, across its starts: whether it is ready, and the state
+// that faults have ordered for it.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "node/hosts/binary/readiness.h"
+#include "node/hosts/binary/watched_process.h"
+#include "node/protocol/protocol.h"
+
+namespace node {
+
+class NodeProcess {
+ public:
+  // `index` is its place among the processes of the kind.
+  NodeProcess(raft::NodeId self, const ServerProcess& spec, std::size_t index)
+      : self_(self), spec_(spec), index_(index), readiness_(self, spec) {}
+
+  const ServerProcess& spec() const { return spec_; }
+  bool is_main() const { return index_ == 0; }
+  bool runs() const { return process_.has_value(); }
+  bool is_ready() const { return is_ready_; }
+  // No fault keeps it down.
+  bool may_run() const { return ordered_ < ProcessState::terminated; }
+  bool wants_to_start() const { return !runs() && may_run(); }
+
+  void start(WatchedProcess::Plan plan, Poller& poller, unsigned bit);
+  // Returns the time since its start, without its pauses. Throws as Readiness does.
+  raft::Duration await_readiness(raft::Duration elapsed);
+  std::string why_not_ready() const;
+
+  struct End {
+    Program::End how;
+    OutputTail tail;
+    bool was_ready = false;
+    bool was_ordered = false;
+  };
+  struct News {
+    WatchedProcess::News output{};  // each line begins with the name of the process, if it has one
+    std::optional<End> end{};
+  };
+  News read();
+
+  void order(ProcessState state) { ordered_ = state; }
+  // Sends the signals that the order asks for. Returns true if the process is in the ordered state.
+  bool obey();
+  // Ends the process, and waits for that.
+  void drop();
+
+ private:
+  std::string named_lines(std::string_view bytes);
+
+  raft::NodeId self_;
+  const ServerProcess& spec_;
+  std::size_t index_;
+  std::optional<WatchedProcess> process_;
+  Readiness readiness_;
+  raft::Duration waited_{};
+  bool is_ready_ = false;
+  ProcessState ordered_ = ProcessState::running;
+  ProcessState signalled_ = ProcessState::running;
+  bool is_at_rest_ = false;  // in a pause
+  bool is_within_line_ = false;
+};
+
+// "the server", or "the process sentinel"
+std::string title_of(const ServerProcess& process);
+
+}  // namespace node

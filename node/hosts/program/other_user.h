@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lets a program of a squall that is root run as another user.
+#pragma once
+
+#include <string>
+
+#include "node/hosts/program/program.h"
+
+namespace node {
+
+// Throws std::runtime_error if the machine has no such user.
+OtherUser find_user(const std::string& name);
+
+// The process keeps root's access to files, so that it finds its program and its folders wherever
+// they are. This is no sandbox: it satisfies a server that looks at its user id.
+class UserChange {
+ public:
+  explicit UserChange(OtherUser user);
+
+  // Between fork and exec. Async-signal-safe. Returns false, with errno, if it fails.
+  bool enter() const noexcept;
+
+ private:
+  OtherUser user_;
+  std::string user_map_;
+  std::string group_map_;
+};
+
+}  // namespace node

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+// The keys of a server's kind for its processes, promises and options.
+#include <fstream>
+
+#include <gmock/gmock.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/promise_keys.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "tests/unit/node/temporary_folder.h"
+#include "tests/unit/orchestrator/scenario/texts.h"
+
+namespace scenario::deployment {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+const std::string kOne = "command: [db]\nready: {port: 1}\n";
+const std::string kTwo = R"(processes:
+  db: {command: [db], bootstrap: [db, --new], ready: {port: 1}}
+  guard: {command: [db, --guard], ready: {text: up}}
+)";
+
+class DeploymentKeys : public testing::Test {
+ protected:
+  std::variant<NodeKind, Errors> find(const std::string& keys, const std::string& after = "") {
+    std::ofstream(path_) << "name: k\nspeaks: ip\ndriver: [d]\n" << keys;
+    return find_kind(path_ + after);
+  }
+  NodeKind kind(const std::string& keys, const std::string& after = "") {
+    return std::get<NodeKind>(find(keys, after));
+  }
+  std::vector<std::string> errors(const std::string& keys) {
+    const auto found = find(keys);
+    std::vector<std::string> messages;
+    if (const auto* all = std::get_if<Errors>(&found))
+      std::ranges::transform(*all, std::back_inserter(messages), &Error::message);
+    return messages;
+  }
+
+  const node::TemporaryFolder folder_;
+  const std::string path_ = folder_.path() + "/k.yaml";
+};
+
+TEST_F(DeploymentKeys, processes_keep_their_order) {
+  const NodeKind two = kind(kTwo);
+  EXPECT_THAT(process_names(two), ElementsAre("db", "guard"));
+  EXPECT_THAT(two.command, ElementsAre("db"));
+  EXPECT_EQ(two.server.processes.at(1).ready_text, "up");
+  EXPECT_TRUE(is_founded_once(two));
+  EXPECT_THAT(process_names(kind(kOne)), IsEmpty());
+  EXPECT_FALSE(is_founded_once(kind(kOne)));
+}
+
+TEST_F(DeploymentKeys, another_binary_serves_all_processes_and_a_flag_only_the_first) {
+  const NodeKind two = kind(kTwo, ":/opt/db --fast");
+  EXPECT_THAT(two.server.processes.at(0).bootstrap, ElementsAre("/opt/db", "--new", "--fast"));
+  EXPECT_THAT(two.server.processes.at(1).command, ElementsAre("/opt/db", "--guard"));
+}
+
+TEST_F(DeploymentKeys, each_promise_is_the_strongest_unless_the_file_says_less) {
+  EXPECT_EQ(kind(kOne + "promises: {stale: []}").promises, node::Promises{});
+  const NodeKind weak = kind(kOne + R"(workloads: [set, watch]
+promises: {stale: [read_set], survives: [failover], writes: at_least_once,
+           isolation: serializable, events: at_most_once, by_default: false})");
+  EXPECT_THAT(weak.workloads, ElementsAre("set", "watch"));
+  EXPECT_FALSE(weak.promises_by_default);
+  EXPECT_THAT(weaker_promises(weak.promises),
+              ElementsAre("read_set may be stale", "a power loss may lose writes",
+                          "writes at_least_once", "isolation serializable", "events at_most_once"));
+  EXPECT_FALSE(kind(kOne + "promises: {survives: []}").promises.survives_failover);
+}
+
+TEST_F(DeploymentKeys, an_option_replaces_keys_if_its_value_is_the_last_one) {
+  const std::string keys = kOne + R"(promises: {survives: []}
+data_files: [a]
+options:
+  SYNC=always: {promises: {}, data_files: []})";
+  const NodeKind chosen = kind(keys, ":SYNC=always");
+  EXPECT_EQ(chosen.promises, node::Promises{});
+  EXPECT_THAT(chosen.data_files, IsEmpty());
+  EXPECT_EQ(chosen.server.environment.at("SYNC"), "always");
+  for (const char* other : {"", ":SYNC=late", ":SYNC=always SYNC=late"})
+    EXPECT_FALSE(kind(keys, other).promises.survives_failover) << other;
+}
+
+TEST_F(DeploymentKeys, a_missing_program_of_any_process_names_all_packages) {
+  const NodeKind two = kind(R"(package: [a, b]
+processes:
+  db: {command: [sh], ready: {port: 1}}
+  guard: {command: [squall-has-no-such-program], ready: {port: 2}})");
+  EXPECT_THAT(why_unavailable(two, false), HasSubstr("program, which is not there: install a b"));
+  EXPECT_THAT(kind(kOne + "package: a").packages, ElementsAre("a"));
+}
+
+TEST_F(DeploymentKeys, each_mistake_gets_one_error_that_names_it) {
+  const std::pair<std::string, std::string> mistakes[] = {
+      {kTwo + "command: [db]", "'command' belongs to one of the processes"},
+      {kTwo + "ready: {port: 3}", "belong to the 'ready' of each process"},
+      {kTwo + "  third: {command: [x]}", "the process third needs 'ready'"},
+      {kTwo + "  third: {command: [x], ready: {port: 1}}", "both have port 1"},
+      {kTwo + "  driver: {command: [x], ready: {port: 3}}", "under the name 'driver'"},
+      {kTwo + "  a b: {command: [x], ready: {port: 3}}", "the name of a process has"},
+      {"processes: {}", "at least one process"},
+      {"processes: [db]", "a map from names to processes"},
+      {kOne + "workloads: [lock]", "did you mean 'locks'"},
+      {kOne + "promises: {survives: [kill]}", "power_loss, failover"},
+      {kOne + "data_files: [\"{state}/wal\"]", "within {state}"},
+      {kOne + "options: {fast: {}}", "NAME=VALUE"},
+      {kOne + "options: {A=1: {speaks: log}}", "cannot replace 'speaks'"},
+      {kOne + "options: {A=1: {promisses: {}}}", "with the option A=1"},
+  };
+  for (const auto& [keys, message] : mistakes)
+    EXPECT_THAT(errors(keys), ElementsAre(HasSubstr(message))) << keys;
+}
+
+TEST_F(DeploymentKeys, a_fault_names_a_process_that_the_kind_has) {
+  find(kTwo);
+  const auto with = [this](const std::string& step) {
+    return errors_of("version: 1\nname: s\ncluster: {kind: " + path_ + "}\nsteps: [" + step + "]");
+  };
+  EXPECT_THAT(with("{fault: pause, target: n1, process: guard}"), IsEmpty());
+  EXPECT_THAT(with("{fault: kill, target: n1, process: gaurd}"),
+              ElementsAre(HasSubstr("has the processes db, guard")));
+  EXPECT_THAT(with("{fault: wipe, target: n1, process: db}"),
+              ElementsAre(HasSubstr("unknown key 'process'")));
+  EXPECT_THAT(step_errors({"{fault: kill, target: n1, process: db}"}),
+              ElementsAre(HasSubstr("has no key 'processes'")));
+}
+
+}  // namespace
+}  // namespace scenario::deployment
