@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: Apache-2.0
+# `--kind zookeeper:READS=linearizable` writes before each read, and then promises fresh reads.
+name: zookeeper
+description: ZooKeeper, unmodified, with reads after `sync`
+speaks: ip
+package: [default-jre-headless, libzookeeper-java, python3-kazoo]
+files:
+  # A follower gives up its leader after 800 ms. The small files and the frequent snapshots suit a
+  # run of seconds. The bounds of a session's timeout allow any lease.
+  zoo.cfg: |
+    tickTime=200
+    syncLimit=4
+    initLimit=15
+    dataDir={state}
+    clientPort=2181
+    maxClientCnxns=0
+    minSessionTimeout=1
+    maxSessionTimeout=3600000
+    standaloneEnabled=false
+    admin.enableServer=false
+    preAllocSize=64
+    snapCount=500
+    metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider
+    {member_lines:server.{number}={address}:2888:3888}
+  # The first group makes a short-lived JVM cheap. The second keeps the pauses between the tries
+  # of an election, which by default grow to a minute, short. The third keeps the log short.
+  java.options: |
+    -Xmx256m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
+    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-UseContainerSupport
+    -Djava.net.preferIPv4Stack=true -Dzookeeper.jmx.log4j.disable=true
+    -Dzookeeper.nio.numSelectorThreads=1 -Dzookeeper.nio.numWorkerThreads=0
+    -Dzookeeper.commitProcessor.numWorkerThreads=0
+
+    -Dzookeeper.fastleader.maxNotificationInterval=800
+    -Dzookeeper.cnxTimeout=800
+
+    -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+    -Dorg.slf4j.simpleLogger.showShortLogName=true
+    -Dorg.slf4j.simpleLogger.showThreadName=false
+    -Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error
+    -Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.quorum.QuorumCnxManager=error
+    -Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.quorum.Learner=info
+    -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
+setup:
+  - [sh, -c, "test -e /usr/share/java/zookeeper.jar || { echo install libzookeeper-java; exit 1; }"]
+  - [sh, -c, "echo {number} > myid"]
+command:
+  - java
+  - "@{config}/java.options"
+  - org.apache.zookeeper.server.quorum.QuorumPeerMain
+  - "{config}/zoo.cfg"
+ready: {port: 2181, timeout: 60s, serves_within: 60s}
+driver: [/usr/bin/python3, -B, "{here}/zookeeper_driver.py", "{state}"]
+operations: [read, put, cas, append]
+workloads: [set, transactions, locks, watch]
+promises: {stale: [read, read_set], events: at_most_once}
+options:
+  READS=linearizable: {promises: {events: at_most_once}}
+data_files: ["version-2/log.*", "version-2/snapshot.*"]
+evidence: [leader]
+ignores: [election_timeout, heartbeat_interval]
+time_scale: 4
