@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+# `--kind dqlite:WRITES=go` writes through the Go client inside dqlite-demo, which repeats statements.
+# With `dqlite:READS=plain` a read does not pass through the log, and a deposed leader answers it.
+name: dqlite
+description: dqlite in its program dqlite-demo, unmodified, with every request in a transaction
+speaks: ip
+package: go-dqlite
+bootstrap: [dqlite-demo, "--dir={state}", "--db={address}:9001", "--api={address}:8001"]
+command:
+  - dqlite-demo
+  - --dir={state}
+  - --db={address}:9001
+  - --api={address}:8001
+  - --join={peers:{address}:9001}
+ready: {port: 9001}
+formed: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py", formed, "{address}", "{nodes}"]
+driver: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py"]
+operations: [read, put, cas, append]
+workloads: [set, transactions]
+options:
+  READS=plain: {promises: {stale: [read, read_set]}}
+data_files: ["*/0*-0*", "*/open-*", "*/snapshot-*"]
+evidence: [leader]
+ignores: [election_timeout, heartbeat_interval]
+time_scale: 20  # dqlite-demo has no flag for its election timeout of 3 to 6 s
