@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: Apache-2.0
+name: redis-sentinel
+description: Redis with a sentinel beside each database, unmodified; a failover loses writes
+speaks: ip
+package: [redis-server, redis-tools, python3-redis]
+files:
+  # Both programs keep their state in their configuration, so that must be on the node's disk.
+  setup.sh: |
+    cat > redis.conf <<END
+    protected-mode no
+    appendonly yes
+    save ""
+    repl-diskless-sync-delay 0
+    END
+    cat > sentinel.conf <<END
+    protected-mode no
+    sentinel monitor squall {first_address} 6379 $(({nodes} / 2 + 1))
+    sentinel down-after-milliseconds squall {election_timeout_ms}
+    sentinel failover-timeout squall {election_timeout_max_ms}
+    END
+    # By itself, a sentinel looks for replicas only every ten seconds.
+    for address in $(echo {members:{address}} | tr , ' '); do
+      [ $address = {first_address} ] ||
+        echo "sentinel known-replica squall $address 6379" >> sentinel.conf
+    done
+    [ {address} = {first_address} ] || echo "replicaof {first_address} 6379" >> redis.conf
+setup:
+  - [sh, -e, "{config}/setup.sh"]
+processes:
+  redis:
+    command: [redis-server, "{state}/redis.conf"]
+    ready: {port: 6379}
+  sentinel:
+    command: [redis-server, "{state}/sentinel.conf", --sentinel]
+    ready: {port: 26379}
+formed: [/usr/bin/python3, -B, "{here}/redis_driver.py", formed, "{address}", "{nodes}"]
+driver: [/usr/bin/python3, -B, "{here}/redis_driver.py"]
+operations: [read, put, cas, append]
+workloads: [set]
+# Replication is asynchronous, the log is synced once a second, and a deposed primary serves on.
+promises: {stale: [read, read_set], survives: []}
+data_files: ["appendonlydir/*.aof", "appendonlydir/*.rdb"]
+evidence: [leader]
+settings: [election_timeout]
+ignores: [heartbeat_interval]
+time_scale: 15  # sentinels tell each other of a new primary every two seconds
