@@ -128,6 +128,43 @@ std::vector<Dependencies::Step> Dependencies::find_cycle(unsigned first, unsigne
   return shortest;
 }
 
+// Each node gets a twin, at which the read-write dependencies arrive and from which none leaves.
+std::vector<Dependencies::Step> Dependencies::find_nonadjacent_cycle() const {
+  Dependencies twins(2 * transactions_);
+  twins.nodes_ = 2 * nodes_;
+  for (const Edge& edge : edges_) {
+    const std::uint32_t from = 2 * edge.from;
+    const std::uint32_t to = 2 * edge.to;
+    if (edge.kind == kRealTime) continue;
+    twins.edges_.push_back({from, edge.kind == kReadWrite ? to + 1 : to, edge.kind});
+    if (edge.kind != kReadWrite)
+      twins.edges_.push_back({from + 1, edge.kind == kLeavesHub ? to + 1 : to, edge.kind});
+  }
+  constexpr unsigned kAll = kWriteWrite | kWriteRead | kReadWrite;
+  const std::vector<Step> steps = twins.find_cycle(kAll, kAll);
+  std::vector<Step> cycle;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    // A hub may lead from a transaction to its own twin.
+    const std::uint32_t transaction = steps[i].transaction / 2;
+    if (transaction != steps[(i + 1) % steps.size()].transaction / 2)
+      cycle.push_back({transaction, steps[i].to_next});
+  }
+  return cycle;
+}
+
+std::vector<std::uint32_t> Dependencies::in_cycles() {
+  sort_edges();
+  const std::vector<std::uint32_t> component = find_components(~0U);
+  std::vector<std::uint32_t> members(nodes_);
+  for (std::uint32_t transaction = 0; transaction < transactions_; ++transaction)
+    ++members[component[transaction]];
+  std::vector<std::uint32_t> found;
+  for (std::uint32_t transaction = 0; transaction < transactions_; ++transaction) {
+    if (members[component[transaction]] > 1) found.push_back(transaction);
+  }
+  return found;
+}
+
 // Breadth-first. A transaction that enters a hub does not precede itself, so a hub that was entered
 // from the start has a state of its own, from which the start is not reached.
 std::vector<Dependencies::Step> Dependencies::find_cycle_from(

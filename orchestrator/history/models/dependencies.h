@@ -48,6 +48,11 @@ class Dependencies {
   // A short cycle in which the first dependency is one of `first`, and the others are of `others`.
   // Empty if there is none. All edges must have been added.
   std::vector<Step> find_cycle(unsigned first, unsigned others);
+  // A cycle in which no read-write dependency follows another, and none is of real time. Snapshot
+  // isolation forbids exactly these (Cerone and Gotsman 2018).
+  std::vector<Step> find_nonadjacent_cycle() const;
+  // The transactions that lie on a cycle of any dependencies.
+  std::vector<std::uint32_t> in_cycles();
 
  private:
   struct Edge {

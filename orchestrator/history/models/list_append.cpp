@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/history/models/dependencies.h"
 #include "orchestrator/linearizability/flat_map.h"
 #include "orchestrator/text/printable.h"
 
@@ -29,16 +28,41 @@ struct Append {
   bool last = true;  // the transaction's last append to the key
 };
 
+constexpr unsigned kByWrites = kWriteWrite | kWriteRead;
+constexpr unsigned kByResults = kByWrites | kReadWrite;
+
+struct CycleKind {
+  const char* name;
+  unsigned first;  // as in Dependencies::find_cycle(); 0: find_nonadjacent_cycle() finds it
+  unsigned others;
+  Consistency weakest = Consistency::strict_serializable;  // of the levels that forbid it
+};
+// From the worst to the mildest. The names are Adya's, and Elle's for the others.
+constexpr CycleKind kCycleKinds[] = {
+    {"G0, a write cycle", kWriteWrite, kWriteWrite, Consistency::read_committed},
+    {"G1c, circular information flow", kByWrites, kByWrites, Consistency::read_committed},
+    {"G-single, a read skew or lost update", kReadWrite, kByWrites,
+     Consistency::snapshot_isolation},
+    {"G-nonadjacent, reads that no snapshots explain", 0, 0, Consistency::snapshot_isolation},
+    {"G2, an anti-dependency cycle", kByResults, kByResults, Consistency::serializable},
+    {"G0 in real time", kWriteWrite, kWriteWrite | kRealTime},
+    {"G1c in real time", kByWrites, kByWrites | kRealTime},
+    {"G-single in real time, a stale read", kReadWrite, kByWrites | kRealTime},
+    {"G2 in real time", kByResults | kRealTime, kByResults | kRealTime},
+};
+
 class ListChecker {
  public:
-  ListChecker(const Transactions& history, Consistency consistency)
+  // `measures`: it also finds the cycles that the level allows.
+  ListChecker(const Transactions& history, Consistency consistency, bool measures)
       : history_(history),
         consistency_(consistency),
+        measures_(measures),
         reads_(history.keys.size()),
         longest_(history.keys.size()),
         happened_(history.transactions.size()) {}
 
-  std::vector<Anomaly> check() {
+  TransactionFindings check() {
     collect_appends();
     for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
       happened_[i] = history_.transactions[i].completed();
@@ -50,10 +74,9 @@ class ListChecker {
       if (happened_[i]) check_own_order(i);
     }
     if (anomalies_.empty()) find_cycle();
-    std::vector<Anomaly> found;
     for (auto& [name, anomaly] : anomalies_)
-      found.push_back(std::move(anomaly));
-    return found;
+      found_.anomalies.push_back(std::move(anomaly));
+    return std::move(found_);
   }
 
  private:
@@ -61,6 +84,14 @@ class ListChecker {
     return history_.transactions[transaction];
   }
   std::uint32_t line(std::uint32_t transaction) const { return at(transaction).line; }
+  std::string who(std::uint32_t transaction) const {
+    const std::string& name = at(transaction).name;
+    return name.empty() ? fmt::format("line {}", line(transaction)) : name;
+  }
+  std::string the_transaction(std::uint32_t transaction) const {
+    return (at(transaction).name.empty() ? "the transaction of " : "the transaction ") +
+           who(transaction);
+  }
   std::string shown_element(std::uint32_t element) const {
     return report::brief(history_.elements[element]);
   }
@@ -68,6 +99,7 @@ class ListChecker {
 
   // Keeps the first anomaly of each kind.
   void report_anomaly(const char* name, std::string account, std::vector<std::uint32_t> lines) {
+    found_.involved.insert(lines.begin(), lines.end());
     anomalies_.try_emplace(name, Anomaly{name, std::move(account), std::move(lines)});
   }
 
@@ -106,9 +138,8 @@ class ListChecker {
       if (!fits) {
         report_anomaly(
             "internal inconsistency",
-            fmt::format("the transaction of line {} reads key {} and does not see its own "
-                        "earlier reads or appends",
-                        line(transaction), shown_key(step.key)),
+            fmt::format("{} reads key {} and does not see its own earlier reads or appends",
+                        the_transaction(transaction), shown_key(step.key)),
             {line(transaction)});
         return;
       }
@@ -117,7 +148,8 @@ class ListChecker {
             {transaction,
              {step.list.begin(), step.list.end() - static_cast<std::ptrdiff_t>(size)}});
       }
-      before = {true, step.list};
+      // At read committed, each read may see other transactions.
+      if (consistency_ != Consistency::read_committed) before = {true, step.list};
     }
   }
 
@@ -143,11 +175,11 @@ class ListChecker {
     longest_[key] = reads.back().list;
     for (std::uint32_t version = 0; version < longest_[key].size(); ++version) {
       if (version_.try_emplace(pair_of(key, longest_[key][version]), version).second) continue;
-      const std::uint32_t reader = line(reads.back().transaction);
+      const std::uint32_t reader = reads.back().transaction;
       report_anomaly("duplicate element",
-                     fmt::format("line {} read {} twice in key {}", reader,
+                     fmt::format("{} read {} twice in key {}", who(reader),
                                  shown_element(longest_[key][version]), shown_key(key)),
-                     {reader});
+                     {line(reader)});
     }
   }
 
@@ -163,8 +195,8 @@ class ListChecker {
         report_anomaly(
             "reordered appends",
             fmt::format("key {} has {} without the transaction's earlier append before it, "
-                        "which line {} made",
-                        shown_key(step.key), shown_element(step.element), line(transaction)),
+                        "which {} made",
+                        shown_key(step.key), shown_element(step.element), who(transaction)),
             {line(transaction)});
       }
       before->second = version;
@@ -174,10 +206,9 @@ class ListChecker {
   void incompatible_orders(std::uint32_t key, const Read& a, const Read& b) {
     const auto [in_a, in_b] = std::mismatch(a.list.begin(), a.list.end(), b.list.begin());
     report_anomaly("incompatible orders",
-                   fmt::format("key {} has {} in line {}, but {} in line {}, after the same {} "
-                               "elements",
-                               shown_key(key), shown_element(*in_a), line(a.transaction),
-                               shown_element(*in_b), line(b.transaction), in_a - a.list.begin()),
+                   fmt::format("key {} has {} in {}, but {} in {}, after the same {} elements",
+                               shown_key(key), shown_element(*in_a), who(a.transaction),
+                               shown_element(*in_b), who(b.transaction), in_a - a.list.begin()),
                    {line(a.transaction), line(b.transaction)});
   }
 
@@ -186,8 +217,8 @@ class ListChecker {
     const std::uint32_t reader = line(read.transaction);
     if (append == appends_.end()) {
       report_anomaly("unexpected element",
-                     fmt::format("line {} read {} in key {}, which no transaction appended", reader,
-                                 shown_element(seen), shown_key(key)),
+                     fmt::format("{} read {} in key {}, which no transaction appended",
+                                 who(read.transaction), shown_element(seen), shown_key(key)),
                      {reader});
       return false;
     }
@@ -195,17 +226,17 @@ class ListChecker {
     happened_[writer] = true;
     if (writer == read.transaction) {
       report_anomaly("internal inconsistency",
-                     fmt::format("line {} read {} in key {} before it appended it", reader,
+                     fmt::format("{} read {} in key {} before it appended it", who(writer),
                                  shown_element(seen), shown_key(key)),
                      {reader});
       return false;
     }
     if (at(writer).failed) {
-      report_anomaly("G1a, an aborted read",
-                     fmt::format("line {} read {} in key {}, but the transaction of line {} that "
-                                 "appended it failed",
-                                 reader, shown_element(seen), shown_key(key), line(writer)),
-                     {reader, line(writer)});
+      report_anomaly(
+          "G1a, an aborted read",
+          fmt::format("{} read {} in key {}, but {} that appended it failed", who(read.transaction),
+                      shown_element(seen), shown_key(key), the_transaction(writer)),
+          {reader, line(writer)});
       return false;
     }
     return true;
@@ -215,11 +246,10 @@ class ListChecker {
     if (read.list.empty()) return;
     const Append& append = appends_.at(pair_of(key, read.list.back()));
     if (append.last || append.transaction == read.transaction) return;
-    report_anomaly(
-        "G1b, an intermediate read",
-        fmt::format("line {} read key {} between two appends of the transaction of line {}",
-                    line(read.transaction), shown_key(key), line(append.transaction)),
-        {line(read.transaction), line(append.transaction)});
+    report_anomaly("G1b, an intermediate read",
+                   fmt::format("{} read key {} between two appends of {}", who(read.transaction),
+                               shown_key(key), the_transaction(append.transaction)),
+                   {line(read.transaction), line(append.transaction)});
   }
 
   std::uint32_t writer(std::uint32_t key, std::size_t version) const {
@@ -253,35 +283,26 @@ class ListChecker {
     for (std::uint32_t key = 0; key < longest_.size(); ++key)
       add_dependencies(key, dependencies);
     add_unseen_appends(dependencies);
-    if (consistency_ == Consistency::strict_serializable) {
+    if (measures_ || consistency_ == Consistency::strict_serializable) {
       std::vector<Dependencies::Interval> intervals;
       for (std::uint32_t i = 0; i < history_.transactions.size(); ++i) {
         if (happened_[i]) intervals.push_back({i, at(i).call, at(i).ret});
       }
       dependencies.add_real_time(std::move(intervals));
     }
-    constexpr unsigned kWrites = kWriteWrite | kWriteRead;
-    constexpr unsigned kAll = kWrites | kReadWrite;
-    struct Kind {
-      const char* name;
-      unsigned first;
-      unsigned others;
-    };
-    // From the worst to the mildest. The names are Adya's, and Elle's for those in real time.
-    constexpr Kind kKinds[] = {
-        {"G0, a write cycle", kWriteWrite, kWriteWrite},
-        {"G1c, circular information flow", kWrites, kWrites},
-        {"G-single, a read skew or lost update", kReadWrite, kWrites},
-        {"G2, an anti-dependency cycle", kAll, kAll},
-        {"G0 in real time", kWriteWrite, kWriteWrite | kRealTime},
-        {"G1c in real time", kWrites, kWrites | kRealTime},
-        {"G-single in real time, a stale read", kReadWrite, kWrites | kRealTime},
-        {"G2 in real time", kAll | kRealTime, kAll | kRealTime},
-    };
-    for (const Kind& kind : kKinds) {
-      const auto cycle = dependencies.find_cycle(kind.first, kind.others);
-      if (cycle.empty()) continue;
-      report_cycle(kind.name, cycle);
+    const std::vector<std::uint32_t> in_cycles = dependencies.in_cycles();
+    if (in_cycles.empty()) return;
+    for (const std::uint32_t transaction : in_cycles)
+      found_.involved.insert(line(transaction));
+    for (const CycleKind& kind : kCycleKinds) {
+      // At the other levels such a cycle counts as G2.
+      const bool is_nonadjacent = kind.first == 0;
+      if (is_nonadjacent && consistency_ != Consistency::snapshot_isolation) continue;
+      found_.cycle = is_nonadjacent ? dependencies.find_nonadjacent_cycle()
+                                    : dependencies.find_cycle(kind.first, kind.others);
+      if (found_.cycle.empty()) continue;
+      found_.cycle_name = kind.name;
+      if (consistency_ <= kind.weakest) report_cycle(kind.name, found_.cycle);
       return;
     }
   }
@@ -292,8 +313,8 @@ class ListChecker {
     for (std::size_t i = 0; i < cycle.size(); ++i) {
       const std::uint32_t from = cycle[i].transaction;
       const std::uint32_t to = cycle[(i + 1) % cycle.size()].transaction;
-      account += fmt::format("\nline {} before line {}: {}", line(from), line(to),
-                             reason(from, to, cycle[i].to_next));
+      account +=
+          fmt::format("\n{} before {}: {}", who(from), who(to), reason(from, to, cycle[i].to_next));
       lines.push_back(line(from));
     }
     report_anomaly(name, std::move(account), std::move(lines));
@@ -354,6 +375,7 @@ class ListChecker {
 
   const Transactions& history_;
   Consistency consistency_;
+  bool measures_;
   std::unordered_map<std::uint64_t, Append> appends_;         // by key and element
   std::vector<std::vector<Read>> reads_;                      // by key, sorted by size
   std::vector<std::vector<std::uint32_t>> longest_;           // by key
@@ -361,12 +383,17 @@ class ListChecker {
   std::vector<bool> happened_;  // completed transactions, and others with an element that was read
   std::vector<std::uint32_t> hubs_;  // by key: before the appends that no read returned
   std::map<std::string, Anomaly> anomalies_;
+  TransactionFindings found_;
 };
 
 }  // namespace
 
 std::vector<Anomaly> check_transactions(const Transactions& history, Consistency consistency) {
-  return ListChecker(history, consistency).check();
+  return ListChecker(history, consistency, false).check().anomalies;
+}
+
+TransactionFindings examine_transactions(const Transactions& history, Consistency consistency) {
+  return ListChecker(history, consistency, true).check();
 }
 
 }  // namespace linearizability

@@ -6,8 +6,12 @@
 // serializability.
 #pragma once
 
+#include <cstdint>
+#include <set>
+#include <string>
 #include <vector>
 
+#include "orchestrator/history/models/dependencies.h"
 #include "orchestrator/history/models/transactions.h"
 #include "orchestrator/linearizability/model_result.h"
 
@@ -16,5 +20,18 @@ namespace linearizability {
 // Precondition: no element is appended to a key twice. Returns one anomaly of each kind: first
 // those that a single read shows, else the worst cycle.
 std::vector<Anomaly> check_transactions(const Transactions& history, Consistency consistency);
+
+struct TransactionFindings {
+  std::vector<Anomaly> anomalies;  // those of check_transactions()
+  // The worst cycle, whether the level forbids it or not. It is sought only if no single read shows
+  // an anomaly.
+  std::string cycle_name;
+  std::vector<Dependencies::Step> cycle;
+  // The lines of the transactions that have a part in an anomaly or in any cycle. A key is examined
+  // only up to its first anomaly.
+  std::set<std::uint32_t> involved;
+};
+// The same check, which also finds the cycles that the level allows.
+TransactionFindings examine_transactions(const Transactions& history, Consistency consistency);
 
 }  // namespace linearizability

@@ -32,6 +32,8 @@ struct SetOperation {
   std::uint32_t element = 0;              // of an add
   std::vector<std::uint32_t> found{};     // of a read, sorted
   std::vector<std::uint32_t> repeated{};  // of a read, sorted: each further copy of an element
+  std::uint64_t server = 0;               // that answered a read, if the history says so
+  bool is_final = false;                  // the server's last read, when all faults were over
 };
 
 struct SetHistory {

@@ -15,7 +15,13 @@
 
 namespace linearizability {
 
-enum class Consistency : std::uint8_t { strict_serializable, serializable };
+// From the strongest to the weakest.
+enum class Consistency : std::uint8_t {
+  strict_serializable,
+  serializable,
+  snapshot_isolation,
+  read_committed,
+};
 
 struct Transaction {
   struct Step {
@@ -30,6 +36,7 @@ struct Transaction {
   Timestamp ret = kNever;
   bool failed = false;  // it certainly had no effect
   std::vector<Step> steps{};
+  std::string name{};  // in accounts; empty: its line
 
   bool completed() const { return ret != kNever; }
 };
