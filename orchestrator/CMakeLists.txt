@@ -25,7 +25,7 @@ squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
-squall_part(checks PUBLIC replay PRIVATE scenario linearizability node_server)
+squall_part(checks PUBLIC replay history PRIVATE scenario node_server)
 file(GLOB sources CONFIGURE_DEPENDS history/traces/*.cpp)
 squall_library(traces FOLDERS orchestrator/history/traces SOURCES ${sources}
   PUBLIC checks json scenario PRIVATE text)

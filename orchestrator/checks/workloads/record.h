@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the checks of the workloads know of a run: the clients' calls, the faults, and the promises.
+// The checks decide at the end, so the order between the files of the run does not matter.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "node/protocol/requests.h"
+#include "orchestrator/checks/excuses.h"
+#include "orchestrator/evidence/events.h"
+#include "orchestrator/history/models/transactions.h"
+#include "orchestrator/replay/lateness.h"
+
+namespace checks::workloads {
+
+// A line of the history. The lines give the order of calls; the times give only durations.
+struct Moment {
+  raft::Time at{};
+  std::uint32_t line = 0;
+
+  evidence::Where where() const { return {evidence::Where::kHistory, line}; }
+};
+
+// An operation of a client, with its outcome.
+struct Call {
+  using Outcome = evidence::Operation::Phase;
+
+  node::OpKind op = node::OpKind::get;
+  std::string client;
+  std::uint64_t number = 0;
+  std::string key;
+  Moment began;
+  Moment ended;  // equals `began` if the history has no outcome
+  Outcome outcome = Outcome::info;
+  bool refused = false;  // the server said no, as opposed to an error
+  raft::NodeId node{};
+  node::RequestFields asked{};  // `value` is also that of a put
+  node::ReplyFields reply{};
+  // Reads repeat the same elements again and again, so sets and lists have numbers in place of the
+  // texts of `asked` and `reply`. They index Record::keys and Record::elements.
+  std::vector<std::uint32_t> elements{};  // the one of an add, or those of a read_set
+  std::vector<linearizability::Transaction::Step> steps{};
+
+  bool ok() const { return outcome == Outcome::ok; }
+  bool failed() const { return outcome == Outcome::fail; }
+  // It had its outcome before the other one began.
+  bool precedes(const Call& other) const {
+    return outcome != Outcome::info && ended.line < other.began.line;
+  }
+  // The client of the finish made it.
+  bool is_final() const { return client == "final"; }
+  std::string name() const;  // "c1/7"
+};
+
+// Numbers texts from 0.
+class Numbering {
+ public:
+  std::uint32_t number_of(const std::string& text);
+  const std::vector<std::string>& texts() const { return texts_; }
+
+ private:
+  std::unordered_map<std::string, std::uint32_t> numbers_;
+  std::vector<std::string> texts_;
+};
+
+// A time with a fault in force, with a node down, or the moment of an election.
+struct Spell {
+  raft::Time from{};
+  raft::Time to = raft::Time::max();
+  std::string fault{};        // "kill of n2"; empty if the spell is no fault
+  bool disturbs = true;       // a correct cluster may be late with anything
+  bool hastens_time = false;  // a correct node's timers fire early
+};
+
+struct Record {
+  std::string workload;
+  std::vector<Call> calls;  // in the order of their beginnings
+  Numbering keys;
+  Numbering elements;
+  std::string unreadable;  // the first request or reply that makes no sense; empty if there is none
+  std::vector<Spell> spells;
+  raft::Duration election_timeout{};  // the longest one
+  bool converged = false;
+  Excuses excuses;
+  replay::Lateness lateness;
+
+  const node::Promises& promises() const { return excuses.promises(); }
+  // "4.1 s", since the beginning of the run.
+  std::string clock(raft::Time at, int digits = 1) const;
+  // The beginning of the time without a disturbance that ends at `at`.
+  raft::Time calm_since(raft::Time at) const;
+  // The first event that allows a loss of acknowledged writes, if it can explain what a client saw
+  // at `seen`. Else null.
+  const Excuses::Excuse* excuse_before(raft::Time seen) const;
+  // The same for the loss of one write. Null also if the write began when all such events were long
+  // over, and nothing has disturbed the cluster since.
+  const Excuses::Excuse* excuse_for_loss(raft::Time written, raft::Time missed) const;
+};
+
+// The earliest time at which a client can have seen an effect of the event.
+raft::Time earliest_effect(const Excuses::Excuse& excuse);
+
+class Recorder final : public evidence::Observer {
+ public:
+  void on_operation(const evidence::Operation& event) override;
+  void on_fault(const evidence::FaultEvent& event) override;
+  void on_node(const evidence::NodeEvent& event) override;
+  void on_network(const evidence::NetworkEvent& event) override;
+
+  const Record& record() const { return record_; }
+
+ private:
+  void invoke(const evidence::Operation& event);
+  void complete(const evidence::Operation& event, Call& call);
+  void note_unreadable(const Call& call, std::string_view part, std::string_view problem);
+  std::vector<linearizability::Transaction::Step> numbered(const std::vector<node::TxnStep>& steps,
+                                                           bool answered);
+  void begin_fault(const evidence::FaultStarted& fault, raft::Time at);
+  void begin_spell(const std::string& name, Spell spell);
+  void end_spell(const std::string& name, raft::Time at);
+
+  Record record_;
+  std::map<std::string, std::size_t> open_calls_;   // by client
+  std::map<std::string, std::size_t> open_spells_;  // by the name of the fault or the node
+};
+
+}  // namespace checks::workloads

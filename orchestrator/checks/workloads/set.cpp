@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: Apache-2.0
+// The workload `set`: counts the elements that were lost, duplicated, resurrected, missed by a
+// read, or never written.
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/history/models/set_fates.h"
+
+namespace checks::workloads {
+namespace {
+
+using linearizability::ElementFate;
+using linearizability::SetOperation;
+
+// The gravest first.
+enum SetHarm : std::uint8_t {
+  kLost,
+  kLostUnacknowledged,
+  kLostOnNode,
+  kNeverAdded,
+  kDuplicated,
+  kOfFailedAdd,
+  kResurrected,
+  kMissingAtLast,
+  kStale,
+  kSetHarms,
+};
+struct SetRule {
+  Rule rule;
+  const char* lane;
+};
+constexpr std::array<SetRule, kSetHarms> kSetRules = {{
+    {{"Lost write: an acknowledged write is never lost.", "acknowledged writes lost"}, "lost"},
+    {{"Lost write: an element that a read has returned stays in the set.",
+      "unacknowledged elements read and then lost"},
+     "read, then lost"},
+    {{"Lost write: in the end every node has every acknowledged write.",
+      "elements lost on some nodes"},
+     "lost on some nodes"},
+    {{"Never written: a read returns only elements that a client has added.",
+      "elements never written"},
+     "never written"},
+    {{"Duplicated element: an add takes effect at most once.", "elements duplicated"},
+     "duplicated"},
+    {{"Resurrected element: an add that has failed for certain has no effect.",
+      "failed adds took effect"},
+     "failed, but read"},
+    {{"Resurrected element: an element does not leave the set and come back.",
+      "elements resurrected"},
+     "resurrected"},
+    {{"Stale read or lost write: a read sees every acknowledged write.",
+      "elements missing from the last reads, without a final read"},
+     "missing at last"},
+    {{"Stale read: a read sees every write that was acknowledged before it.",
+      "elements missed by a stale read"},
+     "stale"},
+}};
+
+class SetDecision {
+ public:
+  explicit SetDecision(const Record& record) : record_(record) {}
+
+  Findings decide() {
+    build_history();
+    if (!findings_.unknown.empty()) return std::move(findings_);
+    fates_ = linearizability::fates_of(history_);
+    for (const ElementFate& fate : fates_)
+      judge(fate);
+    draw();
+    if (record_.excuses.allows_losses() && settled_ > 0 && breaches_[kLost].empty()) {
+      findings_.documented.push_back({std::string(kSetRules[kLost].rule.counted), 0, settled_});
+    }
+    for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
+      const std::uint64_t of = harm == kLost                 ? settled_
+                               : harm == kLostUnacknowledged ? seen_unacknowledged_
+                               : harm == kOfFailedAdd        ? failed_
+                                                             : known_;
+      findings_.weigh(record_, kSetRules[harm].rule, of, std::move(breaches_[harm]));
+    }
+    conclude();
+    return std::move(findings_);
+  }
+
+ private:
+  void build_history() {
+    Numbering keys;
+    std::set<std::pair<std::uint32_t, std::uint32_t>> added;
+    std::map<std::pair<std::uint32_t, raft::NodeId>, std::size_t> final_reads;
+    for (const Call& call : record_.calls) {
+      const bool reads = call.op == node::OpKind::read_set;
+      if (reads ? !call.ok() : call.op != node::OpKind::add) continue;
+      const SetOperation operation = operation_of(call, keys.number_of(call.key));
+      if (reads && call.is_final()) final_reads[{operation.key, call.node}] = calls_.size();
+      if (!reads && !added.emplace(operation.key, operation.element).second)
+        findings_.unknown = fmt::format("{} adds an element for the second time", call.name());
+      reads_ += reads ? 1U : 0U;
+      history_.operations.push_back(operation);
+      calls_.push_back(&call);
+    }
+    history_.keys = keys.texts();
+    // Where reads may be stale, only a finish that has waited for all nodes has final reads.
+    if (!record_.promises().fresh_set_reads && !record_.converged) return;
+    for (const auto& [place, index] : final_reads)
+      history_.operations[index].is_final = true;
+  }
+
+  static SetOperation operation_of(const Call& call, std::uint32_t key) {
+    SetOperation operation{.reads = call.op == node::OpKind::read_set,
+                           .completed = call.ok(),
+                           .failed = call.failed(),
+                           .key = key,
+                           .line = call.ended.line,
+                           .call = call.began.line,
+                           .ret = call.ok() ? call.ended.line : linearizability::kNever,
+                           .server = call.node.value};
+    if (!operation.reads) {
+      operation.element = call.elements.front();
+      return operation;
+    }
+    std::vector<std::uint32_t> sorted = call.elements;
+    std::ranges::sort(sorted);
+    for (const std::uint32_t element : sorted) {
+      const bool is_copy = !operation.found.empty() && operation.found.back() == element;
+      (is_copy ? operation.repeated : operation.found).push_back(element);
+    }
+    return operation;
+  }
+
+  const Call& call_of(const SetOperation* operation) const {
+    return *calls_[static_cast<std::size_t>(operation - history_.operations.data())];
+  }
+  // "the read c2/9 on n3 at 5.120 s"
+  std::string shown(const SetOperation* read) const {
+    const Call& call = call_of(read);
+    return fmt::format("the read {} on {} at {}", call.name(), node::node_name(call.node),
+                       record_.clock(call.ended.at, 3));
+  }
+  std::string element_of(const ElementFate& fate) const {
+    return fmt::format("{} in {}", evidence::in_quotes(record_.elements.texts()[fate.element]),
+                       history_.keys[fate.key]);
+  }
+  std::string how_known(const ElementFate& fate) const {
+    if (fate.add == nullptr || !fate.add->completed)
+      return fmt::format("{} was in {}", element_of(fate), shown(fate.first_with));
+    const Call& add = call_of(fate.add);
+    return fmt::format("{} acknowledged {} at {}", node::node_name(add.node), element_of(fate),
+                       record_.clock(add.ended.at, 3));
+  }
+
+  // The first of `proof` is the wrong read.
+  Breach& add_breach(SetHarm harm, const ElementFate& fate, std::string account,
+                     std::initializer_list<const SetOperation*> proof) {
+    const bool is_acknowledged = fate.add != nullptr && fate.add->completed;
+    const Call& subject = call_of(is_acknowledged ? fate.add : fate.first_with);
+    Breach breach{subject.ended.at, call_of(*proof.begin()).ended.at, std::move(account), {}};
+    for (const SetOperation* operation : proof) {
+      if (operation == nullptr) continue;
+      const evidence::Where where = call_of(operation).ended.where();
+      if (std::ranges::count(breach.lines, where) == 0) breach.lines.push_back(where);
+    }
+    harmed_[harm].push_back(&fate);
+    return breaches_[harm].emplace_back(std::move(breach));
+  }
+  void allow_loss(Breach& breach, const ElementFate& fate) const {
+    breach.allow_after(record_.excuse_for_loss(call_of(fate.add).began.at, breach.seen));
+  }
+
+  void judge(const ElementFate& fate) {
+    known_ += fate.known != nullptr ? 1U : 0U;
+    if (fate.add == nullptr || (fate.first_with && fate.first_with->ret < fate.add->call)) {
+      add_breach(kNeverAdded, fate, how_known(fate) + ", but no client had added it",
+                 {fate.first_with});
+      return;
+    }
+    count(fate);
+    judge_copies(fate);
+    judge_loss(fate);
+    judge_return(fate);
+  }
+
+  void count(const ElementFate& fate) {
+    const bool is_settled = fate.final_with != nullptr || fate.final_without != nullptr;
+    failed_ += fate.add->failed ? 1U : 0U;
+    seen_unacknowledged_ += !fate.add->completed && fate.first_with != nullptr ? 1U : 0U;
+    if (!fate.add->completed) return;
+    ++acknowledged_;
+    covered_ += fate.covered ? 1U : 0U;
+    settled_ += is_settled ? 1U : 0U;
+    if (!is_settled) unsettled_sets_.insert(fate.key);
+  }
+
+  void judge_copies(const ElementFate& fate) {
+    const bool may_repeat = !record_.promises().writes_once;
+    if (fate.twice != nullptr) {
+      const std::string account =
+          fmt::format("{} was several times in {}", element_of(fate), shown(fate.twice));
+      add_breach(kDuplicated, fate, account, {fate.twice, fate.add}).allowed = may_repeat;
+    }
+    if (fate.add->failed && fate.first_with != nullptr) {
+      const std::string account =
+          fmt::format("{}, although its add {} failed", how_known(fate), call_of(fate.add).name());
+      add_breach(kOfFailedAdd, fate, account, {fate.first_with, fate.add}).allowed = may_repeat;
+    }
+  }
+
+  void judge_loss(const ElementFate& fate) {
+    const bool is_fresh = record_.promises().fresh_set_reads;
+    const auto lacks = [&](const SetOperation* read, std::string_view more) {
+      return fmt::format("{}, but {} lacks it{}", how_known(fate), shown(read), more);
+    };
+    if (fate.final_without != nullptr && fate.final_with == nullptr) {
+      // A read that may be stale does not show since when the element is lost.
+      const SetOperation* first = is_fresh && fate.gone ? fate.gone : fate.final_without;
+      allow_loss(add_breach(fate.add->completed ? kLost : kLostUnacknowledged, fate,
+                            lacks(first, ", and no final read has it"),
+                            {first, fate.known, fate.last_with, fate.final_without}),
+                 fate);
+    } else if (fate.was_skipped) {
+      const std::string more =
+          fmt::format(" and has later ones, while {} has it", shown(fate.final_with));
+      allow_loss(add_breach(kLostOnNode, fate, lacks(fate.final_without, more),
+                            {fate.final_without, fate.known, fate.final_with}),
+                 fate);
+    } else if (fate.gone != nullptr && (fate.final_with == nullptr || fate.missed == nullptr)) {
+      Breach& breach = add_breach(fate.final_with ? kStale : kMissingAtLast, fate,
+                                  lacks(fate.gone, ""), {fate.gone, fate.known});
+      breach.allowed = !is_fresh;
+      allow_loss(breach, fate);
+    }
+  }
+
+  // The element was missed, and came back.
+  void judge_return(const ElementFate& fate) {
+    if (fate.missed == nullptr) return;
+    const bool is_fresh = record_.promises().fresh_set_reads;
+    const std::string back = fmt::format(", and {} has it", shown(fate.last_with));
+    // An earlier miss may lack the excuse that a later one has.
+    const bool is_resurrected = is_fresh && fate.vanished != nullptr;
+    const bool is_same_excuse =
+        is_resurrected && (record_.excuse_before(call_of(fate.missed).ended.at) == nullptr) ==
+                              (record_.excuse_before(call_of(fate.vanished).ended.at) == nullptr);
+    if (is_same_excuse) {
+      const std::string account = fmt::format("{} was in {}, {} lacks it{}", element_of(fate),
+                                              shown(fate.shown), shown(fate.vanished), back);
+      allow_loss(
+          add_breach(kResurrected, fate, account, {fate.vanished, fate.shown, fate.last_with}),
+          fate);
+      return;
+    }
+    Breach& breach =
+        add_breach(kStale, fate,
+                   fmt::format("{}, but {} lacks it{}", how_known(fate), shown(fate.missed), back),
+                   {fate.missed, fate.known, fate.last_with});
+    breach.allowed = !is_fresh;
+    allow_loss(breach, fate);
+  }
+
+  void conclude() {
+    findings_.saw =
+        fmt::format("{} and {} of {}", evidence::count(acknowledged_, "acknowledged add"),
+                    evidence::count(reads_, "read"), evidence::count(history_.keys.size(), "set"));
+    if (!unsettled_sets_.empty()) {
+      findings_.saw += fmt::format("; {} in {} had no final read, so their loss was not judged",
+                                   evidence::count(acknowledged_ - settled_, "add"),
+                                   evidence::count(unsettled_sets_.size(), "set"));
+    }
+    if (covered_ == 0) {
+      findings_.unknown = "no add was acknowledged before a read of its set, so nothing was judged";
+    } else if (settled_ == 0 && !record_.promises().fresh_set_reads) {
+      findings_.unknown = "reads may be stale and no set had a final read, so no loss could show";
+    }
+  }
+
+  // A lane for each fate, with a mark at the time of each add.
+  void draw() {
+    Picture& picture = findings_.picture;
+    picture.title = "Elements by their fate, at the time of their add";
+    picture.legend = {{Tone::good, "kept"},
+                      {Tone::plain, "not judged"},
+                      {Tone::open, "outcome unknown"},
+                      {Tone::documented, "as documented"},
+                      {Tone::wrong, "violation"}};
+    std::map<std::string, std::size_t> lanes;
+    std::set<const ElementFate*> drawn;
+    const auto mark = [&](const ElementFate& fate, const std::string& lane, Tone tone) {
+      const auto [place, is_new] = lanes.try_emplace(lane, picture.lanes.size());
+      if (is_new) picture.add_lane(lane);
+      const Moment at = call_of(fate.add != nullptr ? fate.add : fate.first_with).ended;
+      picture.shapes.push_back(
+          {place->second, at.at, at.at, tone, at.line, record_.elements.texts()[fate.element]});
+      drawn.insert(&fate);
+    };
+    for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
+      for (std::size_t i = 0; i < harmed_[harm].size(); ++i)
+        mark(*harmed_[harm][i], kSetRules[harm].lane, breaches_[harm][i].tone());
+    }
+    for (const ElementFate& fate : fates_) {
+      if (drawn.contains(&fate)) continue;
+      if (fate.add->failed) {
+        mark(fate, "failed", Tone::plain);
+      } else if (!fate.add->completed) {
+        mark(fate, fate.known ? "unanswered, but read" : "unanswered, never read", Tone::open);
+      } else {
+        mark(fate, fate.final_with ? "kept" : "no final read",
+             fate.final_with ? Tone::good : Tone::plain);
+      }
+    }
+    std::vector<std::uint64_t> sizes(picture.lanes.size());
+    for (const Picture::Shape& shape : picture.shapes)
+      ++sizes[shape.lane];
+    for (std::size_t lane = 0; lane < sizes.size(); ++lane)
+      picture.lanes[lane] += ": " + evidence::grouped(sizes[lane]);
+  }
+
+  const Record& record_;
+  linearizability::SetHistory history_;
+  std::vector<const Call*> calls_;  // of the history's operations
+  std::vector<ElementFate> fates_;
+  std::array<std::vector<Breach>, kSetHarms> breaches_;
+  std::array<std::vector<const ElementFate*>, kSetHarms> harmed_;  // by these breaches
+  std::uint64_t reads_ = 0;
+  std::uint64_t known_ = 0;  // elements that were acknowledged or read
+  std::uint64_t acknowledged_ = 0;
+  std::uint64_t covered_ = 0;  // acknowledged before some read
+  std::uint64_t settled_ = 0;  // acknowledged before a final read
+  std::uint64_t seen_unacknowledged_ = 0;
+  std::uint64_t failed_ = 0;
+  std::set<std::uint32_t> unsettled_sets_;
+  Findings findings_;
+};
+
+}  // namespace
+
+Findings decide_set(const Record& record) {
+  return SetDecision(record).decide();
+}
+
+}  // namespace checks::workloads
