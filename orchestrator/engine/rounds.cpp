@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
@@ -81,6 +82,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
   } else {
     json.field("error", run.error);
   }
+  report::add_documented(json, report::documented_in(run.result));
   json.end_line();
   console.json(line);
 }
@@ -132,6 +134,7 @@ class Rounds {
     print_end(run, scenario, record.run_again, options_, console);
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
     record.check = run.reason.check;
+    record.documented = report::documented_text(report::documented_in(run.result));
     const auto check =
         std::ranges::find(run.result.checks, record.check, &checks::CheckResult::name);
     record.message = check == run.result.checks.end() ? run.error : check->message;

@@ -54,7 +54,9 @@ struct WorkerReport {
   std::string out{};
   std::string errors{};
 
-  auto texts() { return std::array{&run.check, &run.message, &run.folder, &out, &errors}; }
+  auto texts() {
+    return std::array{&run.check, &run.message, &run.folder, &run.documented, &out, &errors};
+  }
 
   std::string encode() {
     std::string bytes;

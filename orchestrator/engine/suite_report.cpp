@@ -123,6 +123,7 @@ struct JunitCase {
   std::string_view element;  // empty after a pass
   std::string message;
   std::string details;
+  std::string output{};
 };
 
 JunitCase junit_case(const RunRecord& run) {
@@ -134,16 +135,22 @@ JunitCase junit_case(const RunRecord& run) {
           run.figures.wall_seconds,
           element,
           headline_of(run) + (adds_reason ? ": " + run.message : ""),
-          details_of(run)};
+          details_of(run),
+          run.documented};
 }
 
 std::string xml_of(const JunitCase& one) {
   const std::string head = fmt::format(
       R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
       xml_text(junit_class(one.path)), xml_text(one.path), xml_text(one.name), one.seconds);
-  if (one.element.empty()) return head + "/>\n";
-  return fmt::format("{0}>\n      <{1} message=\"{2}\">{3}</{1}>\n    </testcase>\n", head,
-                     one.element, xml_text(one.message), xml_text(one.details));
+  std::string body;
+  if (!one.element.empty()) {
+    body += fmt::format("      <{0} message=\"{1}\">{2}</{0}>\n", one.element,
+                        xml_text(one.message), xml_text(one.details));
+  }
+  if (!one.output.empty())
+    body += fmt::format("      <system-out>{}</system-out>\n", xml_text(one.output));
+  return body.empty() ? head + "/>\n" : fmt::format("{}>\n{}    </testcase>\n", head, body);
 }
 
 // The exit codes 0 to 3 index these words; the last one is for all signals.
@@ -165,8 +172,14 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
       n.seconds, n.peers, n.messages, n.bytes, n.committed);
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
-  return head + report::shortened(report::printable(run.scenario), report::kPageWidth - used) +
-         seed;
+  std::string text =
+      head + report::shortened(report::printable(run.scenario), report::kPageWidth - used) + seed;
+  constexpr std::size_t kIndent = 11;
+  for (const std::string& line :
+       report::wrapped_lines(run.documented, report::kPageWidth - kIndent)) {
+    if (!line.empty()) text += '\n' + std::string(kIndent, ' ') + line;
+  }
+  return text;
 }
 
 std::string statistics_table(const RunRecords& runs) {

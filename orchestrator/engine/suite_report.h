@@ -23,9 +23,10 @@ struct RunRecord {
     double wall_seconds = 0;
     checks::Numbers numbers{};
   } figures{};
-  std::string check{};    // that decided the verdict; empty after a pass or a harness error
-  std::string message{};  // of that check, or the harness error
-  std::string folder{};   // empty if it was deleted
+  std::string check{};       // that decided the verdict; empty after a pass or a harness error
+  std::string message{};     // of that check, or the harness error
+  std::string folder{};      // empty if it was deleted
+  std::string documented{};  // a line for each amount of documented behaviour
 
   bool passed() const { return figures.exit_code == kPass; }
 };
@@ -42,6 +43,7 @@ struct SkippedScenario {
 const char* word_for(int exit_code);
 
 // "Passed --  12.4  5   10234   1893321    812  figure 8", as the MIT labs end a test.
+// The amounts of documented behaviour follow in lines of their own.
 std::string lab_line(const RunRecord& run, bool with_seed);
 // Mean and sample standard deviation over the passed runs of each scenario. Empty if no scenario
 // ran twice.

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/amounts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/excerpt.h"
@@ -138,12 +139,19 @@ std::string numbers_text(const checks::Numbers& numbers) {
       2);
 }
 
+std::string documented_rows(const std::vector<checks::Amount>& amounts) {
+  std::string out;
+  for (const checks::Amount& amount : amounts)
+    out += indented("as documented: " + checks::text_of(amount), kNameColumn);
+  return out;
+}
+
 std::string account_of_pass(const checks::Result& result, bool colour) {
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
   std::string out = row(Verdict::pass, names_of(with_verdict(result, Verdict::pass)), colour);
   if (!not_applicable.empty())
     out += row(Verdict::not_applicable, names_of(not_applicable), colour);
-  return out;
+  return out + documented_rows(documented_in(result));
 }
 
 // One line for each further failure, and one for the checks that are unknown.
@@ -201,6 +209,7 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     }
     out += '\n';
   }
+  out += documented_rows(documented_in(result));
   std::optional<Excerpts> excerpts;
   if (!folder.empty()) excerpts.emplace(folder, Context{});
   for (const Problem& problem : problems(result, folder)) {

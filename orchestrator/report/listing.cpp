@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/checks/amounts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -61,7 +62,12 @@ std::string outcome_of(const ListedRun& row, bool colour, std::size_t width) {
   if (!row.result) return "unfinished";
   if (row.result->harness_error) return "error";
   const std::string verdict = verdict_text(row.result->verdict, 0, false);
-  const std::string text = row.result->check.empty() ? verdict : verdict + ' ' + row.result->check;
+  std::string text = row.result->check.empty() ? verdict : verdict + ' ' + row.result->check;
+  if (row.result->check.empty() && !row.result->documented.empty()) {
+    checks::Amount first = row.result->documented.front();
+    first.detail.clear();
+    text += ", " + printable(checks::text_of(first));
+  }
   return verdict_text(row.result->verdict, 0, colour) +
          shortened(text, width).substr(verdict.size());
 }

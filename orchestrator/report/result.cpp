@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/amounts.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/log_bytes.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -33,7 +34,9 @@ void add_check(proxy::JsonLine& line, const CheckResult& check) {
         .field("line", where.line)
         .end_object();
   }
-  line.end_array().end_object();
+  line.end_array();
+  add_documented(line, check.documented);
+  line.end_object();
 }
 
 const char* word(Verdict verdict) {
@@ -76,6 +79,18 @@ std::string deciding_check(json::JsonValue list) {
   return unknown;
 }
 
+std::vector<checks::Amount> amounts_in(json::JsonValue list) {
+  std::vector<checks::Amount> amounts;
+  for (json::JsonValue check = list.first(); check; check = check.next()) {
+    for (json::JsonValue one = check.field("documented").first(); one; one = one.next()) {
+      evidence::Fields f(one);
+      checks::Amount amount{f.text("what"), f.number("count"), f.number("of"), f.text("detail")};
+      if (f.result()) amounts.push_back(std::move(amount));
+    }
+  }
+  return amounts;
+}
+
 // Releases differ in when a check applies. If it finds nothing either way, that changes no verdict.
 bool is_same_finding(Verdict a, Verdict b) {
   const auto is_clear = [](Verdict v) {
@@ -101,6 +116,34 @@ bool is_of_same_run(json::JsonValue written, const checks::Result& result) {
 std::string verdict_text(Verdict verdict, std::size_t width, bool colour) {
   const std::string text = fmt::format("{:<{}}", word(verdict), width);
   return colour ? fmt::format("{}{}\x1b[0m", colour_of(verdict), text) : text;
+}
+
+std::vector<checks::Amount> documented_in(const checks::Result& result) {
+  std::vector<checks::Amount> amounts;
+  for (const CheckResult& check : result.checks)
+    amounts.insert(amounts.end(), check.documented.begin(), check.documented.end());
+  return amounts;
+}
+
+void add_documented(proxy::JsonLine& line, const std::vector<checks::Amount>& amounts) {
+  if (amounts.empty()) return;
+  line.begin_array("documented");
+  for (const checks::Amount& amount : amounts) {
+    line.begin_object()
+        .field("what", amount.what)
+        .field("count", amount.count)
+        .field("of", amount.of)
+        .field("detail", amount.detail)
+        .end_object();
+  }
+  line.end_array();
+}
+
+std::string documented_text(const std::vector<checks::Amount>& amounts) {
+  std::string text;
+  for (const checks::Amount& amount : amounts)
+    text += fmt::format("as documented: {}\n", checks::text_of(amount));
+  return text;
 }
 
 std::string result_json(const checks::Result& result) {
@@ -160,6 +203,7 @@ std::optional<ResultSummary> read_result(const std::filesystem::path& folder) {
   }
   summary.simulated = record.root().field("cluster").text() == "simulated";
   summary.check = deciding_check(f.array("checks"));
+  summary.documented = amounts_in(f.array("checks"));
   evidence::Fields numbers = f.nested("numbers");
   summary.seconds = numbers.real("seconds");
   if (!verdict || !f.result()) return std::nullopt;

@@ -10,13 +10,22 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "orchestrator/checks/judge.h"
+#include "proxy/wire/json.h"
 
 namespace report {
 
 // The one line of result.json; docs/reference/evidence.md documents its fields.
 std::string result_json(const checks::Result& result);
+
+// The amounts of documented behaviour that any check has measured.
+std::vector<checks::Amount> documented_in(const checks::Result& result);
+// The field `documented`, unless there is no amount.
+void add_documented(proxy::JsonLine& line, const std::vector<checks::Amount>& amounts);
+// "as documented: 312 of 2,040 acknowledged writes lost, ...\n" for each amount.
+std::string documented_text(const std::vector<checks::Amount>& amounts);
 
 // Replaces result.json in the run's folder atomically. Throws std::runtime_error.
 void write_result(const std::filesystem::path& folder, const checks::Result& result);
@@ -30,6 +39,7 @@ struct ResultSummary {
   std::string check;  // the first check that failed, else the first unknown one; empty after a pass
   bool harness_error = false;  // the environment failed, and nothing was judged
   bool simulated = false;
+  std::vector<checks::Amount> documented{};  // of all checks
 };
 // Empty if the folder has no readable result.json: the run has not finished, or was cut short.
 std::optional<ResultSummary> read_result(const std::filesystem::path& folder);

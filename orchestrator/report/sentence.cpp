@@ -8,6 +8,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/fault_text.h"
+#include "orchestrator/report/operation_text.h"
 #include "proxy/wire/utf8.h"
 
 namespace report {
@@ -199,6 +200,11 @@ std::string end_of(const std::string& value) {
   return fmt::format("\"{}{}\"", end.size() < value.size() ? "..." : "", end);
 }
 
+const char* refusal_of(node::OpKind op) {
+  if (op == node::OpKind::txn) return "aborted";
+  return op == node::OpKind::acquire ? "the lock is held" : "refused";
+}
+
 struct FaultSentence {
   std::string operator()(const evidence::RunStarted& e) const {
     const bool has_roles = (e.offers() & evidence::offer::kRoles) != 0;
@@ -280,6 +286,10 @@ std::string sentence(const evidence::FaultEvent& event) {
 
 std::string error_text(const evidence::Operation& event, unsigned offers) {
   const node::ClientError error = event.error.value();
+  if (!node::is_of_register(event.op) && event.phase == evidence::Operation::Phase::fail) {
+    if (error == node::ClientError::mismatch) return refusal_of(event.op);
+    if (error == node::ClientError::malformed) return "not supported";
+  }
   const bool gives_reasons = (offers & evidence::offer::kStore) != 0;
   const std::string text = error == node::ClientError::not_leader && !gives_reasons
                                ? "refused"
@@ -292,7 +302,8 @@ std::string error_text(const evidence::Operation& event, unsigned offers) {
 
 std::string sentence(const evidence::Operation& event, unsigned offers) {
   using Phase = evidence::Operation::Phase;
-  std::string text = fmt::format("{} of {}", node::name_of(event.op), event.key);
+  std::string text = node::name_of(event.op);
+  if (event.op != node::OpKind::txn) text += " of " + event.key;  // its steps name the keys
   if (event.node != raft::NodeId{}) text += " on " + node::node_name(event.node);
   switch (event.phase) {
     case Phase::invoke:
@@ -310,6 +321,10 @@ std::string sentence(const evidence::Operation& event, unsigned offers) {
   }
   if (event.log_index) text += fmt::format(" at {}", event.log_index->value);
   if (event.error) text += ": " + error_text(event, offers);
+  if (!node::is_of_register(event.op)) {
+    const std::string fields = fields_text(event);
+    return fields.empty() ? text : text + ", " + fields;
+  }
   if (!event.value.empty()) text += ", " + end_of(event.value);
   return text;
 }

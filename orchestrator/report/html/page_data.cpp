@@ -5,6 +5,8 @@
 
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/html/table.h"
+#include "orchestrator/report/html/workload_picture.h"
+#include "orchestrator/report/operation_text.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
@@ -23,6 +25,18 @@ bool has_detail(const evidence::NodeEvent& event) {
 std::string quoted_end(const std::string& value) {
   const std::string_view end = squall::last_bytes(value, 24);
   return (end.size() < value.size() ? "\"..." : "\"") + printable(end) + '"';
+}
+
+std::string invocation_text(const evidence::Operation& event) {
+  std::string text = node::name_of(event.op);
+  if (event.op != node::OpKind::txn) text += ' ' + printable(event.key);
+  if (!node::is_of_register(event.op)) {
+    const std::string fields = fields_text(event);
+    return fields.empty() ? text : text + ' ' + printable(fields);
+  }
+  if (event.op == node::OpKind::cas) text += ' ' + quoted_end(event.expected) + " to";
+  if (event.op != node::OpKind::get) text += ' ' + quoted_end(event.value);
+  return text;
 }
 
 }  // namespace
@@ -51,8 +65,25 @@ void PageData::add(const LogEvent& event) {
   }
   std::visit([this](const auto* e) { on(*e); }, event);
   narrator_.on_event(event);
+  record_workload(event);
   const std::size_t rows = events_.size() + messages_.size() + operations_.size();
   if (!details_to_ && rows > kept_ + options_.most_details) make_room();
+}
+
+// The first event names the workload. That of registers has no picture, and costs nothing here.
+void PageData::record_workload(const LogEvent& event) {
+  const auto* fault = std::get_if<const evidence::FaultEvent*>(&event);
+  const bool begins = fault && std::holds_alternative<evidence::RunStarted>((*fault)->detail);
+  if (!begins && workload_.record().workload.empty()) return;
+  if (fault != nullptr) {
+    workload_.on_fault(**fault);
+  } else if (const auto* operation = std::get_if<const evidence::Operation*>(&event)) {
+    workload_.on_operation(**operation);
+  } else if (const auto* of_node = std::get_if<const evidence::NodeEvent*>(&event)) {
+    workload_.on_node(**of_node);
+  } else {
+    workload_.on_network(*std::get<const evidence::NetworkEvent*>(event));
+  }
 }
 
 void PageData::extend_to(raft::Time now) {
@@ -119,14 +150,16 @@ void PageData::on(const evidence::Operation& event) {
     row.client = client;
     row.request = event.request;
     row.line = event.where.line;
-    row.text = std::string(node::name_of(event.op)) + ' ' + printable(event.key);
-    if (event.op == node::OpKind::cas) row.text += ' ' + quoted_end(event.expected) + " to";
-    if (event.op != node::OpKind::get) row.text += ' ' + quoted_end(event.value);
+    row.text = invocation_text(event);
     return;
   }
   const bool reads =
       event.op == node::OpKind::get || (event.op == node::OpKind::cas && !event.swapped);
   if (event.phase == Phase::ok && reads) row.text += " finds " + quoted_end(event.value);
+  const std::string reply = node::is_of_register(event.op) ? "" : printable(fields_text(event));
+  // The reply of a transaction repeats its steps.
+  if (!reply.empty())
+    row.text = event.op == node::OpKind::txn ? "txn " + reply : row.text + " gets " + reply;
   if (event.error) row.text += " (" + error_text(event, narrator_.offers()) + ')';
   if (event.log_index) row.log_index = static_cast<std::int64_t>(event.log_index->value);
   row.took = now_ - row.at;
@@ -263,6 +296,7 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   write_events(line, packed);
   messages_.write(line, packed);
   write_operations(line, packed);
+  write_workload_picture(line, workload_.record(), options_.plain);
   line.end_line();
   return out;
 }

@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/checks/workloads/record.h"
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
@@ -77,6 +78,7 @@ class PageData {
   void on(const evidence::NetworkEvent& event);
   void on(const evidence::FaultEvent& event);
   proxy::JsonLine begin_mark(const LogEvent& event);
+  void record_workload(const LogEvent& event);
   void make_room();
   void write_events(proxy::JsonLine& json, bool packed) const;
   void write_operations(proxy::JsonLine& json, bool packed) const;
@@ -103,6 +105,7 @@ class PageData {
   std::string marks_;  // JSON objects with commas between them
   NameList kinds_;
   NameList clients_;
+  checks::workloads::Recorder workload_;
 };
 
 }  // namespace report

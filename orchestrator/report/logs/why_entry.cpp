@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/merge.h"
@@ -186,7 +187,7 @@ class Life {
     story_.add(event, narrator_);
     if (operation.phase == evidence::Operation::Phase::invoke) {
       invoked_ = narrator_.since_start(event);
-      writes_ = operation.op != node::OpKind::get;
+      writes_ = !node::only_reads({operation.op, operation.key, operation.value, {}});
       appends_ = operation.op == node::OpKind::append;
       key_ = operation.key;
       value_ = operation.value;

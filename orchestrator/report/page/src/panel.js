@@ -12,6 +12,7 @@ import {lowerBound} from "./table.js";
 import {Timeline} from "./timeline.js";
 import {checksOf, verdictOf} from "./verdict.js";
 import {View} from "./view.js";
+import {WorkloadPicture} from "./workload.js";
 
 export class Panel {
   selected = null;
@@ -22,11 +23,12 @@ export class Panel {
   constructor(run, parent, live = false) {
     Object.assign(this, {run, live, view: new View(0, run.duration), filter: new Filter(run), violation: run.violations[0]});
     this.timeline = new Timeline(this);
+    this.workload = run.data.workload && new WorkloadPicture(this);
     this.film = scrolling("Logs of the nodes");
     this.inspector = element("div.card.inspector", {tabindex: -1});
     this.status = element("output.unseen");
     this.box = element("section.run", !live && verdictOf(this), element("div.work",
-      element("div.card", this.timeline.box, this.film, !live && new Plots(run, this.view).box), this.inspector), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
+      element("div.card", this.timeline.box, this.workload?.box, this.film, !live && new Plots(run, this.view).box), this.inspector), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
     parent.append(this.box);
     this.load(run);
   }

@@ -39,6 +39,8 @@ export function verdictOf(panel) {
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
+    ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>
+      `As documented: ${grouped(count)} of ${grouped(of)} ${what}${detail && `, ${detail}`}`),
     data.details[1] - data.details[0] < data.duration && `The run is long. The page has messages and entries from ${clock(data.details[0], 1)} s ` +
       `to ${clock(data.details[1], 1)} s; squall report --around TIME chooses another span.`,
     capped && `The proxy stopped logging deliveries at ${clock(capped.at, 1)} s. Later messages appear if a fault or their receiver logged them.`];

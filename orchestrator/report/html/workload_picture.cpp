@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/html/workload_picture.h"
+
+#include <algorithm>
+
+#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/report/html/table.h"
+#include "orchestrator/text/printable.h"
+
+namespace report {
+namespace {
+
+constexpr std::size_t kMostPlainShapes = 10'000;
+constexpr std::size_t kLabelColumns = 160;
+
+void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& picture,
+                  raft::Time start, bool packed) {
+  using Delta = TableWriter::Delta;
+  const auto& shapes = picture.shapes;
+  const auto since = [](raft::Time from, raft::Time to) {
+    return std::max<std::int64_t>(0, (to - from).count());
+  };
+  TableWriter table(json, "shapes", shapes.size(), packed);
+  table.groups("lane", [&](std::size_t i) { return static_cast<std::int64_t>(shapes[i].lane); });
+  table.numbers("at", Delta::group, [&](std::size_t i) { return since(start, shapes[i].from); });
+  table.numbers("took", Delta::none,
+                [&](std::size_t i) { return since(shapes[i].from, shapes[i].to); });
+  table.numbers("tone", Delta::none,
+                [&](std::size_t i) { return static_cast<std::int64_t>(shapes[i].tone); });
+  table.numbers("line", Delta::group, [&](std::size_t i) { return shapes[i].line; });
+  std::string label;
+  table.texts("label", [&](std::size_t i) {
+    label = brief(shapes[i].label);
+    return std::string_view(label);
+  });
+  table.end();
+}
+
+}  // namespace
+
+void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Record& record,
+                            bool plain) {
+  const checks::workloads::Decision decide = checks::workloads::decision_on(record.workload);
+  if (decide == nullptr || !record.unreadable.empty()) return;
+  const checks::workloads::Picture picture = decide(record).picture;
+  if (picture.shapes.empty()) return;
+  json.begin_object("workload").field("title", picture.title).begin_object("legend");
+  for (const auto& [tone, meaning] : picture.legend)
+    json.field(words_of(tone).at(static_cast<std::size_t>(tone)), meaning);
+  json.end_object().begin_array("lanes");
+  for (const std::string& lane : picture.lanes)
+    json.element(brief(lane, kLabelColumns));
+  json.end_array().begin_array("arrows");
+  for (const checks::workloads::Picture::Arrow& arrow : picture.arrows) {
+    json.begin_object().field("from", arrow.from).field("to", arrow.to);
+    json.field("label", arrow.label).end_object();
+  }
+  json.end_array();
+  write_shapes(json, picture, record.excuses.start(),
+               !plain && picture.shapes.size() > kMostPlainShapes);
+  json.end_object();
+}
+
+}  // namespace report

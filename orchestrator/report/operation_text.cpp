@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/report/operation_text.h"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "node/protocol/requests.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/text/printable.h"
+
+namespace report {
+namespace {
+
+constexpr std::size_t kShownItems = 3;
+constexpr std::size_t kItemColumns = 20;
+
+// "[... c1.2 c3.5 c2.9]"
+std::string last_items(const std::vector<std::string>& items) {
+  std::vector<std::string> shown;
+  if (items.size() > kShownItems) shown.emplace_back("...");
+  for (std::size_t i = items.size() - std::min(items.size(), kShownItems); i < items.size(); ++i)
+    shown.push_back(brief(items[i], kItemColumns));
+  return fmt::format("[{}]", fmt::join(shown, " "));
+}
+
+std::string steps_text(const std::vector<node::TxnStep>& steps, bool is_reply) {
+  std::vector<std::string> parts;
+  for (const node::TxnStep& step : steps) {
+    const std::string key = brief(step.key, kItemColumns);
+    if (step.appends) {
+      parts.push_back(fmt::format("append {} {}", key, brief(step.element, kItemColumns)));
+    } else {
+      parts.push_back("read " + key + (is_reply ? ' ' + last_items(step.list) : ""));
+    }
+  }
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+std::string request_words(node::OpKind op, const node::RequestFields& request) {
+  using node::OpKind;
+  if (op == OpKind::add) return evidence::in_quotes(request.element);
+  if (op == OpKind::txn) return steps_text(request.txn, false);
+  if (op == OpKind::acquire) return fmt::format("for {} ms", request.ttl_ms);
+  if (op == OpKind::watch)
+    return fmt::format("stream {} after revision {}", request.stream, request.after);
+  return op == OpKind::read_set ? "" : fmt::format("token {}", request.token);
+}
+
+std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
+  using node::OpKind;
+  if (op == OpKind::read_set) return evidence::count(reply.elements.size(), "element");
+  if (op == OpKind::txn) return steps_text(reply.txn, true);
+  if (op == OpKind::acquire) return fmt::format("token {}", reply.token);
+  if (op != OpKind::watch) return {};
+  std::vector<std::string> events;
+  events.reserve(reply.events.size());
+  for (const node::WatchEvent& event : reply.events)
+    events.push_back(fmt::format("{}:{}", event.revision, event.value));
+  if (events.empty()) return "no event";
+  return evidence::count(events.size(), "event") + ' ' + last_items(events);
+}
+
+}  // namespace
+
+std::string fields_text(const evidence::Operation& event) {
+  using Phase = evidence::Operation::Phase;
+  if (event.phase == Phase::invoke) {
+    const auto request = node::request_fields(event.op, event.value);
+    return request ? request_words(event.op, *request) : evidence::in_quotes(event.value);
+  }
+  if (event.phase != Phase::ok) return {};
+  const auto reply = node::reply_fields(event.op, event.value);
+  return reply ? reply_words(event.op, *reply) : evidence::in_quotes(event.value);
+}
+
+}  // namespace report

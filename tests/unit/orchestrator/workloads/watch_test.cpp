@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/unit/orchestrator/workloads/written_run.h"
+
+namespace checks::workloads {
+namespace {
+
+using node::Delivery;
+using Events = std::vector<node::WatchEvent>;
+
+// It begins with the acknowledged writes a, b and c.
+struct WatchRun : WrittenRun {
+  explicit WatchRun(const node::Promises& promises = {}) : WrittenRun("watch", promises) {
+    for (const char* value : {"a", "b", "c"}) {
+      begin_write(value);
+      answer("c1");
+    }
+  }
+
+  void begin_write(const std::string& value) { invoke("c1", OpKind::put, "w1", {.value = value}); }
+  void get(const Events& found, std::int64_t stream = 1, const std::string& client = "c2") {
+    invoke(client, OpKind::watch, "w1", {.stream = stream, .wait_ms = 100});
+    answer(client, {.events = found});
+  }
+  void get_nothing_for(int milliseconds) {
+    for (int waited = 0; waited < milliseconds; waited += 100) {
+      wait(100);
+      get({});
+    }
+  }
+};
+
+TEST(WatchCheck, names_each_wrong_sequence) {
+  const std::pair<Events, const char*> cases[] = {
+      {{{2, "a"}, {5, "b"}, {9, "c"}}, "pass"},
+      {{{2, "a"}}, "pass"},
+      {{}, "unknown: no watcher got an event"},
+      {{{2, "a"}, {9, "c"}}, "Missing event: "},
+      {{{5, "b"}}, "Missing event: "},
+      {{{2, "a"}, {2, "a"}}, "Repeated event: a watcher"},
+      {{{2, "a"}, {3, "a"}}, "Repeated event: a write"},
+      {{{5, "b"}, {2, "a"}}, "Event out of order: "},
+      {{{2, "b"}, {5, "a"}}, "Event out of order: "},
+      {{{2, "x"}}, "Never written: "}};
+  for (const auto& [events, verdict] : cases) {
+    WatchRun run;
+    run.get(events);
+    EXPECT_THAT(run.verdict(), StartsWith(verdict));
+  }
+}
+
+TEST(WatchCheck, says_whether_it_happened_across_a_reconnection) {
+  for (const node::WatchEvent& second : Events{{1, "a"}, {3, "c"}}) {
+    for (const std::int64_t stream : {1, 2}) {
+      WatchRun run;
+      run.get({{1, "a"}});
+      run.get({second}, stream);
+      EXPECT_THAT(run.verdict(), testing::EndsWith(stream == 1 ? "on the same stream."
+                                                               : "across a reconnection."));
+    }
+  }
+}
+
+TEST(WatchCheck, needs_an_unanswered_write_only_if_another_watcher_got_it) {
+  WatchRun run;
+  run.begin_write("open");
+  run.give_up("c1");
+  run.begin_write("d");
+  run.answer("c1");
+  run.get({{1, "a"}, {2, "b"}, {3, "c"}, {5, "d"}});
+  EXPECT_EQ(run.verdict(), "pass");
+  WatchRun late = run;
+  late.get({{6, "open"}});
+  EXPECT_EQ(late.verdict(), "pass");
+  run.get({{1, "a"}, {2, "b"}, {3, "c"}, {4, "open"}}, 1, "c3");
+  EXPECT_THAT(run.verdict(),
+              AllOf(StartsWith("Missing event: "), HasSubstr("c2 went from revision 3 to 5")));
+}
+
+TEST(WatchCheck, finds_watchers_that_disagree) {
+  for (const node::WatchEvent& other : Events{{2, "a"}, {1, "b"}}) {
+    WatchRun run;
+    run.get({{1, "a"}});
+    run.get({other}, 1, "c3");
+    EXPECT_THAT(run.verdict(), StartsWith("Watchers disagree: "));
+  }
+}
+
+TEST(WatchCheck, finds_the_event_of_a_failed_write_unless_writes_may_repeat) {
+  for (const bool once : {true, false}) {
+    WatchRun run({.writes_once = once});
+    run.begin_write("d");
+    run.fail("c1");
+    run.get({{1, "a"}, {2, "b"}, {3, "c"}, {4, "d"}});
+    EXPECT_THAT(run.verdict(), StartsWith(once ? "Event of a failed write: " : "pass"));
+  }
+}
+
+TEST(WatchCheck, finds_a_last_event_that_never_comes_in_a_calm_cluster) {
+  WatchRun run;
+  run.get({{1, "a"}, {2, "b"}});
+  run.begin_fault("pause");
+  run.get_nothing_for(2000);
+  run.heal("pause");
+  run.get_nothing_for(800);
+  EXPECT_EQ(run.verdict(), "pass");
+  EXPECT_THAT(run.findings().saw, HasSubstr("1 watcher had no time to get the last write"));
+  run.get_nothing_for(500);
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("Missing event: "), HasSubstr("c2 never got it")));
+  run.happen(evidence::Stalled{400'000});
+  run.get({});
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("400 ms too late")));
+}
+
+TEST(WatchCheck, expects_nothing_from_before_the_start_of_a_watcher) {
+  WatchRun run;
+  run.invoke("c2", OpKind::watch, "w1", {.stream = 1, .after = 2});
+  run.answer("c2", {.events = {{3, "c"}}});
+  EXPECT_EQ(run.verdict(), "pass");
+}
+
+TEST(WatchCheck, measures_only_what_the_promised_delivery_allows) {
+  for (const Delivery delivery : {Delivery::at_least_once, Delivery::at_most_once}) {
+    for (const bool repeats : {true, false}) {
+      WatchRun run({.events = delivery});
+      run.get({{1, "a"}});
+      run.get(repeats ? Events{{2, "b"}, {1, "a"}, {2, "b"}, {3, "c"}} : Events{{3, "c"}}, 2);
+      const bool is_allowed = repeats == (delivery == Delivery::at_least_once);
+      EXPECT_EQ(run.verdict() == "pass", is_allowed) << run.verdict();
+      if (!is_allowed) continue;
+      EXPECT_THAT(run.documented(), ElementsAre(StartsWith(repeats ? "2 of 5 events repeated"
+                                                                   : "1 of 3 events missing")));
+    }
+  }
+}
+
+TEST(WatchCheck, measures_what_follows_an_allowed_loss) {
+  for (const bool is_early : {false, true}) {
+    WatchRun run({.survives_power_loss = false});
+    if (!is_early) run.power_loss();
+    run.get({{1, "a"}, {2, "c"}});
+    run.power_loss();
+    EXPECT_THAT(run.verdict(), StartsWith(is_early ? "Missing event: " : "pass"));
+  }
+}
+
+}  // namespace
+}  // namespace checks::workloads
