@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind etcd:READS=serializable` reads from a member's own copy, which etcd allows to be stale.
+# `etcd:RENEWALS=plain` trusts a lease's keep-alive, as the client libraries do.
 name: etcd
 description: etcd, unmodified, with linearizable reads
 speaks: ip
@@ -36,6 +37,12 @@ left: the member has been permanently removed from the cluster
 ready: {port: 2379}
 driver: [/usr/bin/python3, -SB, "{here}/etcd_driver.py"]
 operations: [read, put, cas, append]
+workloads: [set, transactions, locks, watch]
+options:
+  # `stale` leaves out `read`: with registers, this option is there to show a stale read fail.
+  READS=serializable: {promises: {stale: [read_set], isolation: serializable}}
+# Not snap/db: its pages have no checksums, and etcd does not promise to notice damage there.
+data_files: ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"]
 evidence: [leader]
 serves: [members, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind nats:READS=leader` and `nats:READS=direct` use the plain reads, which may be stale.
+# `nats:SYNC=always` syncs each write before it acknowledges it.
 name: nats
 description: a key-value bucket of NATS JetStream, unmodified, with a replica on each node
 speaks: ip
@@ -18,13 +19,34 @@ command:
 ready: {port: 4222}
 driver: [/usr/bin/python3, -SB, "{here}/nats_driver.py"]
 operations: [read, put, cas, append]
+workloads: [set, watch]
+promises: {survives: [failover], events: at_least_once, by_default: false}
+options:
+  SYNC=always:
+    promises: {events: at_least_once}
+    # An older server refuses the file, and prints its name.
+    files: {sync_always_needs_nats_2.10.conf: "jetstream: {sync_interval: always}\n"}
+    command:
+      - nats-server
+      - --config={config}/sync_always_needs_nats_2.10.conf
+      - --name={name}
+      - --addr={address}
+      - --port=4222
+      - --http_port=8222
+      - --jetstream
+      - --store_dir={state}
+      - --cluster_name=squall
+      - --cluster=nats://{address}:6222
+      - --routes={peers:nats://{address}:6222}
+    caveats: {}
+data_files: ["jetstream/*/streams/*/msgs/*.blk"]
 evidence: [leader]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 20  # its election timeout is fixed
 caveats:
   power_loss: >-
     NATS acknowledges a write before it syncs it, and syncs every two minutes. That is documented.
-    Version 2.10 added the option sync_interval.
+    With version 2.10 or later, the kind nats:SYNC=always syncs first.
   disk_full: >-
     When its disk is full, NATS 2.9 turns JetStream off and deletes the node's log of metadata. If a
     majority does so, the streams are gone after a restart.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind ovsdb:READS=local` reads from a server's own copy, which ovsdb(7) allows to be stale.
-# With `ovsdb:WRITES=plain`, nothing keeps a server from executing a write twice.
+# With `ovsdb:WRITES=plain`, nothing keeps a server from executing a write twice, nor an add with
+# `ovsdb:ADDS=plain`.
 name: ovsdb
 description: the clustered database of Open vSwitch and OVN, unmodified
 speaks: ip
@@ -39,6 +40,13 @@ command:
 ready: {port: 6641}
 driver: [/usr/bin/python3, -SB, "{here}/ovsdb_driver.py", "{config}"]
 operations: [read, put, cas, append]
+# No locks: ovsdb's have no time limit and no token. No watch: a monitor may merge changes.
+workloads: [set, transactions]
+options:
+  # `stale` leaves out `read`: ovsdb(7) promises that a leader's reads are fresh, and they are not.
+  READS=local: {promises: {stale: [read_set], isolation: serializable}}
+  ADDS=plain: {promises: {writes: at_least_once}}
+data_files: [squall.db]
 evidence: [leader]
 settings: [election_timeout]
 ignores: [heartbeat_interval]
