@@ -117,7 +117,16 @@ async def why_not_formed(address: str, nodes: int) -> str | None:
     return f"the sentinel knows {synced} synced replicas and {reached} fellows, of {nodes - 1} each"
 
 
+async def wait_until_formed(address: str, nodes: int) -> str | None:
+    """Asks for a while, because a new process needs a quarter of a second to load redis-py."""
+    for _ in range(25):
+        if (reason := await why_not_formed(address, nodes)) is None:
+            break
+        await asyncio.sleep(0.2)
+    return reason
+
+
 if __name__ == "__main__":
     if sys.argv[1:2] == ["formed"]:
-        sys.exit(asyncio.run(why_not_formed(sys.argv[2], int(sys.argv[3]))))
+        sys.exit(asyncio.run(wait_until_formed(sys.argv[2], int(sys.argv[3]))))
     serve(Redis)
