@@ -22,7 +22,7 @@ void Excuses::on_fault(const evidence::FaultEvent& event) {
   // Any fault can cause a failover, and squall learns of that only when it next asks who leads.
   const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
   if (fault != nullptr && fault->traits().lasts() && !promises_.survives_failover)
-    add({event.at, "the fault " + fault->fault, event.where});
+    add({event.at, "the fault `" + fault->fault + "`", event.where});
 }
 
 void Excuses::on_node(const evidence::NodeEvent& event) {

@@ -1,9 +1,11 @@
 # The leader sleeps for longer than a lease lasts. When it wakes up, each lease that it knows is overdue.
+# It must not revoke those that its successor has renewed.
 version: 1
 name: blackbox locks paused leader
 description: No lease ends early, and no outdated token is accepted.
 tags: [blackbox, workload, locks, pause]
 include: parts/cluster.yml
+cluster: {kind: etcd}  # --kind replaces it
 workload: {type: locks, keys: 3, ttl: 1s}
 steps:
   - include: parts/served.yml

@@ -1,9 +1,11 @@
 # The leader is cut off for longer than a failover takes, and clients keep adding to it.
+# A system that documents such a loss passes, and the account says how many it lost.
 version: 1
 name: blackbox set isolated leader
 description: No acknowledged element is lost in a failover.
 tags: [blackbox, workload, set, partition]
 include: parts/cluster.yml
+cluster: {kind: etcd}  # --kind replaces it
 workload: {type: set}
 steps:
   - include: parts/served.yml

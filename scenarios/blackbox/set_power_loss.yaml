@@ -1,9 +1,11 @@
 # All nodes lose their power at one instant. The check counts what the unsynced bytes held.
+# The finish reads each set from each node.
 version: 1
 name: blackbox set power loss
 description: No acknowledged element is lost in a power loss.
 tags: [blackbox, workload, set, crash, disk]
 include: parts/cluster.yml
+cluster: {kind: etcd}  # --kind replaces it
 workload: {type: set}
 steps:
   - include: parts/served.yml

@@ -1,9 +1,11 @@
 # Slow links make transactions overlap. The leader is cut off while they are open, and its successor pauses.
+# The check looks for cycles that the promised isolation forbids.
 version: 1
 name: blackbox transactions failover
 description: Transactions keep their isolation across changes of leader.
 tags: [blackbox, workload, transactions, partition]
 include: parts/cluster.yml
+cluster: {kind: etcd}  # --kind replaces it
 workload: {type: transactions, keys: 3}
 steps:
   - include: parts/served.yml

@@ -1,9 +1,11 @@
 # Each node is killed in turn, so every watcher must reconnect and go on after its last event.
+# A server that resumes from the wrong revision drops or repeats events.
 version: 1
 name: blackbox watch reconnect
 description: A watcher misses no event across a reconnection.
 tags: [blackbox, workload, watch, crash]
 include: parts/cluster.yml
+cluster: {kind: etcd}  # --kind replaces it
 workload: {type: watch, keys: 2}
 steps:
   - include: parts/served.yml

@@ -66,6 +66,8 @@ class RandomSampler : public Sampler {
     Scenario scenario;
     scenario_value(scenario).read(root, reading);
     if (!reading.errors.empty()) return std::nullopt;
+    // The default kind has only registers.
+    if (scenario.workload && !scenario.workload->is_of_registers()) return std::nullopt;
     return scenario;
   }
 

@@ -141,6 +141,8 @@ class NothingMissed final : public ByValues {
   void on_fault(const evidence::FaultEvent& event) override {
     ByValues::on_fault(event);
     ends_.on_fault(event);
+    if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+      has_registers_ = started->workload.empty();
   }
 
  private:
@@ -210,7 +212,8 @@ class NothingMissed final : public ByValues {
     const raft::Time until = excuses_.strict_until(run().course().settings().longest_timeout);
     if (first_miss_ && first_miss_->at < until)
       return violated(first_miss_->message, first_miss_->lines);
-    if (reads_ == 0) return;
+    // With another workload, the only register is the probe.
+    if (reads_ == 0 || !has_registers_) return;
     if (!at_the_end_ && !excuses_.promises().fresh_reads) {
       conclusion.documented.push_back({"reads were stale", misses_, reads_});
     } else if (const auto excuse = excuses_.first()) {
@@ -234,6 +237,7 @@ class NothingMissed final : public ByValues {
   }
 
   bool at_the_end_;
+  bool has_registers_ = true;
   std::uint64_t misses_ = 0;
   std::optional<Miss> first_miss_;
   NodeEnds ends_;

@@ -32,6 +32,7 @@ class DiskFaultsTookEffect final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
       nodes_ = run->nodes;
+      may_sync_late_ = !run->promises.survives_power_loss || !run->promises.survives_failover;
     } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
       if (node::changes_disk(killed->how)) blows_[killed->node].push_back({event.at});
     } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
@@ -94,7 +95,7 @@ class DiskFaultsTookEffect final : public Check {
       const bool must_have_data =
           (2 * strike.size() > nodes_ && first_write_ <= at) || (has_had_time && !has_met_data());
       if (miss->report.effect == DiskEffect::idle && !must_have_data) return nullptr;
-      const bool must_have_lost = strike.size() == nodes_ && first_write_ <= at;
+      const bool must_have_lost = !may_sync_late_ && strike.size() == nodes_ && first_write_ <= at;
       if (miss->report.effect == DiskEffect::unsynced && !must_have_lost) return nullptr;
       if (first == nullptr) first = &*miss;
     }
@@ -139,6 +140,7 @@ class DiskFaultsTookEffect final : public Check {
   std::vector<Strike> strikes_;
   std::map<raft::NodeId, std::vector<Blow>> blows_;
   std::size_t nodes_ = 0;
+  bool may_sync_late_ = false;  // the loss that clients see is then no failure
   raft::Time first_write_ = raft::Time::max();  // that was acknowledged
   std::string missed_;
 };

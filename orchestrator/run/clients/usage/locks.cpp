@@ -28,7 +28,7 @@ class LockUsage final : public Usage {
       if (percent < 50 && serves(node::OpKind::renew))
         return {with_grant(node::OpKind::renew, *contender.held, id)};
       contender.former = std::exchange(contender.held, std::nullopt);
-      contender.may_renew_former = percent >= 92;
+      contender.may_renew_former = percent >= 92 && may_walk_away_from(contender.former->key);
       if (!contender.may_renew_former)
         return {with_grant(node::OpKind::release, *contender.former, id)};
     }
@@ -83,6 +83,8 @@ class LockUsage final : public Usage {
     bool may_renew_former = false;  // it was left without a release
   };
 
+  // A lock that waits for the end of a lease is seldom granted, so one lock always stays busy.
+  bool may_walk_away_from(const std::string& key) const { return keys_ == 1 || key != "l1"; }
   bool serves(node::OpKind kind) const { return !unsupported_.contains(kind); }
 
   node::Operation acquisition(const std::string& key, const std::string& id) const {
