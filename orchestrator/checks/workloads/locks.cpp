@@ -273,7 +273,7 @@ class LockDecision {
           record_.clock(taken == nullptr ? record_.excuses.start() : taken->ended.at, 3),
           lock.longest_ttl.count() / 1000, record_.clock(since, 3));
       const std::string late = record_.lateness.worst_stall_at(call->ended.at, limit);
-      if (!late.empty()) {
+      if (!late.empty() && record_.excuse_before(call->ended.at) == nullptr) {
         doubt_ = fmt::format("{}. The reason may be that {}.", account, late);
         continue;
       }

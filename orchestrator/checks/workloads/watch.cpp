@@ -351,7 +351,9 @@ class WatchDecision {
                     evidence_of(write, elsewhere), last.client, record_.clock(last.ended.at, 3),
                     between(*first, last));
     const std::string late = record_.lateness.worst_stall_at(last.ended.at, patience);
-    if (!late.empty() && record_.promises().events != node::Delivery::at_most_once) {
+    const bool is_allowed = record_.promises().events == node::Delivery::at_most_once ||
+                            record_.excuse_before(last.ended.at) != nullptr;
+    if (!late.empty() && !is_allowed) {
       doubt_ = fmt::format("{}. The reason may be that {}.", account, late);
       return false;
     }

@@ -59,9 +59,9 @@ void follow_element(ElementFate& fate, const std::vector<ReadOfSet>& reads) {
     const SetOperation& read = *one.read;
     const bool has_it = std::binary_search(read.found.begin(), read.found.end(), fate.element);
     if (has_it) keep_first_return(shown[read.server], read);
+    if (has_it && read.is_final) fate.final_with = &read;
     if (read.call <= fate.known->ret) continue;
     fate.covered = true;
-    if (has_it && read.is_final) fate.final_with = &read;
     if (!has_it) note_miss(fate, one, shown[read.server]);
   }
 }

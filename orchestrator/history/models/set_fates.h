@@ -27,9 +27,8 @@ struct ElementFate {
   const SetOperation* shown = nullptr;     // that earlier read of the server
   const SetOperation* gone = nullptr;      // the first miss that was called after `last_with`
 
-  // Final reads that were called after `known` had returned.
-  const SetOperation* final_with = nullptr;
-  const SetOperation* final_without = nullptr;
+  const SetOperation* final_with = nullptr;     // a final read with it
+  const SetOperation* final_without = nullptr;  // a final read that misses it
   // `final_without` has an element that was added later, so it is no older state of the set.
   bool was_skipped = false;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random clients use small stores. Requests fail, time out, and take effect long after that.
 #include <algorithm>
+#include <cstdlib>
 #include <optional>
 #include <random>
 
@@ -11,8 +12,13 @@
 namespace checks::workloads {
 namespace {
 
-constexpr unsigned kSeeds = 12;
 constexpr unsigned kSeedsOfFlaws = 2;
+
+// SQUALL_SEEDS asks for a longer search for false alarms.
+unsigned seeds() {
+  const char* asked = std::getenv("SQUALL_SEEDS");
+  return asked == nullptr ? 12 : static_cast<unsigned>(std::stoul(asked));
+}
 
 struct StoreRequest {
   OpKind op = OpKind::get;
@@ -255,7 +261,7 @@ class RandomWatches final : public RandomStore {
 
 template <class Store>
 void expect_only_flaws_to_fail(std::initializer_list<const char*> flaws) {
-  for (unsigned seed = 1; seed <= kSeeds; ++seed)
+  for (unsigned seed = 1; seed <= seeds(); ++seed)
     EXPECT_EQ(Store(seed, "").verdict(), "pass") << "seed " << seed;
   for (const char* flaw : flaws) {
     for (unsigned seed = 1; seed <= kSeedsOfFlaws; ++seed)
@@ -282,7 +288,7 @@ TEST(RandomStores, of_lists_keep_their_level_and_break_the_next_stronger_one) {
   for (const Isolation level : {Isolation::strict_serializable, Isolation::serializable,
                                 Isolation::snapshot_isolation, Isolation::read_committed}) {
     SCOPED_TRACE(static_cast<int>(level));
-    for (unsigned seed = 1; seed <= kSeeds / 3; ++seed)
+    for (unsigned seed = 1; seed <= seeds() / 3; ++seed)
       EXPECT_EQ(RandomLists(seed, level, level).verdict(), "pass") << "seed " << seed;
     if (stronger) {
       EXPECT_THAT(RandomLists(1, level, *stronger).verdict(),

@@ -57,6 +57,17 @@ TEST(SetCheck, lets_an_unanswered_add_take_effect_late_or_never) {
   EXPECT_EQ(run.verdict(), "pass");
 }
 
+TEST(SetCheck, lets_a_stale_final_read_miss_an_add_that_took_effect_at_the_finish) {
+  SetRun run({.fresh_set_reads = false});
+  run.add("a");
+  run.begin_add("late");
+  run.give_up("c1");
+  run.read({"a", "late"}, 1, "final");
+  run.read({"a"}, 2, "final");
+  run.happen(evidence::Converged{});
+  EXPECT_EQ(run.verdict(), "pass");
+}
+
 TEST(SetCheck, lets_a_concurrent_read_miss_an_add) {
   SetRun run;
   run.invoke("c2", OpKind::read_set, "s1");
