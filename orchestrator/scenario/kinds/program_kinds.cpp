@@ -16,11 +16,21 @@ KindBuilder& kind_builder() {
   return builder;
 }
 
+// An argument may be empty, as in `redis-server --save ""`.
+Value word_of_command(std::string& field, bool is_argument) {
+  Value value = text(field, kLongestProgramWord);
+  value.read = [is_argument, read = value.read](const YamlNode& node, Reading& reading) {
+    if (!is_argument || !node.quoted || !node.text.empty()) read(node, reading);
+  };
+  return value;
+}
+
 }  // namespace
 
 Value command_value(NodeKind::Words& field) {
-  Value value = list<std::string>(field, "texts",
-                                  [](std::string& one) { return text(one, kLongestProgramWord); });
+  Value value = list<std::string>(field, "texts", [&field](std::string& one) {
+    return word_of_command(one, field.size() > 1);
+  });
   value.read = [read = value.read, expected = value.expected](const YamlNode& node,
                                                               Reading& reading) {
     if (node.kind != YamlNode::Kind::scalar) return read(node, reading);

@@ -60,6 +60,12 @@ TEST_F(DeploymentKeys, another_binary_serves_all_processes_and_a_flag_only_the_f
   EXPECT_THAT(two.server.processes.at(1).command, ElementsAre("/opt/db", "--guard"));
 }
 
+TEST_F(DeploymentKeys, an_argument_may_be_empty_but_no_program) {
+  EXPECT_THAT(kind("command: [db, --save, '']\nready: {port: 1}").command,
+              ElementsAre("db", "--save", ""));
+  EXPECT_THAT(errors("command: ['']\nready: {port: 1}"), ElementsAre(HasSubstr("expected a text")));
+}
+
 TEST_F(DeploymentKeys, each_promise_is_the_strongest_unless_the_file_says_less) {
   EXPECT_EQ(kind(kOne + "promises: {stale: []}").promises, node::Promises{});
   const NodeKind weak = kind(kOne + R"(workloads: [set, watch]
