@@ -294,9 +294,12 @@ const std::vector<std::string_view>& shells() {
   static const std::vector<std::string_view> all = {
       "node/disk_thread.",
       "node/hosts/library/library.cpp",
+      "node/hosts/program/descendants.",
+      "node/hosts/program/other_user.cpp",
       "node/hosts/program/own_exit.cpp",
       "node/hosts/program/program.",
       "node/hosts/binary/capture.",
+      "node/hosts/binary/host_names.cpp",
       "node/hosts/binary/network_namespace.",
       "node/hosts/binary/packet_socket.",
       "node/hosts/binary/poller.",

@@ -131,7 +131,8 @@ class MoreProcesses(Deployment):
 
     def test_a_process_that_ignores_sigterm_is_killed_after_its_time(self):
         self.play(both("deaf") | {"stop_timeout": "200ms"},
-                  "{fault: terminate, target: n1, process: guard, restart_after: 0ms}, restart: all")
+                  "{fault: terminate, target: n1, process: guard, restart_after: 0ms}, "
+                  "restart: all")
         self.assertEqual(self.printed().count("guard: up deaf"), 2)
 
     def test_an_abort_on_sigterm_is_a_crash_of_that_process(self):
@@ -187,7 +188,8 @@ class FailedFoundings(Deployment):
     def test_a_cluster_that_does_not_form_meets_no_fault(self):
         keys = process("db", formed=shell("echo 0 replicas; test {name} = n1"),
                        ready={"text": "up", "serves_within": "1s"})
-        self.play(keys, "{fault: kill, target: n1}", UNKNOWN, "on n2, `formed` ended.*0 replicas", 2)
+        self.play(keys, "{fault: kill, target: n1}", UNKNOWN,
+                  "on n2, `formed` ended.*0 replicas", nodes=2)
         self.assertNotIn("node_killed", [e["event"] for e in self.log("faults.jsonl")])
 
     def test_a_wipe_of_all_nodes_is_not_held_against_the_server(self):
@@ -201,7 +203,8 @@ class Identity(Deployment):
         if " / " not in pathlib.Path("/proc/self/mounts").read_text():
             self.skipTest("a chroot has no host names")
         before = socket.gethostname(), pathlib.Path("/etc/hosts").read_text()
-        self.play(script("uname -n; for h in {first_host} {host}; do getent hosts $h; done"), nodes=2)
+        self.play(script("uname -n; for h in {first_host} {host}; do getent hosts $h; done"),
+                  nodes=2)
         self.assertEqual([line.split() for line in self.printed("n2")],
                          [["n2"], ["10.77.0.1", "n1"], ["10.77.0.2", "n2"], ["up"]])
         self.assertEqual((socket.gethostname(), pathlib.Path("/etc/hosts").read_text()), before)
@@ -209,8 +212,8 @@ class Identity(Deployment):
     def test_a_server_that_refuses_root_owns_its_files_in_a_private_folder(self):
         self.folder = self.folder / "a b"
         self.folder.mkdir(mode=0o700)
-        keys = script("test $(id -u) != 0 && touch {state}/f && test -O . -a -O f -a -r {here}/s.yaml"
-                      " || { echo will not run as root; exit 1; }")
+        keys = script("test $(id -u) != 0 && touch {state}/f && test -O . -a -O f "
+                      "-a -r {here}/s.yaml || { echo will not run as root; exit 1; }")
         if os.getuid() == 0:
             self.play(keys, exit_code=HARNESS_ERROR, says="add `user: nobody`")
         self.play(keys | {"user": "nobody"},

@@ -56,8 +56,6 @@ std::string without_names_of_nodes(const std::string& line) {
   return names.empty() ? "" : address + names + '\n';
 }
 
-}  // namespace
-
 std::string hosts_text(std::uint64_t nodes, std::string_view of_machine) {
   std::string text;
   for (raft::NodeId node{1}; node.value <= nodes; ++node)
@@ -67,6 +65,8 @@ std::string hosts_text(std::uint64_t nodes, std::string_view of_machine) {
     text += without_names_of_nodes(line);
   return text;
 }
+
+}  // namespace
 
 std::string enter_host_names(raft::NodeId self, std::uint64_t nodes,
                              const std::filesystem::path& file) {

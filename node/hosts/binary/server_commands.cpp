@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include "node/hosts/program/other_user.h"
 
@@ -36,7 +35,7 @@ ServerCommands::ServerCommands(const ServerSpec& spec, const ServerFolder& folde
                                                   folder.config(),
                                                   spec.here,
                                                   std::move(why_no_host_names)} {
-  if (!spec.user.empty() && ::geteuid() == 0) user_ = find_user(spec.user);
+  if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
 }
 
 void ServerCommands::configure(std::vector<raft::NodeId> members) {
@@ -67,7 +66,7 @@ std::string ServerCommands::program_of(const ServerSpec::Command& command) const
 }
 
 std::string ServerCommands::advice_on_root(const OutputTail& output) const {
-  if (user_ || ::geteuid() != 0 || !may_refuse_root(output.first_and_last_lines())) return {};
+  if (user_ || !runs_as_root() || !may_refuse_root(output.first_and_last_lines())) return {};
   return ". If it refuses to run as root, add `user: nobody` to the kind's file";
 }
 

@@ -35,6 +35,10 @@ bool keep_access_to_files() {
 
 }  // namespace
 
+bool runs_as_root() {
+  return ::geteuid() == 0;
+}
+
 OtherUser find_user(const std::string& name) {
   passwd entry{};
   passwd* found = nullptr;

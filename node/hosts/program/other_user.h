@@ -8,6 +8,7 @@
 
 namespace node {
 
+bool runs_as_root();
 // Throws std::runtime_error if the machine has no such user.
 OtherUser find_user(const std::string& name);
 

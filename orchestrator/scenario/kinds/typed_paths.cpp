@@ -79,6 +79,9 @@ std::string advice_on_relative_paths(const NodeKind& kind) {
       const fs::path path = fs::path(word.substr(from)).lexically_normal();
       const bool is_beside = fs::is_regular_file(kind.folder / path, ignored);
       if (path.is_absolute() || !(is_beside || fs::is_regular_file(path, ignored))) continue;
+      // A plain argument, such as the name of a cluster, matches some file by chance.
+      const bool is_plain = word.find_first_of("./", from) == std::string::npos;
+      if (is_plain && !is_beside && &word != command->data()) continue;
       return fmt::format(
           R"(. Commands run in a folder of their node, which lacks '{}': write "{}{}")",
           path.string(), word.substr(0, from),
