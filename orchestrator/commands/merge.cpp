@@ -7,6 +7,7 @@
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/shards.h"
+#include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
 
@@ -18,6 +19,7 @@ int merge(const MergeOptions& options) {
     console.warn("--coverage: " + problem->text);
     return problem->exit_code;
   }
+  if (const int exit_code = prepare_reports(options.reports, console)) return exit_code;
   const auto shards = read_shards(options.paths);
   if (!shards) {
     console.warn("squall merge: " + shards.error());
@@ -25,21 +27,26 @@ int merge(const MergeOptions& options) {
   }
   const search::Campaign& first = shards->begin()->second;
   search::Campaign all;
+  all.commit = first.commit;
   std::vector<std::uint64_t> open;
   for (std::uint64_t index = 1; index <= first.shard.count; ++index) {
     const auto shard = shards->find(index);
     if (shard != shards->end()) all.merge(shard->second);
     if (shard == shards->end() || !shard->second.finished) open.push_back(index);
   }
-  console.prose(
-      report::indented(fmt::format("{} of {} shards of campaign {}, commit {}", shards->size(),
-                                   first.shard.count, first.id, first.commit),
-                       0));
-  if (!open.empty())
-    console.prose(
-        report::indented(fmt::format("missing or unfinished: shard {}", fmt::join(open, ", ")), 0));
-  return worse(summarize(all, options.coverage, console),
-               open.empty() && all.seeds > 0 ? kPass : kUnknown);
+  SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
+                                       first.shard.count, first.id)};
+  console.prose(report::indented(fmt::format("{}, commit {}", outcome.title, first.commit), 0));
+  if (!open.empty()) {
+    outcome.trouble = fmt::format("missing or unfinished: shard {}", fmt::join(open, ", "));
+    console.prose(report::indented(outcome.trouble, 0));
+  } else if (all.seeds == 0) {
+    outcome.trouble = "no shard has a seed";
+  }
+  if (!outcome.trouble.empty()) outcome.trouble_code = kUnknown;
+  outcome.exit_code = worse(summarize(all, options.coverage, console), outcome.trouble_code);
+  const bool are_written = write_reports(options.reports, outcome, console);
+  return are_written || outcome.exit_code != kPass ? outcome.exit_code : kHarnessError;
 }
 
 }  // namespace commands

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/search/campaign/report_files.h"
+
 namespace commands {
 
 struct MergeOptions {
@@ -13,6 +15,7 @@ struct MergeOptions {
   std::filesystem::path coverage;  // the file to write it to
   bool no_color = false;
   bool json = false;
+  ReportFiles reports{};
 };
 
 // Returns the exit code. It is never that of a pass if a shard is missing or has not finished.

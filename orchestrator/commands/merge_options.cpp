@@ -12,6 +12,9 @@ void add_merge(CLI::App& app, Command& chosen) {
   CLI::App* merge = add_command(app, "merge", "sum up the shards of a soak");
   merge->add_option("DIR", o->paths, "their --out folders, or their campaign files")->required();
   merge->add_option("--coverage", o->coverage, "write the coverage as JSON")->type_name("FILE");
+  merge->add_option("--junit", o->reports.junit, "write a JUnit report")->type_name("FILE");
+  merge->add_option("--markdown", o->reports.markdown, "write a summary in Markdown")
+      ->type_name("FILE");
   add_no_color(*merge, o->no_color);
   merge->add_flag("--json", o->json, "print the totals as a line of JSON");
   merge->callback([o, &chosen] { chosen = [o] { return commands::merge(*o); }; });

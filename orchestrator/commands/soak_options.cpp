@@ -35,6 +35,11 @@ void add_soak(CLI::App& app, Command& chosen) {
   soak->add_flag("--resume", o->resume, "go on where the same command stopped");
   add("--shard", shard, "I/N", "run the I-th of N shares of the seeds, for 'squall merge'");
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
+  add("--without", only.without, "LIST", "none of these faults: power_loss,disk_full")
+      ->delimiter(',');
+  add("--workload", only.workloads, "LIST",
+      "only these workloads: register, set, transactions, locks, watch")
+      ->delimiter(',');
   add("--nodes", only.nodes, "LIST", "only these sizes: 3,5")->delimiter(',')->check(any_count());
   add("--rate", only.rate, "N", "operations per second")->check(whole_number(0, 1'000'000));
   add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
@@ -52,6 +57,8 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->check(any_seed());
   soak->add_flag("--guided", o->guided, "vary scenarios with new coverage")->excludes("--vary");
   add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
+  add("--junit", o->reports.junit, "FILE", "write a JUnit report");
+  add("--markdown", o->reports.markdown, "FILE", "write a summary in Markdown");
   soak->add_flag("--no-shrink", o->no_shrink, "only report a failure");
   add_search(*soak, *o, true);
   soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });

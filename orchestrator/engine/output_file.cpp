@@ -35,7 +35,8 @@ fs::path link_target(fs::path path) {
 
 bool is_earlier_output(std::string_view text) {
   return text.starts_with("<?xml") || text.starts_with("<!doctype html>") ||
-         text.starts_with(R"({"seeds":)") || text.starts_with(R"({"squall":)");
+         text.starts_with("## squall soak: ") || text.starts_with(R"({"seeds":)") ||
+         text.starts_with(R"({"squall":)");
 }
 
 bool is_evidence(const fs::path& file) {

@@ -17,12 +17,14 @@
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/engine/empty_state.h"
+#include "orchestrator/engine/faults_before.h"
 #include "orchestrator/engine/full_disk.h"
 #include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/packed_state.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
@@ -144,6 +146,22 @@ void keep_or_delete(FinishedRun& run, const ScenarioRunOptions& options,
     return;
   }
   if (options.is_latest) update_latest(options.out, run.folder, console);
+}
+
+// After a signal there is no time for this.
+void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
+  if (run.folder.empty()) return;
+  evidence::pack_state({run.folder}, [&] {
+    if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
+    return run.exit_code >= kSignalled;
+  });
+}
+
+void find_faults_before_failure(FinishedRun& run) {
+  if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
+  const auto& all = run.result.checks;
+  const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
+  if (first != all.end()) run.faults = faults_before(run.folder, first->lines);
 }
 
 // The run has its verdict, so a failure here is only a warning.
@@ -315,12 +333,16 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
       console.warn("The run did not pass. squall repeats it, to write its files.");
     run = repeated_with_files(std::move(run), scenario, options);
   }
-  if (!run.error.empty()) return run;
+  if (!run.error.empty()) {
+    pack_kept_folder(run, interrupts);
+    return run;
+  }
   if (run.exit_code == kFail && options.keep != Keep::never && !run.folder.empty())
     draw_failure(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
   run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted
+  find_faults_before_failure(run);
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
@@ -330,6 +352,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   }
   console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);
+  pack_kept_folder(run, interrupts);
   return run;
 }
 

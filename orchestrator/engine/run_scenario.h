@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "orchestrator/checks/judge.h"
@@ -50,6 +51,8 @@ struct ScenarioRunOptions {
   bool needs_files = false;         // see begins_in_memory()
   bool needs_account = true;        // false: a run in memory is not repeated for its files
   bool reads_ahead = true;          // the judge may use a second processor
+  // Once it returns true, the run stops as at a violation, and is judged as far as it came.
+  std::function<bool()> is_unwanted{};
 };
 
 struct FinishedRun {
@@ -57,6 +60,8 @@ struct FinishedRun {
   std::filesystem::path folder;  // empty if it was deleted, or could not be made
   checks::Result result;
   report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
+  // After a failure with files, see faults_before.h.
+  std::optional<std::vector<std::string>> faults;
   run::Tally tally;
   std::filesystem::path page;  // report.html of a failed run that is kept; else empty
   std::string stuck;           // see stuck_nodes.h; only after a failure

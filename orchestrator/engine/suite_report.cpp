@@ -131,7 +131,7 @@ JunitCase junit_case(const RunRecord& run) {
   // Of a skipped case, Jenkins shows only the message.
   const bool adds_reason = element == "skipped" && !run.message.empty();
   return {run.path,
-          fmt::format("{}, seed {}", run.scenario, run.seed),
+          run.name.empty() ? fmt::format("{}, seed {}", run.scenario, run.seed) : run.name,
           run.figures.wall_seconds,
           element,
           headline_of(run) + (adds_reason ? ": " + run.message : ""),

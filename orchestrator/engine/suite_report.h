@@ -27,6 +27,7 @@ struct RunRecord {
   std::string message{};     // of that check, or the harness error
   std::string folder{};      // empty if it was deleted
   std::string documented{};  // a line for each amount of documented behaviour
+  std::string name{};        // of its test case; empty: the scenario and the seed
 
   bool passed() const { return figures.exit_code == kPass; }
 };

@@ -37,7 +37,9 @@ class Watcher final : public run::RunObserver {
     if (options_.reads_ahead) return judge().read_before(before);
     judge().wait().read_before(before);
   }
-  bool violation_found() override { return !judge().wait().look().empty(); }
+  bool violation_found() override {
+    return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted());
+  }
   bool too_costly() override {
     if (programs_until_ && std::chrono::steady_clock::now() > *programs_until_) return true;
     constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/search/campaign/failure.h"
 #include "raft/random.h"
 
 namespace search {
@@ -19,20 +20,40 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
   group->seeds.insert(group->seeds.end(), more.seeds.begin(), more.seeds.end());
   std::sort(group->seeds.begin(), group->seeds.end());
   group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
+  std::erase_if(group->faults,
+                [&](const auto& fault) { return std::ranges::count(more.faults, fault) == 0; });
   return *group;
+}
+
+void add_to_documented(std::vector<Documented>& sums, const Documented& more) {
+  const auto sum = std::ranges::lower_bound(sums, more.what, {}, &Documented::what);
+  if (sum == sums.end() || sum->what != more.what) {
+    sums.insert(sum, more);
+    return;
+  }
+  sum->count += more.count;
+  sum->of += more.of;
+  sum->seeds += more.seeds;
+  if (more.most > sum->most || (more.most == sum->most && more.most_seed < sum->most_seed)) {
+    sum->most = more.most;
+    sum->most_seed = more.most_seed;
+  }
 }
 
 }  // namespace
 
 bool Trial::fails_with(const std::string& signature) const {
-  return verdict == TrialVerdict::fail &&
-         std::find(signatures.begin(), signatures.end(), signature) != signatures.end();
+  const auto has_its_rule = [&](const auto& own) { return rule_of(own) == rule_of(signature); };
+  return verdict == TrialVerdict::fail && std::ranges::any_of(signatures, has_its_rule);
 }
 
 Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   const std::uint64_t place = seeds++;
   for (const auto& [name, number] : trial.activity)
     activity[name] += number;
+  if (!trial.workload.empty()) ++workloads[trial.workload];
+  for (const Documented& amount : trial.documented)
+    add_to_documented(documented, amount);
   const std::size_t known = coverage.size();
   for (const std::string& point : trial.points)
     ++coverage[point];
@@ -45,7 +66,9 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
                                    {lineage.back()},
                                    trial.reason,
                                    trial.folder,
-                                   ""});
+                                   "",
+                                   trial.message,
+                                   trial.faults});
   }
   if (coverage.size() > known) corpus[place] = lineage;
   if (corpus.size() > kRecentScenarios + kLag) corpus.erase(corpus.begin());
@@ -59,6 +82,10 @@ void Campaign::merge(const Campaign& other) {
     activity[name] += number;
   for (const auto& [point, number] : other.coverage)
     coverage[point] += number;
+  for (const auto& [workload, number] : other.workloads)
+    workloads[workload] += number;
+  for (const Documented& amount : other.documented)
+    add_to_documented(documented, amount);
   for (const Group& group : other.groups)
     add_to_groups(groups, group);
 }

@@ -10,6 +10,7 @@
 
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/grammar/generator.h"
+#include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
 
 namespace search {
@@ -22,6 +23,16 @@ constexpr std::array<std::string_view, 5> words_of(TrialVerdict) {
 constexpr std::string_view name_of(TrialVerdict verdict) {
   return words_of(verdict)[static_cast<std::size_t>(verdict)];
 }
+
+// Weaker behaviour that the kind documents, summed over one run or many. See checks::Amount.
+struct Documented {
+  std::string what;  // "acknowledged writes lost"
+  std::uint64_t count = 0;
+  std::uint64_t of = 0;
+  std::uint64_t seeds = 0;      // with a count above 0
+  std::uint64_t most = 0;       // the largest count of a seed
+  std::uint64_t most_seed = 0;  // the lowest seed with that count
+};
 
 // The result of one run, small enough to pass between processes.
 struct Trial {
@@ -36,8 +47,14 @@ struct Trial {
   double seconds = 0;  // by the run's clock
   Activity activity;
   std::vector<std::string> points;
-  std::uint64_t signal = 0;  // that interrupted it
+  std::uint64_t signal = 0;         // that interrupted it
+  std::string message;              // of `check`
+  std::string workload;             // of kWorkloads; empty without clients
+  std::vector<std::string> faults;  // that began before a failure
+  std::vector<Documented> documented;
+  double wall_seconds = 0;
 
+  // Whatever the faults were: a smaller scenario has fewer of them.
   bool fails_with(const std::string& signature) const;
 };
 
@@ -54,6 +71,9 @@ struct Group {
   std::string reason;
   std::string folder;
   std::string run_again;
+  std::string message{};
+  // That began before the failure, in every one of its runs.
+  std::vector<std::string> faults{};
 };
 
 // Shard `index` of `count`, from 1, takes every count-th seed of a campaign.
@@ -80,6 +100,8 @@ struct Campaign {
   std::vector<Group> groups;
   std::map<std::string, std::uint64_t> coverage;  // how many seeds reached each point
   std::map<std::uint64_t, Lineage> corpus;  // scenarios that reached a new point, by their place
+  std::map<std::string, std::uint64_t> workloads;  // how many seeds each had
+  std::vector<Documented> documented;              // sorted
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);
@@ -91,6 +113,9 @@ struct Campaign {
   std::uint64_t count(TrialVerdict verdict) const;
   std::vector<std::string> never_reached() const;
 };
+
+// Adds the field `documented` to a line of JSON.
+void write_documented(proxy::JsonLine& line, const std::vector<Documented>& documented);
 
 // Each is one line of JSON.
 std::string to_json(const Trial& trial);

@@ -11,17 +11,29 @@
 namespace search {
 namespace {
 
+template <class T>
+concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented>;
+
+template <class Io>
+void list_fields(Io& io, Documented& d) {
+  io("what", d.what)("count", d.count)("of", d.of)("seeds", d.seeds)("most", d.most);
+  io("most_seed", d.most_seed);
+}
+
 template <class Io>
 void list_fields(Io& io, Trial& t) {
   io("verdict", t.verdict)("check", t.check)("reason", t.reason)("where", t.where);
   io("account", t.account)("folder", t.folder)("signatures", t.signatures)("nodes", t.nodes);
   io("seconds", t.seconds)("activity", t.activity)("points", t.points)("signal", t.signal);
+  io("message", t.message)("workload", t.workload)("faults", t.faults);
+  io("documented", t.documented)("wall_seconds", t.wall_seconds);
 }
 
 template <class Io>
 void list_fields(Io& io, Group& g) {
   io("verdict", g.verdict)("signature", g.signature)("check", g.check)("count", g.count);
   io("seeds", g.seeds)("reason", g.reason)("folder", g.folder)("run_again", g.run_again);
+  io.optional("message", g.message).optional("faults", g.faults);
 }
 
 template <class Io>
@@ -29,6 +41,7 @@ void list_fields(Io& io, Campaign& c) {
   io("campaign", c.id)("commit", c.commit)("shard", c.shard.index)("shards", c.shard.count);
   io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
+  io.optional("workloads", c.workloads).optional("documented", c.documented);
 }
 
 struct FieldWriter {
@@ -39,6 +52,10 @@ struct FieldWriter {
     line.field(name, value);
     return *this;
   }
+  template <class T>
+  FieldWriter& optional(std::string_view name, const T& value) {
+    return (*this)(name, value);
+  }
   FieldWriter& operator()(std::string_view name, TrialVerdict verdict) {
     return (*this)(name, name_of(verdict));
   }
@@ -46,10 +63,10 @@ struct FieldWriter {
   FieldWriter& operator()(std::string_view name, const std::vector<T>& values) {
     line.begin_array(name);
     for (const T& value : values) {
-      if constexpr (std::is_same_v<T, Group>) {
+      if constexpr (Record<T>) {
         line.begin_object();
-        Group group = value;
-        list_fields(*this, group);
+        T record = value;
+        list_fields(*this, record);
         line.end_object();
       } else {
         line.element(value);
@@ -80,6 +97,11 @@ struct FieldReader {
     if (!get(object.field(name), value) && wrong.empty()) wrong = name;
     return *this;
   }
+  // For a field that the files of the releases lack.
+  template <class T>
+  FieldReader& optional(std::string_view name, T& value) {
+    return object.field(name) ? (*this)(name, value) : *this;
+  }
 
   template <class Found, class T>
   static bool assign(const Found& found, T& value) {
@@ -98,9 +120,10 @@ struct FieldReader {
                                    : static_cast<TrialVerdict>(found - words.begin());
     return in.text().has_value();
   }
-  static bool get(json::JsonValue in, Group& group) {
+  template <Record T>
+  static bool get(json::JsonValue in, T& record) {
     FieldReader inside{in};
-    list_fields(inside, group);
+    list_fields(inside, record);
     return inside.wrong.empty();
   }
   template <class T>
@@ -148,6 +171,10 @@ squall::Result<T> read_fields(std::string_view text) {
 }
 
 }  // namespace
+
+void write_documented(proxy::JsonLine& line, const std::vector<Documented>& documented) {
+  FieldWriter{line}("documented", documented);
+}
 
 std::string to_json(const Trial& trial) {
   return write_fields(trial);

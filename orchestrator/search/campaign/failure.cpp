@@ -2,12 +2,47 @@
 #include "orchestrator/search/campaign/failure.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <sstream>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/meaning.h"
+
 namespace search {
+namespace {
+
+constexpr std::string_view kBeforeFaults = " [";
+
+using Traits = squall::FaultTraits;
+using Impact = squall::NodeImpact;
+
+struct KindOfFault {
+  std::string_view words;
+  bool (*has)(std::string_view name, const Traits& traits);
+};
+
+// From the mildest to the gravest. A fault is of the last kind that has it.
+constexpr std::array<KindOfFault, 10> kKindsOfFault = {{
+    {"without faults", [](std::string_view, const Traits&) { return false; }},
+    {"after network faults", [](std::string_view, const Traits&) { return true; }},
+    {"after partition",
+     [](std::string_view name, const Traits&) { return name == "partition" || name == "swizzle"; }},
+    {"after pause or slowness", [](std::string_view, const Traits& t) { return t.holds_up(); }},
+    {"after kill or terminate",
+     [](std::string_view, const Traits& t) { return t.may_end_process(); }},
+    {"after clock",
+     [](std::string_view, const Traits& t) { return t.impact == Impact::wrong_clock; }},
+    {"after disk_error or disk_full",
+     [](std::string_view, const Traits& t) { return t.touches_disk() && t.may_end_process(); }},
+    {"after power_loss", [](std::string_view name, const Traits&) { return name == "power_loss"; }},
+    {"after wipe", [](std::string_view name, const Traits&) { return name == "wipe"; }},
+    {"after corrupt_file",
+     [](std::string_view name, const Traits&) { return name == "corrupt_file"; }},
+}};
+
+}  // namespace
 
 std::string signature_of(std::string_view check, std::string_view message) {
   constexpr unsigned kWords = 12;
@@ -25,6 +60,25 @@ std::string signature_of(std::string_view check, std::string_view message) {
     ++taken;
   }
   return signature;
+}
+
+unsigned gravity_of(const std::vector<std::string>& faults) {
+  unsigned gravest = 0;
+  for (const std::string& fault : faults) {
+    const Traits traits = scenario::traits_of_fault(fault).value_or(squall::kOfMessages);
+    for (unsigned gravity = gravest + 1; gravity < kKindsOfFault.size(); ++gravity) {
+      if (kKindsOfFault[gravity].has(fault, traits)) gravest = gravity;
+    }
+  }
+  return gravest;
+}
+
+std::string with_faults(const std::string& signature, const std::vector<std::string>& faults) {
+  return fmt::format("{}{}{}]", signature, kBeforeFaults, kKindsOfFault[gravity_of(faults)].words);
+}
+
+std::string_view rule_of(std::string_view signature) {
+  return signature.substr(0, signature.find(kBeforeFaults));
 }
 
 std::string rate_text(const Rate& rate) {

@@ -6,12 +6,22 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace search {
 
 // The check and the first words of its message, without nodes, numbers and values. Failures with
 // equal signatures broke the same rule.
 std::string signature_of(std::string_view check, std::string_view message);
+
+// How far the gravest of these faults goes: 0 without a fault, and the most for a damaged file.
+unsigned gravity_of(const std::vector<std::string>& faults);
+// Adds the kind of the gravest fault: "... [after power_loss]". So a failure that needs a grave
+// fault hides none that came with milder ones. All kinds together would split a bug into as many
+// signatures as there are combinations.
+std::string with_faults(const std::string& signature, const std::vector<std::string>& faults);
+// The signature without that addition.
+std::string_view rule_of(std::string_view signature);
 
 struct Rate {
   std::uint64_t failed = 0;

@@ -2,12 +2,14 @@
 #include "orchestrator/search/campaign/soak_grammar.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/search/campaign/trial.h"
 
 namespace commands {
 namespace {
@@ -22,6 +24,54 @@ void check_fault_words(const search::Grammar& grammar, const std::vector<std::st
         fmt::format("no motif has the fault '{}'{}", fault,
                     hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
   }
+}
+
+[[noreturn]] void refuse_unknown(std::string_view option, const std::string& word,
+                                 const std::vector<std::string_view>& known) {
+  const std::string hint = scenario::did_you_mean(word, known);
+  throw search::GrammarError(
+      {}, fmt::format("{}: '{}' is unknown{}", option, word,
+                      hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
+}
+
+// A fault that this grammar lacks is no mistake, so that one command serves several kinds.
+void check_left_out_faults(const search::Grammar& grammar, const search::Limits& limits) {
+  if (limits.without.empty()) return;
+  std::set<std::string_view> known(grammar.faults.begin(), grammar.faults.end());
+  known.insert(search::default_grammar().faults.begin(), search::default_grammar().faults.end());
+  for (const std::string& fault : limits.without) {
+    if (!known.contains(fault) && !scenario::traits_of_fault(fault))
+      refuse_unknown("--without", fault, {known.begin(), known.end()});
+    if (std::ranges::count(limits.faults, fault) > 0)
+      throw search::GrammarError({}, fmt::format("both --faults and --without name '{}'", fault));
+  }
+  search::Limits with_all = limits;
+  with_all.without.clear();
+  if (!search::draws_faults(grammar, limits) && search::draws_faults(grammar, with_all))
+    throw search::GrammarError({}, "--without leaves no fault that applies to this cluster");
+}
+
+void check_workloads(const search::Grammar& grammar, const search::Limits& limits) {
+  if (limits.workloads.empty()) return;
+  search::Limits with_any = limits;
+  with_any.workloads.clear();
+  const scenario::Scenario sample = search::generate(grammar, {1}, with_any);
+  for (const std::string& workload : limits.workloads) {
+    if (std::ranges::count(search::kWorkloads, workload) == 0)
+      refuse_unknown("--workload", workload,
+                     {search::kWorkloads.begin(), search::kWorkloads.end()});
+    for (const scenario::NodeKind* kind : scenario::kinds_of(sample)) {
+      if (workload == search::kWorkloads.front() ||
+          std::ranges::count(kind->workloads, workload) > 0)
+        continue;
+      throw search::GrammarError(
+          {}, fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
+                          kind->name, workload));
+    }
+  }
+  if (std::ranges::count(limits.workloads, workload_of(search::generate(grammar, {1}, limits))) ==
+      0)
+    throw search::GrammarError({}, "--workload: the grammar draws none of these workloads");
 }
 
 // Most motifs of the default grammar wait for a leader, and many for events that only a kind with a
@@ -48,6 +98,8 @@ search::Grammar soak_grammar(const std::string& file, const search::Limits& limi
       built_in ? grammar_for(limits) : search::read_grammar(scenario::parse_yaml_file(file));
   if (!built_in) search::check_grammar(grammar, 4);
   check_fault_words(grammar, limits.faults);
+  check_left_out_faults(grammar, limits);
+  check_workloads(grammar, limits);
   if (!limits.faults.empty() && !search::draws_faults(grammar, limits))
     throw search::GrammarError({}, "none of these faults applies to this cluster");
   return grammar;

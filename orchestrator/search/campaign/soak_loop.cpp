@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -16,6 +17,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/search/shrink/investigation.h"
@@ -28,7 +30,13 @@ namespace {
 constexpr scenario::Duration kSoakTime{60'000'000};
 constexpr scenario::Duration kSaveInterval{1'000'000};
 constexpr std::uint64_t kFoldersPerGroup = 3;
-constexpr std::size_t kGroupsShrunk = 3;
+constexpr std::ptrdiff_t kGroupsShrunk = 3;
+
+// The order of the words does not matter, so it must not change the id of a campaign.
+std::string flag_with_words(std::string_view flag, const std::vector<std::string>& words) {
+  if (words.empty()) return {};
+  return fmt::format("{} {} ", flag, fmt::join(std::set(words.begin(), words.end()), ","));
+}
 
 // The options that decide the scenario of a seed and its cluster, each followed by a space.
 std::string drawing_flags(const SoakOptions& options) {
@@ -36,6 +44,8 @@ std::string drawing_flags(const SoakOptions& options) {
   std::string flags = cluster_flags(options.simulate, options.encoded);
   if (!limits.kind.empty()) flags += fmt::format("--kind {} ", shell_quoted(limits.kind));
   if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
+  flags += flag_with_words("--without", limits.without);
+  flags += flag_with_words("--workload", limits.workloads);
   if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
   if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
@@ -68,15 +78,20 @@ class Soak {
       console_.warn("--coverage: " + problem->text);
       return problem->exit_code;
     }
+    if (const int exit_code = prepare_reports(options_.reports, console_)) return exit_code;
     if (options_.resume && !resume()) return kUsage;
     if (!options_.resume) set_failures_aside();
     campaign_.planned = options_.seeds.value_or(0);
-    console_.prose(report::indented(
-        fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
-                    options_.simulate ? "simulated" : "on processes"),
-        0));
+    outcome_.title = fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name,
+                                 options_.seed, options_.simulate ? "simulated" : "on processes");
+    console_.prose(report::indented(outcome_.title, 0));
     spare_disks_if_needed();
-    if (const int exit_code = fit_to_time_scale()) return exit_code;
+    if (const int exit_code = fit_to_time_scale()) {
+      note_trouble(exit_code, "The time scale of the kind was not measured; the console says why.");
+      exit_code_ = exit_code;
+      report_once();
+      return exit_code;
+    }
     const std::uint64_t first = campaign_.seeds;
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     if (options_.guided) series.window = search::Campaign::kLag;
@@ -91,22 +106,49 @@ class Soak {
     campaign_.finished = used_up_ && lineages_.empty() && exit_code_ == kPass;
     save();
     if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
+    if (exit_code_ >= kSignalled) note_trouble(exit_code_, "A signal interrupted the soak.");
+    if (campaign_.finished && campaign_.seeds == 0)
+      note_trouble(kUnknown, "This shard has no seeds.");
     for (const auto& [scenario, trial] : to_shrink_) {
       if (exit_code_ >= kSignalled) break;
+      report_once();  // shrinking takes minutes, and a job may be killed at its time limit
+      if (trial.folder.empty()) continue;
       if (const int signal = investigate(scenario, trial, options_, console_))
         exit_code_ = kSignalled + signal;
     }
     const int verdict = summarize(campaign_, options_.coverage, console_);
+    report_once();
     for (const std::uint64_t seed : failed_out_of_turn_)
-      console_.prose(fmt::format("Seed {} failed as the signal came, and is not counted.\n", seed));
+      console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
+                                 exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
     if (exit_code_ >= kSignalled && !campaign_.finished)
       console_.prose("Interrupted. The same command with --resume goes on.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
+    const int code = exit_code_with(verdict);
+    return code == kPass && reports_written_ == false ? kHarnessError : code;
+  }
+
+ private:
+  int exit_code_with(int verdict) const {
     const int code = worse(exit_code_, verdict);
     return has_mistake_ && (code == kPass || code == kUnknown) ? kUsage : code;
   }
 
- private:
+  void note_trouble(int exit_code, const std::string& text) {
+    outcome_.trouble += (outcome_.trouble.empty() ? "" : "\n") + text;
+    if (outcome_.trouble_code == kPass) outcome_.trouble_code = exit_code;
+  }
+
+  // A reader of a FIFO takes only one text.
+  void report_once() {
+    if (reports_written_.has_value()) return;
+    outcome_.exit_code = exit_code_with(exit_code_of(campaign_));
+    if (outcome_.exit_code == kUsage) outcome_.exit_code = kHarnessError;
+    if (const std::string flags = drawing_flags(options_); !flags.empty())
+      outcome_.title += "\noptions: " + flags.substr(0, flags.size() - 1);
+    reports_written_ = write_reports(options_.reports, outcome_, console_);
+  }
+
   void spare_disks_if_needed() {
     const std::string& name = options_.limits.kind;
     const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
@@ -163,18 +205,36 @@ class Soak {
 
   void resume_shrinking(const search::Group& group) {
     if (group.verdict != search::TrialVerdict::fail || !may_shrink(group.folder)) return;
-    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
     search::Trial trial;
     trial.check = group.check;
-    trial.folder = group.folder;
+    trial.faults = group.faults;
     trial.signatures = {group.signature};
+    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or("")))
+      return plan_to_shrink({}, trial);
+    trial.folder = group.folder;
     if (const auto scenario =
             read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_))
-      to_shrink_.emplace_back(*scenario, trial);
+      plan_to_shrink(*scenario, trial);
   }
 
   bool may_shrink(const std::string& folder) const {
-    return !options_.no_shrink && !folder.empty() && to_shrink_.size() < kGroupsShrunk;
+    return !options_.no_shrink && !folder.empty();
+  }
+
+  // Of the failures that broke one rule, that with the mildest faults says the most. A trial
+  // without a folder was shrunk before the soak was resumed.
+  void plan_to_shrink(const scenario::Scenario& scenario, const search::Trial& trial) {
+    const auto rival = std::ranges::find_if(to_shrink_, [&](const auto& planned) {
+      return search::rule_of(planned.second.signatures.at(0)) ==
+             search::rule_of(trial.signatures.at(0));
+    });
+    if (rival == to_shrink_.end()) {
+      const auto is_open = [](const auto& planned) { return !planned.second.folder.empty(); };
+      if (std::ranges::count_if(to_shrink_, is_open) < kGroupsShrunk)
+        to_shrink_.emplace_back(scenario, trial);
+    } else if (search::gravity_of(trial.faults) < search::gravity_of(rival->second.faults)) {
+      *rival = {scenario, trial};
+    }
   }
 
   // A soak of one seed repeats a failure. It must not overwrite the campaign that found it.
@@ -253,7 +313,10 @@ class Soak {
     } catch (const search::GrammarError& error) {
       if (place == 0) throw;
       status_.erase();
-      console_.warn(fmt::format("{} (seed {})", error.text(grammar_source(options_)), seed));
+      const std::string text =
+          fmt::format("{} (seed {})", error.text(grammar_source(options_)), seed);
+      console_.warn(text);
+      note_trouble(kHarnessError, text);
       has_mistake_ = true;
       return std::nullopt;  // the earlier seeds keep their verdicts
     }
@@ -269,15 +332,19 @@ class Soak {
       console_.warn(fmt::format("seed {}: {}", lineage.back(), trial.reason));
       console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
                                     run_again(lineage), options_.commit));
+      note_trouble(kHarnessError, fmt::format("seed {}: {}\n{}", lineage.back(), trial.reason,
+                                              run_again(lineage)));
       exit_code_ = kHarnessError;
       return false;
     }
     search::Group* group = campaign_.add(lineage, trial);
     if (group && group->count == 1) on_new_group(*group, lineage, trial);
-    if (group && group->count > kFoldersPerGroup && options_.keep == Keep::failed) {
+    if (group && group->count > kFoldersPerGroup && is_dispensable(lineage, trial)) {
       std::error_code ignored;
       std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
     }
+    if (!options_.reports.junit.empty())
+      outcome_.seeds.add(record_of(lineage.back(), trial, run_again(lineage)), group);
     if (!trial.folder.empty()) last_kept_ = trial.folder;
     if (trial.verdict == search::TrialVerdict::fail)
       last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
@@ -286,12 +353,22 @@ class Soak {
     return trial.verdict != search::TrialVerdict::fail || options_.keep_going;
   }
 
+  // A failure in real time may never come again.
+  bool is_dispensable(const search::Lineage& lineage, const search::Trial& trial) const {
+    if (options_.keep != Keep::failed) return false;
+    return trial.verdict != search::TrialVerdict::fail ||
+           reproduces(scenario_of(lineage), options_.simulate);
+  }
+
   // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
   void on_failure_out_of_turn(const search::Lineage& lineage, const search::Trial& trial) {
     show_failure(lineage, trial);
     console_.json(soaked_json(lineage.back(), trial));
     failed_out_of_turn_.push_back(lineage.back());
-    if (!trial.folder.empty()) last_kept_ = trial.folder;
+    outcome_.seeds.add_uncounted(record_of(lineage.back(), trial, run_again(lineage)));
+    // OUT/latest stays with the failure that ended the soak.
+    if (!trial.folder.empty() && (last_violation_ == "none" || options_.keep_going))
+      last_kept_ = trial.folder;
   }
 
   void show_failure(const search::Lineage& lineage, const search::Trial& trial) {
@@ -308,7 +385,7 @@ class Soak {
     group.run_again = run_again(lineage);
     if (trial.verdict != search::TrialVerdict::fail) return;
     show_failure(lineage, trial);
-    if (may_shrink(trial.folder)) to_shrink_.emplace_back(scenario_of(lineage), trial);
+    if (may_shrink(trial.folder)) plan_to_shrink(scenario_of(lineage), trial);
     if (!options_.no_shrink && options_.keep == Keep::never)
       console_.prose("With --keep never, squall does not shrink.\n");
   }
@@ -322,6 +399,8 @@ class Soak {
   raft::Time began_ = proxy::monotonic_now();
   raft::Time saved_at_ = began_;
   search::Campaign campaign_;
+  SoakOutcome outcome_{campaign_, ""};
+  std::optional<bool> reports_written_;                // nothing before the attempt
   std::map<std::uint64_t, search::Lineage> lineages_;  // of the unreported trials, by place
   std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
   std::vector<std::uint64_t> failed_out_of_turn_;  // seeds

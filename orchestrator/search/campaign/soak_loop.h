@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "orchestrator/search/campaign/campaign.h"
+#include "orchestrator/search/campaign/report_files.h"
 #include "orchestrator/search/campaign/search_options.h"
 
 namespace commands {
@@ -25,6 +26,7 @@ struct SoakOptions : SearchOptions {
   bool resume = false;
   bool no_shrink = false;
   std::filesystem::path coverage;  // the file to write it to
+  ReportFiles reports;
 };
 
 // The name of the grammar in an error message.

@@ -11,6 +11,7 @@
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/search/campaign/failure.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
@@ -54,21 +55,45 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
           fmt::format("{}{} checked", reported, of("operation"))};
 }
 
-std::string under_faults_text(search::Activity activity) {
+std::vector<std::string> under_faults_facts(search::Activity activity) {
   constexpr std::uint64_t kFewPercent = 5;
   // The campaigns of 158627f lack the counts.
   if (activity["faults"] == 0 || !activity.contains("ended_under_faults")) return {};
   const std::uint64_t ended = activity["ended_under_faults"];
   const std::uint64_t succeeded = activity["succeeded_under_faults"];
-  const std::string text = report::indented(
+  const std::string text =
       fmt::format("{} of {} succeeded while faults were in force", evidence::grouped(succeeded),
-                  evidence::count(ended, "operation")),
+                  evidence::count(ended, "operation"));
+  if (100 * succeeded > kFewPercent * ended) return {text};
+  return {text,
+          "warning: hardly any did, so these runs show little. If the kind needs longer "
+          "than the faults last, give it a larger time_scale."};
+}
+
+std::string workloads_fact(const search::Campaign& campaign) {
+  std::vector<std::string> counts;
+  for (const auto& [workload, seeds] : campaign.workloads)
+    counts.push_back(fmt::format("{} {}", workload, evidence::grouped(seeds)));
+  return fmt::format("seeds by workload: {}", fmt::join(counts, ", "));
+}
+
+std::string documented_fact(const search::Documented& sum, std::uint64_t seeds) {
+  const std::string text = fmt::format("documented: {} of {} {}", evidence::grouped(sum.count),
+                                       evidence::grouped(sum.of), sum.what);
+  if (sum.count == 0) return text;
+  return fmt::format("{}, in {} of {}; the most in seed {}", text, evidence::grouped(sum.seeds),
+                     evidence::count(seeds, "seed"), sum.most_seed);
+}
+
+// "[after power_loss], in every seed: kill, power_loss". Empty if the signature has none.
+std::string faults_line(const search::Group& group) {
+  const std::string_view added =
+      std::string_view(group.signature).substr(search::rule_of(group.signature).size());
+  if (added.empty()) return {};
+  return report::indented(
+      fmt::format("{}{}{}", added.substr(1),
+                  group.faults.empty() ? "" : ", in every seed: ", fmt::join(group.faults, ", ")),
       2);
-  if (100 * succeeded > kFewPercent * ended) return text;
-  return text + report::indented(
-                    "warning: hardly any did, so these runs show little. If the kind needs longer "
-                    "than the faults last, give it a larger time_scale.",
-                    2);
 }
 
 std::string coverage_table(const search::Campaign& campaign) {
@@ -107,18 +132,38 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
   });
   std::string text = fmt::format("\n{:<9}{:<29}{:>6}  seeds\n", "verdict", "check", "runs");
   for (const search::Group& group : groups) {
-    const std::string seeds = fmt::format("{}{}", fmt::join(group.seeds, " "),
-                                          group.count > group.seeds.size() ? " ..." : "");
     text +=
         console.coloured(group.verdict == search::TrialVerdict::fail ? Colour::bad : Colour::plain,
                          report::printable(fmt::format("{:<9}{:<29}{:>6}  ", name_of(group.verdict),
                                                        group.check, group.count)));
-    text += report::hanging(seeds, 46) + '\n';
-    text += report::indented(group.reason.substr(group.reason.find(' ') + 1), 2);
+    text += report::hanging(seeds_text(group), 46) + '\n';
+    text +=
+        report::indented(group.reason.substr(group.reason.find(' ') + 1), 2) + faults_line(group);
     if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
     text += "  " + report::printable(group.run_again) + '\n';
   }
   return text;
+}
+
+std::string totals_json(const search::Campaign& campaign) {
+  std::string json;
+  proxy::JsonLine line(json);
+  line.field("event", "summary")
+      .field("seeds", campaign.seeds)
+      .field("passed", campaign.count(search::TrialVerdict::pass))
+      .field("failed", campaign.count(search::TrialVerdict::fail))
+      .field("unknown", campaign.count(search::TrialVerdict::unknown))
+      .field("points", campaign.coverage.size())
+      .begin_object("workloads");
+  for (const std::string_view workload : search::kWorkloads) {
+    if (const auto seeds = campaign.workloads.find(std::string(workload));
+        seeds != campaign.workloads.end())
+      line.field(workload, seeds->second);
+  }
+  line.end_object();
+  search::write_documented(line, campaign.documented);
+  line.end_line();
+  return json;
 }
 
 }  // namespace
@@ -177,7 +222,12 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
   const int exit_code =
       trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal) : exit_code_of(trial.verdict);
-  line.field("exit_code", exit_code).end_line();
+  line.field("exit_code", exit_code).field("workload", trial.workload).begin_array("faults_before");
+  for (const std::string& fault : trial.faults)
+    line.element(fault);
+  line.end_array();
+  search::write_documented(line, trial.documented);
+  line.end_line();
   return text;
 }
 
@@ -195,34 +245,46 @@ std::string failure_text(const search::Trial& trial, const SearchOptions& option
   return text;
 }
 
+std::string totals_text(const search::Campaign& campaign) {
+  const auto with = [&](search::TrialVerdict verdict) {
+    return evidence::grouped(campaign.count(verdict));
+  };
+  return fmt::format("{} in {} ({} a minute): {} passed, {} failed, {} unknown",
+                     evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
+                     per_minute(campaign.seeds, campaign.seconds), with(search::TrialVerdict::pass),
+                     with(search::TrialVerdict::fail), with(search::TrialVerdict::unknown));
+}
+
+std::vector<std::string> facts_of(const search::Campaign& campaign) {
+  if (campaign.seeds == 0) return {};
+  const std::array<std::string, 2> activity = activity_lines(campaign.activity);
+  std::vector<std::string> facts = under_faults_facts(campaign.activity);
+  facts.insert(facts.begin(), activity.begin(), activity.end());
+  if (!campaign.workloads.empty()) facts.push_back(workloads_fact(campaign));
+  for (const search::Documented& sum : campaign.documented)
+    facts.push_back(documented_fact(sum, campaign.seeds));
+  return facts;
+}
+
+std::string seeds_text(const search::Group& group) {
+  return fmt::format("{}{}", fmt::join(group.seeds, " "),
+                     group.count > group.seeds.size() ? " ..." : "");
+}
+
+int exit_code_of(const search::Campaign& campaign) {
+  if (campaign.count(search::TrialVerdict::fail) > 0) return kFail;
+  return campaign.count(search::TrialVerdict::unknown) > 0 ? kUnknown : kPass;
+}
+
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
               report::ConsoleLog& console) {
-  const std::uint64_t failed = campaign.count(search::TrialVerdict::fail);
-  const std::uint64_t unknown = campaign.count(search::TrialVerdict::unknown);
-  console.prose(console.coloured(
-      report::ConsoleLog::Colour::strong,
-      fmt::format("\n{} in {} ({} a minute): {} passed, {} failed, {} unknown\n",
-                  evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
-                  per_minute(campaign.seeds, campaign.seconds),
-                  evidence::grouped(campaign.count(search::TrialVerdict::pass)),
-                  evidence::grouped(failed), evidence::grouped(unknown))));
-  if (campaign.seeds > 0) {
-    for (const std::string& line : activity_lines(campaign.activity))
-      console.prose(report::indented(line, 2));
-    console.prose(under_faults_text(campaign.activity));
+  console.prose(console.coloured(Colour::strong, fmt::format("\n{}\n", totals_text(campaign))));
+  for (const std::string& fact : facts_of(campaign))
+    console.prose(report::indented(fact, 2));
+  if (campaign.seeds > 0)
     console.prose(coverage_table(campaign) + groups_table(campaign.groups, console));
-  }
-  std::string json;
-  proxy::JsonLine(json)
-      .field("event", "summary")
-      .field("seeds", campaign.seeds)
-      .field("passed", campaign.count(search::TrialVerdict::pass))
-      .field("failed", failed)
-      .field("unknown", unknown)
-      .field("points", campaign.coverage.size())
-      .end_line();
-  console.json(json);
-  const int verdict = failed > 0 ? kFail : unknown > 0 ? kUnknown : kPass;
+  console.json(totals_json(campaign));
+  const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;
   const squall::Result<void> written = write_output(coverage, search::coverage_json(campaign));
   if (!written) console.warn("--coverage: " + written.error());

@@ -35,6 +35,16 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial);
 // The account of a run that did not pass, and where its evidence is.
 std::string failure_text(const search::Trial& trial, const SearchOptions& options);
 
+// "16 seeds in 1:00 (16 a minute): 15 passed, 1 failed, 0 unknown"
+std::string totals_text(const search::Campaign& campaign);
+// A sentence each: what the seeds did, their workloads, and the documented behaviour.
+std::vector<std::string> facts_of(const search::Campaign& campaign);
+// "3 7 8 12 20 ..."
+std::string seeds_text(const search::Group& group);
+
+// The exit code for the seeds that the campaign counts.
+int exit_code_of(const search::Campaign& campaign);
+
 // Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path
 // is empty. Returns the exit code.
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,

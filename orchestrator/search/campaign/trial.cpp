@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/campaign/trial.h"
 
+#include <algorithm>
 #include <csignal>
 #include <ctime>
 
@@ -9,6 +10,8 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/failure.h"
+#include "proxy/edge/descriptor.h"
+#include "proxy/wire/utf8.h"
 
 namespace commands {
 namespace {
@@ -31,7 +34,21 @@ search::TrialVerdict trial_verdict_of(checks::Verdict verdict) {
                                           : search::TrialVerdict::unknown;
 }
 
+std::vector<search::Documented> documented_in(const checks::Result& result) {
+  std::vector<search::Documented> all;
+  for (const checks::CheckResult& check : result.checks) {
+    for (const checks::Amount& amount : check.documented) {
+      const auto known = std::ranges::find(all, amount.what, &search::Documented::what);
+      search::Documented& sum = known == all.end() ? all.emplace_back() : *known;
+      const std::uint64_t count = sum.count + amount.count;
+      sum = {amount.what, count, sum.of + amount.of, count > 0 ? 1U : 0U, count, result.seed};
+    }
+  }
+  return all;
+}
+
 search::Trial trial_of(const FinishedRun& run) {
+  constexpr std::size_t kMessageBytes = 2000;
   search::Trial trial;
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
@@ -45,7 +62,9 @@ search::Trial trial_of(const FinishedRun& run) {
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
+  trial.documented = documented_in(run.result);
   if (run.exit_code == kPass) return trial;
+  if (run.faults) trial.faults = *run.faults;
   trial.check = run.reason.check;
   trial.reason = run.reason.line;
   trial.where = run.reason.where;
@@ -54,7 +73,10 @@ search::Trial trial_of(const FinishedRun& run) {
     if (check.verdict != run.result.verdict) continue;
     const auto place =
         check.name == trial.check ? trial.signatures.begin() : trial.signatures.end();
-    trial.signatures.insert(place, search::signature_of(check.name, check.message));
+    const std::string rule = search::signature_of(check.name, check.message);
+    trial.signatures.insert(place, run.faults ? search::with_faults(rule, *run.faults) : rule);
+    if (check.name == trial.check)
+      trial.message = squall::first_bytes(check.message, kMessageBytes);
   }
   return trial;
 }
@@ -81,13 +103,23 @@ search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage)
   options.observer = coverage;
   options.reads_ahead = !options.simulate;  // other trials use the other processors
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
+  const raft::Time began = proxy::monotonic_now();
   search::Trial trial = trial_of(run_scenario(request.scenario, options, silent));
+  trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
+  trial.workload = workload_of(request.scenario);
   if (trial.verdict == search::TrialVerdict::fail) trial.account += caveats_text(request.scenario);
   trial.nodes = request.scenario.cluster.nodes;
   if (!coverage) return trial;
   trial.activity = coverage->activity();
   trial.points.assign(coverage->points().begin(), coverage->points().end());
   return trial;
+}
+
+std::string workload_of(const scenario::Scenario& scenario) {
+  const std::optional<scenario::WorkloadSpec>& workload = scenario.workload;
+  if (!workload) return {};
+  return std::string(workload->is_of_registers() ? search::kWorkloads.front()
+                                                 : name_of(workload->type));
 }
 
 int exit_code_of(search::TrialVerdict verdict) {
@@ -110,6 +142,7 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
   const auto by = [&](int signal) { return crash.starts_with(fmt::format("signal {} ", signal)); };
   search::Trial trial;
   trial.folder = abandoned_folder(request);
+  trial.workload = workload_of(request.scenario);
   if (request.options.simulate &&
       (by(SIGSEGV) || by(SIGABRT) || by(SIGBUS) || by(SIGFPE) || by(SIGILL))) {
     trial.verdict = search::TrialVerdict::fail;

@@ -15,6 +15,9 @@ struct TrialRequest {
 // Call it in a worker. `coverage` may be null.
 search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage);
 
+// Of search::kWorkloads; empty if the scenario has no clients.
+std::string workload_of(const scenario::Scenario& scenario);
+
 int exit_code_of(search::TrialVerdict verdict);
 
 // For a worker that ended within this trial. `crash` is that of Workers::Done.

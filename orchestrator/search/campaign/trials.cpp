@@ -7,7 +7,9 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <poll.h>
 #include <sched.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -63,6 +65,19 @@ class ProgressPipe {
   proxy::Descriptor in_;
 };
 
+// The parent raises it, and all its workers see that.
+class SharedFlag {
+ public:
+  void raise() const { ::eventfd_write(event_.get(), 1); }
+  bool is_raised() const {
+    pollfd event{event_.get(), POLLIN, 0};
+    return ::poll(&event, 1, 0) > 0;
+  }
+
+ private:
+  proxy::Descriptor event_{::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC), "eventfd"};
+};
+
 class CoverageInProgress final : public search::Coverage {
  public:
   CoverageInProgress(const ProgressPipe& pipe, std::uint64_t place) : pipe_(pipe), place_(place) {}
@@ -109,7 +124,9 @@ class SeriesRun {
       report();
     }
     for (const auto& [place, trial] : finished_) {
-      if (workers_.signal() != 0 && trial.verdict == search::TrialVerdict::fail) {
+      const bool may_be_unique = is_in_real_time_ && series_.report_early;
+      if ((workers_.signal() != 0 || may_be_unique) &&
+          trial.verdict == search::TrialVerdict::fail) {
         if (series_.report_early) series_.report_early(place, trial);
         continue;
       }
@@ -147,6 +164,9 @@ class SeriesRun {
       pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
       meter_.emplace();
     }
+    // A run in real time may take minutes, for which the end of the series must not wait.
+    is_in_real_time_ = !reproduces(request->scenario, request->options.simulate);
+    if (is_in_real_time_) request->options.is_unwanted = [this] { return ended_.is_raised(); };
     requests_.emplace(requested_, *std::move(request));
     waiting_.insert(requested_);
     return requested_++;
@@ -238,6 +258,7 @@ class SeriesRun {
     is_wanted_ = is_wanted_ && workers_.signal() == 0;
     for (; is_wanted_ && finished_.contains(reported_); ++reported_)
       is_wanted_ = series_.report(reported_, std::move(finished_.extract(reported_).mapped()));
+    if (!is_wanted_ && workers_.signal() == 0) ended_.raise();
     unreported_.erase(unreported_.begin(), unreported_.lower_bound(reported_));
     if (is_wanted_ && series_.progress) series_.progress(sum_of(unreported_));
   }
@@ -256,10 +277,12 @@ class SeriesRun {
   std::uint64_t reported_ = 0;
   bool has_more_ = true;
   bool is_wanted_ = true;
+  bool is_in_real_time_ = false;  // or in lockstep, where a seed may not repeat its run either
   raft::Duration time_per_trial_ = kBatchTime;
   std::optional<search::Pace> pace_;
   std::optional<LoadMeter> meter_;
   const ProgressPipe pipe_;
+  const SharedFlag ended_;
   Workers workers_{[this](std::uint64_t task) { return work(task); }};
 };
 

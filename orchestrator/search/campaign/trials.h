@@ -26,9 +26,10 @@ struct TrialSeries {
   // The trial at this place, from 0; nullopt after the last.
   std::function<std::optional<TrialRequest>(std::uint64_t place)> request{};
   // Gets the results in the order of their places. Returns false to end the series: later trials
-  // then leave no folders, as if they had never run.
+  // then stop, and leave no folders, as if they had never run.
   std::function<bool(std::uint64_t place, search::Trial trial)> report{};
-  // After a signal it gets the failures that `report` did not, because it was not their turn.
+  // Gets the failures that `report` did not, because it was not their turn: all after a signal, and
+  // otherwise those that their seed may not repeat. Their folders remain.
   std::function<void(std::uint64_t place, const search::Trial& trial)> report_early{};
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/campaign/campaign.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_reports.h"
 
 namespace search {
 namespace {
@@ -13,6 +15,28 @@ TEST(Signature, ignores_nodes_numbers_and_values_but_not_the_rule) {
   EXPECT_EQ(one, signature_of("c", "Rule: n5 lacks 17 entries, \"x\"."));
   EXPECT_NE(one, signature_of("c", "Rule: n5 repeats 17 entries."));
   EXPECT_NE(one, signature_of("d", "Rule: n5 lacks 17 entries."));
+}
+
+TEST(Signature, has_the_gravest_fault_and_no_other) {
+  const auto after = [](const std::vector<std::string>& faults) {
+    return with_faults("c: x", faults);
+  };
+  EXPECT_EQ(after({}), "c: x [without faults]");
+  EXPECT_EQ(after({"delay", "kill", "power_loss"}), "c: x [after power_loss]");
+  EXPECT_EQ(after({"kill", "pause"}), after({"loss", "partition", "terminate"}));
+  unsigned milder = 0;
+  for (const char* fault : {"reset", "partition", "slow_disk", "kill", "clock", "disk_full",
+                            "power_loss", "wipe", "corrupt_file"})
+    EXPECT_EQ(gravity_of({fault, "delay"}), ++milder) << fault;
+}
+
+TEST(Signature, a_run_with_fewer_faults_fails_alike) {
+  Trial trial;
+  trial.verdict = TrialVerdict::fail;
+  trial.signatures = {with_faults("c: x", {"kill"})};
+  EXPECT_TRUE(trial.fails_with(with_faults("c: x", {"power_loss"})));
+  EXPECT_TRUE(trial.fails_with("c: x"));
+  EXPECT_FALSE(trial.fails_with(with_faults("c: y", {"kill"})));
 }
 
 TEST(FailureRate, is_found_in_a_comment) {
@@ -47,6 +71,53 @@ TEST(Campaign, stays_small_and_reads_back) {
   EXPECT_EQ(to_json(*campaign_from(json)), json);
   EXPECT_FALSE(campaign_from(json.substr(0, json.size() / 2)));
   EXPECT_FALSE(campaign_from(R"({"campaign":"x","groups":[1],"corpus":{"a":3}})"));
+}
+
+TEST(Campaign, sums_documented_behaviour_and_workloads_over_its_shards) {
+  std::array<Campaign, 2> shards;
+  const std::array<std::uint64_t, 4> lost = {0, 700, 700, 12};
+  for (std::uint64_t seed = 0; seed < lost.size(); ++seed) {
+    Trial trial;
+    trial.verdict = TrialVerdict::pass;
+    trial.workload = seed == 0 ? "locks" : "set";
+    trial.documented = {
+        {"writes lost", lost[seed], 1000, lost[seed] > 0 ? 1U : 0U, lost[seed], seed}};
+    shards[seed % 2].add({seed}, *trial_from(to_json(trial)));
+  }
+  Campaign all;
+  for (const Campaign& shard : shards)
+    all.merge(*campaign_from(to_json(shard)));
+  const std::string markdown = commands::soak_markdown({all, "title"});
+  EXPECT_THAT(
+      markdown,
+      testing::HasSubstr(
+          "- seeds by workload: locks 1, set 3\n"
+          "- documented: 1,412 of 4,000 writes lost, in 3 of 4 seeds; the most in seed 1\n"));
+}
+
+TEST(Campaign, reads_a_file_without_the_newer_fields) {
+  auto campaign = campaign_from(
+      R"({"campaign":"a","commit":"b","shard":1,"shards":1,"finished":true,"seeds":2,"seconds":1,)"
+      R"("activity":{},"groups":[{"verdict":"fail","signature":"c: x","check":"c","count":1,)"
+      R"("seeds":[2],"reason":"c: X.","folder":"","run_again":""}],"coverage":{},"corpus":{},)"
+      R"("planned":2})");
+  ASSERT_TRUE(campaign);
+  EXPECT_THAT(commands::soak_junit({*campaign, "title"}), testing::HasSubstr("c: X.\nseeds: 2"));
+}
+
+TEST(Campaign, the_reports_stay_small_and_count_every_seed) {
+  Campaign campaign;
+  commands::SoakOutcome outcome{campaign, "title"};
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    Trial trial = trial_for(seed);
+    trial.signatures = {std::to_string(seed)};
+    trial.message = std::string(5000, '`');
+    outcome.seeds.add(commands::record_of(seed, trial, ""), campaign.add({seed}, trial));
+  }
+  const std::string junit = commands::soak_junit(outcome);
+  EXPECT_THAT(junit, testing::HasSubstr(R"(tests="1201" failures="200")"));
+  EXPECT_THAT(junit, testing::HasSubstr("800 seeds passed"));
+  EXPECT_LT(commands::soak_markdown(outcome).size(), 1U << 20);
 }
 
 TEST(Campaign, guides_alike_however_many_seeds_are_still_running) {

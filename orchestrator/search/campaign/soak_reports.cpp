@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/soak_reports.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/text/printable.h"
+#include "proxy/wire/utf8.h"
+
+namespace commands {
+namespace {
+
+constexpr const char* kSoakClass = "soak";
+
+std::string key_of_group(const search::Group* group) {
+  return group ? fmt::format("{} {}", name_of(group->verdict), group->signature) : "";
+}
+
+// The campaigns of the releases have only the reason.
+const std::string& message_of(const search::Group& group) {
+  return group.message.empty() ? group.reason : group.message;
+}
+
+RunRecord shared_case(std::string name, int exit_code) {
+  RunRecord record{kSoakClass, kSoakClass};
+  record.name = std::move(name);
+  record.figures.exit_code = exit_code;
+  return record;
+}
+
+RunRecord case_of_group(const search::Group& group, std::uint64_t seeds) {
+  RunRecord record =
+      shared_case(fmt::format("{} like this: {}", evidence::count(seeds, "seed"), group.signature),
+                  exit_code_of(group.verdict));
+  record.check = group.check;
+  record.message = fmt::format("{}\nseeds: {}", message_of(group), seeds_text(group));
+  record.run_again = group.run_again;
+  record.folder = group.folder;
+  return record;
+}
+
+// Nothing in a fenced block is markup, and only as many backticks as began it can end it.
+std::string fenced_block(std::string_view raw) {
+  constexpr std::size_t kMostBytes = 3000;
+  const std::string whole = report::printable_lines(raw);
+  const std::string_view text = squall::first_bytes(whole, kMostBytes);
+  std::string fence = "```";
+  while (text.find(fence) != text.npos)
+    fence += '`';
+  return fmt::format("\n{0}text\n{1}{2}\n{0}\n", fence, text, text == whole ? "" : " ...");
+}
+
+// For squall's own words, which may have come through the file of a campaign.
+std::string without_markup(std::string_view raw) {
+  constexpr std::size_t kMostColumns = 300;
+  std::string text;
+  for (const char c : report::brief(raw, kMostColumns)) {
+    if (std::string_view("\\`*_[]<>&#|~!$@").find(c) != std::string_view::npos) text += '\\';
+    text += c;
+  }
+  return text;
+}
+
+std::string section_of(const search::Group& group) {
+  std::string details = fmt::format("signature: {}\nseeds: {}", group.signature, seeds_text(group));
+  if (!group.faults.empty())
+    details += fmt::format("\nfaults in all of them: {}", fmt::join(group.faults, ", "));
+  if (!group.folder.empty()) details += "\nevidence: " + group.folder;
+  details += "\nrun it again: " + group.run_again;
+  return fmt::format("\n### {} {} in {}\n{}{}", word_for(exit_code_of(group.verdict)),
+                     without_markup(group.check), evidence::count(group.count, "seed"),
+                     fenced_block(message_of(group)), fenced_block(details));
+}
+
+}  // namespace
+
+void SeedRecords::add(RunRecord record, const search::Group* group) {
+  std::uint64_t& listed = counts_[key_of_group(group)];
+  if (listed == kMost) return;
+  ++listed;
+  records_.push_back(std::move(record));
+}
+
+std::uint64_t SeedRecords::count(const search::Group* group) const {
+  const auto found = counts_.find(key_of_group(group));
+  return found == counts_.end() ? 0 : found->second;
+}
+
+RunRecord record_of(std::uint64_t seed, const search::Trial& trial, std::string run_again) {
+  RunRecord record{kSoakClass, kSoakClass, seed, std::move(run_again)};
+  record.figures.exit_code = exit_code_of(trial.verdict);
+  record.figures.wall_seconds = trial.wall_seconds;
+  record.check = trial.check;
+  record.message = trial.message.empty() ? trial.reason : trial.message;
+  record.folder = trial.folder;
+  return record;
+}
+
+std::string soak_junit(const SoakOutcome& outcome) {
+  const search::Campaign& campaign = outcome.campaign;
+  RunRecords cases = outcome.seeds.records();
+  std::ranges::copy(outcome.seeds.uncounted(), std::back_inserter(cases));
+  for (const search::Group& group : campaign.groups) {
+    if (const std::uint64_t more = group.count - outcome.seeds.count(&group))
+      cases.push_back(case_of_group(group, more));
+  }
+  if (const auto more = campaign.count(search::TrialVerdict::pass) - outcome.seeds.count(nullptr))
+    cases.push_back(shared_case(evidence::count(more, "seed") + " passed", kPass));
+  if (!outcome.trouble.empty()) {
+    cases.push_back(shared_case("the soak as a whole", outcome.trouble_code));
+    cases.back().message = outcome.trouble;
+  }
+  return junit_xml(cases);
+}
+
+std::string soak_markdown(const SoakOutcome& outcome) {
+  constexpr std::size_t kMostSections = 50;
+  const search::Campaign& campaign = outcome.campaign;
+  std::string text = fmt::format("## squall soak: {}\n", word_for(outcome.exit_code));
+  text += fenced_block(fmt::format("{}\ncommit of squall: {}", outcome.title, campaign.commit));
+  text += fmt::format("\n**{}**\n", totals_text(campaign));
+  if (campaign.seeds > 0) text += '\n';
+  for (const std::string& fact : facts_of(campaign))
+    text += fmt::format("- {}\n", without_markup(fact));
+  if (!outcome.trouble.empty()) text += "\n### Not complete\n" + fenced_block(outcome.trouble);
+  for (const RunRecord& late : outcome.seeds.uncounted()) {
+    text += fmt::format(
+        "\n### FAIL {} in seed {}, not counted\n{}{}", without_markup(late.check), late.seed,
+        fenced_block(late.message),
+        fenced_block(fmt::format("evidence: {}\nrun it again: {}", late.folder, late.run_again)));
+  }
+  std::vector<search::Group> groups = campaign.groups;
+  std::ranges::stable_partition(
+      groups, [](const auto& group) { return group.verdict == search::TrialVerdict::fail; });
+  for (std::size_t i = 0; i < std::min(groups.size(), kMostSections); ++i)
+    text += section_of(groups[i]);
+  if (groups.size() > kMostSections)
+    text += fmt::format("\nThe console has {} more.\n", groups.size() - kMostSections);
+  return text;
+}
+
+}  // namespace commands

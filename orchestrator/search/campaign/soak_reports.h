@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// The result of a soak, or of its merged shards, for continuous integration. Pure.
+#pragma once
+
+#include <string>
+
+#include "orchestrator/engine/suite_report.h"
+#include "orchestrator/search/campaign/campaign.h"
+
+namespace commands {
+
+// Seeds that are known one by one. A campaign only counts them.
+class SeedRecords {
+ public:
+  // Of the seeds that passed, and of each group. Readers of JUnit are slow with more.
+  static constexpr std::uint64_t kMost = 1000;
+
+  // For a seed that the campaign counts. `group` is null if it passed.
+  void add(RunRecord record, const search::Group* group);
+  // For a failure that it does not count, because earlier seeds had not ended.
+  void add_uncounted(RunRecord record) { uncounted_.push_back(std::move(record)); }
+
+  const RunRecords& records() const { return records_; }
+  const RunRecords& uncounted() const { return uncounted_; }
+  std::uint64_t count(const search::Group* group) const;
+
+ private:
+  RunRecords records_;
+  RunRecords uncounted_;
+  std::map<std::string, std::uint64_t> counts_;  // by verdict and signature
+};
+
+RunRecord record_of(std::uint64_t seed, const search::Trial& trial, std::string run_again);
+
+struct SoakOutcome {
+  const search::Campaign& campaign;
+  std::string title;  // "soak of the grammar 'servers' from seed 1, on processes"
+  int exit_code = kPass;
+  // Why the soak did not do all that was asked, and the exit code for that; empty if it did.
+  std::string trouble{};
+  int trouble_code = kPass;
+  SeedRecords seeds{};
+};
+
+// A test case for each record, and for the trouble. The other seeds that passed share a case, as do
+// those of each group.
+std::string soak_junit(const SoakOutcome& outcome);
+// GitHub's Markdown, within the 1 MiB that the summary of a step may have.
+std::string soak_markdown(const SoakOutcome& outcome);
+
+}  // namespace commands
