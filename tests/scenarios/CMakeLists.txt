@@ -61,6 +61,10 @@ add_test(NAME soak.commands COMMAND python3 -B -m unittest soak_test
   WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(soak.commands PROPERTIES LABELS suite TIMEOUT 600
   ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/kinds")
+foreach(class Reports LeftOut Signatures RealTime Workflow)
+  squall_script_test(ci ci_test ${class} suite)
+endforeach()
+squall_script_test(ci ci_test WorkflowWithEtcd all RUN_SERIAL ON)
 if(NOT SQUALL_SANITIZE)
   add_test(NAME soak.classics CONFIGURATIONS all COMMAND
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
