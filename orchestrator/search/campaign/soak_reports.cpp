@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/result.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
@@ -98,6 +99,8 @@ RunRecord record_of(std::uint64_t seed, const search::Trial& trial, std::string 
   record.check = trial.check;
   record.message = trial.message.empty() ? trial.reason : trial.message;
   record.folder = trial.folder;
+  for (const search::Documented& sum : trial.documented)
+    record.documented += report::documented_text({{sum.what, sum.count, sum.of}});
   return record;
 }
 

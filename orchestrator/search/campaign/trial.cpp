@@ -8,6 +8,7 @@
 #include <sys/resource.h>
 
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "proxy/edge/descriptor.h"
@@ -34,15 +35,13 @@ search::TrialVerdict trial_verdict_of(checks::Verdict verdict) {
                                           : search::TrialVerdict::unknown;
 }
 
-std::vector<search::Documented> documented_in(const checks::Result& result) {
+std::vector<search::Documented> documented_sums(const checks::Result& result) {
   std::vector<search::Documented> all;
-  for (const checks::CheckResult& check : result.checks) {
-    for (const checks::Amount& amount : check.documented) {
-      const auto known = std::ranges::find(all, amount.what, &search::Documented::what);
-      search::Documented& sum = known == all.end() ? all.emplace_back() : *known;
-      const std::uint64_t count = sum.count + amount.count;
-      sum = {amount.what, count, sum.of + amount.of, count > 0 ? 1U : 0U, count, result.seed};
-    }
+  for (const checks::Amount& amount : report::documented_in(result)) {
+    const auto known = std::ranges::find(all, amount.what, &search::Documented::what);
+    search::Documented& sum = known == all.end() ? all.emplace_back() : *known;
+    const std::uint64_t count = sum.count + amount.count;
+    sum = {amount.what, count, sum.of + amount.of, count > 0 ? 1U : 0U, count, result.seed};
   }
   return all;
 }
@@ -62,7 +61,7 @@ search::Trial trial_of(const FinishedRun& run) {
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
-  trial.documented = documented_in(run.result);
+  trial.documented = documented_sums(run.result);
   if (run.exit_code == kPass) return trial;
   if (run.faults) trial.faults = *run.faults;
   trial.check = run.reason.check;
