@@ -134,6 +134,7 @@ class Dqlite(Driver):
     def __init__(self, init: Json) -> None:
         super().__init__(init)
         self.http = Http(self.address, HTTP_PORT)
+        self.http_turn = asyncio.Lock()  # dqlite-demo 2.0 has one error variable for all requests
         self.session: Session | None = None
         self.turn = asyncio.Lock()  # SQLite has one writer at a time
 
@@ -171,8 +172,9 @@ class Dqlite(Driver):
 
     async def write(self, key: str, value: str) -> None:
         if GO_WRITES:
-            _, answer = await self.http.request(f"PUT /{quote(key, safe='')}", value)
-            if answer != b"done\n":  # an earlier try may have had an effect
+            async with self.http_turn:
+                _, answer = await self.http.request(f"PUT /{quote(key, safe='')}", value)
+            if answer.strip() != b"done":  # an earlier try may have had an effect
                 raise Failure(UNKNOWN, answer.decode(errors="replace").strip())
             return
         async with self.transaction() as session:
