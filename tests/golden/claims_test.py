@@ -37,7 +37,8 @@ class Claims(Case):
     def test_each_finding_in_a_server_is_published_and_tested(self):
         servers = ROOT / "scenarios/servers"
         published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/results.md")))
-        tested = set(re.findall(r'SERVERS / "(.*?)"', text_of("tests/servers/shipped_test.py")))
+        tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/shipped*_test.py"))
+        tested = set(re.findall(r'SERVERS / "(.*?)"', tests))
         known_bugs = {str(path.relative_to(servers)) for path in servers.glob("*/*.yaml")
                       if "known_bug" in path.read_text()}
         self.assertTrue(known_bugs)
