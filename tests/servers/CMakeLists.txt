@@ -31,3 +31,8 @@ endforeach()
 foreach(class MoreProcesses FailedFoundings)
   squall_script_test(servers deployment_test ${class} all)
 endforeach()
+# The checks of the workloads, on a toy server with planted bugs.
+squall_script_test(servers toy_test EachWorkload suite RUN_SERIAL ON)
+foreach(class Plants WeakerPromises)
+  squall_script_test(servers toy_test ${class} all RUN_SERIAL ON)
+endforeach()

@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Starts a node of the toy server: server.py NAME LEDGER PEER,PEER. PLANT names its bug."""
+import os
+import sys
+
+from node import Node
+
+name, ledger, peers = sys.argv[1:]
+node_type = Node
+if plant := os.environ.get("PLANT"):
+    import plants  # only now, because compiling it takes a third of the start
+    node_type = plants.node_with(plant)
+try:
+    node = node_type(name, ledger, [peer for peer in peers.split(",") if peer])
+    print("the toy is up", flush=True)
+    node.run()
+except OSError as error:
+    sys.exit(f"stops: {error}")

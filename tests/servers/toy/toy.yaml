@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: Apache-2.0
+# `--kind 'toy.yaml:PLANT=set_lost'` plants a bug. PROMISE selects a weaker promise, and changes
+# nothing in the server.
+name: toy
+description: A correct server for all workloads, into which a test can plant one bug
+speaks: ip
+command:
+  - /usr/bin/python3
+  - -SB
+  - "{here}/server.py"
+  - "{name}"
+  - "{config}/../../ledger"
+  - "{peers:{address}}"
+environment: {CONFIG: "{config}"}
+ready: {text: the toy is up}
+driver: [/usr/bin/python3, -SB, "{here}/driver.py"]
+operations: [read, put, cas]
+workloads: [set, transactions, locks, watch]
+evidence: [leader]
+ignores: [all]
+time_scale: 1
+options:
+  PROMISE=stale_reads: {promises: {stale: [read, read_set]}}
+  PROMISE=loses_at_power_loss: {promises: {survives: [failover]}}
+  PROMISE=loses_at_failover: {promises: {survives: []}}
+  PROMISE=writes_at_least_once: {promises: {writes: at_least_once}}
+  PROMISE=serializable: {promises: {isolation: serializable}}
+  PROMISE=snapshot_isolation: {promises: {isolation: snapshot_isolation}}
+  PROMISE=events_at_least_once: {promises: {events: at_least_once}}
+  PROMISE=events_at_most_once: {promises: {events: at_most_once}}
