@@ -33,11 +33,11 @@ void ReplicatedState::execute(const ClientCommand& command, Session& session) {
     case node::OpKind::append:
       values_[command.key] += command.value;
       break;
-    case node::OpKind::get:
-      break;
     case node::OpKind::cas:
       session.swapped = session.value == command.expected;
       if (session.swapped) values_[command.key] = command.value;
+      break;
+    default:
       break;
   }
 }

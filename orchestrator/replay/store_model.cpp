@@ -31,8 +31,9 @@ StoreModel::Answer StoreModel::execute(raft::Index index, const ClientCommand& c
       write(held, index, command.value);
       return answer;
     }
+    default:  // the store has only registers
+      return {};
   }
-  return {};
 }
 
 void StoreModel::write(Held& held, raft::Index index, const std::string& value) {

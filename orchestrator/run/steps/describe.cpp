@@ -294,6 +294,8 @@ std::string describe(const scenario::OperationStep& step) {
                                           : "fails to change",
                           step.key, value_text(step.from), value);
       break;
+    default:  // steps have only registers
+      break;
   }
   if (step.at) text += " at " + describe(*step.at);
   return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
