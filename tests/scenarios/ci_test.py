@@ -102,12 +102,12 @@ class LeftOut(SoakCase):
     def test_no_step_has_the_fault_and_the_printed_command_remembers_that(self):
         grammar = self.grammar(
             "{fault: {one_of: [kill, power_loss]}, target: n1}", "{fault: pause, target: n1}",
-            "repeat: {times: 2, steps: [{fault: pause, target: n2}]}",
+            "repeat: {times: 2, steps: [{fault: pause, target: n2}]}", "{fault: restart_all}",
             rest="first: [{fault: pause, id: nap, target: n3}, {heal: nap}]\n"
                  f"last: [{WRONG}]")
-        output = self.squall(FAIL, *SOAK, grammar, "--without", "power_loss,disk_full", "--without",
+        output = self.squall(FAIL, *SOAK, grammar, "--without", "power_loss,terminate", "--without",
                              "pause", "--seeds", 6, "--keep-going", "--keep", "always",
-                             says="--without disk_full,pause,power_loss --seed 1 .* 6 kills")
+                             says="--without pause,power_loss,terminate --seed 1 .* 6 kills")
         scenarios = [file.read_text() for file in self.folder.glob("runs/soak/*/scenario.yaml")]
         self.assertEqual(re.findall(r"fault: (\w+)", "".join(scenarios)), ["kill"] * 6, output)
 

@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/protocol/process_faults.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/search/campaign/trial.h"
 
@@ -39,6 +41,8 @@ void check_left_out_faults(const search::Grammar& grammar, const search::Limits&
   if (limits.without.empty()) return;
   std::set<std::string_view> known(grammar.faults.begin(), grammar.faults.end());
   known.insert(search::default_grammar().faults.begin(), search::default_grammar().faults.end());
+  for (const node::ProcessFault& fault : node::kProcessFaults)
+    known.insert(fault.name);
   for (const std::string& fault : limits.without) {
     if (!known.contains(fault) && !scenario::traits_of_fault(fault))
       refuse_unknown("--without", fault, {known.begin(), known.end()});

@@ -88,6 +88,14 @@ bool damages_files(const std::string& fault) {
   return row != nullptr && row->end == node::ProcessEnd::damaged;
 }
 
+// The fault that this one consists of: a swizzle of partitions, a blackout of kills.
+std::string_view basic_fault_of(std::string_view fault) {
+  if (fault == scenario::SwizzleFault::kName) return proxy::Partition::kName;
+  const node::ProcessFault* row = node::process_fault(fault);
+  if (row == nullptr) return fault;
+  return std::ranges::find(node::kProcessFaults, row->end, &node::ProcessFault::end)->name;
+}
+
 std::optional<squall::FaultTraits> traits_at(const Tree& step) {
   const Tree* fault = step.find("fault");
   return fault ? scenario::traits_of_fault(fault->text) : std::nullopt;
@@ -306,8 +314,11 @@ class Generator {
     if (!names_faults && !limits_.spares_disks && !needs_every_node_) return true;
     Words faults;
     collect_faults(steps, faults);
-    const auto is_drawn = [&](const std::string& fault) { return faults.contains(fault); };
-    if (std::ranges::any_of(limits_.without, is_drawn)) return false;
+    const auto is_unwanted = [&](const std::string& fault) {
+      return std::ranges::count(limits_.without, fault) > 0 ||
+             std::ranges::count(limits_.without, basic_fault_of(fault)) > 0;
+    };
+    if (std::ranges::any_of(faults, is_unwanted)) return false;
     if (needs_every_node_ && std::ranges::any_of(faults, damages_files)) return false;
     if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
     if (limits_.faults.empty()) return true;
