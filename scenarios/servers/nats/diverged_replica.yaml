@@ -7,7 +7,7 @@ name: nats diverged replica
 description: After a partition, the old leader has other messages under the same sequence numbers.
 tags: [nats, known_bug, workload, set, partition]
 scaled_by: 1
-cluster: {kind: nats, nodes: 3}
+cluster: {kind: nats, nodes: 3, election_timeout: {min: 4s, max: 9s}}  # as fixed in NATS
 workload: {type: set, clients: 8, rate: 10, keys: 1, reads_from: any, request_timeout: 2s,
            give_up_after: 4s}
 steps:
@@ -19,4 +19,4 @@ steps:
   - heal: cut
   - sleep: 25s
 finish: {timeout: 60s}
-time_limit: 240s
+time_limit: 300s

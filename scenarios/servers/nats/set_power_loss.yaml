@@ -6,7 +6,7 @@ name: nats set power loss
 description: How many acknowledged writes a power loss on all nodes takes with it.
 tags: [nats, workload, set, crash, disk]
 scaled_by: 1
-cluster: {kind: nats, nodes: 3}
+cluster: {kind: nats, nodes: 3, election_timeout: {min: 4s, max: 9s}}  # as fixed in NATS
 workload: {type: set, clients: 4, rate: 50, keys: 2, request_timeout: 2s, give_up_after: 5s}
 steps:
   - wait_for: {leader: stable, timeout: 30s}
@@ -20,4 +20,4 @@ steps:
   - wait_for: {leader: stable, timeout: 60s}
   - sleep: 2s
 finish: {timeout: 60s}
-time_limit: 240s
+time_limit: 300s
