@@ -35,6 +35,10 @@ struct Promises {
   Isolation isolation = Isolation::strict_serializable;
   Delivery events = Delivery::exactly_once;
 
+  // Whether any way to read may show an older state.
+  bool may_lag() const {
+    return !fresh_reads || !fresh_set_reads || isolation != Isolation::strict_serializable;
+  }
   friend bool operator==(const Promises&, const Promises&) = default;
 };
 

@@ -10,6 +10,7 @@ void Excuses::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail)) {
     promises_ = started->promises;
     start_ = event.at;
+    knows_leader_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
   }
   if (!first_step_ && std::holds_alternative<evidence::StepFired>(event.detail))
     first_step_ = event.at;
@@ -19,10 +20,14 @@ void Excuses::on_fault(const evidence::FaultEvent& event) {
   } else if (killed != nullptr && !promises_.survives_failover) {
     add({event.at, "the end of " + node::node_name(killed->node), event.where});
   }
-  // Any fault can cause a failover, and squall learns of that only when it next asks who leads.
   const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
-  if (fault != nullptr && fault->traits().lasts() && !promises_.survives_failover)
-    add({event.at, "the fault `" + fault->fault + "`", event.where});
+  if (fault == nullptr || !fault->traits().lasts() || promises_.survives_failover) return;
+  Excuse excuse{event.at, "the fault `" + fault->fault + "`", event.where};
+  if (knows_leader_ && fault->process.empty()) {
+    faults_.push_back(std::move(excuse));
+  } else {
+    add(std::move(excuse));
+  }
 }
 
 void Excuses::on_node(const evidence::NodeEvent& event) {
@@ -31,13 +36,21 @@ void Excuses::on_node(const evidence::NodeEvent& event) {
   const raft::NodeId before = std::exchange(leader_, event.node);
   const bool fails_over =
       before != raft::NodeId{} && before != event.node && first_step_ && event.at >= *first_step_;
-  if (fails_over && !promises_.survives_failover)
-    add({event.at, "the failover to " + node::node_name(event.node), event.where});
+  if (!fails_over || promises_.survives_failover) return;
+  add({event.at, "the failover to " + node::node_name(event.node), event.where});
+  // squall learns of a failover only when it next asks who leads, which a fault may delay.
+  for (Excuse& fault : std::exchange(faults_, {}))
+    add(std::move(fault));
 }
 
 raft::Time Excuses::strict_until(raft::Duration election_timeout) const {
   if (all_.empty()) return raft::Time::max();
   return all_.front().at - (promises_.survives_failover ? raft::Duration{} : election_timeout);
+}
+
+bool Excuses::is_wait_for_probe(const evidence::Operation& operation) const {
+  return promises_.may_lag() && operation.op == node::OpKind::get && operation.key == "probe" &&
+         operation.client == "final";
 }
 
 // The lines of different files arrive in no fixed order.

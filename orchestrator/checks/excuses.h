@@ -36,6 +36,8 @@ class Excuses {
   // Until then, the run must keep every acknowledged write. A failover is noticed up to an
   // election timeout after it.
   raft::Time strict_until(raft::Duration election_timeout) const;
+  // The finish reads its probe again and again, until a node that may lag has caught up.
+  bool is_wait_for_probe(const evidence::Operation& operation) const;
   // The beginning of the run, for times in messages.
   raft::Time start() const { return start_; }
 
@@ -46,6 +48,8 @@ class Excuses {
   raft::Time start_{};
   std::optional<raft::Time> first_step_;
   raft::NodeId leader_;
+  bool knows_leader_ = false;
+  std::vector<Excuse> faults_;  // that become excuses if a failover follows
   std::vector<Excuse> all_;
 };
 

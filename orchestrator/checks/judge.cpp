@@ -50,6 +50,7 @@ class Judge::Impl final : public evidence::Observer {
     notify_checks(&evidence::Observer::on_fault, event);
   }
   void on_operation(const evidence::Operation& event) override {
+    if (!failed_before_wipe_) history_before_wipe_ = event.where.line;
     replay_.on_operation(event);
     notify_checks(&evidence::Observer::on_operation, event);
   }
@@ -143,11 +144,21 @@ class Judge::Impl final : public evidence::Observer {
     }
   }
 
+  // The checks of workloads conclude only at the end. The order of a list may come from a later
+  // read than those that the check of transactions cites.
+  bool shows_before_wipe(const CheckResult& result) const {
+    const auto& started = facts_.started();
+    if (!started || result.name != started->workload || result.name == "transactions") return false;
+    return !result.lines.empty() && std::ranges::all_of(result.lines, [&](evidence::Where line) {
+      return line.file == evidence::Where::kHistory && line.line <= history_before_wipe_;
+    });
+  }
+
   // A violation proves no bug if a member has lost its disk before (replay/amnesia.h), or data on
   // it in a way that it cannot notice.
   CheckResult excuse_amnesia(CheckResult result) const {
     if (result.verdict != Verdict::fail || !failed_before_wipe_ ||
-        std::ranges::count(*failed_before_wipe_, result.name) > 0) {
+        std::ranges::count(*failed_before_wipe_, result.name) > 0 || shows_before_wipe(result)) {
       return result;
     }
     const auto node = replay::first_amnesiac(replay_.course());
@@ -219,7 +230,8 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<std::unique_ptr<Comparison>> of_nodes_;
   std::vector<std::string> failed_;
   std::optional<std::vector<std::string>>
-      failed_before_wipe_;  // nullopt: no node was wiped or damaged
+      failed_before_wipe_;                 // nullopt: no node was wiped or damaged
+  std::uint32_t history_before_wipe_ = 0;  // its last line
   std::string unknown_check_;
   evidence::Observer* guest_ = nullptr;
 };

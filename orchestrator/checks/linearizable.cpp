@@ -54,7 +54,7 @@ class Linearizable final : public Check {
   // The order of the lines in the history is the order in real time: the orchestrator writes an
   // invocation before it sends the request, and an answer when it arrives.
   void on_operation(const evidence::Operation& event) override {
-    if (!node::is_of_register(event.op)) return;
+    if (!node::is_of_register(event.op) || excuses_.is_wait_for_probe(event)) return;
     const node::Promises& promises = excuses_.promises();
     // A write that takes effect twice fits no order. values.cpp still judges the reads.
     if (!promises.writes_once || (!promises.fresh_reads && event.op == node::OpKind::get)) return;

@@ -18,9 +18,6 @@ namespace {
 // The client that reads every key after the last step.
 constexpr std::string_view kFinalReader = "final";
 
-// The key that the finish writes before them.
-constexpr std::string_view kProbeKey = "probe";
-
 class ByValues : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override { excuses_.on_fault(event); }
@@ -166,8 +163,7 @@ class NothingMissed final : public ByValues {
 
   void on_read(const evidence::Operation& read, const Writes& writes,
                const Write* newest) override {
-    // The finish reads the probe again and again, until the node has caught up.
-    if (writes.empty() || (read.key == kProbeKey && !excuses_.promises().fresh_reads)) return;
+    if (writes.empty() || excuses_.is_wait_for_probe(read)) return;
     const bool is_judged = (read.client == kFinalReader) == at_the_end_;
     if (is_judged) ++reads_;
     if (newest == nullptr) return;
@@ -321,7 +317,8 @@ class SameEverywhere final : public ByValues {
     answering_.insert(read.node);
     const evidence::Operation before = std::exchange(last_, read);
     // The check `acknowledged_writes_survive` judges or counts the differences then.
-    if (!excuses_.promises().fresh_reads || excuses_.first()) return;
+    if (!excuses_.promises().fresh_reads || excuses_.first() || excuses_.is_wait_for_probe(read))
+      return;
     // A write without an answer may take effect between two reads.
     if (before.key != read.key || before.value == read.value || writes.empty() ||
         writes[0]->acknowledged == kNever)

@@ -35,12 +35,6 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   return keys;
 }
 
-bool reads_may_be_stale(const scenario::Scenario& scenario) {
-  const node::Promises promises = scenario::promises_of(scenario);
-  return !promises.fresh_reads || !promises.fresh_set_reads ||
-         promises.isolation != node::Isolation::strict_serializable;
-}
-
 std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, bool may_be_stale) {
   std::vector<node::Operation> reads;
   if (context.workload() != nullptr && context.workload()->usage() != nullptr)
@@ -56,7 +50,7 @@ std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, b
 FinalReads::FinalReads(Caller& reader, RunContext& context)
     : reader_(reader),
       sees_store_(scenario::offers(context.scenario(), "store")),
-      may_be_stale_(!sees_store_ && reads_may_be_stale(context.scenario())),
+      may_be_stale_(!sees_store_ && scenario::promises_of(context.scenario()).may_lag()),
       reads_(final_reads(context, sees_store_, may_be_stale_)),
       nodes_(sees_store_ ? 1 : context.view().size()) {
   // If only one node served, it led a system whose followers serve nobody.

@@ -14,11 +14,11 @@ class PromisedRun {
  public:
   using Phase = evidence::Operation::Phase;
 
-  explicit PromisedRun(const node::Promises& promises) {
+  explicit PromisedRun(const node::Promises& promises, std::vector<std::string> offered = {}) {
     evidence::RunStarted started;
     started.nodes = 3;
     started.kind = "toy";
-    started.offered.emplace();
+    started.offered = std::move(offered);
     started.promises = promises;
     fault(started);
     checks_ =
@@ -34,6 +34,25 @@ class PromisedRun {
   }
   PromisedRun& get(const std::string& value, const std::string& client = "c2") {
     return call(client, node::OpKind::get, value, Phase::ok);
+  }
+  PromisedRun& on(const std::string& key) {
+    key_ = key;
+    return *this;
+  }
+  PromisedRun& partition() {
+    fault(evidence::StepFired{});
+    fault(evidence::FaultStarted{.id = "cut", .fault = "partition", .targets = {}});
+    return *this;
+  }
+  PromisedRun& lead(std::uint64_t node) {
+    evidence::NodeEvent event;
+    event.at = now_ += std::chrono::seconds(1);
+    event.node = raft::NodeId{node};
+    event.role = raft::Role::leader;
+    event.detail = evidence::RoleChanged{};
+    for (NamedCheck& one : checks_)
+      one.check->on_node(event);
+    return *this;
   }
   PromisedRun& end_n1(node::ProcessEnd how) {
     fault(evidence::NodeKilled{raft::NodeId{1}, 1, how});
@@ -76,7 +95,7 @@ class PromisedRun {
     event.client = client;
     event.request = ++requests_[client];
     event.op = op;
-    event.key = "k1";
+    event.key = key_;
     event.node = raft::NodeId{1};
     event.value = op == node::OpKind::put ? value : "";
     feed(&evidence::Observer::on_operation, event);
@@ -86,6 +105,7 @@ class PromisedRun {
     return *this;
   }
 
+  std::string key_ = "k1";
   replay::Replay replay_;
   std::vector<NamedCheck> checks_;
   std::map<std::string, std::uint64_t> requests_;
@@ -142,6 +162,25 @@ TEST(Promises, a_kill_excuses_a_kind_that_survives_no_failover) {
   PromisedRun run({.survives_failover = false});
   run.put("a").put("b").end_n1(node::ProcessEnd::killed).get("a");
   EXPECT_THAT(run.findings(), ElementsAre("1 of 1 reads missed an acknowledged write"));
+}
+
+TEST(Promises, a_fault_excuses_a_loss_only_if_a_failover_may_have_followed) {
+  const auto run = [](std::vector<std::string> offered, std::uint64_t last_leader) {
+    PromisedRun promised({.survives_failover = false}, std::move(offered));
+    return promised.lead(1).put("a").put("b").partition().get("a").lead(last_leader).findings();
+  };
+  EXPECT_THAT(run({"leader"}, 1), ElementsAre("linearizable", "no_stale_read"));
+  EXPECT_THAT(run({"leader"}, 2), ElementsAre("1 of 1 reads missed an acknowledged write"));
+  EXPECT_THAT(run({}, 1), ElementsAre("1 of 1 reads missed an acknowledged write"));
+}
+
+TEST(Promises, the_finish_may_wait_for_its_probe_if_any_read_may_lag) {
+  const auto findings = [](const node::Promises& promises) {
+    return PromisedRun(promises).on("probe").put("a").get("", "final").get("a", "final").findings();
+  };
+  EXPECT_THAT(findings({.fresh_set_reads = false}), ElementsAre());
+  EXPECT_THAT(findings({.isolation = node::Isolation::serializable}), ElementsAre());
+  EXPECT_THAT(findings({}), Contains("acknowledged_writes_survive"));
 }
 
 TEST(Promises, a_failed_write_may_show_only_if_writes_are_at_least_once) {
