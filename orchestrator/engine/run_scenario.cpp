@@ -161,7 +161,11 @@ void find_faults_before_failure(FinishedRun& run) {
   if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
   const auto& all = run.result.checks;
   const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
-  if (first != all.end()) run.faults = faults_before(run.folder, first->lines);
+  if (first == all.end()) return;
+  // That check also cites a final read, which comes after all faults.
+  std::vector<evidence::Where> lines = first->lines;
+  if (first->name == "set" && !lines.empty()) lines.resize(1);
+  run.faults = faults_before(run.folder, lines);
 }
 
 // The run has its verdict, so a failure here is only a warning.

@@ -10,10 +10,11 @@ scenario:
   cluster: {kind: etcd}
   promises: kind
 
+# A driver may need several round trips for a transaction or a lock.
 workloads:
   set: {keys: 1..4}
-  transactions: {keys: 2..5, mix: {one_of: [{read: 50, put: 50}, {read: 70, put: 30}]}}
-  locks: {keys: 2..4, ttl: 1s}
+  transactions: {keys: 2..5, request_timeout: 1T, mix: {one_of: [{read: 50, put: 50}, {read: 70, put: 30}]}}
+  locks: {keys: 2..4, ttl: 1s, request_timeout: 1.5T}
   watch: {keys: 1..3}
 
 motifs:

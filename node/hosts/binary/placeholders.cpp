@@ -65,12 +65,17 @@ std::optional<std::string_view> within_braces(std::string_view text) {
   return std::nullopt;
 }
 
+// Scripts in kind files had `${host}` before that name was a placeholder.
+bool is_shell_variable(std::string_view before, std::string_view name) {
+  return before.ends_with('$') && (name == "host" || name == "first_host");
+}
+
 std::string fill_for(const Placeholders& values, raft::NodeId node, std::string_view text) {
   std::string filled;
   while (!text.empty()) {
     const auto inner = text[0] == '{' ? within_braces(text) : std::nullopt;
     std::optional<std::string> value;
-    if (inner) {
+    if (inner && !is_shell_variable(filled, *inner)) {
       const std::size_t colon = inner->find(':');
       value = colon == std::string_view::npos
                   ? single_value(values, node, *inner)

@@ -16,6 +16,7 @@ namespace {
 // Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
 // states cover all keys.
 constexpr std::size_t kMostFinalReads = 1'000;
+constexpr unsigned kStaleReadsPerProbe = 10;
 constexpr raft::Duration kPauseAfterStaleRead{20'000};
 
 // Without digests, a write is judged only if its key is read.
@@ -65,6 +66,7 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   if (!reader_.idle()) return std::nullopt;
   if (again_at_) {
     if (context.now() < *again_at_) return std::nullopt;
+    if (renews_the_probe(context)) return std::nullopt;
     again_at_.reset();
     read(context);
     return std::nullopt;
@@ -101,6 +103,14 @@ bool FinalReads::waits_for_the_probe(const RunContext& context) {
     return false;
   }
   again_at_ = context.now() + context.scaled(kPauseAfterStaleRead);
+  return true;
+}
+
+// A deposed leader may have acknowledged the probe, and lost it since.
+bool FinalReads::renews_the_probe(RunContext& context) {
+  if (scenario::promises_of(context.scenario()).survives_failover) return false;
+  if (++stale_reads_ % kStaleReadsPerProbe != 0) return false;
+  reader_.invoke({node::OpKind::put, reads_.front().key, reader_.next_id(), {}}, context);
   return true;
 }
 

@@ -24,10 +24,13 @@ class FinalReads {
   bool is_over() const { return key_ == reads_.size() && reader_.idle(); }
   // The open read waits for one node, with a time limit of its own.
   bool insists() const { return insists_ || again_at_; }
-  raft::Time wake_at() const { return again_at_.value_or(reader_.wake_at()); }
+  raft::Time wake_at() const {
+    return again_at_ && reader_.idle() ? *again_at_ : reader_.wake_at();
+  }
 
  private:
   bool waits_for_the_probe(const RunContext& context);
+  bool renews_the_probe(RunContext& context);
   void next_node();
   bool is_left_out(raft::NodeId node) const;
   void read(RunContext& context);
@@ -47,6 +50,7 @@ class FinalReads {
   bool insists_ = false;
   std::optional<raft::Time> stale_since_;
   std::optional<raft::Time> again_at_;
+  unsigned stale_reads_ = 0;
   std::set<raft::NodeId> owing_;   // members that served before the first step
   std::set<raft::NodeId> gone_;    // those of them that serve no more
   std::set<raft::NodeId> behind_;  // nodes that never showed the probe

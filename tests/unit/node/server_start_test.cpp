@@ -31,6 +31,10 @@ TEST(Placeholders, FillsSingleValuesOnce) {
             "150 300 50 9 false");
 }
 
+TEST(Placeholders, LeavesAShellsHostVariableAlone) {
+  EXPECT_EQ(placeholders_of_n2().fill("{host} {first_host} ${host}"), "n2 n1 ${host}");
+}
+
 TEST(Placeholders, FillsLists) {
   const Placeholders values = placeholders_of_n2();
   EXPECT_EQ(values.fill("{members:{name}=http://{address}:2380} {name}"),
