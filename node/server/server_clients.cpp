@@ -136,12 +136,12 @@ void Server::serve_reads(const Cause& cause) {
       evidence_.record({raft_.term(), raft_.role(), &cause},
                        evidence::ReadServed{request.client, request.request, request.operation.key,
                                             reads->read_index, applied, applied_digest_});
-      out_.replies.push_back(ClientReply{.client = request.client,
-                                         .request = request.request,
-                                         .outcome = store_.get(request.operation.key),
-                                         .log_index = applied,
-                                         .term = raft_.term(),
-                                         .leader = {}});
+      out_.replies.emplace_back(ClientReply{.client = request.client,
+                                            .request = request.request,
+                                            .outcome = store_.get(request.operation.key),
+                                            .log_index = applied,
+                                            .term = raft_.term(),
+                                            .leader = {}});
     }
   }
   confirmed_reads_.erase(ready, confirmed_reads_.end());
