@@ -67,7 +67,7 @@ class Packages(unittest.TestCase):
         for arguments in (["soak", "--kind", "db"], ["run", "--kind=db:A=b --flag", "plain"],
                           ["kinds", "--verify", "my kinds/mine.yaml"], ["run", "my kinds/s.yaml"],
                           ["run", "checkout/scenarios/servers"], ["run", "servers/db/loss"],
-                          ["run", "loss"], ["test"]):
+                          ["run", "loss"], ["test"], ["kinds", "--verify=db"]):
             with self.subTest(arguments):
                 self.assertEqual(self.provided(*arguments),
                                  (["db-tools"], ["db-alias", "squall-test-db"]))
@@ -75,7 +75,7 @@ class Packages(unittest.TestCase):
                          "/usr/bin/db-tool")
 
     def test_a_command_that_starts_no_such_kind_gets_nothing(self):
-        for arguments in ([], ["run", "plain"], ["validate", "loss"], ["kinds"],
+        for arguments in ([], ["run", "plain"], ["validate", "loss"], ["kinds", "db"],
                           ["run", "--kind", "other", "loss"], ["run", "plain", "--out", "db"]):
             with self.subTest(arguments):
                 self.assertEqual(self.provided(*arguments), ([], []))
