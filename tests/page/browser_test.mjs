@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pages in headless Chromium, on real runs. run.sh starts this.
 import assert from "node:assert/strict";
-import {readdirSync, readFileSync, rmSync, statSync} from "node:fs";
+import {readdirSync, readFileSync, rmSync, statSync, writeFileSync} from "node:fs";
 
 import {browser, execute, folder, latest, pageTest, pictures, program, report, root, simulate} from "./browser.mjs";
 
@@ -54,6 +54,31 @@ await pageTest("a server: the page opens with its output, and shows no entries",
   assert.match((await t.texts(".output li")).at(-1), /^n1 prints: listening with/);
   assert.deepEqual(await t.texts(".film td"), ["leader", "7", "follower", "7"]);
   assert.doesNotMatch((await t.texts("main")).join(), /term 0|entries committed|Each cell/);
+  await t.accessible();
+});
+
+await pageTest("a workload: its picture follows the view, selects operations, and keeps texts as text", async (t) => {
+  const hostile = "<img src=x onerror=alert(1)>";
+  const data = JSON.parse(execute(program, ["report", "--json", passing]));
+  const [at, took, line] = ["at", "took", "line"].map((name) => data.operations[name].slice(0, 2));
+  data.result.checks[0].documented = [{what: hostile, count: 1200, of: 2040, detail: ""}];
+  data.workload = {title: hostile, legend: {documented: "as documented"}, lanes: [hostile, "c2/1"],
+    arrows: [{from: 0, to: 1, label: "read-write"}, {from: 1, to: 0, label: "write-read"}],
+    shapes: {count: 2, lane: [0, 1], at, took, line, tone: [3, 3], label: [hostile, ""]}};
+  const page = readFileSync(`${root}orchestrator/report/page/dist/page.html`, "utf8").split("<!--DATA-->");
+  writeFileSync(`${folder}/workload.html`, page.join(`<script type="application/json">${JSON.stringify(data).replaceAll("<", "\\u003c")}</script>`));
+  await t.open(`file://${folder}/workload.html`);
+  assert.ok((await t.texts(".note")).includes(`As documented: 1,200 of 2,040 ${hostile}`));
+  assert.deepEqual(await t.texts(".workload .legend > *"), [hostile, "◆as documented", "Zoom to it"]);
+  const whole = await t.panel(({view}) => view.span);
+  await t.press("Zoom to it");
+  assert.ok(await t.panel(({view}) => view.span) < whole);
+  const [x, y] = await t.panel(({workload}) => workload.frame.points[0]);
+  const [canvas, position] = [t.page.locator(".workload canvas"), {x: x + 2, y: y - 22}];
+  await canvas.hover({position});
+  assert.ok((await t.page.locator(".workload .tip").innerText()).includes(hostile));
+  await canvas.click({position});
+  assert.deepEqual(await t.panel((panel) => panel.selected), {table: "operations", row: 0});
   await t.accessible();
 });
 

@@ -11,7 +11,7 @@ namespace report {
 namespace {
 
 constexpr std::size_t kMostPlainShapes = 10'000;
-constexpr std::size_t kLabelColumns = 160;
+constexpr std::size_t kLabelColumns = 100;
 
 void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& picture,
                   raft::Time start, bool packed) {
@@ -30,7 +30,7 @@ void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& pictu
   table.numbers("line", Delta::group, [&](std::size_t i) { return shapes[i].line; });
   std::string label;
   table.texts("label", [&](std::size_t i) {
-    label = brief(shapes[i].label);
+    label = brief(shapes[i].label, kLabelColumns);
     return std::string_view(label);
   });
   table.end();

@@ -19,7 +19,8 @@ export const kTones = [
 const [kPlain, kGood, kOpen, kDocumented, kWrong] = kTones.keys();
 const kLane = 20;
 const kHeading = 16;
-const kLongestName = 9;  // that fits to the left of its lane
+const kLongestName = 10;  // that fits to the left of its lane
+const kLongestIntruder = 32;
 const kHalf = 6;  // of the height of a bar
 
 export const isNotable = (/** @type {number} */ tone) => tone >= kDocumented;
@@ -28,13 +29,15 @@ export const isNotable = (/** @type {number} */ tone) => tone >= kDocumented;
  * The rows of a lane are in the order of painting: the most important tone comes last.
  * @param {string[]} names
  * @param {Shapes} shapes
+ * @param {Arrow[]} arrows
  * @returns {{lanes: Lane[], height: number}}
  */
-export function layOutLanes(names, shapes) {
+export function layOutLanes(names, shapes, arrows) {
   let bottom = kOverview + 24;
-  const lanes = names.map((name) => {
-    const hasHeading = name.length > kLongestName;
-    bottom += kLane + (hasHeading ? kHeading : 0);
+  const hasHeading = names.some((name) => name.length > kLongestName);
+  const lanes = names.map((name, i) => {
+    // The label of an arrow needs room between two lanes.
+    bottom += kLane + (hasHeading || arrows.some(({from}) => shapes.lane[from] === i - 1) ? kHeading : 0);
     return {name, y: bottom - kLane / 2, hasHeading, rows: /** @type {number[]} */ ([])};
   });
   const {lane, tone, at} = shapes;
@@ -79,14 +82,16 @@ export function paintLane(f, {y, rows}, {at, took, tone, label}) {
   /** @type {number[][]} */
   const taken = [];
   for (const {row, x, width} of painted.sort((a, b) => tone[b.row] - tone[a.row])) {
-    // The label of a violation may hide other shapes, and that of a bar its marks.
-    const room = isNotable(tone[row]) ? Infinity : Math.max(width, (starts[lowerBound(starts, x + 0.01)] ?? f.width) - x) - 8;
+    // A short label of a violation may hide other shapes, and that of a bar its marks.
+    const intrudes = isNotable(tone[row]) && label.at(row).length <= kLongestIntruder;
+    const free = Math.max(width, isNotable(tone[row]) ? 0 : (starts[lowerBound(starts, x + 0.01)] ?? f.width) - x) - 10;
+    const room = intrudes ? Infinity : free;
     const text = room > 6 && taken.length < 200 ? label.at(row) : "";
     const size = f.c.measureText(text).width;
-    const left = Math.min(x + (isNotable(tone[row]) ? 8 : 4), f.width - size - 2);
+    const left = Math.min(x + (tone[row] >= kOpen ? 8 : 4), f.width - size - 2);
     if (!text || size > room || taken.some(([from, to]) => from < left + size + 12 && left < to + 12)) continue;
     taken.push([left, left + size]);
-    if (isNotable(tone[row])) f.box("card", left - 2, y - kHalf, size + 4, 2 * kHalf, 0.85);
+    if (size > free) f.box("card", left - 2, y - kHalf, size + 4, 2 * kHalf, 0.85);
     f.text("ink", text, left, y);
   }
 }

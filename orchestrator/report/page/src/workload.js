@@ -11,7 +11,7 @@ import {clock} from "./view.js";
 
 /**
  * @typedef {import("./lanes.js").Frame} LaneFrame
- * @typedef {import("./model.js").Run & {faults: {from: number, to: number}[]}} Run
+ * @typedef {import("./model.js").Run & {faults: {from: number, to: number}[], lives: {to: number, end?: number}[][]}} Run
  * @typedef {{run: Run, view: import("./view.js").View, filter: unknown, select(one: unknown): void}} Panel
  */
 
@@ -26,7 +26,7 @@ export class WorkloadPicture {
     this.shapes = /** @type {import("./lanes.js").Shapes} */ (readTable(shapes));
     /** @type {import("./lanes.js").Arrow[]} */
     this.arrows = arrows;
-    this.layout = layOutLanes(lanes, this.shapes);
+    this.layout = layOutLanes(lanes, this.shapes, arrows);
     // The picture has no strip for the whole run above its axis.
     this.canvas = element("canvas", {role: "img", "aria-label": `${title}: ${lanes.join("; ")}`, style: `height:${this.layout.height - kOverview}px`});
     this.tip = element("div.tip", {hidden: ""});
@@ -67,6 +67,7 @@ export class WorkloadPicture {
       const [x, across] = f.across(fault);
       f.box("bad", x, 0, across, height, fault.to > fault.from ? 0.07 : 0.6);
     }
+    for (const {to, end} of panel.run.lives.flat()) if (end !== undefined) f.line("bad", [f.x(to), 0, f.x(to), height], 1, [3, 3]);
     axis(f);
     for (const lane of lanes) paintLane(f, lane, shapes);
     for (const arrow of this.arrows) paintArrow(f, arrow, lanes, shapes);
