@@ -289,6 +289,7 @@ std::string error_text(const evidence::Operation& event, unsigned offers) {
   if (!node::is_of_register(event.op) && event.phase == evidence::Operation::Phase::fail) {
     if (error == node::ClientError::mismatch) return refusal_of(event.op);
     if (error == node::ClientError::malformed) return "not supported";
+    if (error == node::ClientError::not_leader) return "no effect";
   }
   const bool gives_reasons = (offers & evidence::offer::kStore) != 0;
   const std::string text = error == node::ClientError::not_leader && !gives_reasons

@@ -66,7 +66,7 @@ void Findings::weigh(const Record& record, const Rule& rule, std::uint64_t of,
   lines = first.lines;
   violation += fmt::format(" {}.", first.account);
   if (forbidden.size() > 1 && !forbidden.back().account.empty())
-    violation += fmt::format(" {}.", forbidden.back().account);
+    violation += fmt::format(" The last case: {}.", forbidden.back().account);
   violation += faults_during(record, std::min(first.at, first.seen),
                              std::max(forbidden.back().at, first.seen));
 }

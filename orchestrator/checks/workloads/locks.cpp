@@ -5,7 +5,7 @@
 // until its ttl has passed since the call, and it must end some time after the answer.
 #include <algorithm>
 #include <map>
-#include <optional>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -52,6 +52,7 @@ struct Grant {
 
 struct OneLock {
   std::vector<Grant> grants;       // in the order of their calls
+  std::vector<Grant*> by_answer;   // the same, in the order of their answers
   std::vector<const Call*> calls;  // acquires and renewals, in the order of their outcomes
   raft::Duration longest_ttl{};
 };
@@ -63,17 +64,17 @@ class LockDecision {
   Findings decide() {
     collect();
     findings_.picture.title = "Locks and their holders, with tokens";
-    findings_.picture.legend = {{Tone::good, "surely held; marks are fenced writes"},
+    findings_.picture.legend = {{Tone::good, "surely held; a fenced write or a renewal"},
                                 {Tone::plain, "refused"},
                                 {Tone::open, "outcome unknown"},
                                 {Tone::documented, "as documented"},
                                 {Tone::wrong, "violation"}};
     for (auto& [key, lock] : locks_) {
-      lanes_.clear();
       judge_tokens(lock);
       judge_leases(lock);
       judge_end(key, lock);
-      draw(lock);
+      draw_holders(key, lock);
+      draw_uses(key, lock);
     }
     findings_.weigh(record_, kTokenGoesBack, grants_, std::move(old_tokens_));
     findings_.weigh(record_, kOutdatedToken, fenced_writes_, std::move(outdated_));
@@ -106,8 +107,13 @@ class LockDecision {
       }
     }
     std::ranges::sort(answers_);
-    for (auto& [key, lock] : locks_)
+    for (auto& [key, lock] : locks_) {
       std::ranges::sort(lock.calls, {}, [](const Call* call) { return call->ended.line; });
+      for (Grant& grant : lock.grants)
+        lock.by_answer.push_back(&grant);
+      std::ranges::sort(lock.by_answer, {},
+                        [](const Grant* one) { return one->acquire->ended.line; });
+    }
   }
 
   void note_use(Grant& grant, const Call& call, raft::Duration ttl) {
@@ -146,10 +152,7 @@ class LockDecision {
   // ---- Tokens ----
 
   void judge_tokens(OneLock& lock) {
-    std::vector<const Grant*> by_answer;
-    for (const Grant& grant : lock.grants)
-      by_answer.push_back(&grant);
-    std::ranges::sort(by_answer, {}, [](const Grant* one) { return one->acquire->ended.line; });
+    const std::vector<Grant*>& by_answer = lock.by_answer;
     std::map<std::int64_t, const Grant*> by_token;
     for (const Grant* grant : by_answer)
       by_token.try_emplace(grant->token(), grant);
@@ -171,7 +174,7 @@ class LockDecision {
     }
   }
 
-  void judge_fenced_writes(const Grant& grant, const std::vector<const Grant*>& by_answer) {
+  void judge_fenced_writes(const Grant& grant, const std::vector<Grant*>& by_answer) {
     // Of two grants at the same time, the tokens tell which was the later one.
     const auto is_later = [&](const Grant* other) {
       return grant.acquire->precedes(*other->acquire) ||
@@ -198,10 +201,7 @@ class LockDecision {
   // ---- Leases that end early ----
 
   void judge_leases(OneLock& lock) {
-    std::vector<Grant*> by_answer;
-    for (Grant& grant : lock.grants)
-      by_answer.push_back(&grant);
-    std::ranges::sort(by_answer, {}, [](const Grant* one) { return one->acquire->ended.line; });
+    const std::vector<Grant*>& by_answer = lock.by_answer;
     for (auto place = by_answer.begin(); place != by_answer.end(); ++place) {
       Grant& grant = **place;
       const bool is_left =
@@ -258,6 +258,7 @@ class LockDecision {
     const raft::Duration limit = 2 * lock.longest_ttl + 4 * record_.election_timeout + kExpiryTimer;
     const std::vector<raft::Time> pauses =
         ends_of_pauses(std::max(lock.longest_ttl / 2, record_.election_timeout));
+    const std::string earlier_doubt = doubt_;
     const Call* taken = nullptr;  // the last call that may have granted or renewed the lock
     for (const Call* call : lock.calls) {
       if (!call->failed()) taken = call;
@@ -272,13 +273,17 @@ class LockDecision {
           key, call->name(), record_.clock(call->began.at, 3),
           record_.clock(taken == nullptr ? record_.excuses.start() : taken->ended.at, 3),
           lock.longest_ttl.count() / 1000, record_.clock(since, 3));
-      const std::string late = record_.lateness.worst_stall_at(call->ended.at, limit);
-      if (!late.empty() && record_.excuse_before(call->ended.at) == nullptr) {
-        doubt_ = fmt::format("{}. The reason may be that {}.", account, late);
+      const raft::Duration stalls = record_.allowance_for_stalls(since, call->began.at);
+      const bool may_be_late = call->began.at - since <= limit + stalls;
+      if (may_be_late || !record_.promises().writes_once) {
+        doubt_ = fmt::format("{}. The reason may be that {}.", account,
+                             may_be_late ? "the machine stalled" : "a refused acquire took effect");
         continue;
       }
+      doubt_ = earlier_doubt;
       endless_.push_back(breach_of(account, {call, taken == nullptr ? call : taken}));
       wrong_calls_[call] = endless_.back().tone();
+      endless_keys_.insert(key);
       return;
     }
   }
@@ -312,49 +317,63 @@ class LockDecision {
     if (!changed_hands) findings_.unknown = "no lock was granted twice, so nothing was judged";
     for (const auto& [key, lock] : locks_) {
       const auto by_finish = [](const Call* call) { return call->is_final(); };
-      const auto last = std::find_if(lock.calls.rbegin(), lock.calls.rend(), by_finish);
-      if (last == lock.calls.rend() || !(*last)->refused || wrong_calls_.contains(*last)) continue;
-      if (record_.excuse_before((*last)->ended.at) != nullptr) continue;
+      const auto settles = [](const Call* call) { return call->is_final() && call->ok(); };
+      if (std::ranges::none_of(lock.calls, by_finish) || std::ranges::any_of(lock.calls, settles) ||
+          endless_keys_.contains(key)) {
+        continue;
+      }
       findings_.unknown = fmt::format(
-          "{} was still held at the end, but the cluster was not undisturbed for long enough to "
-          "tell whether its lease would end",
+          "the finish did not get {}, but the cluster did not answer undisturbed for long enough "
+          "to tell whether its lease would end",
           key);
     }
     if (!doubt_.empty()) findings_.unknown = doubt_;
   }
 
-  // ---- The picture: a lane for each lock and client ----
+  // ---- The picture ----
 
-  void add_shape(const Call& call, raft::Time to, Tone tone, std::string label) {
-    Picture& picture = findings_.picture;
-    const auto [lane, is_new] = lanes_.try_emplace(call.client, picture.lanes.size());
-    if (is_new) picture.add_lane(call.key + ' ' + call.client);
+  void add_shape(std::size_t lane, const Call& call, raft::Time to, Tone tone, std::string label) {
     if (const auto wrong = wrong_calls_.find(&call); wrong != wrong_calls_.end())
       tone = std::max(tone, wrong->second);
-    picture.shapes.push_back({lane->second, call.ended.at, std::max(call.ended.at, to), tone,
-                              call.ended.line, std::move(label)});
+    findings_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), tone,
+                                        call.ended.line, std::move(label)});
   }
 
-  void draw(const OneLock& lock) {
+  // A lock needs a second lane only if it had two holders.
+  void draw_holders(const std::string& key, const OneLock& lock) {
+    const std::vector<Grant*>& by_answer = lock.by_answer;
+    std::vector<std::pair<std::size_t, raft::Time>> lanes;  // each with the end of its last bar
+    for (const Grant* grant : by_answer) {
+      const Call& call = *grant->acquire;
+      auto lane =
+          std::ranges::find_if(lanes, [&](const auto& one) { return one.second <= call.ended.at; });
+      if (lane == lanes.end())
+        lane = lanes.insert(lane, {findings_.picture.add_lane(key + " held"), {}});
+      lane->second = grant->lasts_until();
+      if (grant->release != nullptr)
+        lane->second = std::min(lane->second, grant->release->began.at);
+      add_shape(lane->first, call, lane->second, grant->tone,
+                fmt::format("{}, token {}", call.client, grant->token()));
+    }
+  }
+
+  void draw_uses(const std::string& key, const OneLock& lock) {
+    const std::size_t lane = findings_.picture.add_lane(key + " uses");
     for (const Grant& grant : lock.grants) {
-      const raft::Time end = grant.release == nullptr
-                                 ? grant.lasts_until()
-                                 : std::min(grant.lasts_until(), grant.release->began.at);
-      add_shape(*grant.acquire, end, grant.tone, fmt::format("token {}", grant.token()));
       for (const Call* use : grant.uses) {
-        const bool writes = use->op == node::OpKind::fenced_write;
-        if (!use->refused && !(use->ok() && writes)) continue;
-        const std::string label = fmt::format("{} with token {}{}", writes ? "write" : "renewal",
-                                              grant.token(), use->refused ? " refused" : "");
-        add_shape(*use, {}, use->ok() ? Tone::good : Tone::plain,
+        if (!use->ok() && !use->refused) continue;
+        const std::string label =
+            fmt::format("{} with token {}{}", use->op == node::OpKind::renew ? "renewal" : "write",
+                        grant.token(), use->refused ? " refused" : "");
+        add_shape(lane, *use, {}, use->ok() ? Tone::good : Tone::plain,
                   wrong_calls_.contains(use) ? label : "");
       }
     }
     for (const Call* call : lock.calls) {
       if (call->op != node::OpKind::acquire || call->ok()) continue;
       if (call->refused)
-        add_shape(*call, {}, Tone::plain, wrong_calls_.contains(call) ? "held" : "");
-      if (!call->failed()) add_shape(*call, {}, Tone::open, "");
+        add_shape(lane, *call, {}, Tone::plain, wrong_calls_.contains(call) ? "still held" : "");
+      if (!call->failed()) add_shape(lane, *call, {}, Tone::open, "");
     }
   }
 
@@ -363,12 +382,12 @@ class LockDecision {
   std::vector<raft::Time> answers_;  // of all locks, sorted
   std::vector<Breach> old_tokens_, outdated_, early_, endless_;
   std::map<const Call*, Tone> wrong_calls_;
-  std::map<std::string, std::size_t> lanes_;  // of one lock, by client
+  std::set<std::string> endless_keys_;
   std::uint64_t grants_ = 0;
   std::uint64_t ran_out_ = 0;
   std::uint64_t fenced_writes_ = 0;
   std::uint64_t tried_outdated_ = 0;
-  std::string doubt_;  // a lease did not end, but the machine stalled
+  std::string doubt_;  // why a lease that did not end proves nothing
   Findings findings_;
 };
 

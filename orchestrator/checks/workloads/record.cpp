@@ -48,6 +48,21 @@ raft::Time Record::calm_since(raft::Time at) const {
   return since;
 }
 
+raft::Duration Record::allowance_for_stalls(raft::Time from, raft::Time to) const {
+  raft::Duration most{};
+  for (const auto& [file, of_process] : stalls) {
+    raft::Duration lost{};
+    for (const Stall& stall : of_process) {
+      const raft::Duration late{stall.how.late_us};
+      const raft::Time began = stall.until - std::max(late, raft::Duration{stall.how.span_us});
+      const raft::Duration within = std::min(to, stall.until) - std::max(from, began);
+      lost += std::max(raft::Duration{}, std::min(within, late));
+    }
+    most = std::max(most, lost);
+  }
+  return 2 * most;
+}
+
 raft::Time earliest_effect(const Excuses::Excuse& excuse) {
   return excuse.where.file >= evidence::Where::kNodes ? excuse.at - kLateNews : excuse.at;
 }
@@ -138,9 +153,15 @@ std::vector<linearizability::Transaction::Step> Recorder::numbered(
   return all;
 }
 
+template <class Event>
+void Recorder::note_stall(const Event& event) {
+  if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail))
+    record_.stalls[event.where.file].push_back({event.at, *stalled});
+}
+
 void Recorder::on_fault(const evidence::FaultEvent& event) {
   record_.excuses.on_fault(event);
-  record_.lateness.on_fault(event);
+  note_stall(event);
   const auto& detail = event.detail;
   if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {
     record_.workload = started->workload;
@@ -195,7 +216,7 @@ void Recorder::end_spell(const std::string& name, raft::Time at) {
 
 void Recorder::on_node(const evidence::NodeEvent& event) {
   record_.excuses.on_node(event);
-  record_.lateness.on_node(event);
+  note_stall(event);
   if (const auto* started = std::get_if<evidence::Started>(&event.detail))
     record_.election_timeout = std::max(record_.election_timeout, started->election_timeout_max);
   if (std::holds_alternative<evidence::RoleChanged>(event.detail) &&
@@ -205,7 +226,7 @@ void Recorder::on_node(const evidence::NodeEvent& event) {
 }
 
 void Recorder::on_network(const evidence::NetworkEvent& event) {
-  record_.lateness.on_network(event);
+  note_stall(event);
 }
 
 }  // namespace checks::workloads

@@ -13,7 +13,6 @@
 #include "orchestrator/checks/excuses.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/history/models/transactions.h"
-#include "orchestrator/replay/lateness.h"
 
 namespace checks::workloads {
 
@@ -76,6 +75,11 @@ struct Spell {
   bool hastens_time = false;  // a correct node's timers fire early
 };
 
+struct Stall {
+  raft::Time until{};
+  evidence::Stalled how;
+};
+
 struct Record {
   std::string workload;
   std::vector<Call> calls;  // in the order of their beginnings
@@ -86,13 +90,16 @@ struct Record {
   raft::Duration election_timeout{};  // the longest one
   bool converged = false;
   Excuses excuses;
-  replay::Lateness lateness;
+  std::map<std::uint32_t, std::vector<Stall>> stalls;  // by the file of the late process
 
   const node::Promises& promises() const { return excuses.promises(); }
   // "4.1 s", since the beginning of the run.
   std::string clock(raft::Time at, int digits = 1) const;
   // The beginning of the time without a disturbance that ends at `at`.
   raft::Time calm_since(raft::Time at) const;
+  // How much longer a correct system may have needed in this span, because the machine stalled. A
+  // server logs no stalls, so this is twice the time that the latest of squall's processes lost.
+  raft::Duration allowance_for_stalls(raft::Time from, raft::Time to) const;
   // The first event that allows a loss of acknowledged writes, if it can explain what a client saw
   // at `seen`. Else null.
   const Excuses::Excuse* excuse_before(raft::Time seen) const;
@@ -119,6 +126,8 @@ class Recorder final : public evidence::Observer {
   void note_unreadable(const Call& call, std::string_view part, std::string_view problem);
   std::vector<linearizability::Transaction::Step> numbered(const std::vector<node::TxnStep>& steps,
                                                            bool answered);
+  template <class Event>
+  void note_stall(const Event& event);
   void begin_fault(const evidence::FaultStarted& fault, raft::Time at);
   void begin_spell(const std::string& name, Spell spell);
   void end_spell(const std::string& name, raft::Time at);

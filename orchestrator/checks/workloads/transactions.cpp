@@ -36,7 +36,7 @@ constexpr std::pair<std::string_view, std::string_view> kAnomalyRules[] = {
     {"incompatible", "Incompatible orders: all reads of a list agree on the order of its appends."},
     {"internal", "Internal inconsistency: a transaction sees its own earlier steps, in order."},
     {"reordered", "Reordered appends: the appends of a transaction keep their order in the list."},
-    {"", "Cycle: the transactions have an order that the promised level of isolation allows."},
+    {"", "Cycle: transactions never depend on each other in a circle that their level forbids."},
 };
 
 std::size_t rule_of(const linearizability::Anomaly& anomaly) {
@@ -95,6 +95,9 @@ class TransactionDecision {
         fmt::format("{} of {} committed, on {}, judged as {}", evidence::grouped(committed_),
                     evidence::count(calls_.size(), "transaction"),
                     evidence::count(record_.keys.texts().size(), "list"), level());
+    if (settled_ == 0) findings_.saw += "; no list had a final read, so losses were not counted";
+    if (settled_ == 0 && record_.promises().isolation != node::Isolation::strict_serializable)
+      findings_.unknown = "reads may be stale and no list had a final read, so no loss could show";
     if (!saw_something_)
       findings_.unknown =
           "no committed transaction read another one's append, so nothing was judged";
@@ -157,7 +160,6 @@ class TransactionDecision {
   void judge_losses() {
     const auto reads = final_reads();
     std::vector<Breach> lost;
-    std::uint64_t settled = 0;
     for (const auto& [append, writer] : writers_) {
       const FinalRead* without = nullptr;
       bool is_kept = false;
@@ -167,12 +169,12 @@ class TransactionDecision {
         if (!has_it && writer->precedes(*read->second.call)) without = &read->second;
       }
       if (!writer->ok() || (!is_kept && without == nullptr)) continue;
-      ++settled;
+      ++settled_;
       if (!is_kept) lost.push_back(loss_of(append, *writer, *without->call));
     }
-    if (record_.excuses.allows_losses() && settled > 0 && lost.empty())
-      findings_.documented.push_back({std::string(kLostAppend.counted), 0, settled});
-    findings_.weigh(record_, kLostAppend, settled, std::move(lost));
+    if (record_.excuses.allows_losses() && settled_ > 0 && lost.empty())
+      findings_.documented.push_back({std::string(kLostAppend.counted), 0, settled_});
+    findings_.weigh(record_, kLostAppend, settled_, std::move(lost));
   }
 
   Breach loss_of(const ListElement& append, const Call& writer, const Call& read) {
@@ -286,8 +288,8 @@ class TransactionDecision {
       return;
     }
     findings_.violation =
-        fmt::format("{} The kind promises {}. Found {}: {}", kAnomalyRules[rule_of(worst)].second,
-                    level(), worst.name, worst.account);
+        fmt::format("{} The kind promises the level {}. Found {}: {}",
+                    kAnomalyRules[rule_of(worst)].second, level(), worst.name, worst.account);
     for (const std::uint32_t line : std::set(worst.lines.begin(), worst.lines.end()))
       findings_.lines.insert(findings_.lines.begin(), {evidence::Where::kHistory, line});
   }
@@ -316,8 +318,8 @@ class TransactionDecision {
   void draw_proof(const Examined& examined, Tone tone) {
     Picture& picture = findings_.picture;
     const auto draw = [&](const Call& call) {
-      picture.shapes.push_back({picture.add_lane(call.name() + ": " + steps_of(call)),
-                                call.began.at, call.ended.at, tone, call.ended.line});
+      picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, tone,
+                                call.ended.line, steps_of(call)});
     };
     const auto& cycle = examined.found.cycle;
     for (std::size_t i = 0; i < cycle.size(); ++i) {
@@ -357,6 +359,7 @@ class TransactionDecision {
   std::set<const Call*> aside_;  // the model does not see them
   std::map<const Call*, std::pair<Tone, std::string>> marks_;
   std::uint64_t committed_ = 0;
+  std::uint64_t settled_ = 0;  // committed appends whose list had a final read
   bool saw_something_ = false;
   Findings findings_;
 };

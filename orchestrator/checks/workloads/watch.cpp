@@ -90,10 +90,10 @@ class WatchDecision {
                                 {Tone::documented, "as documented"},
                                 {Tone::wrong, "violation"}};
     for (auto& [name, key] : keys_) {
-      draw_writes(name, key);
+      if (!key.watchers.empty()) draw_writes(name, key);
       for (auto& [client, watcher] : key.watchers) {
         watcher.lane = findings_.picture.add_lane(name + ' ' + client);
-        judge_watcher(key, watcher);
+        judge_watcher(key, client, watcher);
       }
     }
     const std::uint64_t due = distinct_ + breaches_[kMissingEvent].size();
@@ -117,6 +117,7 @@ class WatchDecision {
   void collect() {
     std::vector<const Call*> answers;
     for (const Call& call : record_.calls) {
+      if (call.op == node::OpKind::watch) keys_[call.key].watchers.try_emplace(call.client);
       if (call.op == node::OpKind::watch && call.ok()) answers.push_back(&call);
       if (call.op != node::OpKind::put) continue;
       if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
@@ -165,8 +166,14 @@ class WatchDecision {
     return breaches_[harm].emplace_back(std::move(breach)).tone();
   }
 
-  void judge_watcher(const WatchedKey& key, const OneWatcher& watcher) {
+  void judge_watcher(const WatchedKey& key, const std::string& client, const OneWatcher& watcher) {
     ++watchers_;
+    if (watcher.answers.empty()) {
+      ++behind_;
+      for (const auto& [value, write] : key.writes)
+        note_unjudged(client, *write);
+      return;
+    }
     for (std::size_t i = 1; i < watcher.answers.size(); ++i) {
       const Call& call = *watcher.answers[i];
       if (call.asked.stream == watcher.answers[i - 1]->asked.stream) continue;
@@ -195,8 +202,10 @@ class WatchDecision {
     }
     const auto same = received.by_revision.find(event.revision);
     if (same != received.by_revision.end() && same->second.event->value == event.value) {
-      const std::string account = fmt::format("{}, and again in {}, {}", shown(same->second),
-                                              call->name(), between(*same->second.call, *call));
+      const Call& first = *same->second.call;
+      const std::string account =
+          fmt::format("{}, and again in {}, {}", shown(same->second),
+                      &first == call ? "that answer" : call->name(), between(first, *call));
       return {add_breach(kRepeatedEvent, account, {call, same->second.call}), " repeated"};
     }
     if (event.revision <= watcher.floor()) {
@@ -289,9 +298,19 @@ class WatchDecision {
         report_gap(watcher, *write, other, received, static_cast<std::size_t>(next));
       } else if (!judge_silence(watcher, *write, other)) {
         is_behind = true;
+        note_unjudged(watcher.answers.front()->client, *write);
       }
     }
     behind_ += is_behind ? 1U : 0U;
+  }
+
+  // The finish waits until each watcher has its write. Only that shows that no event is missing.
+  void note_unjudged(const std::string& client, const Call& write) {
+    if (!write.is_final() || !write.ok() || !doubt_.empty()) return;
+    doubt_ = fmt::format(
+        "{} never got the last write to {}, but its watch did not answer for long enough to tell "
+        "whether the event is missing",
+        client, write.key);
   }
 
   // The write took effect, and the watcher has asked for its event.
@@ -341,7 +360,7 @@ class WatchDecision {
     raft::Duration waited{};
     const Call* first = &last;
     for (auto call = watcher.answers.rbegin() + 1; call != watcher.answers.rend(); ++call) {
-      if ((*call)->ended.at < since || !first->reply.events.empty() || waited > patience) break;
+      if ((*call)->ended.at < since || !first->reply.events.empty()) break;
       waited += std::min(first->ended.at - (*call)->ended.at, patience / 4);
       first = *call;
     }
@@ -350,11 +369,11 @@ class WatchDecision {
         fmt::format("{}, but {} never got it, although its watch answered until {}, {}",
                     evidence_of(write, elsewhere), last.client, record_.clock(last.ended.at, 3),
                     between(*first, last));
-    const std::string late = record_.lateness.worst_stall_at(last.ended.at, patience);
     const bool is_allowed = record_.promises().events == node::Delivery::at_most_once ||
                             record_.excuse_before(last.ended.at) != nullptr;
-    if (!late.empty() && !is_allowed) {
-      doubt_ = fmt::format("{}. The reason may be that {}.", account, late);
+    const raft::Duration stalls = record_.allowance_for_stalls(first->ended.at, last.ended.at);
+    if (!is_allowed && waited <= patience + stalls) {
+      doubt_ = account + ". The reason may be that the machine stalled.";
       return false;
     }
     const Tone tone =
@@ -388,7 +407,7 @@ class WatchDecision {
   std::uint64_t watchers_ = 0;
   std::uint64_t reconnections_ = 0;
   std::uint64_t behind_ = 0;  // watchers whose last events could not be judged
-  std::string doubt_;         // an event did not come, but the machine stalled
+  std::string doubt_;         // why an event that did not come proves nothing
   Findings findings_;
 };
 

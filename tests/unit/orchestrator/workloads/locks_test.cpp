@@ -141,9 +141,25 @@ TEST(LocksCheck, finds_a_lease_that_never_ends_also_with_a_wrong_wall_clock) {
   run.change_hands();
   run.begin_fault("clock", node::SetClock{{}, -std::chrono::hours(1)});
   run.refuse_for(2500);
-  EXPECT_THAT(run.verdict(), StartsWith("unknown: l1 was still held at the end"));
+  EXPECT_THAT(run.verdict(), StartsWith("unknown: the finish did not get l1"));
   run.refuse_for(1000);
   EXPECT_THAT(run.verdict(), StartsWith("Lease never ends: "));
+}
+
+TEST(LocksCheck, is_unknown_if_the_finish_gives_up_on_a_lock) {
+  LockRun run;
+  run.change_hands();
+  run.refuse_for(500);
+  run.ask("final", OpKind::acquire);
+  run.give_up("final");
+  EXPECT_THAT(run.verdict(), StartsWith("unknown: the finish did not get l1"));
+}
+
+TEST(LocksCheck, cannot_tell_that_a_lease_never_ends_if_a_refused_acquire_may_take_effect) {
+  LockRun run({.writes_once = false});
+  run.change_hands();
+  run.refuse_for(5000);
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("a refused acquire")));
 }
 
 TEST(LocksCheck, waits_anew_after_all_that_may_have_renewed_the_lease) {
@@ -170,13 +186,15 @@ TEST(LocksCheck, waits_anew_after_all_that_may_have_renewed_the_lease) {
   }
 }
 
-TEST(LocksCheck, does_not_blame_a_long_lease_on_a_machine_that_stalled) {
+TEST(LocksCheck, waits_longer_on_a_machine_that_stalled) {
   LockRun run;
   run.change_hands();
   run.refuse_for(2000);
   run.happen(evidence::Stalled{400'000});
-  run.refuse_for(2000);
-  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("400 ms too late")));
+  run.refuse_for(1500);
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("the machine stalled")));
+  run.refuse_for(500);
+  EXPECT_THAT(run.verdict(), StartsWith("Lease never ends: "));
 }
 
 TEST(LocksCheck, measures_what_follows_an_allowed_loss) {

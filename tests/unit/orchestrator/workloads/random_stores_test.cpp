@@ -47,6 +47,7 @@ class RandomStore {
       run_.invoke("final", request.op, request.key, request.fields);
       run_.answer("final", apply(request).value());
     }
+    run_.happen(evidence::Converged{});
     return run_.verdict();
   }
 
@@ -173,6 +174,7 @@ class RandomLists final : public RandomStore {
     return node::ReplyFields{.txn = std::move(steps)};
   }
   std::vector<StoreRequest> final_requests() override {
+    kept_ = node::Isolation::strict_serializable;  // the finish waits for all nodes
     return {{OpKind::txn, "", {.txn = {{false, "k0"}, {false, "k1"}}}}};
   }
 

@@ -24,6 +24,12 @@ struct ListRun : WrittenRun {
     begin(client, steps);
     answer(client, {.txn = steps});
   }
+  // On a list of its own.
+  void finish() {
+    commit({appends("z", "last")});
+    commit({reads("z", {"last"})}, "final");
+    happen(evidence::Converged{});
+  }
   void commit_together(const std::vector<Steps>& all) {
     for (std::size_t i = 0; i < all.size(); ++i)
       begin("c" + std::to_string(i + 1), all[i]);
@@ -39,6 +45,7 @@ void expect_cycle(const char* name, Isolation weakest, void (*write)(ListRun&)) 
     SCOPED_TRACE(static_cast<int>(level));
     ListRun run({.isolation = level});
     write(run);
+    run.finish();
     if (level <= weakest) {
       EXPECT_THAT(run.verdict(), StartsWith("Cycle: "));
     } else {
@@ -95,6 +102,7 @@ TEST(TransactionsCheck, only_read_committed_lets_a_second_read_differ) {
   for (const Isolation level : {Isolation::snapshot_isolation, Isolation::read_committed}) {
     ListRun run({.isolation = level});
     run.commit_together({{reads("x"), reads("x", {"a"})}, {appends("x", "a")}});
+    run.finish();
     EXPECT_THAT(run.verdict(),
                 StartsWith(level == Isolation::read_committed ? "pass" : "Internal inconsistency"));
   }
@@ -131,7 +139,7 @@ TEST(TransactionsCheck, counts_lost_appends_unless_the_final_read_may_be_stale) 
   };
   EXPECT_THAT(verdict(Isolation::strict_serializable, false),
               AllOf(StartsWith("Lost append: "), HasSubstr("1 of 2 committed appends lost")));
-  EXPECT_EQ(verdict(Isolation::serializable, false), "pass");
+  EXPECT_THAT(verdict(Isolation::serializable, false), StartsWith("unknown: reads may be stale"));
   EXPECT_THAT(verdict(Isolation::serializable, true), StartsWith("Lost append: "));
 }
 

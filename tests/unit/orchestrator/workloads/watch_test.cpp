@@ -108,7 +108,22 @@ TEST(WatchCheck, finds_a_last_event_that_never_comes_in_a_calm_cluster) {
   EXPECT_THAT(run.verdict(), AllOf(StartsWith("Missing event: "), HasSubstr("c2 never got it")));
   run.happen(evidence::Stalled{400'000});
   run.get({});
-  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("400 ms too late")));
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("the machine stalled")));
+  run.get_nothing_for(1000);
+  EXPECT_THAT(run.verdict(), StartsWith("Missing event: "));
+}
+
+TEST(WatchCheck, is_unknown_if_only_errors_keep_a_watcher_from_the_last_write) {
+  for (const bool had_an_answer : {true, false}) {
+    WatchRun run;
+    if (had_an_answer) run.get({{1, "a"}}, 1, "c3");
+    run.invoke("final", OpKind::put, "w1", {.value = "d"});
+    run.answer("final");
+    run.get({{1, "a"}, {2, "b"}, {3, "c"}, {4, "d"}});
+    run.invoke("c3", OpKind::watch, "w1", {.stream = 2});
+    run.fail("c3");
+    EXPECT_THAT(run.verdict(), StartsWith("unknown: c3 never got the last write to w1"));
+  }
 }
 
 TEST(WatchCheck, expects_nothing_from_before_the_start_of_a_watcher) {
