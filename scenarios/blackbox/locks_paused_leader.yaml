@@ -1,5 +1,6 @@
 # The leader sleeps for longer than a lease lasts. When it wakes up, each lease that it knows is overdue.
 # It must not revoke those that its successor has renewed.
+# Fails with the plant: outdated_token
 version: 1
 name: blackbox locks paused leader
 description: No lease ends early, and no outdated token is accepted.

@@ -1,5 +1,6 @@
 # All nodes restart while clients hold locks, and then the leader is cut off.
 # A server that forgets its leases grants a lock twice, or never again.
+# Fails with the plant: token_goes_back
 version: 1
 name: blackbox locks restart
 description: Leases and tokens survive a restart and a failover.

@@ -1,5 +1,6 @@
 # The leader is cut off for longer than a failover takes, and clients keep adding to it.
 # A system that documents such a loss passes, and the account says how many it lost.
+# Fails with the plant: set_lost
 version: 1
 name: blackbox set isolated leader
 description: No acknowledged element is lost in a failover.

@@ -1,5 +1,6 @@
 # All nodes lose their power at one instant. The check counts what the unsynced bytes held.
 # The finish reads each set from each node.
+# Fails with the plant: lost_at_power_loss
 version: 1
 name: blackbox set power loss
 description: No acknowledged element is lost in a power loss.

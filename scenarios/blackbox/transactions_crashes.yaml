@@ -1,5 +1,6 @@
 # All nodes are killed in the middle of transactions.
 # Half a transaction would show as a cycle, or as an append that nobody sees.
+# Fails with the plant: aborted_read
 version: 1
 name: blackbox transactions crashes
 description: A transaction survives a crash whole, or not at all.

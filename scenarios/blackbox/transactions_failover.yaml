@@ -1,5 +1,6 @@
 # Slow links make transactions overlap. The leader is cut off while they are open, and its successor pauses.
 # The check looks for cycles that the promised isolation forbids.
+# Fails with the plant: stale_transaction
 version: 1
 name: blackbox transactions failover
 description: Transactions keep their isolation across changes of leader.

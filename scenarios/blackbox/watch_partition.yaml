@@ -1,5 +1,6 @@
 # The watchers of a cut-off leader fall behind, and must see none of the writes that it never commits.
 # After the partition they must catch up with the others.
+# Fails with the plant: watchers_disagree
 version: 1
 name: blackbox watch partition
 description: All watchers see the same events in the same order.

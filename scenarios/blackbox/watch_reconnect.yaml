@@ -1,5 +1,6 @@
 # Each node is killed in turn, so every watcher must reconnect and go on after its last event.
 # A server that resumes from the wrong revision drops or repeats events.
+# Fails with the plant: event_missing_at_reconnection
 version: 1
 name: blackbox watch reconnect
 description: A watcher misses no event across a reconnection.

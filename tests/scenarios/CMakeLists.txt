@@ -28,6 +28,7 @@ endfunction()
 file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/scenarios
   ${CMAKE_SOURCE_DIR}/scenarios/*.yaml)
 list(FILTER files EXCLUDE REGEX "^(soak|servers)/")  # grammars, and those of tests/servers
+list(FILTER files EXCLUDE REGEX "^blackbox/(set|transactions|locks|watch)_")  # they need a server
 foreach(file ${files})
   string(REPLACE ".yaml" "" name ${file})
   set(path ${CMAKE_SOURCE_DIR}/scenarios/${file})

@@ -33,7 +33,7 @@ foreach(class MoreProcesses FailedFoundings)
 endforeach()
 # The checks of the workloads, on a toy server with planted bugs.
 squall_script_test(servers toy_test EachWorkload suite RUN_SERIAL ON)
-foreach(class Plants WeakerPromises)
+foreach(class Plants WeakerPromises ShippedScenarios)
   squall_script_test(servers toy_test ${class} all RUN_SERIAL ON)
 endforeach()
 foreach(class Workloads NatsSync)

@@ -3,9 +3,10 @@
 toy/prove.py shows the same with the default soak and many seeds."""
 import concurrent.futures
 import json
+import re
 import subprocess
 
-from kit import SQUALL, Case, needs_namespaces
+from kit import ROOT, SQUALL, Case, needs_namespaces
 from toy.cases import PLANTS, WEAKNESSES, Run, kind, soak
 
 WORKLOADS = ["set", "transactions", "locks", "watch"]
@@ -38,6 +39,9 @@ class Toy(Case):
             "version": 1, "name": "toy", "cluster": {"nodes": 3}, "promises": "kind",
             "workload": load if workload == "register" else {"type": workload, **load},
             "steps": [*served("begun", 80), fault, {"sleep": "600ms"}, *served("healed", 80)]}))
+        return self.runs_of(scenario, name, plant, promise)
+
+    def runs_of(self, scenario, name, plant=None, promise=None):
         for seed in range(1, ATTEMPTS + 1):
             done = subprocess.run([SQUALL, "run", scenario, "--kind", kind(plant, promise),
                                    "--seed", str(seed), "--out", name], cwd=self.folder, text=True,
@@ -94,3 +98,16 @@ class WeakerPromises(Toy):
     def test_documented_behaviour_is_measured_and_hides_no_other_bug(self):
         self.side_by_side(self.check, [(weakness, is_allowed) for weakness in WEAKNESSES
                                        for is_allowed in (True, False)], 4)
+
+
+@needs_namespaces
+class ShippedScenarios(Toy):
+    def check(self, path, plant):
+        self.passes(self.runs_of(path, path.stem), lambda run: True)
+        self.fails(self.runs_of(path, f"{path.stem}.{plant}", plant), plant)
+
+    def test_each_passes_and_finds_the_plant_that_it_names(self):
+        cases = [(path, plant) for path in sorted(ROOT.glob("scenarios/blackbox/*.yaml"))
+                 for plant in re.findall(r"# Fails with the plant: (\w+)", path.read_text())]
+        self.assertGreaterEqual(len(cases), len(WORKLOADS))
+        self.side_by_side(self.check, cases, 4)

@@ -5,7 +5,7 @@
 version: 1
 name: dqlite write twice
 description: The Go client repeats a committed write, which undoes a later one.
-tags: [dqlite, partition]
+tags: [dqlite, known_bug, partition]
 scaled_by: 1
 cluster: {kind: "dqlite:WRITES=go", nodes: 3}
 steps:
