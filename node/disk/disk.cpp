@@ -187,7 +187,7 @@ Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes)
   }
   if (call == DiskCall::write && room_ > 0) {
     report_effect(DiskEffect::full, rejected_, call, path,
-                  fmt::format("stored {} of {} bytes: the disk is full", room_, bytes));
+                  fmt::format("had room for {} of {} bytes: the disk is full", room_, bytes));
     return {0, std::exchange(room_, 0)};
   }
   report_effect(DiskEffect::full, rejected_, call, path, "failed with ENOSPC");

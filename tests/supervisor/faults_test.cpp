@@ -96,6 +96,17 @@ TEST_F(Supervised, TheNthReadFails) {
             "1 EIO 1 b");
 }
 
+TEST_F(Supervised, FullDiskTearsNoPageOfAPreallocatedFile) {
+  put_file(state_ + "/wal", std::string(8192, '0'));
+  const auto write_at_4090 = [] { say(::pwrite(open_file("wal"), "1234567890", 10, 4090)); };
+  supervisor().order(node::FullDisk{true, 4});
+  EXPECT_EQ(run(write_at_4090), "ENOSPC");
+  EXPECT_EQ(content_of(state_ + "/wal"), std::string(8192, '0'));
+  supervisor().order(node::FullDisk{true, 8});
+  EXPECT_EQ(run(write_at_4090), "6");
+  EXPECT_EQ(content_of(state_ + "/wal").substr(4090, 8), "12345600");
+}
+
 TEST_F(Supervised, FullDiskWritesShortAndThenFailsUntilHealed) {
   supervisor().order(node::FullDisk{true, 7});
   EXPECT_EQ(run([] {

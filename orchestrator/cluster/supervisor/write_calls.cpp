@@ -33,6 +33,15 @@ struct Write {
   int flags = 0;                  // RWF_*
 };
 
+// Linux finds room page by page, so a write never stops within a page that the file has already.
+// A server that preallocates its log relies on that, to tell a torn record from a damaged one.
+std::uint64_t size_of_short_write(const InsideFile& file, std::uint64_t begin, std::uint64_t room) {
+  if ((file.flags & O_DIRECT) != 0) return room - room % node::kPageBytes;
+  const std::uint64_t end = begin + room;
+  if (end >= static_cast<std::uint64_t>(file.handle.status().st_size)) return room;
+  return std::max(begin, end - end % node::kPageBytes) - begin;
+}
+
 // `act` gets the offset and the admitted number of bytes, and returns the result of its system
 // call. After a synchronous write the request has `written`.
 template <class Act>
@@ -49,7 +58,7 @@ Answer perform(Call& call, const InsideFile& file, const Write& write, const Act
 
   if (const std::optional<Answer> answer = call.wait(DiskCall::write, file.path)) return *answer;
   auto [error, bytes] = call.disk.admit(DiskCall::write, file.path, wanted);
-  if (bytes < wanted && (file.flags & O_DIRECT) != 0) bytes -= bytes % node::kPageBytes;
+  if (bytes < wanted) bytes = size_of_short_write(file, begin, bytes);
   if (error != 0 || bytes == 0) return Answer::error(error != 0 ? error : ENOSPC);
   call.disk.undo().before_write(call.folder, call.folder.hold(file.handle), file.path, begin,
                                 bytes);
