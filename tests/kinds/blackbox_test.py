@@ -23,8 +23,12 @@ class Simulated(Case):
         kind = self.server(SLOW_SERVER)
         output = self.squall(PASS, "run", "--simulate", "--kind", kind, BLACKBOX,
                              says=r"a failover \d\.\d+ s. So the time scale is [1-9]\d")
-        self.assertNotIn("skipped", output)
-        self.assertGreaterEqual(len(list(BLACKBOX.glob("*.yaml"))), 15)
+        scenarios = [path.read_text() for path in BLACKBOX.glob("*.yaml")]
+        for_servers = sum("workload: {type: " in text for text in scenarios)
+        self.assertEqual(output.count("does not apply"), for_servers)
+        self.assertEqual(output.count("is no server with a driver"), for_servers)
+        self.assertEqual(output.count(f"skipped {BLACKBOX}"), for_servers)
+        self.assertGreaterEqual(len(scenarios) - for_servers, 15)
 
     def test_a_quick_kind_is_hardly_stretched(self):
         self.squall(PASS, "soak", "--simulate", "--seeds", 1, "--kind", self.server(),

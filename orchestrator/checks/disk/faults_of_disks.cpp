@@ -140,7 +140,7 @@ class DiskFaultsTookEffect final : public Check {
   std::vector<Strike> strikes_;
   std::map<raft::NodeId, std::vector<Blow>> blows_;
   std::size_t nodes_ = 0;
-  bool may_sync_late_ = false;  // the loss that clients see is then no failure
+  bool may_sync_late_ = false;                  // the loss that clients see is then no failure
   raft::Time first_write_ = raft::Time::max();  // that was acknowledged
   std::string missed_;
 };

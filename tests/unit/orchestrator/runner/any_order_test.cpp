@@ -14,6 +14,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/bench.h"
+#include "tests/unit/orchestrator/runner/needs_a_server.h"
 
 namespace commands {
 namespace {
@@ -72,7 +73,7 @@ std::vector<fs::path> scenarios() {
   for (const char* folder : {"scenarios", "tests/scenarios/must_fail"}) {
     for (const auto& entry : fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / folder))
       if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry) &&
-          entry.path().string().find("/scenarios/servers/") == std::string::npos)
+          !needs_a_server(entry))
         paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());

@@ -16,6 +16,7 @@
 #include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/runner/evidence_folder.h"
+#include "tests/unit/orchestrator/runner/needs_a_server.h"
 
 namespace commands {
 namespace {
@@ -55,7 +56,7 @@ std::vector<fs::path> shipped() {
   std::vector<fs::path> paths;
   for (const auto& entry : fs::recursive_directory_iterator(kSource / "scenarios")) {
     if (entry.path().extension() == ".yaml" && !scenario::is_grammar(entry) &&
-        entry.path().string().find("/scenarios/servers/") == std::string::npos)
+        !needs_a_server(entry))
       paths.push_back(entry.path());
   }
   std::sort(paths.begin(), paths.end());

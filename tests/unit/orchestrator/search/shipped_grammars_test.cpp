@@ -25,7 +25,7 @@ TEST(ShippedGrammars, draw_every_fault_and_step_of_the_language) {
   // `start`.
   std::set<std::string> drawn = {"expect", "agree", "attempts", "include", "submit"};
   drawn.merge(words_drawn_by(default_grammar(), 200));
-  drawn.merge(words_drawn_by(built_in_grammar("servers"), 15));
+  drawn.merge(words_drawn_by(built_in_grammar("servers"), 60));
   scenario::Step any;
   scenario::Listing listing;
   scenario::step_value(any).list(listing);

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+// Such a scenario does not run in the simulator. It is not parsed, because the tests' parameters
+// are listed before the shipped kinds can be found.
+inline bool needs_a_server(const std::filesystem::path& scenario) {
+  std::string text;
+  std::getline(std::ifstream(scenario), text, '\0');
+  return scenario.string().find("/scenarios/servers/") != std::string::npos ||
+         text.find("kind: etcd") != std::string::npos;
+}
