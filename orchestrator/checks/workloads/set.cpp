@@ -33,7 +33,7 @@ enum SetHarm : std::uint8_t {
 };
 struct SetRule {
   Rule rule;
-  const char* lane;
+  const char* lane = nullptr;
 };
 constexpr std::array<SetRule, kSetHarms> kSetRules = {{
     {{"Lost write: an acknowledged write is never lost.", "acknowledged writes lost"}, "lost"},

@@ -271,7 +271,7 @@ class TransactionDecision {
       findings_.documented.push_back({fmt::format("transactions in cycles that {} allows", level()),
                                       all.found.involved.size(), calls_.size(),
                                       "such as " + all.found.cycle_name});
-    } else {
+    } else if (excuse != nullptr) {
       findings_.documented.push_back(
           {"transactions in anomalies after an allowed loss", all.found.involved.size(),
            calls_.size(), fmt::format("such as {}, after {}", anomalies[0].name, excuse->what)});

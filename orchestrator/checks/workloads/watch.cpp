@@ -92,7 +92,7 @@ class WatchDecision {
     for (auto& [name, key] : keys_) {
       if (!key.watchers.empty()) draw_writes(name, key);
       for (auto& [client, watcher] : key.watchers) {
-        watcher.lane = findings_.picture.add_lane(name + ' ' + client);
+        watcher.lane = findings_.picture.add_lane(fmt::format("{} {}", name, client));
         judge_watcher(key, client, watcher);
       }
     }

@@ -138,8 +138,9 @@ std::string soak_markdown(const SoakOutcome& outcome) {
         fenced_block(fmt::format("evidence: {}\nrun it again: {}", late.folder, late.run_again)));
   }
   std::vector<search::Group> groups = campaign.groups;
-  std::ranges::stable_partition(
-      groups, [](const auto& group) { return group.verdict == search::TrialVerdict::fail; });
+  std::stable_partition(groups.begin(), groups.end(), [](const auto& group) {
+    return group.verdict == search::TrialVerdict::fail;
+  });
   for (std::size_t i = 0; i < std::min(groups.size(), kMostSections); ++i)
     text += section_of(groups[i]);
   if (groups.size() > kMostSections)
