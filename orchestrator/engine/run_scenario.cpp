@@ -148,7 +148,7 @@ void keep_or_delete(FinishedRun& run, const ScenarioRunOptions& options,
   if (options.is_latest) update_latest(options.out, run.folder, console);
 }
 
-// After a signal there is no time for this.
+// A signal stops the packing, and the remaining files stay as they are.
 void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
   if (run.folder.empty()) return;
   evidence::pack_state({run.folder}, [&] {
@@ -162,7 +162,7 @@ void find_faults_before_failure(FinishedRun& run) {
   const auto& all = run.result.checks;
   const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
   if (first == all.end()) return;
-  // That check also cites a final read, which comes after all faults.
+  // The check `set` also cites a final read, which comes after all faults.
   std::vector<evidence::Where> lines = first->lines;
   if (first->name == "set" && !lines.empty()) lines.resize(1);
   run.faults = faults_before(run.folder, lines);

@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, Case, needs_namespaces
+from processes_test import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
 # Prints its words when it is up. Then it notes the time a hundred times a second, in {here}.
@@ -24,18 +25,6 @@ with open(f"{here}/{name}.ticks", "a", buffering=1) as ticks:
         print(time.monotonic_ns() // 1000, os.getpid(), file=ticks)
         if "fragile" in sys.argv and os.path.exists(f"{here}/key_last"):
             sys.exit("out of luck")
-"""
-DRIVER = """
-import json, pathlib, sys
-for line in sys.stdin:
-    op = json.loads(line)["body"]
-    reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"]}
-    file = pathlib.Path(sys.argv[1], "key_" + op.get("key", ""))
-    if op["type"] == "write":
-        file.write_text(op["value"])
-    if op["type"] == "read":
-        reply["value"] = file.read_text() if file.exists() else None
-    print(json.dumps({"body": reply}), flush=True)
 """
 ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
 

@@ -12,7 +12,7 @@
 namespace node {
 namespace {
 
-// A path such as /root/db says nothing about the user.
+// The word "root" inside a path says nothing about the user.
 bool may_refuse_root(std::string output) {
   std::ranges::transform(output, output.begin(), [](unsigned char letter) {
     return static_cast<char>(std::tolower(letter));
