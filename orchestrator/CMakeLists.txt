@@ -17,9 +17,9 @@ squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
-file(GLOB sources CONFIGURE_DEPENDS cluster/supervisor/*.cpp)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/supervisor/*.cpp)
 squall_library(supervisor FOLDERS orchestrator/cluster/supervisor orchestrator/evidence
-  SOURCES ${sources} PUBLIC node_disk proxy_edge
+  SOURCES ${sources} PUBLIC node_server proxy_edge
   PRIVATE raft_assert PkgConfig::SECCOMP Threads::Threads)
 squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)

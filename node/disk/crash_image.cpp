@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/disk/crash_image.h"
 
+#include <algorithm>
 #include <string>
 
 #include <fmt/format.h>
@@ -69,6 +70,16 @@ DiskReport unseen_report(const UndoLog::Unseen& unseen) {
                       file, unseen.how)};
 }
 
+// The ids of real files differ from run to run, so they must not decide who draws first.
+auto in_order_of_changes(const std::map<FileId, UnsyncedFile>& files) {
+  std::vector<const std::pair<const FileId, UnsyncedFile>*> sorted;
+  sorted.reserve(files.size());
+  for (const auto& file : files)
+    sorted.push_back(&file);
+  std::ranges::sort(sorted, {}, [](const auto* file) { return file->second.number; });
+  return sorted;
+}
+
 }  // namespace
 
 std::vector<DiskReport> make_crash_image(Medium& medium, const UndoLog::Unsynced& unsynced,
@@ -81,7 +92,8 @@ std::vector<DiskReport> make_crash_image(Medium& medium, const UndoLog::Unsynced
   }
   const std::vector<bool> kept = surviving_names(unsynced.names, how, random);
   std::vector<DiskReport> reports;
-  for (const auto& [file, changes] : unsynced.files) {
+  for (const auto* entry : in_order_of_changes(unsynced.files)) {
+    const auto& [file, changes] = *entry;
     if (!medium.is_own(file)) {
       reports.push_back(unseen_report({changes.path, "with its link outside the state folder"}));
       continue;

@@ -82,6 +82,7 @@ UnsyncedFile* UndoLog::changing(FileId file, std::string_view path) {
   write_back_if_large();
   UnsyncedFile& unsynced = files_[file];
   unsynced.path = path;
+  if (unsynced.number == 0) unsynced.number = ++changed_files_;
   return &unsynced;
 }
 

@@ -38,6 +38,7 @@ struct UnsyncedFile {
   // them clean, so no later sync writes them unless they are changed again.
   std::map<std::uint64_t, std::string> stale_pages;
   std::uint64_t resized_after = 0;  // the number of the last NameChange before its last new size
+  std::uint64_t number = 0;         // files count in the order of their first unsynced change
 };
 
 // A name appears, disappears or moves.
@@ -123,6 +124,7 @@ class UndoLog {
   std::map<FileId, Tail> tails_;
   std::uint64_t bytes_ = 0;
   std::uint64_t name_changes_ = 0;
+  std::uint64_t changed_files_ = 0;
 };
 
 // Marks the change with this index, and the earlier ones in its folders, which it may depend on.

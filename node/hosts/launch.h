@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/hosts/site.h"
 #include "node/protocol/way_in.h"
 #include "node/server/server.h"
 
@@ -19,7 +20,9 @@ struct Launch {
   std::uint64_t names_from = 1;      // a program calls the first node n1, or n0
   bool plain = false;                // a program gets Maelstrom's `init`, without the settings
   bool hears_losses = false;         // a program is told of its lost requests
-  std::string lockstep_errors{};     // if set, a program steps in lockstep, with this as stderr
+  bool steps_in_lockstep = false;
+  std::string error_file{};  // the stderr of a program in the simulator
+  Site* site = &site_of_this_process();
 };
 
 // Throws std::runtime_error if the kind cannot be started, and KindCrashed if it crashes.

@@ -61,7 +61,7 @@ struct SetClock {
   static constexpr std::string_view kName = "clock";
   static constexpr squall::FaultTraits kTraits{squall::ActsOn::process, squall::Lasts::until_healed,
                                                squall::NodeImpact::wrong_clock,
-                                               squall::FaultNeed::time_from_squall};
+                                               squall::FaultNeed::clock_from_squall};
   static constexpr auto parameters() {
     return std::tuple(
         squall::optional("rate", &SetClock::rate, {100'000}, {10'000'000}),

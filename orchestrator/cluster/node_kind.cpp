@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
+#include "node/hosts/program/own_exit.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -104,19 +107,42 @@ node::DiskExcuse excuse_for(const scenario::NodeKind& kind, int exit_code,
   return of_disk(is_own);
 }
 
+bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed_after,
+                  Time stop_timeout, NodeExited& exited) {
+  const auto own = node::take_own_exit(state);
+  if (!own || !exited.expected || exited.exit_code != node::kStopped) return false;
+  exited.exit_code = own->exit_code;
+  exited.signal = own->signal;
+  exited.reason = own->reason;
+  if (own->is_crash() || !killed_after) return own->is_crash();
+  const auto waited = std::chrono::round<std::chrono::milliseconds>(*killed_after);
+  exited.hung = waited >= stop_timeout;
+  exited.reason = fmt::format("squall sent SIGKILL to the processes that still ran {} after {}",
+                              scenario::duration_text(waited),
+                              exited.hung ? "SIGTERM" : "SIGTERM, because the run was over");
+  return false;
+}
+
 node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerSettings& settings,
-                       const evidence::RunFolder& folder) {
+                       const evidence::RunFolder& folder, bool keeps_packets, PlainPaths* paths) {
   const NodeId self = settings.raft.self;
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   node::Launch how{kind.speaks, words_of_kind(kind), cluster.nodes};
-  if (!kind.program.lockstep) return how;
-  if (!kind.program.lockstep_command.empty()) how.words = kind.program.lockstep_command;
-  fill_in(how.words, cluster, settings, {}, {}, folder);
+  if (!kind.speaks.has_own_files) return how;
   how.folder = folder.node_state(self) / node::kWorkFolder;
+  if (kind.speaks.is_binary()) {
+    how.words = {
+        node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths))};
+    return how;
+  }
+  how.steps_in_lockstep = kind.program.lockstep;
+  if (how.steps_in_lockstep && !kind.program.lockstep_command.empty())
+    how.words = kind.program.lockstep_command;
+  fill_in(how.words, cluster, settings, {}, {}, folder);
   how.names_from = kind.names_from;
   how.plain = is_plain(kind);
   how.hears_losses = kind.program.hears_losses;
-  how.lockstep_errors = folder.node_log(self).replace_extension("stderr");
+  how.error_file = folder.node_log(self).replace_extension("stderr");
   return how;
 }
 

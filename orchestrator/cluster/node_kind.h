@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,15 @@ std::uint64_t disk_seed(const scenario::Scenario& scenario, NodeId node);
 node::DiskExcuse excuse_for(const scenario::NodeKind& kind, int exit_code,
                             const std::function<node::DiskExcuse(bool copes)>& of_disk);
 
+// When the run is over, nothing depends on the way in which a server stops. Some wait for many
+// seconds to hand over the leadership to peers that are stopping too.
+inline constexpr Time kLastStopTimeout = std::chrono::seconds(2);
+
+// Replaces the end of a host that has stopped in order by that of its server or program.
+// `killed_after` is the time in which that did not stop. Returns whether it has crashed.
+bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed_after,
+                  Time stop_timeout, NodeExited& exited);
+
 struct Endpoints {
   std::string network;  // of the proxy, for messages between nodes
   std::string control;  // of the orchestrator
@@ -31,7 +41,8 @@ struct Endpoints {
 
 // For the simulator.
 node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerSettings& settings,
-                       const evidence::RunFolder& folder);
+                       const evidence::RunFolder& folder, bool keeps_packets = false,
+                       PlainPaths* paths = nullptr);
 // The command line of a node. squall-node, in the folder `binaries`, hosts libraries and Maelstrom
 // programs. A server gets its folders from `paths`, if given.
 std::vector<std::string> node_command(const std::filesystem::path& binaries,

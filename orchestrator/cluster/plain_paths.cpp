@@ -7,6 +7,12 @@
 
 namespace cluster {
 
+PlainPaths::~PlainPaths() {
+  std::error_code ignored;
+  for (const auto& [path, link] : made_)
+    std::filesystem::remove(link, ignored);
+}
+
 std::filesystem::path PlainPaths::to(const std::filesystem::path& path) {
   constexpr const char* kSpecial = " \t\n\r!\"#$%&'()*,:;<=>?[\\]^`{|}";
   if (path.native().find_first_of(kSpecial) == std::string::npos) return path;

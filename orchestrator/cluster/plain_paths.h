@@ -12,8 +12,11 @@ namespace cluster {
 
 class PlainPaths {
  public:
-  // `links` is a folder that exists as long as the run, and is removed with its links.
+  // `links` is a folder that exists as long as the programs that use them.
   explicit PlainPaths(std::filesystem::path links) : links_(std::move(links)) {}
+  // Removes the links.
+  ~PlainPaths();
+  PlainPaths(const PlainPaths&) = delete;
 
   // The absolute `path` itself if it is plain, and otherwise always the same link to it.
   std::filesystem::path to(const std::filesystem::path& path);

@@ -11,7 +11,6 @@
 #include <sys/resource.h>
 
 #include "node/hosts/program/descendants.h"
-#include "node/hosts/program/own_exit.h"
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
@@ -31,9 +30,6 @@ constexpr Time kPatience = std::chrono::seconds(10);
 // The kernel reports no event when a process stops. It stops within microseconds, unless a thread
 // waits for the disk.
 constexpr Time kPauseLook = std::chrono::microseconds(500);
-// When the run is over, nothing depends on the way in which a server stops. Some wait for many
-// seconds to hand over the leadership to peers that are stopping too.
-constexpr Time kLastStopTimeout = std::chrono::seconds(2);
 
 std::string keeper_of(const scenario::NodeKind& kind, const std::string& process) {
   const auto& all = kind.server.processes;
@@ -61,7 +57,7 @@ ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
   folder_.make_nodes();
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id)
     nodes_.emplace_back().id = id;
-  supervise_disks(steps_may_follow);
+  supervise(steps_may_follow);
   proxy_.emplace(proxy_command(binaries_, scenario_, endpoints_, folder_),
                  folder_.network_output());
   await("squall-proxy was not ready", [&] { return proxy_ready_; });
@@ -157,6 +153,7 @@ void ProcessCluster::pause(Node& node, std::uint64_t change, bool stopped) {
   if (stopped) {
     node.process->pause();
     if (node.tree) node.tree->pause();
+    if (node.disk) node.disk->notice_signals();
     node.pausing = change;
   } else {
     resume(node);  // a process continues at once
@@ -185,6 +182,12 @@ void ProcessCluster::send(NodeId id, const node::ToNode& message) {
   if (const auto* change = std::get_if<node::ChangeMachine>(&message)) {
     const auto* pause_or_end = std::get_if<node::Pause>(&change->fault);
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
+    // The host keeps the true time, and its programs have that of the supervisor.
+    if (const auto* clock = std::get_if<node::SetClock>(&change->fault); clock && node.tree) {
+      if (!node.has_own_clock) throw evidence::HarnessError(why_no_own_clock());
+      node.disk->set_clock(*clock);
+      return confirm(node, change->id);
+    }
   }
   if (const auto* set = std::get_if<node::SetProcess>(&message)) {
     const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, id));
@@ -387,26 +390,11 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
                     .reason = last_line,
                     .hung = hung,
                     .disk = excuse};
-  use_own_exit(node, exited);
+  if (use_own_exit(folder_.node_state(node.id), node.killed_after, node.stop_timeout, exited) &&
+      node.disk)
+    exited.disk = node.disk->excuse(/*copes=*/false);
   settle_disk(node);
   add(std::move(exited));
-}
-
-void ProcessCluster::use_own_exit(Node& node, NodeExited& exited) {
-  const auto own = node::take_own_exit(folder_.node_state(node.id));
-  if (!own || !exited.expected || exited.exit_code != node::kStopped) return;
-  exited.exit_code = own->exit_code;
-  exited.signal = own->signal;
-  exited.reason = own->reason;
-  if (own->is_crash()) {
-    if (node.disk) exited.disk = node.disk->excuse(/*copes=*/false);
-  } else if (node.killed_after) {
-    const auto waited = std::chrono::round<std::chrono::milliseconds>(*node.killed_after);
-    exited.hung = waited >= node.stop_timeout;
-    exited.reason = fmt::format("squall sent SIGKILL to the processes that still ran {} after {}",
-                                scenario::duration_text(waited),
-                                exited.hung ? "SIGTERM" : "SIGTERM, because the run was over");
-  }
 }
 
 // A process on a full disk cannot write its error message, and one that was killed writes none.
@@ -499,10 +487,17 @@ void ProcessCluster::reject(std::string_view peer, std::string_view detail, std:
   }
 }
 
-void ProcessCluster::supervise_disks(bool steps_may_follow) {
+void ProcessCluster::supervise(bool steps_may_follow) {
   scenario::DiskNeeds needs = scenario::disk_needs_of(scenario_);
   if (steps_may_follow && why_no_supervisor().empty()) needs = {true, true};
-  if (!needs.changes) return;
+  for (Node& node : nodes_) {
+    node.has_own_clock = scenario::has_scheduled_kind(scenario_) &&
+                         (scenario::may_get_wrong_clock(scenario_, node.id) ||
+                          (steps_may_follow && why_no_own_clock().empty()));
+    if (node.has_own_clock && !why_no_own_clock().empty())
+      throw evidence::HarnessError("a clock fault cannot reach this kind: " + why_no_own_clock());
+  }
+  if (!needs.changes && std::ranges::none_of(nodes_, &Node::has_own_clock)) return;
   if (!why_no_supervisor().empty()) throw evidence::HarnessError(why_no_supervisor());
   // Each supervisor holds a descriptor for every file with unsynced changes.
   if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
@@ -511,11 +506,18 @@ void ProcessCluster::supervise_disks(bool steps_may_follow) {
     ::setrlimit(RLIMIT_NOFILE, &files);
   }
   for (Node& node : nodes_) {
+    if (!needs.changes && !node.has_own_clock) continue;
     const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id));
     std::filesystem::path folder = folder_.node_state(node.id);
     if (kind.speaks.has_own_files) folder /= node::kWorkFolder;
-    node.disk = std::make_unique<Supervisor>(
-        SupervisorSettings{folder, disk_seed(scenario_, node.id), scenario_.log_disk, needs.reads});
+    node.disk =
+        std::make_unique<Supervisor>(SupervisorSettings{.folder = folder,
+                                                        .seed = disk_seed(scenario_, node.id),
+                                                        .reports_calls = scenario_.log_disk,
+                                                        .sees_reads = needs.reads,
+                                                        .serves_disk = needs.changes,
+                                                        .serves_clock = node.has_own_clock,
+                                                        .host = binaries_ / "squall-node"});
   }
 }
 

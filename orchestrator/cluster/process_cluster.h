@@ -61,13 +61,14 @@ class ProcessCluster final : public Cluster {
     NodeId id;
     std::uint32_t incarnation = 0;        // of the last start
     std::uint32_t connected = 0;          // the incarnation that sent the last Ready
-    std::unique_ptr<Supervisor> disk;     // if the scenario has disk faults
+    std::unique_ptr<Supervisor> disk;     // if the scenario has faults of disks or clocks
     std::optional<ChildProcess> process;  // until its exit is handled
     std::optional<ProcessTree> tree;      // below the process, if it hosts a server or program
     Time stop_timeout{};                  // of the kind of the last start
     std::optional<Time> kill_tree_at;     // while the tree has time to stop
     Time stop_asked_at{};
     std::optional<Time> killed_after;  // the time in which the tree did not stop
+    bool has_own_clock = false;        // by its supervisor
     bool kill_asked = false;
     bool stop_asked = false;
     node::ProcessEnd ended = node::ProcessEnd::killed;  // a wipe takes effect at the next start
@@ -85,8 +86,8 @@ class ProcessCluster final : public Cluster {
   // Reports the pauses that have taken effect since the last call.
   void confirm_pauses();
   void confirm(const Node& node, std::uint64_t change);
-  // Each node has a supervisor for its disk, if the scenario needs one.
-  void supervise_disks(bool steps_may_follow);
+  // Each node has a supervisor for its disk or its clock, if the scenario needs one.
+  void supervise(bool steps_may_follow);
   void read_disk_reports();
   // Carries out a power loss or a corruption, once the process has ended.
   void settle_disk(Node& node);
@@ -99,8 +100,6 @@ class ProcessCluster final : public Cluster {
   void on_proxy_report(const ControlSocket::Received& received);
   void on_client_frame(const ControlSocket::Received& received);
   void on_node_exit(Node& node, const ProcessExit& exit, bool hung = false);
-  // Replaces the status of a host that has stopped in order by that of its server or program.
-  void use_own_exit(Node& node, NodeExited& exited);
   void on_proxy_exit(const ProcessExit& exit);
   // The likely reason why a process ended without a message.
   std::string missing_reason(const ProcessExit& exit, std::string_view program) const;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The processes of a server or program, below the host of its node. Signals to the host's process
 // group miss those that have left the group, as the backends of PostgreSQL do with setsid(). None
-// can leave the tree: the host's children are keepers (node/hosts/program/program.h), which adopt
+// can leave the tree: the host's children are keepers (node/hosts/program/keeper.h), which adopt
 // all orphans. The keepers get no signal, because they must clean up even if squall is killed.
 #pragma once
 

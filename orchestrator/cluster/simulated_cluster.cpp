@@ -12,6 +12,7 @@
 #include "node/server/exit_codes.h"
 #include "node/server/server.h"
 #include "orchestrator/cluster/node_kind.h"
+#include "orchestrator/cluster/scheduled/scheduled_node.h"
 #include "orchestrator/cluster/serialize_round_trip.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -29,6 +30,12 @@ constexpr LatencyRange kExitLatency{microseconds(200), microseconds(400)};  // k
 
 // Checking for a signal costs more than handling an event.
 constexpr unsigned kEventsPerSignalCheck = 1 << 10;
+
+LatencyRange link_latency_of(const scenario::Scenario& scenario) {
+  if (!scenario::has_scheduled_kind(scenario)) return kLinkLatency;
+  const raft::Duration longest = DrawnLatencies(scenario.seed).link;
+  return {longest / 3, longest};
+}
 
 NodeId node_of(proxy::Address address) {
   return NodeId{static_cast<std::uint64_t>(address)};
@@ -58,6 +65,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     : scenario_(scenario),
       messages_(messages),
       random_(scenario.seed),
+      link_latency_(link_latency_of(scenario)),
       folder_(folder),
       memory_(memory),
       network_(scenario, folder.network_log(), kWallOrigin,
@@ -68,6 +76,8 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
                                      node::Disk(disk_seed(scenario, id), scenario.log_disk));
     if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
+    if (scenario::has_scheduled_kind(scenario))
+      node.supervisor = serial_supervisor_for(scenario, folder, id);
   }
   if (scenario::has_remote_clients(scenario))
     announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
@@ -78,9 +88,10 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   if (node.up) throw std::logic_error(node::node_name(id) + " is up already");
   if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
     node.disk.wipe();
-    if (memory_ == nullptr) remove_real_files(folder_.node_state(id) / node::kWorkFolder);
+    if (memory_ == nullptr) remove_real_files(folder_.node_state(id));
+    if (node.supervisor) node.supervisor->wipe();
   }
-  node.disk.model().process_started();
+  node.disk_model().process_started();
   node.up = true;
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
@@ -99,16 +110,17 @@ void SimulatedCluster::kill(NodeId id) {
 void SimulatedCluster::end(NodeId id, node::ProcessEnd how) {
   Node& node = node_at(id);
   if (node.ended != node::ProcessEnd::wiped) node.ended = how;
-  if (!node.up) {
-    node.disk.process_ended();
-    return report_disk(node);
-  }
+  if (!node.up) return settle_disk(node);
   if (how == node::ProcessEnd::power_lost) {
     node.disk.abandon();
     return end_process(node, {.asked = true, .signal = SIGKILL});
   }
   if (how != node::ProcessEnd::terminated || !node.server) return kill(id);
   node.stop_asked = true;
+  if (node.supervisor) {  // its programs need time to stop
+    hurry_disk(node);
+    resume(node);
+  }
   step(node, node::input_of(node::Stop{}));  // a signal overtakes the events that wait
 }
 
@@ -208,7 +220,9 @@ bool SimulatedCluster::advance(Time deadline) {
 void SimulatedCluster::shut_down() {
   for (Node& node : nodes_) {
     resume(node);
-    node.disk.model().process_stopping();
+    hurry_disk(node);
+    if (auto* scheduled = dynamic_cast<ScheduledNode*>(node.server.get()))
+      scheduled->limit_stop(kLastStopTimeout);
     order_disk(node.id, node::HaltAt{});
     if (node.server) {
       send(node.id, node::Stop{});
@@ -240,8 +254,9 @@ void SimulatedCluster::shut_down() {
   network_.shut_down(now_);
   if (memory_ != nullptr) return;
   flush();
-  for (Node& node : nodes_)
-    node.disk.copy_to(folder_.node_state(node.id));
+  for (Node& node : nodes_) {
+    if (!node.supervisor) node.disk.copy_to(folder_.node_state(node.id));
+  }
 }
 
 void SimulatedCluster::reseed(std::uint64_t seed) {
@@ -249,7 +264,8 @@ void SimulatedCluster::reseed(std::uint64_t seed) {
   network_.reseed(seed);
   fork_seed_ = seed;
   for (Node& node : nodes_) {
-    node.disk.model().reseed(raft::mix(seed) ^ node.id.value);
+    node.disk_model().reseed(raft::mix(seed) ^ node.id.value);
+    if (node.supervisor) node.supervisor->reseed(random_.next());
     // Other kinds take a seed only when they start.
     if (auto* own = dynamic_cast<node::Server*>(node.server.get())) own->reseed(random_.next());
   }
@@ -273,6 +289,12 @@ void SimulatedCluster::on_boot(const Boot& boot) {
   node::Output* output = nullptr;
   run_in_process(node, [&] {
     node::ServerSettings settings = server_settings(scenario_, node.id, node.incarnation);
+    if (node.supervisor) {
+      settings.seed ^= fork_seed_;
+      node.server = std::make_unique<ScheduledNode>(*node.supervisor, scenario_, settings, folder_);
+      output = &node.server->start(node.clock(now_));
+      return;
+    }
     node.disk.rewrite_from(node::rewrite_size_for(settings.snapshot_threshold));
     node::Recovered recovered = node.disk.open();
     report_disk(node);
@@ -362,7 +384,7 @@ void SimulatedCluster::schedule_network() {
 
 void SimulatedCluster::tell_losses() {
   for (const proxy::Envelope& notice : network_.pop_notices()) {
-    schedule(now_ + draw(kLinkLatency),
+    schedule(now_ + draw(link_latency_),
              Arrival{node_of(notice.dst), static_cast<std::uint32_t>(notice.dst_incarnation),
                      node::PeerBytes{notice, {}}});
   }
@@ -418,6 +440,7 @@ void SimulatedCluster::change_machine(Node& node) {
   for (const node::ChangeMachine& change : std::exchange(node.inbox.changes, {})) {
     node.machine.apply(change.fault, now_);
     node.wake_scheduled.reset();  // its time was computed from the old clock
+    nudge(node);
     schedule_wake(node);
     if (node.turn_since) {
       schedule(std::max(node.turn_ends(), now_), Turn{node.id, node.incarnation});
@@ -442,6 +465,9 @@ void SimulatedCluster::step(Node& node, node::Input&& input) {
 
 void SimulatedCluster::end_by(Node& node, const std::exception& error) {
   node.disk.abandon();
+  // No fault of the disk may excuse it.
+  if (node.supervisor && dynamic_cast<const evidence::HarnessError*>(&error) && failure_.empty())
+    failure_ = fmt::format("{}: {}", node::node_name(node.id), error.what());
   const auto exit_code = node::exit_code_after(error);
   end_process(node, {.exit_code = exit_code.value_or(-1),
                      .signal = exit_code ? 0 : SIGABRT,
@@ -477,6 +503,7 @@ void SimulatedCluster::perform(Node& node, node::Output& output) {
     if (messages_ == Messages::encoded) reply = serialize_round_trip(reply);
     send_reply(node, std::move(reply));
   }
+  if (node.supervisor) report_disk(node);
   if (output.stop) {
     if (run_in_process(node, [&] { node.disk.close(); })) {
       end_process(node, {.asked = node.stop_asked, .exit_code = node::kStopped});
@@ -514,7 +541,7 @@ void SimulatedCluster::hand_to_peer(const proxy::Flight& flight, node::Input&& m
   const Node& receiver = node_at(node_of(envelope.dst));
   if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, now_);
   network_.delivered(flight);
-  const Time arrival = network_.arrival(envelope, now_ + draw(kLinkLatency));
+  const Time arrival = network_.arrival(envelope, now_ + draw(link_latency_));
   if (flight.damage != 0) message = damaged(flight);
   schedule(arrival, Arrival{receiver.id, receiver.incarnation, std::move(message)});
 }
@@ -523,7 +550,7 @@ void SimulatedCluster::hand_over(const proxy::Flight& flight, node::ToNode&& req
   Node& receiver = node_at(node_of(flight.envelope.dst));
   if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, now_);
   network_.delivered(flight);
-  const Time arrival = network_.arrival(flight.envelope, now_ + draw(kLinkLatency));
+  const Time arrival = network_.arrival(flight.envelope, now_ + draw(link_latency_));
   if (flight.damage != 0) {
     return schedule(arrival, Arrival{receiver.id, receiver.incarnation, damaged(flight)});
   }
@@ -534,7 +561,7 @@ void SimulatedCluster::hand_over(const proxy::Flight& flight, node::ToNode&& req
 void SimulatedCluster::hand_over(const proxy::Flight& flight, node::FromNode&& answer) {
   const proxy::Envelope& envelope = flight.envelope;
   network_.delivered(flight);
-  const Time arrival = network_.arrival(envelope, now_ + draw(kLinkLatency));
+  const Time arrival = network_.arrival(envelope, now_ + draw(link_latency_));
   if (flight.damage != 0) return;  // the client discards the answer
   schedule(arrival, Event{NodeMessage{node_of(envelope.src),
                                       static_cast<std::uint32_t>(envelope.src_incarnation),
@@ -550,23 +577,25 @@ void SimulatedCluster::schedule_wake(Node& node) {
 }
 
 void SimulatedCluster::end_process(Node& node, End how) {
-  node::DiskExcuse excuse = node::DiskExcuse::none;
-  if (!how.asked && !how.hung) {
-    excuse = excuse_for(scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)),
-                        how.exit_code, [&](bool copes) { return node.disk.model().excuse(copes); });
-  }
-  node.disk.process_ended();
-  report_disk(node);
-  send_to_orchestrator(node, draw(kExitLatency),
-                       NodeExited{.node = node.id,
-                                  .incarnation = node.incarnation,
-                                  .expected = how.asked,
-                                  .exit_code = how.exit_code,
-                                  .signal = how.signal,
-                                  .reason = std::move(how.reason),
-                                  .hung = how.hung,
-                                  .disk = excuse});
+  const scenario::NodeKind& kind =
+      scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id));
+  NodeExited exited{.node = node.id,
+                    .incarnation = node.incarnation,
+                    .expected = how.asked,
+                    .exit_code = how.exit_code,
+                    .signal = how.signal,
+                    .reason = std::move(how.reason),
+                    .hung = how.hung};
+  const auto of_disk = [&node](bool copes) { return node.disk_model().excuse(copes); };
+  if (!how.asked && !how.hung) exited.disk = excuse_for(kind, how.exit_code, of_disk);
+  const auto* scheduled = dynamic_cast<const ScheduledNode*>(node.server.get());
+  const std::optional<Time> killed_after = scheduled ? scheduled->killed_after() : std::nullopt;
   node.end();
+  if (node.supervisor &&
+      use_own_exit(folder_.node_state(node.id), killed_after, kind.stop_timeout, exited))
+    exited.disk = of_disk(false);
+  settle_disk(node);
+  send_to_orchestrator(node, draw(kExitLatency), std::move(exited));
   announce(proxy::NodeDown{address_of(node.id)});
 }
 

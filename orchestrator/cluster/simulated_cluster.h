@@ -50,6 +50,7 @@ class SimulatedCluster : public Cluster {
   void kill(NodeId node) override;
   void end(NodeId node, node::ProcessEnd how) override;
   void order_disk(NodeId node, const node::DiskOrder& order) override;
+  void write_back() override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;
   void command(const proxy::Command& command) override;
@@ -150,6 +151,12 @@ class SimulatedCluster : public Cluster {
   // The faults of the disk have changed, so its delay begins anew.
   void review_disk_delay(Node& node);
   void report_disk(Node& node);
+  // Carries out a power loss or a corruption, once the process has ended.
+  void settle_disk(Node& node);
+  // The process shall exit in order, so the disk is no longer slow for it.
+  void hurry_disk(Node& node);
+  // Lets the threads of a node with a supervisor notice a change.
+  void nudge(Node& node);
   raft::Duration disk_latency(const DiskWork& work);
 
   struct End {
@@ -192,6 +199,7 @@ class SimulatedCluster : public Cluster {
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;
   raft::Random random_;
+  LatencyRange link_latency_;
   std::uint64_t fork_seed_ = 0;  // see reseed()
   Time now_{};
   proxy::DelayQueue<Scheduled> queue_;

@@ -14,8 +14,33 @@ constexpr std::uint64_t kDiskBytesPerMicrosecond = 500;
 
 void SimulatedCluster::order_disk(NodeId id, const node::DiskOrder& order) {
   Node& node = node_at(id);
+  if (node.supervisor) {
+    node.supervisor->order(order);
+    return nudge(node);
+  }
   node.disk.order(order, random_);
   review_disk_delay(node);
+}
+
+void SimulatedCluster::write_back() {
+  for (Node& node : nodes_) {
+    if (node.supervisor) node.supervisor->disk().write_back();
+  }
+}
+
+void SimulatedCluster::settle_disk(Node& node) {
+  node.supervisor ? node.supervisor->process_ended() : node.disk.process_ended();
+  report_disk(node);
+}
+
+void SimulatedCluster::hurry_disk(Node& node) {
+  node.supervisor ? node.supervisor->process_stopping() : node.disk.model().process_stopping();
+}
+
+void SimulatedCluster::nudge(Node& node) {
+  if (!node.supervisor || !node.server) return;
+  node.wake_at = node.clock(now_).mono;
+  schedule_wake(node);
 }
 
 // A paused process starts no sync; a sync that has begun completes.
@@ -65,8 +90,8 @@ void SimulatedCluster::review_disk_delay(Node& node) {
 }
 
 void SimulatedCluster::report_disk(Node& node) {
-  if (!node.disk.model().has_reports()) return;
-  for (node::DiskReport& report : node.disk.model().pop_reports())
+  if (!node.disk_model().has_reports()) return;
+  for (node::DiskReport& report : node.disk_model().pop_reports())
     events_.emplace_back(now_, DiskNews{node.id, std::move(report)});
 }
 

@@ -79,7 +79,7 @@ class SimulatedDisk {
   DiskWork work_;         // of batch_
 };
 
-// For the wipe of a program in lockstep, which has a real folder. Throws HarnessError.
+// For the wipe of a program or server, which has a real folder. Throws HarnessError.
 void remove_real_files(const std::filesystem::path& folder);
 
 }  // namespace cluster

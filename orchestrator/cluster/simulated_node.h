@@ -15,6 +15,7 @@
 #include "node/server/server.h"
 #include "orchestrator/cluster/buffered_log.h"
 #include "orchestrator/cluster/simulated_disk.h"
+#include "orchestrator/cluster/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {
 
@@ -29,6 +30,7 @@ struct SimulatedNode {
   SimulatedNode(const node::Owner& owner, node::Disk model)
       : id(owner.node), disk(owner, std::move(model)) {}
 
+  node::Disk& disk_model() { return supervisor ? supervisor->disk() : disk.model(); }
   // The time that the node's clocks show.
   node::Instant clock(raft::Time now) const { return machine.at(now, kWallOrigin); }
   // Whether the node can handle an event as soon as it arrives.
@@ -45,6 +47,7 @@ struct SimulatedNode {
   raft::NodeId id;
   std::optional<BufferedLog> log;  // unless the run has its logs in memory
   SimulatedDisk disk;
+  std::unique_ptr<SerialSupervisor> supervisor;  // of a server or program; it has the real disk
   std::uint32_t incarnation = 0;
   bool up = false;                     // from SimulatedCluster::start() until the process ends
   std::unique_ptr<node::Node> server;  // from the end of the boot

@@ -221,6 +221,17 @@ void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions&
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
 }
 
+std::string why_not_scheduled(const scenario::Scenario& scenario) {
+  const auto is_scheduled = [](const scenario::NodeKind* kind) {
+    return scenario::is_scheduled(*kind);
+  };
+  if (!std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled))
+    return "the simulator cannot mix unmodified programs with kinds that take their time from "
+           "squall";
+  const std::string& why = cluster::why_no_own_clock();
+  return why.empty() ? why : why + ". So it cannot run in virtual time here: leave out --simulate";
+}
+
 enum class Logs : std::uint8_t { in_files, in_memory };
 
 FinishedRun run_once(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
@@ -284,6 +295,7 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     std::string why = scenario::why_unavailable(*kind, simulate);
     if (why.empty() && kind->speaks.has_own_network) why = node::why_no_namespaces();
+    if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
     if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
       why = why_no_disk_faults(*kind, true);
     if (!why.empty()) return why;
@@ -293,12 +305,13 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
 
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
   if (!simulate) return cluster::why_no_supervisor();
-  return kind.speaks.has_own_files ? "the files of a program meet disk faults only on processes"
-                                   : "";
+  return kind.program.lockstep
+             ? "the files of a program in lockstep meet disk faults only on processes"
+             : "";
 }
 
 bool reproduces(const scenario::Scenario& scenario, bool simulate) {
-  const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.is_program(); };
+  const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.has_own_files; };
   return simulate && std::ranges::none_of(scenario::kinds_of(scenario), is_program);
 }
 

@@ -38,6 +38,7 @@ enum class FaultNeed : std::uint8_t {
   persistence,
   own_disk,  // and persistence
   time_from_squall,
+  clock_from_squall,  // by its calls, or through its supervisor
   duplicate_detection,
 };
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/flows.h"
 
+#include <utility>
+
 namespace node {
 namespace {
 
@@ -8,6 +10,9 @@ namespace {
 constexpr std::chrono::seconds kLongestSilence{130};
 constexpr std::chrono::milliseconds kSilenceAfterSyn{1500};
 constexpr std::chrono::seconds kMemoryOfReset{5};
+// Nothing tells that a server has given up on a connection, so an old SYN comes less often.
+constexpr std::chrono::seconds kAgeOfOldSyn{2};
+constexpr std::chrono::seconds kIntervalOfOldSyn{1};
 
 // Sequence numbers wrap around.
 bool is_after(std::uint32_t one, std::uint32_t other) {
@@ -27,6 +32,9 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   auto found = flows_.find(key);
   const bool is_known = found != flows_.end();
   if (!is_known && segment.end == segment.seq) return true;
+  // No setting stops the timer of a SYN.
+  if (is_alone_ && is_known && segment.has(Segment::kSyn) && segment.end == found->second.sent)
+    return false;
   if (!is_known || (segment.has(Segment::kSyn) && segment.end != found->second.sent)) {
     const Flow fresh{.sent = segment.seq, .acknowledged = segment.seq, .begun_at = now};
     found = flows_.insert_or_assign(key, fresh).first;
@@ -43,6 +51,7 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
     flow.is_open = true;
   }
   flow.has_own_fin = flow.has_own_fin || segment.has(Segment::kFin);
+  flow.own_window = segment.window;
   flow.active_at = now;
   if (segment.end != segment.seq) remember(flow, segment, bytes, now);
   return true;
@@ -85,7 +94,14 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
     flow.repeat_at = now + kRepeatInterval;
     while (!flow.waiting.empty() && !is_after(flow.waiting.front().segment.end, segment.ack))
       flow.waiting.pop_front();
+    // The link works again, and the other segments of its outage are probably lost too.
+    if (std::exchange(flow.has_repeated, false)) {
+      for (const Unacknowledged& lost : flow.waiting)
+        added.push_back(lost.bytes);
+    }
   }
+  if (segment.has(Segment::kAck) && segment.ack == flow.acknowledged)
+    flow.peer_window = segment.window;
   if (flow.is_open && !is_after(segment.seq, flow.expected) && is_after(segment.end, flow.expected))
     flow.expected = segment.end;
   flow.has_peer_fin = flow.has_peer_fin || segment.has(Segment::kFin);
@@ -96,20 +112,43 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
 
 // No packet tells that a server has given up on a connection attempt, or the kernel on a segment.
 // It shows when the kernel misses its next repetition.
-bool Flows::is_abandoned(const Flow& flow, raft::Time now) {
+bool Flows::is_abandoned(const Flow& flow, raft::Time now) const {
   const raft::Duration silence = now - flow.active_at;
   if (flow.is_reset) return silence > kMemoryOfReset;
   if (flow.waiting.empty()) return !flow.is_open && silence > kLongestSilence;
+  if (is_alone_) return false;
   if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kLongestSilence;
   return silence > (flow.active_at - flow.begun_at) * 5 / 4 + kSilenceAfterSyn;
 }
 
 void Flows::repeat(raft::Time now, Added& added) {
-  std::erase_if(flows_, [now](const auto& entry) { return is_abandoned(entry.second, now); });
+  std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
   for (auto& [key, flow] : flows_) {
-    if (flow.waiting.empty() || now < flow.repeat_at) continue;
-    added.push_back(flow.waiting.front().bytes);
+    if (now < flow.repeat_at) continue;
+    if (!flow.waiting.empty()) {
+      added.push_back(flow.waiting.front().bytes);
+      flow.repeat_at = now + kRepeatInterval;
+    }
+    if (is_alone_ && !flow.is_reset) repeat_alone(key, flow, now, added);
+  }
+}
+
+void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+  if (flow.waiting.empty()) {
+    if (!flow.is_open || flow.has_own_fin || flow.peer_window >= kMtu) return;
+    // The peer answers a segment that it has already with its present window.
+    const Segment probe{.seq = flow.sent - 1,
+                        .ack = flow.expected,
+                        .flags = Segment::kAck,
+                        .window = flow.own_window};
+    added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, probe}));
     flow.repeat_at = now + kRepeatInterval;
+  } else if (!flow.waiting.front().segment.has(Segment::kSyn)) {
+    flow.has_repeated = true;
+  } else if (now - flow.begun_at > kLongestSilence) {
+    reset_own_end(key, flow, now, added);
+  } else if (now - flow.begun_at > kAgeOfOldSyn) {
+    flow.repeat_at = now + kIntervalOfOldSyn;
   }
 }
 
@@ -129,7 +168,8 @@ std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
 }
 
 void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {
-  const Segment segment{.seq = flow.expected, .flags = Segment::kRst};
+  Segment segment{.seq = flow.expected, .flags = Segment::kRst};
+  if (!flow.is_open) segment = {.ack = flow.sent, .flags = Segment::kRst | Segment::kAck};
   added.push_back(tcp_packet({{key.peer}, self_, key.peer_port, key.own_port, segment}));
   flow.is_reset = true;
   flow.active_at = now;

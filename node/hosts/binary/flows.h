@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows the TCP connections between a node and its peers, to reset them and to repeat what they
 // have lost. The kernel doubles its wait after each loss, so a connection would stay silent long
-// after a partition has healed, and the server would get the blame.
+// after a partition has healed, and the server would get the blame. If the kernel's timers are
+// stopped, it does all their work: it also repeats each SYN, and probes a closed window.
 #pragma once
 
 #include <deque>
@@ -20,7 +21,8 @@ class Flows {
 
   static constexpr raft::Duration kRepeatInterval{200'000};
 
-  explicit Flows(raft::NodeId self) : self_(self) {}
+  explicit Flows(raft::NodeId self, KernelTimers timers = KernelTimers::running)
+      : self_(self), is_alone_(timers == KernelTimers::stopped) {}
 
   // These two return whether the packet goes on. `added` goes before it.
   bool on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added);
@@ -49,7 +51,10 @@ class Flows {
     std::uint32_t sent = 0;          // the next sequence number of this node
     std::uint32_t acknowledged = 0;  // by the peer
     std::uint32_t expected = 0;      // the next sequence number of the peer, if is_open
+    std::uint16_t own_window = 0;
+    std::uint16_t peer_window = UINT16_MAX;
     bool is_open = false;
+    bool has_repeated = false;  // and the peer has not acknowledged anything since
     bool is_reset = false;
     bool has_own_fin = false;
     bool has_peer_fin = false;
@@ -60,10 +65,12 @@ class Flows {
   };
 
   static void remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now);
-  static bool is_abandoned(const Flow& flow, raft::Time now);
+  bool is_abandoned(const Flow& flow, raft::Time now) const;
+  void repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const;
   void reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const;
 
   raft::NodeId self_;
+  bool is_alone_;  // the kernel repeats nothing by its timers
   std::map<Key, Flow> flows_;
   std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
 };

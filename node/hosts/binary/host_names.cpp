@@ -68,20 +68,27 @@ std::string hosts_text(std::uint64_t nodes, std::string_view of_machine) {
 
 }  // namespace
 
-std::string enter_host_names(raft::NodeId self, std::uint64_t nodes,
-                             const std::filesystem::path& file) {
+bool write_host_names(std::uint64_t nodes, const std::filesystem::path& file) {
   std::string of_machine;
   std::getline(std::ifstream(kHostsFile), of_machine, '\0');
-  if (!(std::ofstream(file) << hosts_text(nodes, of_machine) << std::flush))
-    return failure_to("write " + file.string());
+  return static_cast<bool>(std::ofstream(file) << hosts_text(nodes, of_machine) << std::flush);
+}
+
+bool show_host_names(const char* file) noexcept {
+  if (::mount(file, kHostsFile, nullptr, MS_BIND, nullptr) != 0) return false;
+  ::mount("/dev/null", kNameCacheSocket, nullptr, MS_BIND, nullptr);  // most machines have none
+  return true;
+}
+
+std::string enter_host_names(raft::NodeId self, std::uint64_t nodes,
+                             const std::filesystem::path& file) {
+  if (!write_host_names(nodes, file)) return failure_to("write " + file.string());
   if (paths_change_with_namespace()) return "squall runs in a chroot";
   if (::unshare(CLONE_NEWNS | CLONE_NEWUTS) != 0) return failure_to("make a mount namespace");
   // Only after this step does a mount stay in the namespace.
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
     return failure_to("detach the mounts from those of the machine");
-  if (::mount(file.c_str(), kHostsFile, nullptr, MS_BIND, nullptr) != 0)
-    return failure_to("mount a file on /etc/hosts");
-  ::mount("/dev/null", kNameCacheSocket, nullptr, MS_BIND, nullptr);  // most machines have none
+  if (!show_host_names(file.c_str())) return failure_to("mount a file on /etc/hosts");
   const std::string name = node_name(self);
   return ::sethostname(name.data(), name.size()) == 0 ? "" : failure_to("set the host name");
 }

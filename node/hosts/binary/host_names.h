@@ -11,7 +11,13 @@
 
 namespace node {
 
-// Writes the names of the nodes and those of the machine to `file`, and shows it as /etc/hosts.
+// Writes the names of the nodes and those of the machine to `file`. Returns false if that fails.
+bool write_host_names(std::uint64_t nodes, const std::filesystem::path& file);
+// In a mount namespace whose mounts stay in it: shows that file as /etc/hosts. Async-signal-safe.
+// Returns false, with errno, if that fails.
+bool show_host_names(const char* file) noexcept;
+
+// Does both in a new namespace.
 // Returns why that is not possible, or nothing. Call it after enter_network_namespace(), and before
 // the process starts threads.
 std::string enter_host_names(raft::NodeId self, std::uint64_t nodes,

@@ -27,8 +27,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/packet.h"
-
 // The probe runs the setup in the child of a process with threads. So the functions up to
 // make_namespace() do not allocate or throw: they return false, with errno.
 namespace node {
@@ -52,22 +50,33 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
     {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
 }};
 
-enum class SetupStep : std::uint8_t { unshare, map_user, loopback, veth, address, socket, done };
+// With these, and with the metrics of Netlink::stop_timers(), real time decides nothing in TCP.
+constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
+    {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
+    {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},
+    {"/proc/sys/net/ipv4/tcp_synack_retries", "255"},
+    {"/proc/sys/net/ipv4/tcp_fin_timeout", "86400"},
+    {"/proc/sys/net/ipv4/tcp_early_retrans", "0"},
+    {"/proc/sys/net/ipv4/tcp_sack", "0"},
+    {"/proc/sys/net/ipv4/tcp_frto", "0"},
+    {"/proc/sys/net/ipv4/tcp_slow_start_after_idle", "0"},
+    {"/proc/sys/net/ipv4/tcp_autocorking", "0"},
+    {"/proc/sys/net/ipv4/tcp_moderate_rcvbuf", "0"},
+    {"/proc/sys/net/ipv4/tcp_invalid_ratelimit", "0"},
+    {"/proc/sys/net/ipv4/tcp_fastopen", "0"},
+    {"/proc/sys/net/ipv4/icmp_ratemask", "0"},
+    {"/proc/sys/net/ipv4/tcp_ecn", "0"},
+    // So that Flows can read a window without knowing its scale.
+    {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
+}};
+constexpr std::uint32_t kLongestRtoMs = 119'000;  // the kernel allows 120 s
+
+using SetupResult = NamespaceSetup::Result;
+using SetupStep = SetupResult::Step;
 constexpr std::array kSetupSteps{
     "make a network namespace",      "map the user in a user namespace",
     "configure a network namespace", "make a veth pair",
     "configure a veth pair",         "open a packet socket"};
-
-struct SetupResult {
-  SetupStep failed = SetupStep::unshare;
-  int error = 0;
-  int socket = -1;
-};
-
-struct IdMaps {
-  std::string user = fmt::format("{0} {0} 1", ::geteuid());
-  std::string group = fmt::format("{0} {0} 1", ::getegid());
-};
 
 bool write_setting(const char* path, std::string_view text) {
   const int file = ::open(path, O_WRONLY | O_CLOEXEC);
@@ -125,6 +134,41 @@ class Netlink {
     return request();
   }
 
+  // Otherwise the kernel sizes and defers its segments by the round trips that it has measured.
+  bool send_single_segments(const char* device) {
+    nlmsghdr* message = begin(RTM_NEWLINK, 0);
+    put_link(message, device, IFF_UP);
+    mnl_attr_put_u32(message, IFLA_GSO_MAX_SEGS, 1);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    return request();
+  }
+
+  // Replaces a route by one without delayed acknowledgements and without timely repetitions.
+  bool stop_timers(const char* device, std::uint32_t ip, std::uint8_t bits, std::uint8_t type) {
+    nlmsghdr* message = begin(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
+    auto* route = static_cast<rtmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(rtmsg)));
+    route->rtm_family = AF_INET;
+    route->rtm_dst_len = bits;
+    route->rtm_table = type == RTN_LOCAL ? RT_TABLE_LOCAL : RT_TABLE_MAIN;
+    route->rtm_protocol = RTPROT_KERNEL;
+    route->rtm_scope = type == RTN_LOCAL ? RT_SCOPE_HOST : RT_SCOPE_LINK;
+    route->rtm_type = type;
+    mnl_attr_put_u32(message, RTA_DST, htonl(ip));
+    mnl_attr_put_u32(message, RTA_OIF, ::if_nametoindex(device));
+    nlattr* metrics = mnl_attr_nest_start(message, RTA_METRICS);
+    mnl_attr_put_u32(message, RTAX_QUICKACK, 1);
+    mnl_attr_put_u32(message, RTAX_RTO_MIN, kLongestRtoMs);
+    mnl_attr_put_u32(message, RTAX_LOCK, 1U << RTAX_RTO_MIN);
+    mnl_attr_nest_end(message, metrics);
+    return request();
+  }
+
+  bool is_running(const char* name) const {
+    ifreq device{};
+    std::strncpy(device.ifr_name, name, IFNAMSIZ - 1);
+    return ::ioctl(socket_, SIOCGIFFLAGS, &device) == 0 && (device.ifr_flags & IFF_RUNNING) != 0;
+  }
+
   // With the offload, packets would leave without their checksums.
   bool compute_checksums() const {
     ethtool_value off{ETHTOOL_STXCSUM, 0};
@@ -175,26 +219,34 @@ int open_packet_socket() {
   return ::bind(socket, reinterpret_cast<sockaddr*>(&far_end), sizeof far_end) == 0 ? socket : -1;
 }
 
-SetupResult make_namespace(raft::NodeId self, const IdMaps& maps) {
-  const bool needs_user = !has_network_capabilities();
-  if (::unshare(CLONE_NEWNET | (needs_user ? CLONE_NEWUSER : 0)) != 0)
-    return {SetupStep::unshare, errno};
-  if (needs_user && !(write_setting("/proc/self/setgroups", "deny") &&
-                      write_setting("/proc/self/uid_map", maps.user) &&
-                      write_setting("/proc/self/gid_map", maps.group))) {
-    return {SetupStep::map_user, errno};
+// The kernel drops a device's packets until a thread of its own has noticed the link.
+bool await_link(const Netlink& netlink) {
+  constexpr int kMostLooks = 100'000;
+  for (int looks = 0; looks < kMostLooks; ++looks) {
+    if (netlink.is_running(kFarDevice) && netlink.is_running(kNodeDevice)) return true;
+    ::usleep(100);
   }
-  for (const auto& [path, value] : kNamespaceSettings)
+  errno = ENETDOWN;
+  return false;
+}
+
+bool stop_timers_of_loopback(Netlink& netlink) {
+  for (const auto& [path, value] : kSettingsOfStoppedTimers)
     write_setting(path, value);
-  Netlink netlink;
-  if (!netlink.set_up("lo")) return {SetupStep::loopback, errno};
-  if (!netlink.add_veth()) return {SetupStep::veth, errno};
-  if (!netlink.compute_checksums() || !netlink.add_address(ip_of(self)) ||
-      !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice)) {
-    return {SetupStep::address, errno};
-  }
-  const int socket = open_packet_socket();
-  return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
+  return netlink.send_single_segments("lo") &&
+         netlink.stop_timers("lo", INADDR_LOOPBACK, 32, RTN_LOCAL);
+}
+
+bool stop_timers_of_node(Netlink& netlink, raft::NodeId self) {
+  return await_link(netlink) && netlink.send_single_segments(kNodeDevice) &&
+         netlink.stop_timers(kNodeDevice, kSubnet, kSubnetBits, RTN_UNICAST) &&
+         netlink.stop_timers(kNodeDevice, ip_of(self), 32, RTN_LOCAL);
+}
+
+SetupResult make_namespace(raft::NodeId self, const NamespaceSetup& setup) {
+  if (::unshare(CLONE_NEWNET | (setup.needs_user() ? CLONE_NEWUSER : 0)) != 0)
+    return {SetupStep::unshare, errno};
+  return setup.finish(self, KernelTimers::running);
 }
 
 bool setting_is(const char* path, std::string_view value) {
@@ -242,10 +294,10 @@ std::string probe_namespaces() {
   std::array<int, 2> ends{-1, -1};
   const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
   proxy::Descriptor writer(ends[1], "pipe");
-  const IdMaps maps;
+  const NamespaceSetup setup;
   const pid_t child = ::fork();
   if (child == 0) {
-    const SetupResult result = make_namespace(raft::NodeId{1}, maps);
+    const SetupResult result = make_namespace(raft::NodeId{1}, setup);
     ::_exit(::write(writer.get(), &result, sizeof result) < 0 ? 1 : 0);
   }
   // A seccomp filter may kill the child instead of refusing its call.
@@ -257,10 +309,42 @@ std::string probe_namespaces() {
     while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
     }
   }
-  return result.failed == SetupStep::done ? "" : explain_setup(result);
+  return result.failure();
 }
 
 }  // namespace
+
+NamespaceSetup::NamespaceSetup()
+    : needs_user_(!has_network_capabilities()),
+      user_map_(fmt::format("{0} {0} 1", ::geteuid())),
+      group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
+
+std::string NamespaceSetup::Result::failure() const {
+  return failed == Step::done ? "" : explain_setup(*this);
+}
+
+SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const noexcept {
+  if (needs_user_ && !(write_setting("/proc/self/setgroups", "deny") &&
+                       write_setting("/proc/self/uid_map", user_map_) &&
+                       write_setting("/proc/self/gid_map", group_map_))) {
+    return {SetupStep::map_user, errno};
+  }
+  for (const auto& [path, value] : kNamespaceSettings)
+    write_setting(path, value);
+  const bool stops_timers = timers == KernelTimers::stopped;
+  Netlink netlink;
+  if (!netlink.set_up("lo") || (stops_timers && !stop_timers_of_loopback(netlink)))
+    return {SetupStep::loopback, errno};
+  if (self == raft::NodeId{}) return {SetupStep::done};
+  if (!netlink.add_veth()) return {SetupStep::veth, errno};
+  if (!netlink.compute_checksums() || !netlink.add_address(ip_of(self)) ||
+      !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice) ||
+      (stops_timers && !stop_timers_of_node(netlink, self))) {
+    return {SetupStep::address, errno};
+  }
+  const int socket = open_packet_socket();
+  return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
+}
 
 proxy::Descriptor enter_network_namespace(raft::NodeId self) {
   if (self.value > kMostAddresses)
@@ -269,7 +353,7 @@ proxy::Descriptor enter_network_namespace(raft::NodeId self) {
   int death_signal = 0;
   ::prctl(PR_GET_PDEATHSIG, &death_signal);
   const pid_t parent = ::getppid();
-  const SetupResult result = make_namespace(self, IdMaps{});
+  const SetupResult result = make_namespace(self, NamespaceSetup());
   if (result.failed != SetupStep::done) throw std::runtime_error(explain_setup(result));
   ::prctl(PR_SET_PDEATHSIG, death_signal);
   if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);

@@ -13,7 +13,7 @@ void NodeProcess::start(WatchedProcess::Plan plan, Poller& poller, unsigned bit)
   plan.watched_texts.push_back(spec_.ready_text);
   if (!spec_.name.empty()) plan.options.keeper_name = keeper_name_of(index_);
   process_.emplace(plan, poller, bit);
-  readiness_ = Readiness(self_, spec_);
+  readiness_ = Readiness(self_, spec_, *plan.options.site);
   waited_ = {};
   signalled_ = ProcessState::running;
 }
@@ -49,7 +49,6 @@ NodeProcess::News NodeProcess::read() {
 bool NodeProcess::obey() {
   if (!process_) return ordered_ >= ProcessState::terminated;
   Program& program = process_->program();
-  const auto all = [&program] { return descendants_of(program.keeper()); };
   // A process that is ending cannot go on. If it is wanted again, it gets no more time.
   const bool is_ending = signalled_ >= ProcessState::terminated;
   const ProcessState next = is_ending && ordered_ != signalled_ ? ProcessState::killed : ordered_;
@@ -57,17 +56,13 @@ bool NodeProcess::obey() {
   if (next != before) {
     is_at_rest_ = false;
     if (next == ProcessState::killed) {
-      kill_all(all());
       program.kill();
     } else if (before == ProcessState::paused) {
-      resume_all(all());
+      program.resume();
     }
     if (next == ProcessState::terminated) program.terminate();
   }
-  if (next == ProcessState::paused && !is_at_rest_) {
-    const ListedProcesses processes = all();  // none if the keeper has only just started
-    is_at_rest_ = pause_all(processes) && !processes.empty();
-  }
+  if (next == ProcessState::paused && !is_at_rest_) is_at_rest_ = program.pause();
   return next == ProcessState::running ? is_ready_ : is_at_rest_;
 }
 

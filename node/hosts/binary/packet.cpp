@@ -43,7 +43,8 @@ std::optional<Segment> parse_segment(std::string_view bytes) {
   if (header < kTcpHeader || header > bytes.size()) return std::nullopt;
   Segment segment{.seq = big_endian_at(bytes, 4, 4),
                   .ack = big_endian_at(bytes, 8, 4),
-                  .flags = static_cast<std::uint8_t>(bytes[13])};
+                  .flags = static_cast<std::uint8_t>(bytes[13]),
+                  .window = static_cast<std::uint16_t>(big_endian_at(bytes, 14, 2))};
   segment.end = segment.seq + static_cast<std::uint32_t>(bytes.size() - header) +
                 (segment.has(Segment::kSyn) ? 1U : 0U) + (segment.has(Segment::kFin) ? 1U : 0U);
   return segment;
@@ -90,6 +91,7 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   put_big_endian(bytes, kIpHeader + 8, 4, segment.ack);
   put_big_endian(bytes, kIpHeader + 12, 1, kTcpHeader / 4 << 4);
   put_big_endian(bytes, kIpHeader + 13, 1, segment.flags);
+  put_big_endian(bytes, kIpHeader + 14, 2, segment.window);
   // It covers the two addresses, which end the header of IP, the protocol and the length.
   put_big_endian(
       bytes, kIpHeader + 16, 2,

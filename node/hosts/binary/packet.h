@@ -24,6 +24,9 @@ constexpr std::uint32_t ip_of(raft::NodeId node) {
 // "10.77.0.2" for n2.
 std::string address_of(raft::NodeId node);
 
+// The timers of the kernel's TCP run in real time. In virtual time none of them may fire.
+enum class KernelTimers : std::uint8_t { running, stopped };
+
 struct Segment {
   static constexpr std::uint8_t kFin = 1;
   static constexpr std::uint8_t kSyn = 2;
@@ -36,6 +39,7 @@ struct Segment {
   std::uint32_t end = 0;  // behind its data, SYN and FIN
   std::uint32_t ack = 0;
   std::uint8_t flags = 0;
+  std::uint16_t window = 0;
 };
 
 struct Packet {

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/pump.h"
 
-#include "node/hosts/binary/network_namespace.h"
-
 namespace node {
 namespace {
 
 constexpr int kMostForwardCalls = 64;  // a server may never stop sending
 
+// A leap of the node's clock must not make its connections seem abandoned.
+raft::Time true_time(Instant now) {
+  return now.mono - now.error;
+}
+
 }  // namespace
 
-Pump::Pump(raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer)
+Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap,
+           ToPeer to_peer)
     : self_(self),
       nodes_(nodes),
       to_peer_(std::move(to_peer)),
-      socket_(enter_network_namespace(self)),
-      flows_(self) {
+      socket_(site.enter_network(self)),
+      flows_(self, site.is_in_virtual_time() ? KernelTimers::stopped : KernelTimers::running) {
   if (!pcap.empty()) capture_.emplace(pcap);
 }
 
@@ -25,7 +29,7 @@ bool Pump::forward(Instant now) {
     const auto packet = parse_packet(bytes);
     if (!packet || packet->dst.value == 0 || packet->dst.value > nodes_ || packet->dst == self_)
       continue;
-    const bool goes_on = flows_.on_sent(*packet, bytes, now.mono, added_);
+    const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
     if (goes_on) pass(*packet, bytes, now);
   }
@@ -40,19 +44,19 @@ void Pump::forward_all(Instant now) {
 void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant now) {
   const auto packet = parse_packet(bytes);
   if (!packet || packet->dst != self_) return;
-  const bool goes_on = flows_.on_received(*packet, incarnation, now.mono, added_);
+  const bool goes_on = flows_.on_received(*packet, incarnation, true_time(now), added_);
   pass_added(now);
   if (goes_on) pass(*packet, bytes, now);
 }
 
 void Pump::repeat(Instant now) {
-  flows_.repeat(now.mono, added_);
+  flows_.repeat(true_time(now), added_);
   pass_added(now);
 }
 
 std::size_t Pump::reset(std::uint16_t port, Instant now) {
   forward_all(now);  // a reset needs the newest sequence numbers
-  const std::size_t count = flows_.reset(port, now.mono, added_);
+  const std::size_t count = flows_.reset(port, true_time(now), added_);
   pass_added(now);
   return count;
 }

@@ -8,6 +8,7 @@
 #include "node/hosts/binary/capture.h"
 #include "node/hosts/binary/flows.h"
 #include "node/hosts/binary/packet_socket.h"
+#include "node/hosts/site.h"
 #include "node/server/server.h"
 
 namespace node {
@@ -16,8 +17,8 @@ class Pump {
  public:
   using ToPeer = std::function<void(const Packet& packet, std::string_view bytes)>;
 
-  // Moves the process into a new namespace. `pcap` may be empty.
-  Pump(raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
+  // Enters the network of the site. `pcap` may be empty.
+  Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
 
   // Readable when forward() has something to do.
   int descriptor() const { return socket_.descriptor(); }

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packet.h"
-#include "node/hosts/binary/server_machine.h"
 
 namespace node {
 namespace {
@@ -24,11 +23,11 @@ std::string Readiness::why_not(const OutputTail& output) const {
   const std::string lack = lacks_text(output)
                                ? fmt::format("it has not printed '{}'", text_)
                                : fmt::format("{}:{} is closed", address_of(self_), port_);
-  return fmt::format("{}; {}", lack, listeners_text(read_listeners()));
+  return fmt::format("{}; {}", lack, listeners_text(site_->listeners()));
 }
 
 bool Readiness::is_port_open(const OutputTail& output, raft::Duration waited) {
-  const std::vector<Listener> listeners = read_listeners();
+  const std::vector<Listener> listeners = site_->listeners();
   const PortState state = state_of_port(listeners, self_, port_);
   if (state != PortState::on_other_address) {
     other_address_since_.reset();

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/hosts/binary/output_tail.h"
+#include "node/hosts/site.h"
 #include "node/protocol/server_spec.h"
 #include "raft/types.h"
 
@@ -14,8 +15,12 @@ namespace node {
 
 class Readiness {
  public:
-  Readiness(raft::NodeId self, const ServerProcess& process)
-      : self_(self), port_(process.ready_port), text_(process.ready_text), name_(process.name) {}
+  Readiness(raft::NodeId self, const ServerProcess& process, const Site& site)
+      : site_(&site),
+        self_(self),
+        port_(process.ready_port),
+        text_(process.ready_text),
+        name_(process.name) {}
 
   // `waited` is the time since the start. Throws if the port stays on another address.
   bool is_reached(const OutputTail& output, raft::Duration waited);
@@ -26,6 +31,7 @@ class Readiness {
   bool is_port_open(const OutputTail& output, raft::Duration waited);
   bool lacks_text(const OutputTail& output) const;
 
+  const Site* site_;
   raft::NodeId self_;
   std::uint16_t port_;
   std::string text_;

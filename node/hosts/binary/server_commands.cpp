@@ -25,23 +25,23 @@ bool may_refuse_root(std::string output) {
 
 }  // namespace
 
-ServerCommands::ServerCommands(const ServerSpec& spec, const ServerFolder& folder,
+ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
                                const ServerSettings& settings, std::uint64_t nodes,
                                std::string why_no_host_names)
-    : spec_(spec), folder_(folder), placeholders_{settings,
-                                                  nodes,
-                                                  {},
-                                                  folder.work(),
-                                                  folder.config(),
-                                                  spec.here,
-                                                  std::move(why_no_host_names)} {
+    : site_(site), spec_(spec), folder_(folder), placeholders_{settings,
+                                                               nodes,
+                                                               {},
+                                                               folder.work(),
+                                                               folder.config(),
+                                                               spec.here,
+                                                               std::move(why_no_host_names)} {
   if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
 }
 
 void ServerCommands::configure(std::vector<raft::NodeId> members) {
   placeholders_.members = std::move(members);
   for (const auto& [name, text] : spec_.files)
-    folder_.write_config(name, placeholders_.fill(text));
+    folder_.write_config(name, site_.as_seen(placeholders_.fill(text)));
   if (user_) folder_.give_to(user_->uid, user_->gid);
 }
 
@@ -84,6 +84,7 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
                                               const std::filesystem::path& folder) const {
   if (command.empty()) throw std::runtime_error(fmt::format("{} has no command", what));
   WatchedProcess::Plan plan{.folder = folder};
+  plan.options.site = &site_;
   for (const std::string& word : command)
     plan.command.push_back(placeholders_.fill(word));
   auto& environment = plan.options.environment;

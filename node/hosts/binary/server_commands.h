@@ -17,8 +17,11 @@ namespace node {
 
 class ServerCommands {
  public:
-  ServerCommands(const ServerSpec& spec, const ServerFolder& folder, const ServerSettings& settings,
-                 std::uint64_t nodes, std::string why_no_host_names);
+  ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
+                 const ServerSettings& settings, std::uint64_t nodes,
+                 std::string why_no_host_names);
+
+  Site& site() const { return site_; }
 
   // Sets the members with which the server starts, and writes the kind's files.
   void configure(std::vector<raft::NodeId> members);
@@ -40,6 +43,7 @@ class ServerCommands {
   WatchedProcess::Plan plan_for(std::string_view what, const ServerSpec::Command& command,
                                 const std::filesystem::path& folder) const;
 
+  Site& site_;
   const ServerSpec& spec_;
   const ServerFolder& folder_;
   Placeholders placeholders_;

@@ -7,7 +7,6 @@
 
 #include "node/hosts/binary/client_driver.h"
 #include "node/hosts/binary/founding.h"
-#include "node/hosts/binary/host_names.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_life.h"
 #include "node/hosts/host.h"
@@ -28,11 +27,12 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
         spec_(std::move(spec)),
-        pump_(status_.node, nodes_, spec_.pcap,
+        pump_(*how.site, status_.node, nodes_, spec_.pcap,
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder),
-        commands_(spec_, folder_, settings_, nodes_,
-                  enter_host_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
+        commands_(
+            *how.site, spec_, folder_, settings_, nodes_,
+            how.site->enter_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
         life_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         founding_(spec_, commands_, poller_, kFoundingBit,
                   [this](std::string_view text) { log_printed(text); }),
@@ -214,7 +214,6 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 std::unique_ptr<Node> host_server(const Launch& how, const ServerSettings& settings) {
   auto spec = decode_server_spec(how.words.at(0));
   if (!spec) throw std::runtime_error("the word after '--' describes no server: " + spec.error());
-  unset_proxy_variables();
   return std::make_unique<ServerHost>(how, settings, *std::move(spec));
 }
 

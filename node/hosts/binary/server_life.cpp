@@ -54,7 +54,7 @@ void ServerLife::begin() {
 void ServerLife::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle) return;
   folder_.empty_work();
-  folder_.sync_work();
+  commands_.site().sync(folder_.work());
   const Standing standing{Standing::Stage::joining, members};
   folder_.store(standing);
   begin_as(standing);
@@ -106,7 +106,7 @@ void ServerLife::request_stop() {
 }
 
 void ServerLife::finish_output() {
-  copy_to_stderr(output_.finish());
+  commands_.site().print(output_.finish());
 }
 
 void ServerLife::on_leader_known() {
@@ -144,7 +144,7 @@ void ServerLife::begin_as(const Standing& standing) {
 
 void ServerLife::continue_setup() {
   if (setup_.empty()) {
-    folder_.sync_work();
+    commands_.site().sync(folder_.work());
     folder_.store({Standing::Stage::set_up});
     return start_server();
   }
@@ -200,7 +200,7 @@ void ServerLife::await_process(NodeProcess& process, raft::Duration elapsed) {
 }
 
 void ServerLife::log(const WatchedProcess::News& news) {
-  copy_to_stderr(output_.admit(news.log));
+  commands_.site().print(output_.admit(news.log));
   for (const std::string& text : news.log_lines)
     owner_.log_printed(text);
 }

@@ -3,15 +3,11 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cerrno>
-#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <sstream>
 
-#include <fcntl.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "node/protocol/protocol.h"
@@ -86,15 +82,6 @@ void ServerFolder::empty_work() const {
     std::filesystem::remove_all(entry.path());
 }
 
-void ServerFolder::sync_work() const {
-  // Without a supervisor there is no power loss, and the real call would wait for all files of the
-  // machine.
-  if (::prctl(PR_GET_SECCOMP) <= 0) return;
-  const proxy::Descriptor folder(::open(work_.c_str(), O_RDONLY | O_CLOEXEC), work_);
-  if (::syncfs(folder.get()) != 0)
-    throw std::system_error(errno, std::generic_category(), "sync " + work_.string());
-}
-
 std::string search_path_with(const std::string& folders) {
   const char* set = std::getenv("PATH");
   const std::string path = set != nullptr ? set : "/usr/local/bin:/usr/bin:/bin";
@@ -132,19 +119,15 @@ void unset_proxy_variables() {
   }
 }
 
-std::vector<Listener> read_listeners() {
+std::vector<Listener> read_listeners(const std::string& process) {
   std::vector<Listener> listeners;
-  for (const char* path : {"/proc/self/net/tcp", "/proc/self/net/tcp6"}) {
-    std::ifstream table(path);
+  for (const char* path : {"/net/tcp", "/net/tcp6"}) {
+    std::ifstream table(process + path);
     for (std::string line; std::getline(table, line);) {
       if (auto listener = parse_listener(line)) listeners.push_back(std::move(*listener));
     }
   }
   return listeners;
-}
-
-void copy_to_stderr(std::string_view bytes) {
-  std::fwrite(bytes.data(), 1, bytes.size(), stderr);
 }
 
 }  // namespace node

@@ -38,8 +38,6 @@ class ServerFolder {
   // Of both folders and the kind's files. A server may insist on owning them.
   void give_to(uid_t user, gid_t group) const;
   void empty_work() const;
-  // From now on, a power loss leaves the present content of `work`.
-  void sync_work() const;
 
  private:
   std::filesystem::path work_;
@@ -59,9 +57,7 @@ bool is_proxy_variable(std::string_view name);
 // Removes those from this process. No proxy can be reached from a node. Not safe with threads.
 void unset_proxy_variables();
 
-// Of this network namespace.
-std::vector<Listener> read_listeners();
-
-void copy_to_stderr(std::string_view bytes);
+// Of the network namespace of the process with this folder in /proc.
+std::vector<Listener> read_listeners(const std::string& process);
 
 }  // namespace node

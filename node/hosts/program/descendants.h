@@ -27,7 +27,7 @@ bool pause_all(const ListedProcesses& processes);
 void resume_all(const ListedProcesses& processes);
 void kill_all(const ListedProcesses& processes);
 
-// The name of the keeper (program.h) of a server's process, by its place in the kind.
+// The name of the keeper (keeper.h) of a server's process, by its place in the kind.
 std::string keeper_name_of(std::size_t process);
 
 }  // namespace node

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "node/hosts/program/program.h"
+#include "node/hosts/site.h"
 
 namespace node {
 

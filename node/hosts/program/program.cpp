@@ -3,242 +3,21 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <filesystem>
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/epoll.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
-#include "node/hosts/program/other_user.h"
+#include "node/hosts/program/exec_parts.h"
 #include "node/protocol/crash_cause.h"
 
 namespace node {
 namespace {
 
 constexpr std::size_t kMostUnsent = 64 << 20;
-constexpr std::size_t kMostTerminatedOrphans = 4096;
-constexpr int kNotExecuted = 127;  // as in a shell
-constexpr int kSurvivorsFd = 3;    // in the keeper
-
-struct Pipe {
-  Pipe() {
-    int ends[2] = {-1, -1};
-    reader = proxy::Descriptor(::pipe2(ends, O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
-    writer = proxy::Descriptor(ends[1], "pipe");
-  }
-  proxy::Descriptor reader;
-  proxy::Descriptor writer;
-};
-
-// A list of words for exec.
-class ExecWords {
- public:
-  explicit ExecWords(std::vector<std::string> words) : words_(std::move(words)) {
-    for (std::string& word : words_)
-      pointers_.push_back(word.data());
-    pointers_.push_back(nullptr);
-  }
-  ExecWords(const ExecWords&) = delete;
-  char* const* get() const { return pointers_.data(); }
-
- private:
-  std::vector<std::string> words_;
-  std::vector<char*> pointers_;
-};
-
-std::vector<std::string> environment_with(const std::map<std::string, std::string>& added) {
-  std::vector<std::string> all;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (!added.contains(std::string(*entry, std::strcspn(*entry, "=")))) all.emplace_back(*entry);
-  }
-  for (const auto& [name, value] : added)
-    all.push_back(fmt::format("{}={}", name, value));
-  return all;
-}
-
-// Made before the fork. The keeper and the program must not allocate or lock, because another
-// thread may hold the lock during the fork.
-struct KeeperPlan {
-  ExecWords command;
-  ExecWords environment;
-  const char* folder = nullptr;
-  unsigned grace_seconds = 0;
-  pid_t host = 0;
-  bool has_own_group = false;
-  std::string keeper_name{};
-  std::optional<UserChange> user{};
-};
-
-void unblock_signals() {
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-}
-
-[[noreturn]] void become_program(const KeeperPlan& plan, pid_t group) {
-  ::setpgid(0, group);
-  const bool has_its_user = !plan.user || plan.user->enter();
-  const int error_of_user = errno;
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of the user clears it
-  ::signal(SIGPIPE, SIG_DFL);
-  unblock_signals();
-  const char* name = plan.command.get()[0];
-  if (has_its_user) ::execvpe(name, plan.command.get(), plan.environment.get());
-  const int error = has_its_user ? errno : error_of_user;
-  const auto part = [](const char* text) {
-    return iovec{const_cast<char*>(text), std::strlen(text)};
-  };
-  const std::array parts{part("cannot run "), part(name),
-                         part(has_its_user ? ": " : " as another user: "),
-                         part(::strerrordesc_np(error)), part("\n")};
-  [[maybe_unused]] const ssize_t written = ::writev(STDERR_FILENO, parts.data(), parts.size());
-  ::_exit(kNotExecuted);
-}
-
-pid_t pid_at_start_of(std::string_view text) {
-  pid_t pid = 0;
-  std::from_chars(text.data(), text.data() + text.size(), pid);
-  return pid;
-}
-
-bool is_child(int processes, const char* name) {
-  if (pid_at_start_of(name) <= 0) return false;
-  const int folder = ::openat(processes, name, O_RDONLY | O_CLOEXEC);
-  const int file = ::openat(folder, "stat", O_RDONLY | O_CLOEXEC);
-  std::array<char, 256> bytes{};
-  const ssize_t size = ::read(file, bytes.data(), bytes.size());
-  ::close(file);
-  ::close(folder);
-  if (size <= 0) return false;
-  // "PID (NAME) S PARENT ..."
-  const std::string_view stat(bytes.data(), static_cast<std::size_t>(size));
-  const std::size_t parent = stat.rfind(')') + 4;
-  return parent < stat.size() && pid_at_start_of(stat.substr(parent)) == ::getpid();
-}
-
-template <class Visit>
-void for_each_child(const Visit& visit) {
-  const int processes = ::open("/proc", O_RDONLY | O_CLOEXEC);
-  alignas(dirent64) std::array<char, 4096> entries{};
-  for (ssize_t size = 0; (size = ::getdents64(processes, entries.data(), entries.size())) > 0;) {
-    for (ssize_t at = 0; at < size;) {
-      const auto* entry = reinterpret_cast<const dirent64*>(entries.data() + at);
-      if (is_child(processes, entry->d_name)) visit(pid_at_start_of(entry->d_name));
-      at += entry->d_reclen;
-    }
-  }
-  ::close(processes);
-}
-
-// The keeper's order for the program. It only ever gets more urgent.
-enum class Order : std::uint8_t { keep, terminate, quit, kill };
-
-// Waits for the next signal. A SIGTERM from sigqueue() has no limit of time.
-Order next_order(const sigset_t& signals, unsigned grace_seconds) {
-  siginfo_t info{};
-  switch (::sigwaitinfo(&signals, &info)) {
-    case SIGTERM:
-      if (info.si_code == SI_QUEUE) return Order::terminate;
-      ::alarm(grace_seconds);
-      return grace_seconds > 0 ? Order::terminate : Order::kill;
-    case SIGQUIT:
-      ::alarm(1);
-      return Order::quit;
-    case SIGHUP:
-    case SIGALRM:
-      return Order::kill;
-    default:
-      return Order::keep;
-  }
-}
-
-struct ProgramEnd {
-  int status = 0;  // as waitpid() gives it
-  Order last_order = Order::keep;
-};
-
-ProgramEnd await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds) {
-  for (ProgramEnd end;;) {
-    const Order order = next_order(signals, grace_seconds);
-    if (order == Order::terminate) ::kill(program, SIGTERM);
-    if (order == Order::quit) ::kill(program, SIGQUIT);
-    if (order == Order::kill) ::kill(program, SIGKILL);
-    end.last_order = std::max(end.last_order, order);
-    for (pid_t ended = 0; (ended = ::waitpid(-1, &end.status, WNOHANG)) > 0;) {
-      if (ended == program) return end;
-    }
-  }
-}
-
-// Reaps the children that have ended.
-bool has_children() {
-  pid_t ended = 0;
-  do {
-    ended = ::waitpid(-1, nullptr, WNOHANG);
-  } while (ended > 0);
-  return ended == 0;
-}
-
-// A shell ends on SIGTERM without passing it on to the server that it has started. So each orphan
-// gets one SIGTERM of its own, and the rest of the time.
-void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
-  std::array<pid_t, kMostTerminatedOrphans> told{};
-  while (has_children()) {
-    for_each_child([&told](pid_t child) {
-      auto* const place =
-          std::ranges::find_if(told, [child](pid_t one) { return one == child || one == 0; });
-      if (place != told.end() && std::exchange(*place, child) == 0) ::kill(child, SIGTERM);
-    });
-    if (next_order(signals, grace_seconds) == Order::kill) return;
-  }
-}
-
-// The keeper leaves the process group, so that it survives the kill -9 of the node. It holds the
-// program's stdout open and ends as the program did.
-[[noreturn]] void become_keeper(const KeeperPlan& plan) {
-  const pid_t group = plan.has_own_group || !plan.keeper_name.empty() ? 0 : ::getpgrp();
-  ::setpgid(0, 0);
-  if (!plan.keeper_name.empty()) ::prctl(PR_SET_NAME, plan.keeper_name.c_str());
-  sigset_t signals;
-  ::sigemptyset(&signals);
-  for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD})
-    ::sigaddset(&signals, signal);
-  ::sigprocmask(SIG_BLOCK, &signals, nullptr);
-  ::signal(SIGPIPE, SIG_IGN);  // the host may be gone
-  ::prctl(PR_SET_PDEATHSIG, SIGHUP);
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  if (::chdir(plan.folder) != 0) ::_exit(kNotExecuted);
-  const pid_t program = ::getppid() == plan.host ? ::fork() : -1;
-  if (program < 0) ::_exit(kNotExecuted);
-  if (program == 0) become_program(plan, group);
-
-  const auto [status, last_order] = await_program(program, signals, plan.grace_seconds);
-  if (has_children()) {
-    [[maybe_unused]] const ssize_t written = ::write(kSurvivorsFd, "s", 1);
-  }
-  if (last_order == Order::terminate) terminate_orphans(signals, plan.grace_seconds);
-  while (has_children()) {
-    for_each_child([](pid_t child) { ::kill(child, SIGKILL); });
-    ::wait(nullptr);
-  }
-  if (WIFSIGNALED(status)) {
-    const rlimit no_core{0, 0};
-    ::setrlimit(RLIMIT_CORE, &no_core);
-    ::signal(WTERMSIG(status), SIG_DFL);
-    unblock_signals();
-    ::raise(WTERMSIG(status));
-  }
-  ::_exit(WEXITSTATUS(status));
-}
 
 std::string bytes_at(int file, off_t from, std::size_t most) {
   std::string bytes(most, '\0');
@@ -274,28 +53,23 @@ Program::Program(const std::vector<std::string>& command, const std::string& fol
   Pipe in;
   Pipe out;
   Pipe own_errors;
-  Pipe survivors;
   if (options.errors == Errors::in_output)
     in.reader = proxy::Descriptor(::open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null");
-  const KeeperPlan plan{ExecWords(command),  ExecWords(environment_with(options.environment)),
-                        folder.c_str(),      options.grace_seconds,
-                        ::getpid(),          own_file != nullptr,
-                        options.keeper_name, std::optional<UserChange>(options.user)};
-  keeper_ = ::fork();
-  if (keeper_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (keeper_ == 0) {
-    ::dup2(in.reader.get(), STDIN_FILENO);
-    ::dup2(out.writer.get(), STDOUT_FILENO);
-    if (options.errors == Errors::own_pipe) ::dup2(own_errors.writer.get(), STDERR_FILENO);
-    if (options.errors == Errors::in_output) ::dup2(STDOUT_FILENO, STDERR_FILENO);
-    if (own_file != nullptr) ::dup2(errors_.get(), STDERR_FILENO);
-    ::dup3(survivors.writer.get(), kSurvivorsFd, O_CLOEXEC);
-    ::close_range(kSurvivorsFd + 1, ~0U, 0);
-    become_keeper(plan);
-  }
+  ChildPlan plan{.command = command,
+                 .environment = options.environment,
+                 .folder = folder,
+                 .input = in.reader.get(),
+                 .output = out.writer.get(),
+                 .grace_seconds = options.grace_seconds,
+                 .has_own_group = own_file != nullptr,
+                 .keeper_name = options.keeper_name,
+                 .user = options.user};
+  if (options.errors == Errors::own_pipe) plan.errors = own_errors.writer.get();
+  if (options.errors == Errors::in_output) plan.errors = out.writer.get();
+  if (own_file != nullptr) plan.errors = errors_.get();
+  child_ = options.site->start(plan);
   ::signal(SIGPIPE, SIG_IGN);
   output_ = std::move(out.reader);
-  survivors_ = std::move(survivors.reader);
   const auto watch = [this](int fd, std::uint32_t events) {
     ::fcntl(fd, F_SETFL, O_NONBLOCK);
     epoll_event event{events, {.fd = fd}};
@@ -310,22 +84,24 @@ Program::Program(const std::vector<std::string>& command, const std::string& fol
   watch(error_pipe_.get(), EPOLLIN);
 }
 
-Program::~Program() {
-  if (end_) return;
-  ::kill(keeper_, SIGTERM);
-  ::waitpid(keeper_, nullptr, 0);
-}
-
 void Program::terminate() const {
-  if (!end_) ::sigqueue(keeper_, SIGTERM, {});
+  if (!end_) child_->terminate();
 }
 
 void Program::quit() const {
-  if (!end_) ::kill(keeper_, SIGQUIT);
+  if (!end_) child_->quit();
 }
 
 void Program::kill() const {
-  if (!end_) ::kill(keeper_, SIGHUP);
+  if (!end_) child_->kill();
+}
+
+bool Program::pause() const {
+  return !end_ && child_->pause();
+}
+
+void Program::resume() const {
+  if (!end_) child_->resume();
 }
 
 void Program::send(std::string_view line) {
@@ -358,11 +134,9 @@ bool Program::await_exchange(std::string& output, std::chrono::milliseconds pati
 }
 
 void Program::collect_end() {
-  int status = 0;
-  ::waitpid(keeper_, &status, 0);
+  const auto [status, left_descendants] = child_->collect();
   end_ = WIFSIGNALED(status) ? End{-1, WTERMSIG(status)} : End{WEXITSTATUS(status), 0};
-  std::string survivors;
-  end_->left_descendants = append_from(survivors_.get(), survivors) > 0;
+  end_->left_descendants = left_descendants;
   if (error_pipe_.get() >= 0) append_from(error_pipe_.get(), piped_errors_);
   if (errors_.get() < 0) return;
   const off_t tail = ::lseek(errors_.get(), 0, SEEK_END) - static_cast<off_t>(kCrashTailBytes);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A foreign program with pipes to its stdin and stdout. The program and its children never
-// outlive the caller: a keeper process stands between them, adopts the program's orphans, and
-// kills them all when the program or this process ends.
+// outlive the caller.
 #pragma once
 
 #include <chrono>
@@ -14,14 +13,10 @@
 
 #include <sys/types.h>
 
+#include "node/hosts/site.h"
 #include "proxy/edge/descriptor.h"
 
 namespace node {
-
-struct OtherUser {
-  uid_t uid = 0;
-  gid_t gid = 0;
-};
 
 struct ProgramOptions {
   enum class Errors : std::uint8_t {
@@ -38,16 +33,16 @@ struct ProgramOptions {
   // so that it can stay paused when the group of the caller continues.
   std::string keeper_name{};
   std::optional<OtherUser> user{};
+  Site* site = &site_of_this_process();
 };
 
 class Program {
  public:
   // Runs `command` in `folder`. The program joins the process group of the caller. Call it in the
-  // main thread: the program ends with the thread.
+  // main thread: the program ends with the thread. The destructor terminates the program, kills it
+  // after the grace, and waits for its end.
   Program(const std::vector<std::string>& command, const std::string& folder,
           const ProgramOptions& options = {});
-  // Terminates the program, kills it after the grace, and waits for its end.
-  ~Program();
 
   // Sends SIGTERM to the program, and after its end to the processes that it has left. The
   // orchestrator limits the time that they take.
@@ -58,8 +53,9 @@ class Program {
 
   // Sends SIGKILL to the program and to all processes that it has started.
   void kill() const;
-  // All processes of the program are below this one, until end() is set.
-  pid_t keeper() const { return keeper_; }
+  // As those of Child.
+  bool pause() const;
+  void resume() const;
 
   // Readable when exchange() has something to do.
   int descriptor() const { return events_.get(); }
@@ -92,7 +88,6 @@ class Program {
   void flush();
   void collect_end();
 
-  pid_t keeper_ = 0;
   proxy::Descriptor input_;
   proxy::Descriptor output_;
   proxy::Descriptor events_;
@@ -101,9 +96,9 @@ class Program {
   proxy::Descriptor errors_;  // stderr, open for reading
   proxy::Descriptor error_pipe_;
   std::string piped_errors_;
-  proxy::Descriptor survivors_;  // has a byte if the keeper found any
   std::string unsent_;
   std::optional<End> end_;
+  std::unique_ptr<Child> child_;  // it ends before its pipes are closed
 };
 
 }  // namespace node

@@ -61,10 +61,11 @@ std::string type_in(const Json& body) {
 }
 
 ProgramOptions options_of_program(const Launch& how, const ServerSettings& settings) {
-  if (how.lockstep_errors.empty()) return {};
+  if (how.error_file.empty()) return {};
   return {.environment = {{"SQUALL_SEED", std::to_string(settings.seed)}},
           .grace_seconds = 0,
-          .error_file = how.lockstep_errors};
+          .error_file = how.error_file,
+          .site = how.site};
 }
 
 class ProgramHost final : public ReportingHost {
@@ -73,10 +74,11 @@ class ProgramHost final : public ReportingHost {
       : ReportingHost(how, settings),
         plain_(how.plain),
         has_texts_(how.speaks.has_texts),
+        is_scheduled_(how.site->is_in_virtual_time()),
         state_(std::filesystem::path(how.folder).parent_path()),
         program_(how.words, how.folder, options_of_program(how, settings)) {
     if (how.hears_losses) requests_.emplace();
-    if (!how.lockstep_errors.empty()) lockstep_.emplace();
+    if (how.steps_in_lockstep) lockstep_.emplace();
   }
 
   // The last lines of the log are written by now, however long the program takes to end.
@@ -201,6 +203,7 @@ class ProgramHost final : public ReportingHost {
   }
 
   void on_wake() override {
+    if (has_ended_ && is_stopping_) return stop();
     if (has_ended_) on_end(*program_.end());
     if (lockstep_) return;
     log_errors();
@@ -230,6 +233,13 @@ class ProgramHost final : public ReportingHost {
       if (const auto shown = transcript_.admit(text))
         line("printed", "prints a line").field("text", *shown).end_line();
     }
+  }
+
+  // Under the scheduler a program runs only between the steps of its host.
+  void on_stop_request() override {
+    if (!is_scheduled_ || has_ended_) return stop();
+    is_stopping_ = true;
+    program_.terminate();
   }
 
   // A program that floods its stderr must not keep the node from stopping.
@@ -397,12 +407,14 @@ class ProgramHost final : public ReportingHost {
 
   const bool plain_;
   const bool has_texts_;
+  const bool is_scheduled_;
   const std::filesystem::path state_;
   std::optional<OpenRequests> requests_;  // if it hears of losses
   std::optional<Lockstep> lockstep_;      // in the simulator
   Program program_;
   Transcript transcript_;
   bool has_ended_ = false;
+  bool is_stopping_ = false;
   bool ready_ = false;
   std::int64_t pulses_ = 0;  // before init_ok
   std::uint64_t sent_ = 0;

@@ -66,6 +66,40 @@ bool Request::guard_answer() const {
   return false;
 }
 
+std::int64_t Request::hand_over(int file, bool closes_on_exec) const {
+  seccomp_notif_addfd addition{};
+  addition.id = notification.id;
+  addition.srcfd = static_cast<std::uint32_t>(file);
+  addition.newfd_flags = closes_on_exec ? O_CLOEXEC : 0;
+  int added = 0;
+  do {
+    added = ::ioctl(listener->descriptor.get(), SECCOMP_IOCTL_NOTIF_ADDFD, &addition);
+  } while (added < 0 && errno == EINTR);
+  return added < 0 ? -errno : added;
+}
+
+void send_answer(const Request& request, const Answer& answer) {
+  RAFT_ASSERT(answer.kind != Answer::Kind::hold);
+  // The kernel performs a call that is passed, so it has no result here, and has written nothing.
+  RAFT_ASSERT(answer.kind != Answer::Kind::pass || (answer.value == 0 && !request.written));
+  seccomp_notif_resp response{};
+  response.id = request.notification.id;
+  if (answer.kind == Answer::Kind::pass) response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
+  response.val = std::max<std::int64_t>(answer.value, 0);
+  response.error = static_cast<std::int32_t>(std::min<std::int64_t>(answer.value, 0));
+  while (::ioctl(request.listener->descriptor.get(), SECCOMP_IOCTL_NOTIF_SEND, &response) < 0) {
+    if (errno == ENOENT) return;  // the caller was killed
+    if (errno != EINTR) checked(-1, "answer a system call");
+  }
+}
+
+void wake_in_turns(const proxy::Descriptor& listener) {
+  // SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP, since Linux 6.6.
+  constexpr unsigned long kSetListenerFlags = SECCOMP_IOW(4, __u64);
+  constexpr unsigned long kSyncWakeUp = 1;
+  ::ioctl(listener.get(), kSetListenerFlags, kSyncWakeUp);
+}
+
 // While the log mentions a file, it must see each change of it, even one through a name outside.
 std::optional<std::string> Call::path_inside(node::FileId file, const std::string& path) const {
   std::optional<std::string> inside = folder.relative(path);
@@ -103,10 +137,11 @@ std::optional<Answer> Call::wait(node::DiskCall call, const std::string& path) {
     request.is_guarded = request.guard_answer();
   if (request.listener->is_cut_off || !request.is_alive()) return Answer::error(EIO);
   if (!request.has_waited) {
-    const std::chrono::microseconds now = proxy::monotonic_now();
     if (std::exchange(request.needs_delay, false)) {
       const std::chrono::microseconds delay = disk.delay(call, path);
-      if (delay != node::kHangs) request.due = std::min(request.due, now + delay);
+      const bool syncs = call == node::DiskCall::sync || call == node::DiskCall::sync_folder;
+      const auto begin = syncs ? now + sync_latency : now;
+      if (delay != node::kHangs) request.due = std::min(request.due, begin + delay);
     }
     if (now < request.due) return Answer::hold();
     request.has_waited = true;

@@ -45,6 +45,8 @@ struct Request {
   // Makes sure that the caller gets the answer, whatever signal arrives. Returns false if the
   // kernel does not react as expected.
   bool guard_answer() const;
+  // Returns the number of the caller's new descriptor for this file, or a negative errno value.
+  std::int64_t hand_over(int file, bool closes_on_exec) const;
   // The next part of the call has a delay of its own.
   void begin_next_part() {
     *this = {.listener = listener, .notification = notification, .served_blocks = served_blocks};
@@ -74,6 +76,11 @@ struct Answer {
   Kind kind = Kind::pass;
   std::int64_t value = 0;  // negative: an errno value
 };
+
+// Ends the caller's wait for the supervisor.
+void send_answer(const Request& request, const Answer& answer);
+// Lets caller and supervisor take turns on one core, so that neither needs to wake another.
+void wake_in_turns(const proxy::Descriptor& listener);
 
 struct InsideFile {
   Handle handle;
@@ -130,6 +137,8 @@ struct Call {
   Request& request;
   Syscall syscall = Syscall::foreign;
   Caller caller{0};
+  std::chrono::microseconds now{};
+  std::chrono::microseconds sync_latency{};  // in virtual time, where no real sync takes any
 };
 
 // These throw Unreachable and std::system_error. The first one chooses among the others.

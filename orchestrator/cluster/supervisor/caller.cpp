@@ -2,6 +2,7 @@
 #include "orchestrator/cluster/supervisor/caller.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <climits>
 #include <fstream>
@@ -44,6 +45,16 @@ bool take_name(std::string& rest, Place& place) {
 
 }  // namespace
 
+proxy::Descriptor open_pidfd(pid_t process) {
+  const auto pidfd = static_cast<int>(::syscall(SYS_pidfd_open, process, 0));
+  if (pidfd < 0) give_up("pidfd_open");
+  return {pidfd, {}};
+}
+
+bool send_signal(const proxy::Descriptor& pidfd, int signal) {
+  return ::syscall(SYS_pidfd_send_signal, pidfd.get(), signal, nullptr, 0) == 0;
+}
+
 iovec remote_part(std::uint64_t address, std::size_t bytes) {
   return {std::bit_cast<void*>(address), bytes};
 }
@@ -58,9 +69,20 @@ std::optional<Handle> Caller::open_proc(const std::string& entry) const {
   return file;
 }
 
+std::string Caller::text_of(const std::string& entry) const {
+  const int fd = ::open(proc(entry).c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return {};
+  const proxy::Descriptor file(fd, {});
+  std::string text;
+  std::array<char, 4096> part{};
+  for (ssize_t got = 0; (got = ::read(fd, part.data(), part.size())) > 0;)
+    text.append(part.data(), static_cast<std::size_t>(got));
+  return text;
+}
+
 // The text after the key.
 std::string Caller::status_line(std::string_view key) const {
-  if (status_.empty()) std::getline(std::ifstream(proc("status")), status_, '\0');
+  if (status_.empty()) status_ = '\n' + text_of("status");
   const std::size_t line = status_.find("\n" + std::string(key));
   if (line == std::string::npos) give_up("read the status in /proc");
   const std::size_t begin = line + 1 + key.size();
@@ -69,6 +91,32 @@ std::string Caller::status_line(std::string_view key) const {
 
 std::uint64_t Caller::status_field(std::string_view key, int base) const {
   return std::stoull(status_line(key), nullptr, base);
+}
+
+// The line has one id for each PID namespace, the innermost last.
+pid_t Caller::last_id_of(std::string_view key) const {
+  const std::string ids = status_line(key);
+  return std::stoi(ids.substr(ids.rfind('\t')));
+}
+
+pid_t Caller::own_thread_id() const {
+  return last_id_of("NSpid:");
+}
+
+pid_t Caller::own_process_id() const {
+  return last_id_of("NStgid:");
+}
+
+std::string Caller::name() const {
+  return status_line("Name:\t");
+}
+
+char Caller::state() const {
+  return status_line("State:\t").front();
+}
+
+Caller::Signals Caller::signals() const {
+  return {status_field("SigPnd:", 16), status_field("ShdPnd:", 16), status_field("SigBlk:", 16)};
 }
 
 pid_t Caller::parent() const {
@@ -108,8 +156,8 @@ std::uint64_t Caller::file_size_limit() const {
 
 // After a signal the kernel waits for the answer in a state that only SIGKILL interrupts.
 bool Caller::is_signalled() const {
-  const std::uint64_t pending = status_field("SigPnd:", 16) | status_field("ShdPnd:", 16);
-  return (pending & ~status_field("SigBlk:", 16)) != 0 && status_line("State:\t").starts_with('D');
+  const Signals now = signals();
+  return ((now.for_thread | now.for_process) & ~now.blocked) != 0 && state() == 'D';
 }
 
 pid_t Caller::process() const {
@@ -164,6 +212,8 @@ std::string Caller::path_of(int fd) const {
 }
 
 std::optional<Handle> Caller::fetch(int fd) const {
+  if (const long copy = pidfd_ < 0 ? -1 : ::syscall(SYS_pidfd_getfd, pidfd_, fd, 0); copy >= 0)
+    return Handle(static_cast<int>(copy));
   long pidfd = ::syscall(SYS_pidfd_open, thread_, kPidfdOfThread);
   if (pidfd < 0 && errno == EINVAL) pidfd = ::syscall(SYS_pidfd_open, process(), 0);
   if (pidfd < 0) give_up("pidfd_open");
@@ -188,9 +238,9 @@ Place Caller::locate(int folder, std::uint64_t address, bool follows, bool may_b
 std::optional<std::string> Caller::target_of(const Place& link) const {
   const int folder = link.folder.value().get();
   if (!is_in_proc(folder)) return link_text(folder, link.name);
-  if (link.name == "self") return std::to_string(process());
+  if (link.name == "self") return std::to_string(own_process_id());
   if (link.name != "thread-self") return std::nullopt;
-  return std::to_string(process()) + "/task/" + std::to_string(thread_);
+  return std::to_string(own_process_id()) + "/task/" + std::to_string(own_thread_id());
 }
 
 // With the caller's right to search the folder, and within the caller's root.

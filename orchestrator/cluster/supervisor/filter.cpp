@@ -2,13 +2,18 @@
 #include "orchestrator/cluster/supervisor/filter.h"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <span>
 #include <system_error>
 
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -83,6 +88,90 @@ constexpr Trap kTraps[] = {
     {"rmdir", Syscall::rmdir},
 };
 
+constexpr Trap kTrapsOfClock[] = {
+    {"arch_prctl", Syscall::arch_prctl},
+    {"tuxcall", Syscall::from_vdso},
+    {"clock_gettime", Syscall::clock_gettime},
+    {"gettimeofday", Syscall::gettimeofday},
+    {"time", Syscall::time},
+    {"nanosleep", Syscall::nanosleep},
+    {"clock_nanosleep", Syscall::clock_nanosleep},
+    {"futex", Syscall::futex},
+    {"epoll_wait", Syscall::epoll_wait},
+    {"epoll_pwait", Syscall::epoll_pwait},
+    {"poll", Syscall::poll},
+    {"ppoll", Syscall::ppoll},
+    {"select", Syscall::select},
+    {"pselect6", Syscall::pselect},
+    {"rt_sigtimedwait", Syscall::sigtimedwait},
+    {"timerfd_create", Syscall::timerfd_create},
+    {"timerfd_settime", Syscall::timerfd_settime},
+    {"timerfd_gettime", Syscall::timerfd_gettime},
+    {"setitimer", Syscall::setitimer},
+    {"alarm", Syscall::alarm},
+    {"kill", Syscall::kill},
+    {"rt_sigqueueinfo", Syscall::kill},
+    {"tgkill", Syscall::tgkill},
+    {"rt_tgsigqueueinfo", Syscall::tgkill},
+    {"tkill", Syscall::tkill},
+    {"rt_sigaction", Syscall::sigaction},
+};
+
+constexpr Trap kTrapsOfScheduler[] = {
+    {"gettid", Syscall::first_of_thread},           // Go
+    {"set_robust_list", Syscall::first_of_thread},  // glibc
+    {"rt_sigprocmask", Syscall::first_of_thread},   // musl
+    {"rseq", Syscall::rseq},
+    {"clone", Syscall::clone},
+    {"fork", Syscall::fork},
+    {"vfork", Syscall::vfork},
+    {"execve", Syscall::execve},
+    {"execveat", Syscall::execve},
+    {"exit", Syscall::exit},
+    {"exit_group", Syscall::exit_group},
+    {"wait4", Syscall::wait4},
+    {"waitid", Syscall::waitid},
+    {"pidfd_send_signal", Syscall::pidfd_send_signal},
+    {"rt_sigsuspend", Syscall::sigsuspend},
+    {"pause", Syscall::pause},
+    {"signalfd", Syscall::signalfd},
+    {"signalfd4", Syscall::signalfd4},
+    {"sched_yield", Syscall::yield},
+    {"recvfrom", Syscall::recvfrom},
+    {"recvmsg", Syscall::recvmsg},
+    {"recvmmsg", Syscall::recvmmsg},
+    {"accept", Syscall::accept},
+    {"accept4", Syscall::accept},
+    {"sendto", Syscall::sendto},
+    {"sendmsg", Syscall::sendmsg},
+    {"connect", Syscall::connect},
+    {"bind", Syscall::bind},
+    {"flock", Syscall::flock},
+    {"open", Syscall::open},
+    {"openat", Syscall::openat},
+    {"io_getevents", Syscall::io_getevents},
+    {"getrandom", Syscall::getrandom},
+    {"getrusage", Syscall::getrusage},
+    {"times", Syscall::times},
+    {"sysinfo", Syscall::sysinfo},
+    {"statfs", Syscall::statfs},
+    {"fstatfs", Syscall::fstatfs},
+    {"sched_getaffinity", Syscall::getaffinity},
+    {"getcpu", Syscall::getcpu},
+};
+
+// Newer forms of waits. Programs fall back on the older ones, as they do on an older kernel.
+constexpr const char* kAbsentWithClock[] = {"epoll_pwait2", "futex_waitv"};
+constexpr const char* kAbsentWithScheduler[] = {"clone3", "timer_create", "io_pgetevents"};
+// These succeed and do nothing: all threads stay on one processor, and no real disk is waited for.
+constexpr const char* kIdleWithScheduler[] = {"sched_setaffinity", "sync_file_range"};
+// The same for the options of a socket that start a timer of the kernel.
+constexpr std::pair<int, int> kIdleSocketOptions[] = {{SOL_SOCKET, SO_KEEPALIVE},
+                                                      {SOL_SOCKET, SO_RCVLOWAT},
+                                                      {IPPROTO_TCP, TCP_USER_TIMEOUT},
+                                                      {IPPROTO_TCP, TCP_CORK},
+                                                      {IPPROTO_TCP, TCP_DEFER_ACCEPT}};
+
 void check_libseccomp(int result) {
   if (result < 0) throw std::system_error(-result, std::generic_category(), "libseccomp");
 }
@@ -96,6 +185,61 @@ std::vector<sock_filter> exported(scmp_filter_ctx rules) {
   if (bytes < 0) check_libseccomp(-errno);
   program.resize(static_cast<std::size_t>(bytes) / sizeof(sock_filter));
   return program;
+}
+
+std::optional<scmp_arg_cmp> condition_of(const Trap& trap) {
+  switch (trap.call) {
+    case Syscall::clock_gettime:
+    case Syscall::sendmsg:
+      return scmp_arg_cmp{5, SCMP_CMP_NE, kOwnCall, 0};
+    case Syscall::epoll_wait:  // one without a timeout does not wait
+    case Syscall::epoll_pwait:
+      return scmp_arg_cmp{3, SCMP_CMP_NE, 0, 0};
+    case Syscall::poll:
+      return scmp_arg_cmp{2, SCMP_CMP_NE, 0, 0};
+    default:
+      if (trap.mask == 0) return std::nullopt;
+      return scmp_arg_cmp{trap.argument, SCMP_CMP_MASKED_EQ, trap.mask, trap.value};
+  }
+}
+
+std::vector<Trap> traps_for(Traps wanted) {
+  std::vector<Trap> all;
+  if (wanted.disk || wanted.scheduler) all.assign(std::begin(kTraps), std::end(kTraps));
+  if (!wanted.reads && !wanted.scheduler)
+    std::erase_if(all, [](const Trap& trap) { return trap.call == Syscall::read; });
+  if (wanted.clock || wanted.scheduler)
+    all.insert(all.end(), std::begin(kTrapsOfClock), std::end(kTrapsOfClock));
+  if (!wanted.scheduler) return all;
+  // No signal comes before a call is received, so no SignalTracer is needed.
+  std::erase_if(all, [](const Trap& trap) {
+    return trap.call == Syscall::sigaction || trap.call == Syscall::ptrace ||
+           trap.call == Syscall::open || trap.call == Syscall::openat;
+  });
+  all.insert(all.end(), std::begin(kTrapsOfScheduler), std::end(kTrapsOfScheduler));
+  return all;
+}
+
+void add_fixed_results(scmp_filter_ctx rules, Traps wanted) {
+  const auto answer = [rules](std::span<const char* const> names, std::uint32_t error) {
+    for (const char* name : names) {
+      const int number = ::seccomp_syscall_resolve_name(name);
+      if (number >= 0)
+        check_libseccomp(
+            ::seccomp_rule_add_array(rules, SCMP_ACT_ERRNO(error), number, 0, nullptr));
+    }
+  };
+  if (wanted.clock || wanted.scheduler) answer(kAbsentWithClock, ENOSYS);
+  if (!wanted.scheduler) return;
+  answer(kAbsentWithScheduler, ENOSYS);
+  answer(kIdleWithScheduler, 0);
+  for (const auto& [level, option] : kIdleSocketOptions) {
+    const std::array<scmp_arg_cmp, 2> is_it{
+        {{1, SCMP_CMP_MASKED_EQ, ~0U, static_cast<scmp_datum_t>(level)},
+         {2, SCMP_CMP_MASKED_EQ, ~0U, static_cast<scmp_datum_t>(option)}}};
+    check_libseccomp(::seccomp_rule_add_array(rules, SCMP_ACT_ERRNO(0), SCMP_SYS(setsockopt),
+                                              is_it.size(), is_it.data()));
+  }
 }
 
 // A message of one byte, with room for one descriptor.
@@ -121,17 +265,27 @@ bool is_file_request(std::uint32_t request) {
   });
 }
 
-Filter::Filter(bool sees_reads) : architecture_(::seccomp_arch_native()) {
+std::string name_of_call(int number) {
+  const std::unique_ptr<char, void (*)(void*)> name(
+      ::seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, number), std::free);
+  return name ? name.get() : "number " + std::to_string(number);
+}
+
+Filter::Filter(Traps traps) : architecture_(::seccomp_arch_native()) {
   const std::unique_ptr<void, void (*)(void*)> rules(::seccomp_init(SCMP_ACT_ALLOW),
                                                      ::seccomp_release);
   if (!rules) check_libseccomp(-ENOMEM);
   check_libseccomp(::seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_NOTIFY));
-  for (const Trap& trap : kTraps) {
+  constexpr std::uint32_t kBinarySearch = 2;
+  ::seccomp_attr_set(rules.get(), SCMP_FLTATR_CTL_OPTIMIZE, kBinarySearch);
+  add_fixed_results(rules.get(), traps);
+  for (const Trap& trap : traps_for(traps)) {
     const int number = ::seccomp_syscall_resolve_name(trap.name);  // negative if there is none here
-    if (number < 0 || (trap.call == Syscall::read && !sees_reads)) continue;
-    const scmp_arg_cmp condition{trap.argument, SCMP_CMP_MASKED_EQ, trap.mask, trap.value};
+    if (number < 0) continue;
+    const std::optional<scmp_arg_cmp> condition = condition_of(trap);
     check_libseccomp(::seccomp_rule_add_array(rules.get(), SCMP_ACT_NOTIFY, number,
-                                              trap.mask == 0 ? 0 : 1, &condition));
+                                              condition ? 1 : 0,
+                                              condition ? &*condition : nullptr));
     const auto index = static_cast<std::size_t>(number);
     by_number_.resize(std::max(by_number_.size(), index + 1), Syscall::foreign);
     by_number_[index] = trap.call;
@@ -167,7 +321,8 @@ bool Filter::enter() const noexcept {
   header->cmsg_type = SCM_RIGHTS;
   header->cmsg_len = CMSG_LEN(sizeof listener);
   std::memcpy(CMSG_DATA(header), &listener, sizeof listener);
-  const bool is_sent = ::sendmsg(sender_.get(), &parcel.message, MSG_NOSIGNAL) == 1;
+  const bool is_sent =
+      ::syscall(SYS_sendmsg, sender_.get(), &parcel.message, MSG_NOSIGNAL, 0, 0, kOwnCall) == 1;
   const int error = errno;
   ::close(listener);
   errno = error;

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include <linux/filter.h>
@@ -55,7 +56,86 @@ enum class Syscall : std::uint8_t {
   unlink,
   unlinkat,
   rmdir,
+
+  // The clock serves these.
+  arch_prctl,
+  from_vdso,  // a call without a meaning in Linux, which squall's code in the vDSO makes
+  clock_gettime,
+  gettimeofday,
+  time,
+  nanosleep,
+  clock_nanosleep,
+  futex,
+  epoll_wait,
+  epoll_pwait,
+  poll,
+  ppoll,
+  select,
+  pselect,
+  sigtimedwait,
+  timerfd_create,
+  timerfd_settime,
+  timerfd_gettime,
+  setitimer,
+  alarm,
+  kill,  // and sigqueue
+  tgkill,
+  tkill,
+
+  // Only the scheduler needs these.
+  first_of_thread,  // a new thread makes one of these calls before it does anything else
+  rseq,
+  clone,
+  fork,
+  vfork,
+  execve,
+  exit,
+  exit_group,
+  wait4,
+  waitid,
+  pidfd_send_signal,
+  sigsuspend,
+  pause,
+  signalfd,
+  signalfd4,
+  yield,
+  recvfrom,
+  recvmsg,
+  recvmmsg,
+  accept,
+  sendto,
+  sendmsg,
+  connect,
+  bind,
+  flock,
+  io_getevents,
+  getrandom,
+  getrusage,
+  times,
+  sysinfo,
+  statfs,
+  fstatfs,
+  getaffinity,
+  getcpu,
 };
+
+constexpr bool is_of_disk(Syscall call) {
+  return call < Syscall::arch_prctl;
+}
+
+// What a filter is for.
+struct Traps {
+  bool disk = true;
+  bool reads = false;  // for the disk
+  bool clock = false;
+  bool scheduler = false;  // it includes all others
+};
+
+// As the sixth argument, this lets squall's own clock_gettime and sendmsg pass the filter.
+inline constexpr std::uint64_t kOwnCall = 0x5371'7561'6c6c'2121;
+
+// "futex"
+std::string name_of_call(int number);
 
 // Whether the filter hands over an ioctl with this request.
 bool is_file_request(std::uint32_t request);
@@ -63,7 +143,7 @@ bool is_file_request(std::uint32_t request);
 // The functions throw std::system_error.
 class Filter {
  public:
-  explicit Filter(bool sees_reads);
+  explicit Filter(Traps traps);
 
   // In a new child: installs the filter and sends its listener. Async-signal-safe. Returns false,
   // with errno, if that fails.

@@ -30,7 +30,7 @@ std::string link_text(int folder, const std::string& name);
 class Handle {
  public:
   // `fd` is the result of a system call. Throws std::system_error if it is -1.
-  explicit Handle(int fd, const std::string& detail = "open a file of a node");
+  explicit Handle(int fd, const std::string& detail = "open a file");
   // Opens with O_PATH, which takes no part in locks, needs no permission and never blocks. Returns
   // nothing, with errno, if the path is at fault, and throws if this process is.
   static std::optional<Handle> find(int folder, const std::string& path, int flags = 0);

@@ -4,7 +4,6 @@
 #include <cstdio>
 
 #include <fcntl.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "orchestrator/cluster/supervisor/call.h"
@@ -81,12 +80,7 @@ mode_t masked_mode(const Call& call, std::size_t argument) {
 // The answer follows separately, when the supervisor has closed its copy. Otherwise that copy could
 // keep a lock alive which the caller has taken and released meanwhile.
 Answer hand_over(const Call& call, const proxy::Descriptor& file, int flags) {
-  seccomp_notif_addfd addition{};
-  addition.id = call.request.notification.id;
-  addition.srcfd = static_cast<std::uint32_t>(file.get());
-  addition.newfd_flags = static_cast<std::uint32_t>(flags & O_CLOEXEC);
-  return Answer::of(
-      ::ioctl(call.request.listener->descriptor.get(), SECCOMP_IOCTL_NOTIF_ADDFD, &addition));
+  return Answer::of(call.request.hand_over(file.get(), (flags & O_CLOEXEC) != 0));
 }
 
 // The path within the state folder of the regular file that the name leads to.

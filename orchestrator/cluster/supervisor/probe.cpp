@@ -15,6 +15,7 @@
 
 #include "orchestrator/cluster/supervisor/call.h"
 #include "orchestrator/cluster/supervisor/supervisor.h"
+#include "orchestrator/cluster/supervisor/time/vdso.h"
 
 namespace cluster {
 namespace supervision {
@@ -38,8 +39,8 @@ void await_either(int first, int second) {
   }
 }
 
-void try_supervision() {
-  Filter filter(false);
+void try_supervision(bool with_clock) {
+  Filter filter(Traps{});
   int ends[2] = {-1, -1};
   checked(::pipe2(ends, O_CLOEXEC | O_NONBLOCK), "pipe");
   const proxy::Descriptor errors(ends[0], "pipe");
@@ -66,15 +67,18 @@ void try_supervision() {
   caller.status_of(errors_in_child.get());
   caller.fetch(errors_in_child.get());
   caller.read(reinterpret_cast<std::uintptr_t>(&error), &error, sizeof error);
+  if (with_clock) patch_vdso(caller, ClockUse::real_time);
   Listener guarded{std::move(*listener), SignalTracer(filter)};
   if (kernel_may_drop_answers() && !Request{&guarded, call}.guard_answer())
     checked(-1, "guard an answer against signals");
 }
 
-std::string probe_machine() {
+std::string probe_machine(bool with_clock) {
   try {
-    try_supervision();
+    try_supervision(with_clock);
     return {};
+  } catch (const VdsoRefused& error) {
+    return error.what();
   } catch (const Unreachable& error) {
     return std::string("squall may not look into its own child processes (") + error.what() +
            "); in Docker add --cap-add SYS_PTRACE, and elsewhere set kernel.yama.ptrace_scope to "
@@ -104,7 +108,12 @@ bool kernel_may_drop_answers() {
 }
 
 const std::string& why_no_supervisor() {
-  static const std::string kReason = supervision::probe_machine();
+  static const std::string kReason = supervision::probe_machine(false);
+  return kReason;
+}
+
+const std::string& why_no_own_clock() {
+  static const std::string kReason = supervision::probe_machine(true);
   return kReason;
 }
 

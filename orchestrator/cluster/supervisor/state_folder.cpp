@@ -89,7 +89,8 @@ void make_copy(const Handle& file, const std::string& path) {
 
 }  // namespace
 
-StateFolder::StateFolder(const std::filesystem::path& path) {
+StateFolder::StateFolder(const std::filesystem::path& path, std::string alias)
+    : alias_(std::move(alias)) {
   std::filesystem::create_directories(path);
   root_ = std::filesystem::canonical(path);
   device_ = handle_of_name(root_).status().st_dev;
@@ -97,8 +98,14 @@ StateFolder::StateFolder(const std::filesystem::path& path) {
 
 std::optional<std::string> StateFolder::relative(std::string_view path) const {
   constexpr std::string_view kDeleted = " (deleted)";
-  if (!path.starts_with(root_)) return std::nullopt;
-  path.remove_prefix(root_.size());
+  if (path.starts_with(root_)) {
+    path.remove_prefix(root_.size());
+  } else {
+    // In a chroot, a path from another mount namespace begins with the chroot's own folder.
+    const std::size_t at = alias_.empty() ? std::string_view::npos : path.find(alias_);
+    if (at == std::string_view::npos) return std::nullopt;
+    path.remove_prefix(at + alias_.size());
+  }
   if (path.empty()) return ".";
   if (!path.starts_with('/')) return std::nullopt;
   if (path.ends_with(kDeleted)) path.remove_suffix(kDeleted.size());
@@ -109,7 +116,9 @@ std::optional<std::string> StateFolder::relative(std::string_view path) const {
 // process, and allows no rename to a folder from elsewhere. So the file is opened by its name.
 node::FileId StateFolder::hold(const Handle& file) {
   if (holds(file.id())) return file.id();
-  std::optional<Handle> own = Handle::find(AT_FDCWD, file.path(), O_NOFOLLOW);
+  std::string path = file.path();
+  if (const std::optional<std::string> inside = relative(path)) path = root_ + '/' + *inside;
+  std::optional<Handle> own = Handle::find(AT_FDCWD, path, O_NOFOLLOW);
   if (!own || own->id() != file.id())
     own.emplace(::open(file.proc_path().c_str(), O_PATH | O_CLOEXEC));
   held_.emplace(file.id(), *std::move(own));

@@ -15,8 +15,8 @@ namespace cluster::supervision {
 // The functions throw std::system_error.
 class StateFolder final : public node::Medium {
  public:
-  // Creates the folder if it does not exist.
-  explicit StateFolder(const std::filesystem::path& path);
+  // Creates the folder if it does not exist. The processes may have it mounted at `alias`.
+  explicit StateFolder(const std::filesystem::path& path, std::string alias = {});
 
   // `path` is absolute and free of links, as the kernel gives it. Returns "." for the folder itself
   // and nothing for a path outside.
@@ -50,6 +50,7 @@ class StateFolder final : public node::Medium {
   std::map<std::string, FileStatus> scan() const;
 
   std::string root_;
+  std::string alias_;
   dev_t device_ = 0;
   std::map<node::FileId, Handle> held_;
   // The paths of the ids that files() gave. There may be too many to open them all.

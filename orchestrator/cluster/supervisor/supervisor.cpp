@@ -12,7 +12,8 @@
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
 
-#include "orchestrator/cluster/supervisor/call.h"
+#include "orchestrator/cluster/supervisor/disk_calls.h"
+#include "orchestrator/cluster/supervisor/time/real_time_clock.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/blocked_signals.h"
 #include "raft/assert.h"
@@ -20,11 +21,6 @@
 namespace cluster {
 namespace supervision {
 namespace {
-
-// SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP, since Linux 6.6. Caller
-// and supervisor then take turns on one core, and need not wake another.
-constexpr unsigned long kSetListenerFlags = SECCOMP_IOW(4, __u64);
-constexpr unsigned long kSyncWakeUp = 1;
 
 proxy::Descriptor new_event() {
   return {::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd"};
@@ -35,38 +31,18 @@ void clear_event(const proxy::Descriptor& event) {
   ::eventfd_read(event.get(), &count);
 }
 
-// The frequent calls.
-bool moves_data(Syscall call) {
-  return call == Syscall::write || call == Syscall::pwrite || call == Syscall::writev ||
-         call == Syscall::pwritev || call == Syscall::pwritev2 || call == Syscall::read;
-}
-
-void send_answer(const Request& request, const Answer& answer) {
-  RAFT_ASSERT(answer.kind != Answer::Kind::hold);
-  // The kernel performs a call that is passed, so it has no result here, and has written nothing.
-  RAFT_ASSERT(answer.kind != Answer::Kind::pass || (answer.value == 0 && !request.written));
-  seccomp_notif_resp response{};
-  response.id = request.notification.id;
-  if (answer.kind == Answer::Kind::pass) response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
-  response.val = std::max<std::int64_t>(answer.value, 0);
-  response.error = static_cast<std::int32_t>(std::min<std::int64_t>(answer.value, 0));
-  while (::ioctl(request.listener->descriptor.get(), SECCOMP_IOCTL_NOTIF_SEND, &response) < 0) {
-    if (errno == ENOENT) return;  // the caller was killed
-    if (errno != EINTR) checked(-1, "answer a system call");
-  }
-}
-
 }  // namespace
 }  // namespace supervision
 
 class Supervisor::Impl {
  public:
   explicit Impl(const SupervisorSettings& settings)
-      : name_("the disk supervisor of " + settings.folder.string()),
+      : name_("the supervisor of " + settings.folder.string()),
         guards_answers_(settings.guards_answers),
-        filter_(settings.sees_reads),
-        folder_(settings.folder),
-        disk_(settings.seed, settings.reports_calls) {
+        filter_({settings.serves_disk, settings.sees_reads, settings.serves_clock}),
+        disk_{supervision::StateFolder(settings.folder),
+              node::Disk(settings.seed, settings.reports_calls)} {
+    if (settings.serves_clock) clock_.emplace(settings.host);
     const proxy::BlockedSignals blocked;
     // The caller forks next. A thread that is still starting may hold a lock of the allocator,
     // which AddressSanitizer does not release in the child.
@@ -93,7 +69,7 @@ class Supervisor::Impl {
     const std::lock_guard lock(mutex_);
     if (!failure_.empty()) throw evidence::HarnessError(failure_);
     try {
-      return act(disk_);
+      return act(disk_.model);
     } catch (const std::exception& error) {  // a failed assertion is no verdict on the node
       throw evidence::HarnessError(name_ + " failed: " + error.what());
     }
@@ -111,18 +87,24 @@ class Supervisor::Impl {
 
   void process_ended() {
     accept_listeners();
-    if (disk_.process_ended(folder_)) {
+    if (disk_.process_ended()) {
       for (supervision::Listener& listener : listeners_)
         listener.is_cut_off = true;
     }
-    folder_.prune(disk_.undo());
+    if (clock_) clock_->reset();
     announce_reports();
     reconsider(false);
   }
 
-  void wipe() {
-    disk_.wiped();
-    folder_.wipe();
+  void wipe() { disk_.wipe(); }
+
+  void set_clock(const node::SetClock& clock) {
+    clock_.value().set(clock);
+    ::eventfd_write(wake_.get(), 1);
+  }
+
+  void notice_signals() {
+    if (clock_) clock_->notice_signals();
   }
 
   bool holds_calls() const {
@@ -131,7 +113,7 @@ class Supervisor::Impl {
 
   std::vector<node::DiskReport> pop_reports() {
     if (std::exchange(has_announced_, false)) supervision::clear_event(news_);
-    return disk_.pop_reports();
+    return disk_.model.pop_reports();
   }
 
  private:
@@ -150,6 +132,7 @@ class Supervisor::Impl {
     }
     // Without a listener each trapped call fails with ENOSYS, so no process hangs.
     held_.clear();
+    clock_.reset();
     listeners_.clear();
     filter_.stop_receiving();
   }
@@ -159,6 +142,8 @@ class Supervisor::Impl {
         {wake_.get(), POLLIN, 0}, {filter_.descriptor(), POLLIN, 0}, {timer_.get(), POLLIN, 0}};
     for (const supervision::Listener& listener : listeners_)
       watched_.push_back({listener.descriptor.get(), POLLIN, 0});
+    const std::size_t end_of_listeners = watched_.size();
+    if (clock_) clock_->watch(watched_);
     lock.unlock();
     ::poll(watched_.data(), watched_.size(), -1);
     lock.lock();
@@ -166,12 +151,14 @@ class Supervisor::Impl {
     if (watched_[0].revents != 0) supervision::clear_event(wake_);
     if (watched_[1].revents != 0) accept_listeners();
     retry_held();
+    if (clock_) clock_->tend();
     // The main thread only appends listeners, so the first ones are those watched.
     auto listener = listeners_.begin();
-    for (std::size_t i = kFirstListener; i < watched_.size(); ++i) {
+    for (std::size_t i = kFirstListener; i < end_of_listeners; ++i) {
       RAFT_ASSERT(listener != listeners_.end() && listener->descriptor.get() == watched_[i].fd);
       if ((watched_[i].revents & POLLHUP) != 0) {  // all its processes have ended
         std::erase_if(held_, [&](const auto& request) { return request.listener == &*listener; });
+        if (clock_) clock_->forget(*listener);
         listener = listeners_.erase(listener);
         continue;
       }
@@ -185,7 +172,7 @@ class Supervisor::Impl {
 
   // They hold between two turns, whatever a supervised process does.
   void check_invariants() const {
-    RAFT_ASSERT(has_announced_ || !disk_.has_reports());
+    RAFT_ASSERT(has_announced_ || !disk_.model.has_reports());
     for (const supervision::Request& request : held_) {
       const auto is_its = [&request](const auto& one) { return &one == request.listener; };
       RAFT_ASSERT(std::ranges::any_of(listeners_, is_its));
@@ -196,7 +183,7 @@ class Supervisor::Impl {
 
   void accept_listeners() {
     while (std::optional<proxy::Descriptor> listener = filter_.take_listener()) {
-      ::ioctl(listener->get(), supervision::kSetListenerFlags, supervision::kSyncWakeUp);
+      supervision::wake_in_turns(*listener);
       listeners_.push_back(
           {std::move(*listener), supervision::SignalTracer(filter_), guards_answers_});
     }
@@ -210,6 +197,8 @@ class Supervisor::Impl {
       return;
     }
     note_interruption(listener, request.notification.id);
+    const supervision::Syscall syscall = filter_.syscall_of(request.notification.data);
+    if (!is_of_disk(syscall)) return clock_.value().serve(request, syscall);
     if (!attempt(request)) held_.push_back(request);
   }
 
@@ -221,7 +210,7 @@ class Supervisor::Impl {
         "call may have failed with EINTR, which Linux would not give: a signal handler lacks "
         "SA_RESTART, and squall cannot trace its process";
     if (listener.reported.insert(text).second)
-      disk_.report({node::DiskEffect::differed, node::DiskCall::any, ".", text});
+      disk_.model.report({node::DiskEffect::differed, node::DiskCall::any, ".", text});
   }
 
   void retry_held() {
@@ -236,7 +225,7 @@ class Supervisor::Impl {
   }
 
   void set_timer() {
-    std::chrono::microseconds due = node::kHangs;
+    std::chrono::microseconds due = clock_ ? clock_->wake_at() : node::kHangs;
     for (const supervision::Request& request : held_)
       due = std::min(due, request.wake_at());
     return due == node::kHangs ? timer_.disarm() : timer_.arm(due);
@@ -245,33 +234,14 @@ class Supervisor::Impl {
   // Returns false if the call must wait.
   bool attempt(supervision::Request& request) {
     const supervision::Syscall syscall = filter_.syscall_of(request.notification.data);
-    const std::size_t held_files = folder_.held();
-    request.looks_again = node::kHangs;
-    const supervision::Answer answer = serve(request, syscall);
-    // Pruning searches the log, and a plain write ends no mention.
-    const bool is_plain = supervision::moves_data(syscall) && !request.written;
-    if (!is_plain || folder_.held() != held_files) folder_.prune(disk_.undo());
+    const supervision::Answer answer = disk_.serve(request, syscall, proxy::monotonic_now());
     if (answer.kind == supervision::Answer::Kind::hold) return false;
     supervision::send_answer(request, answer);
     return true;
   }
 
-  supervision::Answer serve(supervision::Request& request, supervision::Syscall syscall) {
-    const char* how = "by a program for another architecture";
-    try {
-      supervision::Call call{disk_, folder_, request, syscall,
-                             supervision::Caller(static_cast<pid_t>(request.notification.pid))};
-      if (syscall != supervision::Syscall::foreign) return serve_call(call);
-    } catch (const supervision::Unreachable&) {
-      how = "by a process that forbids tracing";
-    }
-    if (request.is_alive()) disk_.undo().lose_sight(how);
-    return request.written ? supervision::Answer::of(request.written->bytes)
-                           : supervision::Answer::pass();
-  }
-
   void announce_reports() {
-    if (disk_.has_reports() && !std::exchange(has_announced_, true))
+    if (disk_.model.has_reports() && !std::exchange(has_announced_, true))
       ::eventfd_write(news_.get(), 1);
   }
 
@@ -282,8 +252,8 @@ class Supervisor::Impl {
   supervision::Filter filter_;
 
   std::mutex mutex_;
-  supervision::StateFolder folder_;
-  node::Disk disk_;
+  supervision::DiskCalls disk_;
+  std::optional<supervision::RealTimeClock> clock_;
   std::list<supervision::Listener> listeners_;
   std::list<supervision::Request> held_;  // oldest first
   bool retries_all_ = false;
@@ -336,6 +306,14 @@ void Supervisor::write_back() {
 
 void Supervisor::wipe() {
   impl_->locked([this](node::Disk&) { impl_->wipe(); });
+}
+
+void Supervisor::set_clock(const node::SetClock& clock) {
+  impl_->locked([&](node::Disk&) { impl_->set_clock(clock); });
+}
+
+void Supervisor::notice_signals() {
+  impl_->locked([this](node::Disk&) { impl_->notice_signals(); });
 }
 
 node::DiskExcuse Supervisor::excuse(bool copes_with_failed_syncs) const {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies the disk model (node/disk/disk.h) to the real processes of one node. A seccomp filter
 // hands their file calls to a thread of this process. The thread performs those that concern the
-// node's state folder, as the model admits them, and lets the kernel perform all others.
+// node's state folder, as the model admits them, and lets the kernel perform all others. It
+// can also give the processes a clock of their own (time/real_time_clock.h).
 #pragma once
 
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "node/disk/faults.h"
+#include "node/protocol/machine_faults.h"
 
 namespace cluster {
 
@@ -27,10 +29,15 @@ struct SupervisorSettings {
   bool reports_calls = false;
   bool sees_reads = false;                          // only disk_error needs them, and they are many
   bool guards_answers = kernel_may_drop_answers();  // it costs each call one more round trip
+  bool serves_disk = true;
+  bool serves_clock = false;
+  std::filesystem::path host{};  // a program that keeps the true time
 };
 
 // Why this machine allows no supervisor, with the remedy; empty if it does.
 const std::string& why_no_supervisor();
+// The same for a supervisor that serves the clock.
+const std::string& why_no_own_clock();
 
 // Only the main thread may call the members. They throw HarnessError.
 class Supervisor {
@@ -55,6 +62,11 @@ class Supervisor {
   // Empties the folder.
   void wipe();
   node::DiskExcuse excuse(bool copes_with_failed_syncs) const;
+
+  // In effect when the call returns, until the process has ended. It needs `serves_clock`.
+  void set_clock(const node::SetClock& clock);
+  // Call it after a signal to the node's processes, which ends their timed waits.
+  void notice_signals();
 
   // A thread that waits for the disk does not obey SIGSTOP before its call ends.
   bool holds_calls() const;

@@ -46,7 +46,8 @@ struct NodeKind {
   node::Promises promises{};
   // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
   bool promises_by_default = true;
-  Words data_files{};  // patterns within its state folder
+  Words tolerated_clocks{};  // the wrong clocks under which it keeps its promises: jump, rate
+  Words data_files{};        // patterns within its state folder
   Words serves{};
   Words evidence{};
   bool sessions = false;

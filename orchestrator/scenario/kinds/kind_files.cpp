@@ -352,16 +352,19 @@ std::variant<NodeKind, Errors> find_kind(const std::string& source,
 }
 
 bool runs_in_simulator(const NodeKind& kind) {
-  return !kind.library.empty() || kind.program.lockstep || kind == default_kind();
+  return !kind.library.empty() || kind.speaks.has_own_files || kind == default_kind();
+}
+
+bool is_scheduled(const NodeKind& kind) {
+  return kind.speaks.has_own_files && !kind.program.lockstep;
 }
 
 std::string why_unavailable(const NodeKind& kind, bool simulated) {
   if (!kind.argument.empty())
     return fmt::format("the kind {0} needs {1}: --kind {0}:PATH", kind.name, kind.argument);
   if (simulated && !runs_in_simulator(kind)) {
-    return fmt::format("the kind {} is a program, and only libraries run in the simulator{}",
-                       kind.name,
-                       kind.speaks.is_program() ? ", or programs that step in lockstep" : "");
+    return fmt::format("the kind {} has sockets of its own to the proxy, which the simulator lacks",
+                       kind.name);
   }
   if (const std::string program = missing_program(kind); !program.empty()) {
     return fmt::format("the kind {} needs the program {}, which is not there{}{}", kind.name,

@@ -69,6 +69,11 @@ const std::vector<KindNeed>& kind_needs() {
        {},
        false,
        FaultNeed::time_from_squall},
+      {[](const NodeKind& k) { return k.speaks.takes_time || is_scheduled(k); },
+       "is a program with its own clock",
+       {},
+       false,
+       FaultNeed::clock_from_squall},
       {[](const NodeKind& k) { return k.speaks.takes_time && lists(k.serves, "elect"); },
        "may not vote while its timers are frozen",
        {"elect"}},
@@ -311,6 +316,22 @@ node::Promises promises_of(const Scenario& scenario) {
     weakest.events = std::max(weakest.events, own.events);
   }
   return weakest;
+}
+
+bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node) {
+  return std::ranges::any_of(all_steps(scenario.steps), [node](const Step* step) {
+    const auto* fault = std::get_if<FaultStep>(&step->action);
+    const auto* machine = fault != nullptr ? std::get_if<MachineFault>(&fault->fault) : nullptr;
+    if (machine == nullptr || !std::holds_alternative<node::SetClock>(machine->effect))
+      return false;
+    const Target& target = machine->target;
+    return target.kind != Target::Kind::nodes || std::ranges::count(target.nodes, node) > 0;
+  });
+}
+
+bool has_scheduled_kind(const Scenario& scenario) {
+  return std::ranges::any_of(kinds_of(scenario),
+                             [](const NodeKind* kind) { return is_scheduled(*kind); });
 }
 
 bool knows_leader(const Scenario& scenario) {

@@ -30,6 +30,9 @@ std::variant<NodeKind, Errors> find_kind(const std::string& source,
 // The keys of a kind file. Which of them there are depends on `k.speaks`.
 void kind_fields(Form& f, NodeKind& k);
 bool runs_in_simulator(const NodeKind& kind);
+// Whether the kind's processes know nothing of squall's time. A supervisor then gives them their
+// clock, and in the simulator it runs their threads.
+bool is_scheduled(const NodeKind& kind);
 
 // Why the kind cannot run on this machine, or in the simulator; empty if nothing says so.
 std::string why_unavailable(const NodeKind& kind, bool simulated);
@@ -42,6 +45,9 @@ std::vector<std::string> offered_by(const Scenario& scenario);
 bool offers(const Scenario& scenario, std::string_view word);
 // The promises by which a run of the scenario is judged.
 node::Promises promises_of(const Scenario& scenario);
+bool has_scheduled_kind(const Scenario& scenario);
+// Whether a clock fault names the node, or has a target that only the run decides.
+bool may_get_wrong_clock(const Scenario& scenario, raft::NodeId node);
 // Whether squall learns who leads: by the kinds' reports, or by asking their drivers.
 bool knows_leader(const Scenario& scenario);
 // Whether this key of `cluster` has an effect on the kind.

@@ -48,6 +48,7 @@ void fields_of_promises(Form& f, NodeKind& kind) {
              word<bool>(promises.writes_once, {{"at_most_once", true}, {"at_least_once", false}}));
   f.optional("isolation", promised_level(promises.isolation));
   f.optional("events", promised_level(promises.events));
+  f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
   f.optional("by_default", flag(kind.promises_by_default));
 }
 

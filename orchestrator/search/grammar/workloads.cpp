@@ -16,7 +16,8 @@ KindFeatures features_of(const std::string& kind) {
   const auto* read = std::get_if<scenario::NodeKind>(&found);
   if (read == nullptr) return {};
   KindFeatures features{.workloads = read->workloads,
-                        .names_data_files = !read->data_files.empty()};
+                        .names_data_files = !read->data_files.empty(),
+                        .tolerated_clocks = read->tolerated_clocks};
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);
@@ -56,6 +57,9 @@ void change_workload(Tree& workload, const std::string& type, const Tree& change
 bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind) {
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "processes") return !kind.processes.empty();
+  for (const std::string& clock : kind.tolerated_clocks) {
+    if (motif.only_for == "clock_" + clock) return true;
+  }
   return motif.only_for.empty() || motif.only_for == workload;
 }
 

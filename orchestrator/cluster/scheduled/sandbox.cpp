@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+// This process may have threads, so its children must not allocate before their exec.
+#include "orchestrator/cluster/scheduled/sandbox.h"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <cstring>
+#include <map>
+
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include "node/hosts/binary/host_names.h"
+#include "node/hosts/binary/network_namespace.h"
+#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/program/exec_parts.h"
+#include "node/hosts/program/keeper.h"
+#include "node/hosts/program/other_user.h"
+#include "node/protocol/protocol.h"
+#include "orchestrator/evidence/harness_error.h"
+
+namespace cluster {
+namespace {
+
+// Each machine has this folder, and a node needs one of its own anyway.
+constexpr const char* kSharedMemory = "/dev/shm";
+constexpr const char* kTemporaryFolder = "/dev/shm/tmp";
+constexpr std::array kOwnFolders{kTemporaryFolder, "/dev/shm/squall", "/dev/shm/squall/nodes"};
+
+// They differ between two shells or two jobs, and their size alone can change a run.
+constexpr std::array<std::string_view, 22> kPrefixesOfPassingVariables{
+    "_=",       "PWD=",       "OLDPWD=",        "SHLVL=",         "COLUMNS=",    "LINES=",
+    "TERM",     "COLORTERM=", "SSH_",           "TMUX",           "XDG_SESSION", "WINDOWID=",
+    "DISPLAY=", "DBUS_",      "GITHUB_",        "RUNNER_",        "CI=",         "CI_",
+    "CTEST_",   "MAKE",       "INVOCATION_ID=", "JOURNAL_STREAM="};
+
+struct SandboxReport {
+  node::NamespaceSetup::Result network{};
+  const char* failed = nullptr;  // the step
+  int error = 0;
+  bool has_host_names = false;
+};
+
+struct SandboxPaths {
+  std::string state;
+  std::string inside;
+  std::string hosts;
+  std::string name;
+};
+
+pid_t clone_process(int flags) {
+  return static_cast<pid_t>(::syscall(SYS_clone, flags | SIGCHLD, 0, 0, 0, 0));
+}
+
+void reset_signals(bool blocks_all) {
+  for (int signal = 1; signal < NSIG; ++signal)
+    ::signal(signal, SIG_DFL);
+  sigset_t mask;
+  blocks_all ? ::sigfillset(&mask) : ::sigemptyset(&mask);
+  ::sigprocmask(SIG_SETMASK, &mask, nullptr);
+}
+
+bool keep_mounts_below(const char* path) {
+  return ::mount(nullptr, path, nullptr, MS_REC | MS_SLAVE, nullptr) == 0;
+}
+
+// Returns the step that has failed, or null.
+const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
+  // The root of a chroot is no mount point, and a mount on /etc/hosts would leave the namespace.
+  const bool keeps_all = keep_mounts_below("/");
+  if (!keeps_all && !(keep_mounts_below("/dev") && keep_mounts_below("/proc")))
+    return "detach the mounts from those of the machine";
+  report.has_host_names =
+      keeps_all && !paths.hosts.empty() && node::show_host_names(paths.hosts.c_str());
+  // The next mount may hide the state folder.
+  if (::chdir(paths.state.c_str()) != 0) return "enter the state folder";
+  if (::mount("tmpfs", kSharedMemory, "tmpfs", MS_NOSUID, nullptr) != 0) return "mount /dev/shm";
+  ::umask(0);
+  for (const char* folder : kOwnFolders)
+    ::mkdir(folder, ACCESSPERMS);
+  ::mkdir(paths.inside.c_str(), ACCESSPERMS);
+  if (::mount(".", paths.inside.c_str(), nullptr, MS_BIND, nullptr) != 0)
+    return "mount the state folder";
+  if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
+    return "mount /proc";
+  return ::sethostname(paths.name.data(), paths.name.size()) == 0 ? nullptr : "set the host name";
+}
+
+[[noreturn]] void become_first_process(const node::NamespaceSetup& setup, raft::NodeId address,
+                                       const SandboxPaths& paths, int report_to) {
+  reset_signals(true);
+  ::signal(SIGCHLD, SIG_IGN);  // the kernel then reaps the orphans
+  ::setsid();
+  ::dup2(report_to, STDIN_FILENO);
+  ::close_range(STDIN_FILENO + 1, ~0U, 0);
+  SandboxReport report{setup.finish(address, node::KernelTimers::stopped)};
+  if (report.network.failed == node::NamespaceSetup::Result::Step::done)
+    report.failed = mount_folders(paths, report);
+  report.error = errno;
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // The write fails if the parent has ended before that.
+  if (::write(STDIN_FILENO, &report, sizeof report) < 0) ::_exit(1);
+  for (;;)
+    ::pause();
+}
+
+// Returns false if the writer has ended first.
+bool read_whole(int pipe, void* into, std::size_t size) {
+  ssize_t got = 0;
+  while ((got = ::read(pipe, into, size)) < 0 && errno == EINTR) {
+  }
+  return std::cmp_equal(got, size);
+}
+
+void await_child(pid_t pid) {
+  while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
+  }
+}
+
+std::vector<std::string> steady_environment(const std::map<std::string, std::string>& added) {
+  std::map<std::string, std::string> all = added;
+  all.try_emplace("TMPDIR", kTemporaryFolder);
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text(*entry);
+    const std::string_view name = text.substr(0, text.find('='));
+    const auto is_prefix = [text](std::string_view prefix) { return text.starts_with(prefix); };
+    if (name != text && !node::is_proxy_variable(name) &&
+        std::ranges::none_of(kPrefixesOfPassingVariables, is_prefix))
+      all.try_emplace(std::string(name), text.substr(name.size() + 1));
+  }
+  std::vector<std::string> entries;
+  entries.reserve(all.size());
+  for (const auto& [name, value] : all)
+    entries.push_back(fmt::format("{}={}", name, value));
+  return entries;
+}
+
+struct SpawnPlan {
+  const node::ChildPlan& child;
+  node::ExecWords command;
+  node::ExecWords environment;
+  std::optional<node::UserChange> user;
+  const SerialSupervisor::Enter& enter;
+};
+
+[[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
+  const char* name = plan.command.get()[0];
+  ::setsid();
+  reset_signals(false);
+  ::dup2(plan.child.input, STDIN_FILENO);
+  ::dup2(plan.child.output, STDOUT_FILENO);
+  ::dup2(plan.child.errors, STDERR_FILENO);
+  // The limit of a trial's processor time would end a server by a signal.
+  if (rlimit limit{}; ::getrlimit(RLIMIT_CPU, &limit) == 0) {
+    limit.rlim_cur = limit.rlim_max;
+    ::setrlimit(RLIMIT_CPU, &limit);
+  }
+  if (::personality(ADDR_NO_RANDOMIZE) < 0) node::exit_unexecuted(name, " at fixed addresses: ");
+  if (::chdir(plan.child.folder.c_str()) != 0) node::exit_unexecuted(name, " in its folder: ");
+  if (plan.user && !plan.user->enter()) node::exit_unexecuted(name, " as another user: ");
+  if (!plan.enter()) node::exit_unexecuted(name, " under the scheduler: ");
+  // The exec waits for its turn, and must not keep the files of other programs open meanwhile.
+  ::close_range(STDERR_FILENO + 1, ~0U, 0);
+  ::execvpe(name, plan.command.get(), plan.environment.get());
+  node::exit_unexecuted(name, ": ");
+}
+
+[[noreturn]] void refuse_sandbox(std::string_view step, int error) {
+  throw evidence::HarnessError(
+      fmt::format("cannot {} for a simulated node ({}). The simulator needs namespaces; in a "
+                  "container, add --privileged. Real time needs less: leave out --simulate",
+                  step, std::generic_category().message(error)));
+}
+
+}  // namespace
+
+std::filesystem::path state_in_sandbox(raft::NodeId node) {
+  return std::filesystem::path(kOwnFolders.back()) / node::node_name(node);
+}
+
+Sandbox::Sandbox(const Plan& plan) {
+  const node::NamespaceSetup setup;
+  SandboxPaths paths{plan.state, state_in_sandbox(plan.node), plan.state / "hosts",
+                     node::node_name(plan.node)};
+  if (!plan.has_network || !node::write_host_names(plan.nodes, paths.hosts)) paths.hosts.clear();
+  namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
+                (setup.needs_user() ? CLONE_NEWUSER : 0);
+  ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status
+  node::Pipe reports;
+  first_ = clone_process(namespaces_);
+  if (first_ < 0) refuse_sandbox("make namespaces", errno);
+  if (first_ == 0) {
+    become_first_process(setup, plan.has_network ? plan.node : raft::NodeId{}, paths,
+                         reports.writer.get());
+  }
+  reports.writer = proxy::Descriptor();
+  try {
+    pidfd_ =
+        proxy::Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, first_, 0)), "pidfd_open");
+    SandboxReport report;
+    if (!read_whole(reports.reader.get(), &report, sizeof report))
+      refuse_sandbox("keep the first process", ESRCH);
+    if (const std::string why = report.network.failure(); !why.empty())
+      throw evidence::HarnessError(why);
+    if (report.failed != nullptr) refuse_sandbox(report.failed, report.error);
+    socket_ = report.network.socket;
+    const std::string root = fmt::format("/proc/{}/root", first_);
+    root_ = proxy::Descriptor(::open(root.c_str(), O_PATH | O_CLOEXEC), root);
+    if (!report.has_host_names)
+      why_no_host_names_ = "squall cannot mount a file on /etc/hosts here";
+  } catch (...) {
+    end();
+    throw;
+  }
+}
+
+Sandbox::~Sandbox() {
+  end();
+}
+
+void Sandbox::end() {
+  ::kill(first_, SIGKILL);
+  await_child(first_);
+}
+
+// A process cannot change its own PID namespace. So a first child enters the others, and makes a
+// sibling.
+pid_t Sandbox::spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const {
+  const SpawnPlan spawned{plan, node::ExecWords(plan.command),
+                          node::ExecWords(steady_environment(plan.environment)),
+                          std::optional<node::UserChange>(plan.user), enter};
+  node::Pipe reports;
+  const pid_t helper = clone_process(0);
+  if (helper < 0) refuse_sandbox("start a process", errno);
+  if (helper == 0) {
+    reset_signals(true);
+    pid_t pid = enter_namespaces() ? clone_process(CLONE_PARENT) : -1;
+    if (pid == 0) become_scheduled_program(spawned);
+    if (pid < 0) pid = -errno;
+    ::_exit(::write(reports.writer.get(), &pid, sizeof pid) < 0 ? 1 : 0);
+  }
+  reports.writer = proxy::Descriptor();
+  pid_t pid = -ESRCH;
+  read_whole(reports.reader.get(), &pid, sizeof pid);
+  await_child(helper);
+  if (pid < 0) refuse_sandbox("enter the namespaces", -pid);
+  return pid;
+}
+
+// setns() leaves a chroot, so the process then takes the root of the first one.
+bool Sandbox::enter_namespaces() const noexcept {
+  return ::setns(pidfd_.get(), namespaces_) == 0 && ::fchdir(root_.get()) == 0 &&
+         ::chroot(".") == 0;
+}
+
+proxy::Descriptor Sandbox::packet_socket() const {
+  return {static_cast<int>(::syscall(SYS_pidfd_getfd, pidfd_.get(), socket_, 0)), "packet socket"};
+}
+
+}  // namespace cluster

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// The namespaces of one simulated node, for one of its starts. Its programs see the same network,
+// process ids, paths and addresses in each run, wherever the run's folder is.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include <sys/types.h>
+
+#include "node/hosts/site.h"
+#include "orchestrator/cluster/supervisor/serial/serial_supervisor.h"
+
+namespace cluster {
+
+// Where the programs of a node find its state folder.
+std::filesystem::path state_in_sandbox(raft::NodeId node);
+
+// The functions throw HarnessError.
+class Sandbox {
+ public:
+  struct Plan {
+    raft::NodeId node{};
+    std::uint64_t nodes = 0;
+    std::filesystem::path state{};  // absolute
+    bool has_network = false;       // otherwise only a loopback device
+  };
+
+  explicit Sandbox(const Plan& plan);
+  // Kills all processes in it. Precondition: those of spawn() have been reaped.
+  ~Sandbox();
+  Sandbox(const Sandbox&) = delete;
+
+  // Starts a child of this process in the sandbox. The paths of `plan` are those in there.
+  pid_t spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const;
+
+  // At the far end of the node's device.
+  proxy::Descriptor packet_socket() const;
+  // Its folder in /proc shows the node's network.
+  pid_t first_process() const { return first_; }
+  // Empty if the nodes' names are in /etc/hosts.
+  const std::string& why_no_host_names() const { return why_no_host_names_; }
+
+ private:
+  void end();
+  bool enter_namespaces() const noexcept;
+
+  pid_t first_ = 0;  // it does nothing but adopt orphans
+  proxy::Descriptor pidfd_;
+  proxy::Descriptor root_;
+  int namespaces_ = 0;  // CLONE_NEW*
+  int socket_ = -1;     // in the first process
+  std::string why_no_host_names_;
+};
+
+}  // namespace cluster

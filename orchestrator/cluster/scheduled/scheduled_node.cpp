@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/cluster/scheduled/scheduled_node.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include <poll.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "raft/random.h"
+
+namespace cluster {
+namespace {
+
+constexpr int kMostWakesPerStep = 64;
+
+// Between `least` and 2^doublings times that, with equal chances for each doubling.
+raft::Duration draw_scale(raft::Random& random, std::uint64_t least, std::uint64_t doublings) {
+  const std::uint64_t low = least << random.below(doublings);
+  return raft::Duration(random.between(low, 2 * low));
+}
+
+std::filesystem::path made_state_folder(const evidence::RunFolder& folder, NodeId node) {
+  std::filesystem::create_directories(folder.node_state(node));
+  return std::filesystem::absolute(folder.node_state(node));
+}
+
+const scenario::NodeKind& kind_at(const scenario::Scenario& scenario, NodeId node) {
+  return scenario::kind_of(scenario::settings_of(scenario.cluster, node));
+}
+
+bool is_readable(int descriptor) {
+  pollfd watched{descriptor, POLLIN, 0};
+  return ::poll(&watched, 1, 0) > 0;
+}
+
+template <class Item>
+void move_behind(std::vector<Item>& all, std::vector<Item>& more) {
+  all.insert(all.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
+}
+
+}  // namespace
+
+DrawnLatencies::DrawnLatencies(std::uint64_t seed) {
+  raft::Random random(raft::mix(seed));
+  link = draw_scale(random, 150, 5);
+  sync = draw_scale(random, 250, 5);
+}
+
+std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,
+                                                        const evidence::RunFolder& folder,
+                                                        NodeId node) {
+  return std::make_unique<SerialSupervisor>(
+      SerialSettings{.folder = folder.node_state(node) / node::kWorkFolder,
+                     .alias = state_in_sandbox(node) / node::kWorkFolder,
+                     .disk_seed = disk_seed(scenario, node),
+                     .reports_calls = scenario.log_disk,
+                     .sees_reads = scenario::disk_needs_of(scenario).reads,
+                     .sync_latency = DrawnLatencies(scenario.seed).sync});
+}
+
+ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,
+                             const node::ServerSettings& settings,
+                             const evidence::RunFolder& folder)
+    : supervisor_(supervisor),
+      site_(supervisor,
+            {settings.raft.self, scenario.cluster.nodes,
+             made_state_folder(folder, settings.raft.self),
+             kind_at(scenario, settings.raft.self).speaks.has_own_network},
+            folder.node_output(settings.raft.self)),
+      paths_(made_state_folder(folder, settings.raft.self)),
+      stop_limit_(kind_at(scenario, settings.raft.self).stop_timeout) {
+  supervisor_.boot(settings.seed);
+  node::Launch how =
+      launch_of(scenario.cluster, settings, {std::filesystem::absolute(folder.root)},
+                scenario.log_network == scenario::Scenario::LogNetwork::pcap, &paths_);
+  how.site = &site_;
+  host_ = node::launch(how, settings, {}, {});
+}
+
+node::Output& ScheduledNode::start(node::Instant now) {
+  take(host_->start(now));
+  return finish_step(now);
+}
+
+node::Output& ScheduledNode::step(node::Instant now, node::Input&& input) {
+  if (failure_) std::rethrow_exception(failure_);
+  out_.clear();
+  const auto* control = std::get_if<node::Control>(&input);
+  if (control != nullptr && std::holds_alternative<node::Stop>(control->message) && !stop_asked_at_)
+    stop_asked_at_ = now.mono;
+  if (!std::holds_alternative<node::Wake>(input)) step_host(now, std::move(input));
+  return finish_step(now);
+}
+
+// An exception would take the earlier output of this step with it.
+void ScheduledNode::step_host(node::Instant now, node::Input&& input) {
+  try {
+    take(host_->step(now, std::move(input)));
+  } catch (const std::exception&) {
+    failure_ = std::current_exception();
+  }
+}
+
+void ScheduledNode::take(node::Output& output) {
+  out_.evidence += output.evidence;
+  move_behind(out_.frames, output.frames);
+  move_behind(out_.replies, output.replies);
+  out_.stop = output.stop;
+  host_wake_at_ = output.wake_at;
+}
+
+void ScheduledNode::attend_host(node::Instant now) {
+  if (stop_asked_at_ && !killed_after_ && now.mono >= *stop_asked_at_ + stop_limit_) {
+    killed_after_ = stop_limit_;
+    supervisor_.kill_all();
+  }
+  for (int wakes = 0; wakes < kMostWakesPerStep && !failure_ && !out_.stop; ++wakes) {
+    if (host_wake_at_.value_or(raft::Time::max()) > now.mono && !is_readable(host_->descriptor()))
+      break;
+    step_host(now, node::Wake{});
+  }
+}
+
+// The threads run ahead of the cluster's time. Their output waits until that has caught up, so that
+// nothing is seen before it has happened.
+node::Output& ScheduledNode::finish_step(node::Instant now) {
+  if (now.mono >= supervisor_.busy_until()) {
+    attend_host(now);
+    if (!failure_ && !out_.stop) supervisor_.run(now);
+  }
+  if (failure_ || supervisor_.busy_until() > now.mono) {
+    out_.wake_at = std::max(now.mono, supervisor_.busy_until());
+    return out_;
+  }
+  raft::Time at = std::min(supervisor_.wake_at().value_or(raft::Time::max()),
+                           host_wake_at_.value_or(raft::Time::max()));
+  if (stop_asked_at_ && !killed_after_) at = std::min(at, *stop_asked_at_ + stop_limit_);
+  if (at != raft::Time::max()) out_.wake_at = at;
+  return out_;
+}
+
+}  // namespace cluster

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// A server or a Maelstrom program as a node of the simulator. Its host is the one of a real run,
+// but lives in this process. A step hands the input to the host, runs the threads of the programs
+// until all wait, and returns what the host has made of their packets and lines.
+#pragma once
+
+#include <exception>
+#include <memory>
+#include <optional>
+
+#include "orchestrator/cluster/node_kind.h"
+#include "orchestrator/cluster/scheduled/scheduled_site.h"
+
+namespace cluster {
+
+// The latencies of a run with such nodes. The seed chooses them, since a bug may need a slow link
+// or a fast disk.
+struct DrawnLatencies {
+  explicit DrawnLatencies(std::uint64_t seed);
+
+  raft::Duration link;  // the longest; the shortest is a third of it
+  raft::Duration sync;
+};
+
+std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,
+                                                        const evidence::RunFolder& folder,
+                                                        NodeId node);
+
+// The functions throw what the host throws, and HarnessError.
+class ScheduledNode final : public node::Node {
+ public:
+  ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,
+                const node::ServerSettings& settings, const evidence::RunFolder& folder);
+
+  node::Output& start(node::Instant now) override;
+  node::Output& step(node::Instant now, node::Input&& input) override;
+
+  // The programs get SIGKILL unless they end within this time after the next Stop.
+  void limit_stop(raft::Duration limit) { stop_limit_ = std::min(stop_limit_, limit); }
+  // The time in which they did not stop.
+  std::optional<raft::Duration> killed_after() const { return killed_after_; }
+
+ private:
+  void step_host(node::Instant now, node::Input&& input);
+  void take(node::Output& output);
+  void attend_host(node::Instant now);
+  node::Output& finish_step(node::Instant now);
+
+  SerialSupervisor& supervisor_;
+  ScheduledSite site_;
+  PlainPaths paths_;
+  std::unique_ptr<node::Node> host_;
+  node::Output out_;
+  std::optional<raft::Time> host_wake_at_;
+  std::exception_ptr failure_;  // of the host, for the next step
+  raft::Duration stop_limit_;
+  std::optional<raft::Time> stop_asked_at_;
+  std::optional<raft::Duration> killed_after_;
+};
+
+}  // namespace cluster

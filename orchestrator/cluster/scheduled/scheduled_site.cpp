@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/cluster/scheduled/scheduled_site.h"
+
+#include <csignal>
+
+#include "node/hosts/binary/server_machine.h"
+#include "orchestrator/evidence/harness_error.h"
+
+namespace cluster {
+namespace {
+
+class ScheduledChild final : public node::Child {
+ public:
+  ScheduledChild(SerialSupervisor& supervisor, int program)
+      : supervisor_(supervisor), program_(program) {}
+  ScheduledChild(const ScheduledChild&) = delete;
+
+  ~ScheduledChild() override {
+    try {
+      if (!is_collected_) supervisor_.collect(program_);
+    } catch (const evidence::HarnessError&) {  // it then ends with the sandbox
+    }
+  }
+
+  void terminate() override { supervisor_.signal(program_, SIGTERM); }
+  void quit() override { supervisor_.signal(program_, SIGQUIT); }
+  void kill() override { supervisor_.signal(program_, SIGKILL); }
+  void resume() override { supervisor_.pause(program_, false); }
+
+  bool pause() override {
+    supervisor_.pause(program_, true);
+    return true;
+  }
+
+  End collect() override {
+    is_collected_ = true;
+    const auto [status, left_descendants] = supervisor_.collect(program_);
+    return {status, left_descendants};
+  }
+
+ private:
+  SerialSupervisor& supervisor_;
+  const int program_;
+  bool is_collected_ = false;
+};
+
+}  // namespace
+
+ScheduledSite::ScheduledSite(SerialSupervisor& supervisor, const Sandbox::Plan& plan,
+                             const std::filesystem::path& output)
+    : supervisor_(supervisor),
+      state_(plan.state),
+      state_inside_(state_in_sandbox(plan.node)),
+      output_(output),
+      sandbox_(plan) {}
+
+std::unique_ptr<node::Child> ScheduledSite::start(const node::ChildPlan& plan) {
+  node::ChildPlan inside = plan;
+  inside.folder = as_seen(plan.folder);
+  for (std::string& word : inside.command)
+    word = as_seen(word);
+  for (auto& [name, value] : inside.environment)
+    value = as_seen(value);
+  const auto spawn = [&](const SerialSupervisor::Enter& enter) {
+    return sandbox_.spawn(inside, enter);
+  };
+  return std::make_unique<ScheduledChild>(supervisor_, supervisor_.start(spawn, plan.output));
+}
+
+std::string ScheduledSite::as_seen(std::string text) const {
+  for (std::size_t at = text.find(state_); at != std::string::npos;
+       at = text.find(state_, at + state_inside_.size()))
+    text.replace(at, state_.size(), state_inside_);
+  return text;
+}
+
+void ScheduledSite::print(std::string_view bytes) {
+  if (!bytes.empty()) evidence::or_harness_error([&] { output_.append(bytes); });
+}
+
+void ScheduledSite::sync(const std::filesystem::path& /*folder*/) {
+  supervisor_.disk().undo().all_synced();
+}
+
+proxy::Descriptor ScheduledSite::enter_network(raft::NodeId /*self*/) {
+  return sandbox_.packet_socket();
+}
+
+std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*nodes*/,
+                                       const std::filesystem::path& /*file*/) {
+  return sandbox_.why_no_host_names();
+}
+
+std::vector<node::Listener> ScheduledSite::listeners() const {
+  return node::read_listeners("/proc/" + std::to_string(sandbox_.first_process()));
+}
+
+}  // namespace cluster

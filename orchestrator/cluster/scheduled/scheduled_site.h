@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// The site of a host in the simulator: its programs run in a sandbox, under the node's supervisor.
+#pragma once
+
+#include <filesystem>
+
+#include "node/hosts/site.h"
+#include "orchestrator/cluster/scheduled/sandbox.h"
+
+namespace cluster {
+
+class ScheduledSite final : public node::Site {
+ public:
+  // `output` is the file for the node's stderr.
+  ScheduledSite(SerialSupervisor& supervisor, const Sandbox::Plan& plan,
+                const std::filesystem::path& output);
+  ~ScheduledSite() override { supervisor_.halt(); }
+  ScheduledSite(const ScheduledSite&) = delete;
+
+  bool is_in_virtual_time() const override { return true; }
+  std::unique_ptr<node::Child> start(const node::ChildPlan& plan) override;
+  std::string as_seen(std::string text) const override;
+  void print(std::string_view bytes) override;
+  void sync(const std::filesystem::path& folder) override;
+  proxy::Descriptor enter_network(raft::NodeId self) override;
+  std::string enter_names(raft::NodeId self, std::uint64_t nodes,
+                          const std::filesystem::path& file) override;
+  std::vector<node::Listener> listeners() const override;
+
+ private:
+  SerialSupervisor& supervisor_;
+  const std::string state_;
+  const std::string state_inside_;
+  proxy::AppendFile output_;
+  Sandbox sandbox_;
+};
+
+}  // namespace cluster

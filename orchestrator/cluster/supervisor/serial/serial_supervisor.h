@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the processes of one node in virtual time. A seccomp filter hands over each call that may
+// wait, and the supervisor lets one thread run at a time. The seed decides which, so the same seed
+// gives the same run. It has no thread of its own: the processes run only within run().
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <sys/types.h>
+
+#include "node/disk/disk.h"
+#include "node/server/evidence.h"
+
+namespace cluster {
+
+struct SerialSettings {
+  std::filesystem::path folder{};  // for the disk model; the supervisor creates it
+  std::string alias{};             // where the processes have that folder
+  std::uint64_t disk_seed = 0;
+  bool reports_calls = false;
+  bool sees_reads = false;
+  std::chrono::microseconds sync_latency{};  // the longest, without a fault
+};
+
+// The caller and all processes must be on one processor. The functions throw HarnessError.
+class SerialSupervisor {
+ public:
+  // The caller runs the other nodes after this much of a node's time.
+  static constexpr std::chrono::microseconds kSlice{250};
+
+  explicit SerialSupervisor(const SerialSettings& settings);
+  ~SerialSupervisor();
+  SerialSupervisor(const SerialSupervisor&) = delete;
+
+  // ---- The disk, which outlives the processes. As in Supervisor.
+  node::Disk& disk();
+  void order(const node::DiskOrder& order);
+  void process_stopping();
+  void process_ended();
+  void wipe();
+
+  // ---- One start of the node.
+  void boot(std::uint64_t seed);
+  // Kills all programs.
+  void halt() noexcept;
+  void reseed(std::uint64_t seed);
+
+  // A program is a process with its descendants, as with node::Child. `spawn` forks a child of this
+  // process, which calls `enter` directly before its exec. The program keeps a copy of `output`
+  // until it is over.
+  using Enter = std::function<bool()>;
+  int start(const std::function<pid_t(const Enter& enter)>& spawn, int output);
+  void signal(int program, int number);
+  void pause(int program, bool is_paused);
+  struct End {
+    int status = 0;
+    bool left_descendants = false;
+  };
+  // Kills the program unless it is over, and forgets it.
+  End collect(int program);
+  void kill_all();
+
+  // Runs threads until all wait, or for one slice. Their clock is then ahead of `now`.
+  void run(node::Instant now);
+  // These are times on the node's monotonic clock.
+  raft::Time busy_until() const;
+  std::optional<raft::Time> wake_at() const;
+
+  // The number of trapped calls so far.
+  std::uint64_t calls() const;
+
+ private:
+  class Session;
+  struct Parts;
+  std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace cluster
