@@ -38,7 +38,8 @@ void ClientDriver::drop() {
     owner_.on_answer(std::move(answer));
 }
 
-void ClientDriver::watch_status() {
+void ClientDriver::watch_status(raft::Duration interval) {
+  status_interval_ = interval;
   watches_status_ = spec_.tells_leader;
   ask_status();
 }
@@ -95,12 +96,13 @@ void ClientDriver::send_line(std::string_view line) {
 }
 
 void ClientDriver::ask_status() {
-  if (!watches_status_ || !serves()) return;
+  if (!watches_status_ || !serves() || awake_ < status_due_at_) return;
   if (status_asked_at_) {
     if (awake_ - *status_asked_at_ < kStatusPatience) return;
     owner_.on_status({});
   }
   status_asked_at_ = awake_;
+  status_due_at_ = awake_ + status_interval_;
   send_line(protocol_.status());
 }
 

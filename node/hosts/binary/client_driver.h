@@ -33,8 +33,8 @@ class ClientDriver {
   void on_server_stopping() { phase_ = Phase::ending; }
   // Ends the process. The outcome of its open requests stays unknown.
   void drop();
-  // From now on it asks for the status at each pulse, if the kind tells its leader.
-  void watch_status();
+  // From now on it asks for the status at this interval, if the kind tells its leader.
+  void watch_status(raft::Duration interval);
   // Only these times count towards a timeout, since the time of a pause is not the driver's.
   void on_pulse(raft::Duration elapsed);
   void read();
@@ -63,7 +63,9 @@ class ClientDriver {
 
   Phase phase_ = Phase::absent;
   bool watches_status_ = false;
-  raft::Duration awake_{};  // the sum of the pulses. The next two are on this clock
+  raft::Duration status_interval_{};
+  raft::Duration awake_{};  // the sum of the pulses. The next three are on this clock
+  raft::Duration status_due_at_{};
   raft::Duration started_at_{};
   std::optional<raft::Duration> status_asked_at_;
   std::string status_error_;  // of the last reply

@@ -57,6 +57,12 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     }
   }
 
+  // In virtual time, the questions would take most of the processor time of a slow server.
+  raft::Duration status_interval() const {
+    if (!commands_.site().is_in_virtual_time()) return kPulse;
+    return std::min<raft::Duration>(settings_.raft.election_timeout_min / 3, 10 * kPulse);
+  }
+
   // From the run
 
   bool hears_before_go() const override { return true; }
@@ -68,7 +74,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   // All nodes get their first Go at the same time, when all are ready.
   void on_go() override {
-    driver_.watch_status();
+    driver_.watch_status(status_interval());
     if (settings_.incarnation > 1 || !life_.is_member()) return;
     guarded([this] { founding_.begin(commands_.members().front() == status_.node); });
   }

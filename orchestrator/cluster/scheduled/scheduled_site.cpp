@@ -3,21 +3,24 @@
 
 #include <csignal>
 
+#include <fmt/format.h>
+
 #include "node/hosts/binary/server_machine.h"
 #include "orchestrator/evidence/harness_error.h"
+#include "proxy/edge/diagnostics.h"
 
 namespace cluster {
 namespace {
 
 class ScheduledChild final : public node::Child {
  public:
-  ScheduledChild(SerialSupervisor& supervisor, int program)
-      : supervisor_(supervisor), program_(program) {}
+  ScheduledChild(SerialSupervisor& supervisor, int program, std::string name)
+      : supervisor_(supervisor), program_(program), name_(std::move(name)) {}
   ScheduledChild(const ScheduledChild&) = delete;
 
   ~ScheduledChild() override {
     try {
-      if (!is_collected_) supervisor_.collect(program_);
+      if (!is_collected_) collect();
     } catch (const evidence::HarnessError&) {  // it then ends with the sandbox
     }
   }
@@ -34,13 +37,15 @@ class ScheduledChild final : public node::Child {
 
   End collect() override {
     is_collected_ = true;
-    const auto [status, left_descendants] = supervisor_.collect(program_);
+    const auto [status, left_descendants, costs] = supervisor_.collect(program_);
+    proxy::diagnostics::info(fmt::format("{:?} has ended after {}", name_, costs));
     return {status, left_descendants};
   }
 
  private:
   SerialSupervisor& supervisor_;
   const int program_;
+  const std::string name_;
   bool is_collected_ = false;
 };
 
@@ -64,7 +69,8 @@ std::unique_ptr<node::Child> ScheduledSite::start(const node::ChildPlan& plan) {
   const auto spawn = [&](const SerialSupervisor::Enter& enter) {
     return sandbox_.spawn(inside, enter);
   };
-  return std::make_unique<ScheduledChild>(supervisor_, supervisor_.start(spawn, plan.output));
+  return std::make_unique<ScheduledChild>(supervisor_, supervisor_.start(spawn, plan.output),
+                                          plan.command.at(0));
 }
 
 std::string ScheduledSite::as_seen(std::string text) const {

@@ -3,18 +3,40 @@
 
 #include <algorithm>
 #include <csignal>
+#include <numeric>
 
 #include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 
 namespace cluster::supervision {
 namespace {
 
-int reap_child(pid_t pid) {
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+// "9120 trapped calls (futex 5002, read 2950, write 1011)"
+std::string calls_text(const std::vector<std::uint64_t>& calls) {
+  constexpr std::size_t kShown = 6;
+  std::vector<std::pair<std::uint64_t, int>> sorted;
+  for (std::size_t number = 0; number < calls.size(); ++number) {
+    if (calls[number] > 0) sorted.emplace_back(calls[number], static_cast<int>(number));
   }
-  return status;
+  std::ranges::sort(sorted, std::greater());
+  sorted.resize(std::min(sorted.size(), kShown));
+  std::string most;
+  for (const auto& [count, number] : sorted)
+    most += fmt::format("{}{} {}", most.empty() ? "" : ", ", name_of_call(number), count);
+  return fmt::format("{} trapped calls ({})", std::reduce(calls.begin(), calls.end()), most);
+}
+
+Programs::End reap_child(pid_t pid) {
+  Programs::End end;
+  rusage used{};
+  while (::wait4(pid, &end.status, 0, &used) < 0 && errno == EINTR) {
+  }
+  const Nanos time =
+      nanos_of(used.ru_utime).value_or(Nanos{}) + nanos_of(used.ru_stime).value_or(Nanos{});
+  end.costs = fmt::format("{} ms of processor time", time / std::chrono::milliseconds(1));
+  return end;
 }
 
 }  // namespace
@@ -65,8 +87,11 @@ void Programs::kill_all() {
 Programs::End Programs::collect(int program) {
   signal(program, SIGKILL);
   const Program over = std::move(programs_.extract(program).mapped());
-  if (over.family != nullptr) tasks_.forget(*over.family);
-  return over.end.value();
+  End end = over.end.value();
+  if (over.family == nullptr) return end;
+  end.costs += " and " + calls_text(over.family->calls);
+  tasks_.forget(*over.family);
+  return end;
 }
 
 void Programs::settle() {
@@ -83,7 +108,8 @@ void Programs::tend(Program& program) {
   };
   if (!program.end) {
     if (runs(program.first)) return;
-    program.end = {reap_child(program.first), !running.empty()};
+    program.end = reap_child(program.first);
+    program.end->left_descendants = !running.empty();
   }
   if (running.empty()) program.output = proxy::Descriptor();
   for (Process* process : running) {

@@ -17,6 +17,7 @@ class Programs {
   struct End {
     int status = 0;
     bool left_descendants = false;
+    std::string costs{};  // for a profile
   };
 
   Programs(Tasks& tasks, ProcessCalls& signals) : tasks_(tasks), signals_(signals) {}

@@ -57,19 +57,16 @@ class SerialSupervisor::Session {
         programs(tasks, processes),
         serial_calls(disk, habits, clock, processes, raft::mix(seed)) {}
 
-  // Returns the number of calls.
-  std::uint64_t run(supervision::ClockReading now) {
+  void run(supervision::ClockReading now) {
     clock.page.advance_to(now);
     end_of_slice_ = now.mono + kSlice;
     clock.page.end_turn_at(end_of_slice_ + kSlice);
-    calls_ = 0;
     while (mono() <= end_of_slice_) {
       notice_events();
       const std::optional<ThreadId> next = scheduler.take_next(mono());
       if (!next) break;
       give_turn(*tasks.find(*next));
     }
-    return calls_;
   }
 
   // The calls that wait for the disk meet its new state.
@@ -138,7 +135,6 @@ class SerialSupervisor::Session {
   void give_turn(Thread& thread) {
     const ThreadId id = thread.id;
     while (const std::optional<Answer> answer = answer_for(thread)) {
-      ++calls_;
       const bool exits = thread.syscall == supervision::Syscall::exit;
       const bool has_called = tasks.run(thread, *answer);
       clock.page.advance_by(scheduler.draw_cost());
@@ -152,7 +148,6 @@ class SerialSupervisor::Session {
   }
 
   Nanos end_of_slice_{};
-  std::uint64_t calls_ = 0;
 };
 
 struct SerialSupervisor::Parts {
@@ -160,7 +155,6 @@ struct SerialSupervisor::Parts {
   supervision::DiskCalls disk;
   supervision::DiskHabits habits;
   std::optional<Session> session{};
-  std::uint64_t calls = 0;
 };
 
 SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
@@ -226,7 +220,7 @@ void SerialSupervisor::pause(int program, bool is_paused) {
 
 SerialSupervisor::End SerialSupervisor::collect(int program) {
   const auto end = supervising([&] { return parts_->session.value().programs.collect(program); });
-  return {end.status, end.left_descendants};
+  return {end.status, end.left_descendants, end.costs};
 }
 
 void SerialSupervisor::kill_all() {
@@ -234,7 +228,7 @@ void SerialSupervisor::kill_all() {
 }
 
 void SerialSupervisor::run(node::Instant now) {
-  parts_->calls += supervising([&] { return parts_->session.value().run(reading_of(now)); });
+  supervising([&] { parts_->session.value().run(reading_of(now)); });
 }
 
 raft::Time SerialSupervisor::busy_until() const {
@@ -246,10 +240,6 @@ std::optional<raft::Time> SerialSupervisor::wake_at() const {
   const Nanos at = std::min(session.clock.next_deadline().value_or(Nanos::max()),
                             session.scheduler.next_turn().value_or(Nanos::max()));
   return at == Nanos::max() ? std::nullopt : std::optional(node_time_of(at));
-}
-
-std::uint64_t SerialSupervisor::calls() const {
-  return parts_->calls;
 }
 
 }  // namespace cluster

@@ -61,6 +61,7 @@ class SerialSupervisor {
   struct End {
     int status = 0;
     bool left_descendants = false;
+    std::string costs{};  // "210 ms of processor time and 9120 trapped calls (futex 5002, ...)"
   };
   // Kills the program unless it is over, and forgets it.
   End collect(int program);
@@ -71,9 +72,6 @@ class SerialSupervisor {
   // These are times on the node's monotonic clock.
   raft::Time busy_until() const;
   std::optional<raft::Time> wake_at() const;
-
-  // The number of trapped calls so far.
-  std::uint64_t calls() const;
 
  private:
   class Session;

@@ -127,6 +127,10 @@ void Tasks::receive(Family& family) {
   thread.is_in_vfork = false;
   thread.progress = 0;
   trapped_.push_back(thread.id);
+  if (thread.syscall == Syscall::foreign) return;
+  const auto number = static_cast<std::size_t>(request.notification.data.nr);
+  if (family.calls.size() <= number) family.calls.resize(number + 1);
+  ++family.calls[number];
 }
 
 Thread& Tasks::add_thread(Family& family, pid_t tid) {

@@ -18,7 +18,8 @@ namespace cluster::supervision {
 struct Family {
   int number = 0;
   Listener listener;
-  pid_t first = 0;  // a child of this process
+  pid_t first = 0;                     // a child of this process
+  std::vector<std::uint64_t> calls{};  // how many were trapped, by their number
 };
 
 // `pid` and `tid` are the ids here. `id` is that in the node's PID namespace, and the same in
