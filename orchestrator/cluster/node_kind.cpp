@@ -178,6 +178,12 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
   return argv;
 }
 
+std::uint64_t network_log_cap(const scenario::Scenario& scenario) {
+  if (scenario.log_network == scenario::Scenario::LogNetwork::all) return proxy::kNoLogCap;
+  // The sums per link say more than packets do.
+  return scenario::kind_of(scenario.cluster.settings).speaks.sends_packets ? 0 : proxy::kLogCap;
+}
+
 std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
                                        const scenario::Scenario& scenario,
                                        const Endpoints& endpoints,
@@ -196,11 +202,8 @@ std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
   if (scenario.deliver_stale) argv.push_back("--deliver-stale");
   if (scenario::kind_of(scenario.cluster.settings).program.hears_losses)
     argv.emplace_back("--tell-losses");
-  if (scenario.log_network == scenario::Scenario::LogNetwork::all) {
-    argv.insert(argv.end(), {"--log-cap", std::to_string(proxy::kNoLogCap)});
-  } else if (scenario::kind_of(scenario.cluster.settings).speaks.sends_packets) {
-    argv.insert(argv.end(), {"--log-cap", "0"});  // the sums per link say more than the packets
-  }
+  if (const std::uint64_t cap = network_log_cap(scenario); cap != proxy::kLogCap)
+    argv.insert(argv.end(), {"--log-cap", std::to_string(cap)});
   return argv;
 }
 

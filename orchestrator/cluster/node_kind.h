@@ -50,6 +50,8 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
                                       const node::ServerSettings& settings,
                                       const Endpoints& endpoints, const evidence::RunFolder& folder,
                                       bool keeps_packets = false, PlainPaths* paths = nullptr);
+// The most bytes of lines about messages without a fault, in both clusters.
+std::uint64_t network_log_cap(const scenario::Scenario& scenario);
 // The command line of the squall-proxy.
 std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
                                        const scenario::Scenario& scenario,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace cluster {
@@ -11,11 +12,7 @@ SimulatedNetwork::SimulatedNetwork(const scenario::Scenario& scenario,
                                    const std::filesystem::path& log, proxy::Duration wall_offset,
                                    proxy::MessageSink* sink)
     : nodes_(scenario.cluster.nodes),
-      lines_({.wall_offset = wall_offset,
-              .cap_bytes = scenario.log_network == scenario::Scenario::LogNetwork::all
-                               ? proxy::kNoLogCap
-                               : proxy::kLogCap,
-              .sink = sink}),
+      lines_({.wall_offset = wall_offset, .cap_bytes = network_log_cap(scenario), .sink = sink}),
       network_({.seed = scenario.seed,
                 .nodes = nodes_,
                 .deliver_stale = scenario.deliver_stale,

@@ -65,7 +65,8 @@ int kinds(std::vector<std::string> sources, bool verify) {
       exit_code = kUsage;
     } else if (!verify) {
       page.print((source == sources.front() ? "" : "\n") + kind_text(*kind));
-    } else if (!all || scenario::why_unavailable(*kind, true).empty()) {
+    } else if (!all ||
+               (!scenario::is_scheduled(*kind) && scenario::why_unavailable(*kind, true).empty())) {
       exit_code = std::max(exit_code, verify_kind(*kind, page));
       if (exit_code > kSignalled) break;
     }

@@ -25,7 +25,7 @@ int shrink(ShrinkOptions options) {
     file = evidence::RunFolder{std::filesystem::proximate(file)}.scenario();
   auto scenario = read_or_explain(file, console);
   if (!scenario) return kUsage;
-  const unsigned times = options.simulate ? kSimulatedSample : kRealSample;
+  const unsigned times = sample_size(*scenario, options.simulate);
   const std::uint64_t first = scenario->seed;
   search::Trial last;
   TrialSeries series;

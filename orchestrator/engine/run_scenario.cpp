@@ -113,11 +113,13 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
       run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scenario.cluster.nodes) : nullptr;
   if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
   const scenario::Scenario scaled = scenario::in_real_time(scenario);
-  std::optional<OneProcessor> in_lockstep;
-  if (options.simulate && !reproduces(scaled, true)) in_lockstep.emplace();
+  std::optional<OneProcessor> taking_turns;
+  if (options.simulate && !reproduces(scaled, true)) taking_turns.emplace();
   const auto cluster = make_cluster(scaled, folder, memory.get(), options);
   Watcher watcher(run.folder, memory.get(), options, console);
-  if (options.simulate) watcher.limit_processor_time(scaled.time_limit, !reproduces(scaled, true));
+  // Under the scheduler, this process takes a steady share of the processor time.
+  const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
+  if (options.simulate) watcher.limit_processor_time(scaled.time_limit, has_lockstep);
   run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher, memory.get());
   if (options.player) {
     options.player->begin(run.folder);
@@ -213,8 +215,10 @@ void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions&
       evidence::RunFolder{run.folder}.result(),
       error_json("squall was interrupted before it had judged the run", scenario, options));
   const int signal = play(scenario, options, console, run);
-  if (signal == 0 && !options.simulate && run.result.verdict != checks::Verdict::pass) {
-    const bool is_supervised = options.player || scenario::disk_needs_of(scenario).changes;
+  const bool has_real_files = !options.simulate || scenario::has_scheduled_kind(scenario);
+  if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass) {
+    const bool is_supervised =
+        options.simulate || options.player || scenario::disk_needs_of(scenario).changes;
     throw_if_disk_was_full({run.folder}, scenario.cluster.nodes, is_supervised);
   }
   report::write_result(run.folder, run.result);

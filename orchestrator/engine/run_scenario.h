@@ -79,7 +79,7 @@ bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptio
 
 // Why the kinds of the scenario cannot run on this machine, or in the simulator; empty if they can.
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate);
-// Whether a seed is sure to give the same run again. A program in lockstep may not keep to that.
+// Whether a seed is sure to give the same run again. A program or server may not keep to that.
 bool reproduces(const scenario::Scenario& scenario, bool simulate);
 // Why disk faults cannot reach this kind on this machine, or in the simulator; empty if they can.
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate);

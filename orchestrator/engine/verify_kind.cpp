@@ -10,10 +10,12 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/twin_runs.h"
 #include "orchestrator/engine/verify_server.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/time_scale.h"
 
 namespace commands {
 namespace {
@@ -39,23 +41,6 @@ constexpr const char* kImpureFunctions[] = {
     "getrandom",     "getentropy",   "arc4random", "pthread_create", "thrd_create",
     "socket",        "open",         "open64",     "fopen",          "fopen64"};
 
-// "nodes/n2.jsonl:17"; empty if the runs have the same evidence.
-std::string first_difference(const std::filesystem::path& a, const std::filesystem::path& b) {
-  for (const char* name :
-       {"nodes/n1.jsonl", "nodes/n2.jsonl", "nodes/n3.jsonl", "history.jsonl", "network.jsonl"}) {
-    std::ifstream first(a / name);
-    std::ifstream second(b / name);
-    for (std::uint64_t line = 1; first || second; ++line) {
-      std::string one;
-      std::string other;
-      std::getline(first, one);
-      std::getline(second, other);
-      if (one != other) return fmt::format("{}:{}", name, line);
-    }
-  }
-  return {};
-}
-
 // The names of imported functions stand in a shared object as C strings.
 std::string suspects_in(const std::string& library) {
   std::ifstream file(library, std::ios::binary);
@@ -69,12 +54,19 @@ std::string suspects_in(const std::string& library) {
              : fmt::format("Its library names {}.", fmt::join(found, ", "));
 }
 
-}  // namespace
+std::string suspects_of(const scenario::NodeKind& kind) {
+  if (!scenario::is_scheduled(kind)) return suspects_in(kind.library);
+  return "Look for a file outside its state folder, the times of files, or random numbers from the "
+         "processor (rdtsc, rdrand).";
+}
 
-int verify_kind(const scenario::NodeKind& kind, Page& page) {
-  if (kind.speaks.has_driver) return verify_server(kind, page);
+int verify_repetition(const scenario::NodeKind& kind, Page& page) {
   auto twice = std::get<scenario::Scenario>(scenario::read_scenario(kTwinScenario, "twice"));
   twice.cluster.settings.kind = kind;
+  if (scenario::is_scheduled(kind)) {
+    std::get<scenario::RepeatStep>(twice.steps.front().action).times = 1;
+    twice = scenario::fitted_to_time_scale(twice, kind.time_scale.value_or(1));
+  }
   std::string out = std::filesystem::temp_directory_path() / "squall-twice-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);
@@ -86,26 +78,39 @@ int verify_kind(const scenario::NodeKind& kind, Page& page) {
   while (folders.size() < 2) {
     const FinishedRun finished = run_scenario(twice, options, silent);
     if (finished.exit_code != kPass && finished.exit_code != kUnknown) {
-      page.print(report::indented(
-          fmt::format("{} was not verified: {}{}", kind.name, finished.error, finished.reason.line),
-          0));
+      page.print(report::indented(fmt::format("{} was not verified{}: {}{}", kind.name,
+                                              kind.speaks.has_driver ? " in the simulator" : "",
+                                              finished.error, finished.reason.line),
+                                  0));
       std::filesystem::remove_all(out);
       return finished.exit_code;
     }
     folders.push_back(finished.folder);
   }
-  const std::string differs = first_difference(folders[0], folders[1]);
-  if (differs.empty()) {
+  const TwinRuns twins = compare_runs(folders[0], folders[1], twice.cluster.nodes);
+  if (twins.first_difference.empty()) {
     std::filesystem::remove_all(out);
     page.print(report::indented(kind.name + ": two runs with one seed are equal", 0));
     return kPass;
   }
   page.print(report::indented(
       fmt::format(
-          "{} is not deterministic: two runs with one seed differ at {}. {} The runs are in {}",
-          kind.name, differs, suspects_in(kind.library), out),
+          "{} is not deterministic: two runs with one seed differ at {}{}. {} The runs are in {}",
+          kind.name, twins.first_difference,
+          twins.have_same_history ? ", though their clients saw the same" : "", suspects_of(kind),
+          out),
       0));
   return kFail;
+}
+
+}  // namespace
+
+int verify_kind(const scenario::NodeKind& kind, Page& page) {
+  if (!kind.speaks.has_driver) return verify_repetition(kind, page);
+  if (const int exit_code = verify_server(kind, page)) return exit_code;
+  // Real time is the default for a server, so the simulator has no say in the exit code.
+  const int exit_code = verify_repetition(kind, page);
+  return exit_code > kSignalled ? exit_code : kPass;
 }
 
 }  // namespace commands

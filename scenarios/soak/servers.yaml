@@ -1,6 +1,6 @@
 # The grammar that `squall soak` uses for an unmodified server. --kind replaces etcd.
 grammar: servers
-description: The black-box faults, broken connections, and a disk that fails, under each workload of the kind.
+description: The black-box faults, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
 extends: blackbox
 
 # Only one node's disk fails, because a server may never start from it again.
@@ -48,6 +48,21 @@ motifs:
           - {fault: kill, target: $victim, process: $process, restart_after: 0.5T..3T}
           - {fault: pause, target: $victim, process: $process, duration: 2T..3T}
       - sleep: 3T
+
+  # The date is set wrongly, and later right again. A lease must not notice either.
+  date_is_set:
+    only_for: clock_jump
+    weight: 2
+    steps:
+      - {fault: clock, target: {one_of: [leader, leader, follower, all]}, jump: {one_of: [-1h, -1m, 1m, 1h]}, duration: 4T..12T}
+      - sleep: 2T..12T
+
+  clock_runs_wrong:
+    only_for: clock_rate
+    weight: 2
+    steps:
+      - {fault: clock, target: $victim, rate: {one_of: [0.3, 0.7, 1.5, 3]}, with: {one_of: [~, {drift: 1T}]}, duration: 3T..6T}
+      - sleep: 1T..4T
 
   # A leader that acknowledges writes without a majority loses them to its successor.
   adds_to_a_deposed_leader:

@@ -17,8 +17,9 @@ formed: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py", formed, "{address}", 
 driver: [/usr/bin/python3, -SB, "{here}/dqlite_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set, transactions]
+promises: {clocks: [jump, rate]}
 options:
-  READS=plain: {promises: {stale: [read, read_set]}}
+  READS=plain: {promises: {stale: [read, read_set], clocks: [jump, rate]}}
 data_files: ["*/0*-0*", "*/open-*", "*/snapshot-*"]
 evidence: [leader]
 ignores: [election_timeout, heartbeat_interval]

@@ -38,9 +38,10 @@ ready: {port: 2379}
 driver: [/usr/bin/python3, -SB, "{here}/etcd_driver.py"]
 operations: [read, put, cas, append]
 workloads: [set, transactions, locks, watch]
+promises: {clocks: [jump, rate]}
 options:
   # `stale` leaves out `read`: with registers, this option is there to show a stale read fail.
-  READS=serializable: {promises: {stale: [read_set], isolation: serializable}}
+  READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
 # Not snap/db: its pages have no checksums, and etcd does not promise to notice damage there.
 data_files: ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"]
 evidence: [leader]

@@ -42,10 +42,11 @@ driver: [/usr/bin/python3, -SB, "{here}/ovsdb_driver.py", "{config}"]
 operations: [read, put, cas, append]
 # No locks: ovsdb's have no time limit and no token. No watch: a monitor may merge changes.
 workloads: [set, transactions]
+promises: {clocks: [jump, rate]}
 options:
   # `stale` leaves out `read`: ovsdb(7) promises that a leader's reads are fresh, and they are not.
-  READS=local: {promises: {stale: [read_set], isolation: serializable}}
-  ADDS=plain: {promises: {writes: at_least_once}}
+  READS=local: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
+  ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate]}}
 data_files: [squall.db]
 evidence: [leader]
 settings: [election_timeout]

@@ -53,9 +53,9 @@ ready: {port: 2181, timeout: 60s, serves_within: 60s}
 driver: [/usr/bin/python3, -B, "{here}/zookeeper_driver.py", "{state}"]
 operations: [read, put, cas, append]
 workloads: [set, transactions, locks, watch]
-promises: {stale: [read, read_set], events: at_most_once}
+promises: {stale: [read, read_set], events: at_most_once, clocks: [jump, rate]}
 options:
-  READS=linearizable: {promises: {events: at_most_once}}
+  READS=linearizable: {promises: {events: at_most_once, clocks: [jump, rate]}}
 data_files: ["version-2/log.*", "version-2/snapshot.*"]
 evidence: [leader]
 ignores: [election_timeout, heartbeat_interval]

@@ -39,6 +39,11 @@ void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& cons
 
 }  // namespace
 
+unsigned sample_size(const scenario::Scenario& scenario, bool simulate) {
+  if (!simulate) return 3;
+  return scenario::has_scheduled_kind(scenario) ? 6 : 20;  // each of those runs takes seconds
+}
+
 ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again) {
   return {.simulate = options.simulate,
           .encoded = options.encoded,

@@ -10,8 +10,7 @@
 namespace commands {
 
 // The runs that measure how often a scenario fails.
-constexpr unsigned kSimulatedSample = 20;
-constexpr unsigned kRealSample = 3;
+unsigned sample_size(const scenario::Scenario& scenario, bool simulate);
 
 struct SearchOptions {
   bool simulate = false;

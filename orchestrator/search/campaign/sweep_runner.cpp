@@ -175,8 +175,8 @@ class Sweep {
     if (options_.keep == Keep::never) return;
     update_latest(options_.out, trial.folder, console_);
     const std::filesystem::path file = evidence::RunFolder{trial.folder}.scenario();
-    console_.prose(run_again_text(options_.simulate, run_command(options_, file, scenario_.seed),
-                                  options_.commit));
+    console_.prose(run_again_text(reproduces(scenario_, options_.simulate),
+                                  run_command(options_, file, scenario_.seed), options_.commit));
   }
 
   const SearchOptions& options_;

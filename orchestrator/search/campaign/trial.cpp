@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/utf8.h"
@@ -142,7 +143,7 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
   search::Trial trial;
   trial.folder = abandoned_folder(request);
   trial.workload = workload_of(request.scenario);
-  if (request.options.simulate &&
+  if (request.options.simulate && !scenario::has_scheduled_kind(request.scenario) &&
       (by(SIGSEGV) || by(SIGABRT) || by(SIGBUS) || by(SIGFPE) || by(SIGILL))) {
     trial.verdict = search::TrialVerdict::fail;
     trial.check = "no_crash";

@@ -161,6 +161,11 @@ bool has_inherited_clients(const Tree& tree) {
          std::ranges::any_of(tree.children, has_inherited_clients);
 }
 
+bool has_inherited_clock_fault(const Tree& tree) {
+  return (tree.key == "fault" && tree.text == node::SetClock::kName && tree.key_at.line == 0) ||
+         std::ranges::any_of(tree.children, has_inherited_clock_fault);
+}
+
 // Two uses of a motif must not share ids: in the third motif, `cut` becomes `cut_3`.
 void number_ids(Tree& steps, std::size_t number) {
   Words ids;
@@ -235,6 +240,7 @@ class Generator {
     }
     ++motifs_;
     add(draw_steps(drawer_, grammar_.last));
+    if (needs_true_clock_) std::erase_if(steps_.children, has_inherited_clock_fault);
     put(root, "steps", std::move(steps_));
     if (!root.find("time_limit")) {
       const Duration limit = std::chrono::ceil<std::chrono::minutes>(
@@ -292,6 +298,7 @@ class Generator {
 
   void fit_to_kind(Tree& root) {
     const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"));
+    needs_true_clock_ = kind.needs_true_clock;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
     const std::string workload =
         choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);
@@ -375,6 +382,7 @@ class Generator {
   std::size_t motifs_ = 0;
   Duration slept_{};
   bool has_clients_ = false;
+  bool needs_true_clock_ = false;
   bool needs_every_node_ = false;  // for a quorum, so that no node may refuse its files
 };
 

@@ -15,9 +15,11 @@ KindFeatures features_of(const std::string& kind) {
   const auto found = scenario::find_kind(kind);
   const auto* read = std::get_if<scenario::NodeKind>(&found);
   if (read == nullptr) return {};
-  KindFeatures features{.workloads = read->workloads,
-                        .names_data_files = !read->data_files.empty(),
-                        .tolerated_clocks = read->tolerated_clocks};
+  KindFeatures features{
+      .workloads = read->workloads,
+      .names_data_files = !read->data_files.empty(),
+      .tolerated_clocks = read->tolerated_clocks,
+      .needs_true_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty()};
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);

@@ -15,6 +15,7 @@ struct KindFeatures {
   std::vector<std::string> processes{};  // empty unless a node has several
   bool names_data_files = false;
   std::vector<std::string> tolerated_clocks{};
+  bool needs_true_clock = false;  // it promises nothing about a wrong one
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/shrink/no_return.h"
 #include "orchestrator/search/shrink/replay_on_processes.h"
 #include "orchestrator/search/shrink/shrinking.h"
@@ -11,9 +12,20 @@
 namespace commands {
 namespace {
 
+// Returns whether the run reproduces.
+bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario) {
+  const TwinRuns twins = simulated.compare_with_failure(scenario);
+  simulated.inquiry().say(twins.have_same_history
+                              ? "It reproduces: a second run had the same history, to the byte."
+                              : fmt::format("It does not reproduce: a second run differs at {}.",
+                                            twins.first_difference));
+  return twins.have_same_history;
+}
+
 void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
   Inquiry& inquiry = reruns.inquiry();
-  if (reruns.is_simulated() && !reproduces(scenario, true)) {
+  if (reruns.is_simulated() && !reproduces(scenario, true) &&
+      !(scenario::has_scheduled_kind(scenario) && show_repetition(reruns, scenario))) {
     constexpr unsigned kRepeats = 4;
     inquiry.say(fmt::format("With its own seed it {}.",
                             search::rate_text(reruns.with_own_seed(scenario, kRepeats))));
@@ -29,7 +41,7 @@ Reruns fastest_failing_cluster(const Reruns& found_on, scenario::Scenario& scena
   const Reruns simulated = Reruns::simulated(inquiry);
   std::optional<std::uint64_t> seed;
   try {
-    seed = simulated.first_failing_seed(scenario, kSimulatedSample);
+    seed = simulated.first_failing_seed(scenario, sample_size(scenario, true));
   } catch (const evidence::HarnessError&) {  // these nodes run only as processes
   }
   scenario.seed = seed.value_or(scenario.seed);
@@ -49,7 +61,7 @@ void take_the_steps(Inquiry& inquiry, scenario::Scenario scenario) {
   const search::Shrinker shrunk = shrinking.shrink(scenario);
   inquiry.print(caveats_text(shrunk.best()));
   if (!reruns.is_simulated()) return;
-  // A running program takes no new seed, so its run cannot be forked.
+  // A program in lockstep takes no new seed, and the hundred runs of a server would take too long.
   if (reproduces(scenario, true)) show_no_return(reruns, shrunk.best());
   if (inquiry.options().confirm > 0) replay_on_processes(reruns, shrinking, shrunk, seed);
 }

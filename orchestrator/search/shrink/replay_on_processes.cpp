@@ -5,6 +5,7 @@
 
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/wire/json.h"
 
 namespace commands {
@@ -46,7 +47,8 @@ void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::
                          std::uint64_t seed) {
   Inquiry& inquiry = simulated.inquiry();
   search::Shrinker named = shrunk;
-  shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
+  if (!scenario::has_scheduled_kind(shrunk.best()))
+    shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
   named.add_time();
   shrunk.add_time();
   const Reruns processes = Reruns::on_processes(inquiry);

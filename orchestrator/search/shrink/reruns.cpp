@@ -20,7 +20,7 @@ search::Rate Reruns::with_own_seed(const scenario::Scenario& scenario, unsigned 
 
 search::Rate Reruns::with_other_seeds(const scenario::Scenario& scenario) const {
   constexpr std::uint64_t kFarAway = 100'000;
-  return count_failures(scenario, is_simulated_ ? kSimulatedSample : kRealSample,
+  return count_failures(scenario, sample_size(scenario, is_simulated_),
                         [](std::uint64_t place, TrialRequest& request) {
                           take_next_seed(kFarAway + place, request);
                         });
@@ -51,6 +51,18 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
     return failing.size() + (seeds - ++done) >= least;
   });
   return failing;
+}
+
+TwinRuns Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
+  TwinRuns twins;
+  repeat(
+      scenario, 1,
+      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
+      [&](const search::Trial& trial) {
+        twins = compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes);
+        return false;
+      });
+  return twins;
 }
 
 std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario) const {

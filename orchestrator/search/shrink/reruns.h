@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 
+#include "orchestrator/engine/twin_runs.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/shrink/inquiry.h"
 #include "orchestrator/search/shrink/story.h"
@@ -38,6 +39,8 @@ class Reruns {
   std::vector<std::uint64_t> failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
                                            unsigned least) const;
 
+  // Runs the scenario of the investigated failure once more.
+  TwinRuns compare_with_failure(const scenario::Scenario& scenario) const;
   // Null if the run passes this time, or crashes before it has written its evidence.
   std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
 

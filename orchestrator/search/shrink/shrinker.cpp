@@ -74,7 +74,36 @@ void Shrinker::shrink() {
   failures_ = 0;
 }
 
+// The other steps stay, so the run is the same up to the first fault that is missing. The later
+// faults go first, because those after the failure cannot matter.
+void Shrinker::remove_faults(unsigned seeds) {
+  std::vector<std::size_t> places;
+  const std::vector<Tree>& steps = entry(tree_, "steps").children;
+  for (std::size_t place = 0; place < steps.size(); ++place) {
+    if (fault_steps(steps[place]) > 0) places.push_back(place);
+  }
+  for (std::size_t chunk = std::max<std::size_t>(places.size() / 3, 1); chunk > 0; chunk /= 2) {
+    for (std::size_t end = places.size(); end > 0;) {
+      const std::size_t count = std::min(chunk, end);
+      end -= count;
+      Tree candidate = tree_;
+      std::vector<Tree>& left = entry(candidate, "steps").children;
+      for (std::size_t i = end + count; i-- > end;)
+        left.erase(left.begin() + static_cast<std::ptrdiff_t>(places[i]));
+      if (!attempt(std::move(candidate), seeds)) continue;
+      const auto first = places.begin() + static_cast<std::ptrdiff_t>(end);
+      places.erase(first, first + static_cast<std::ptrdiff_t>(count));
+      for (std::size_t later = end; later < places.size(); ++later)
+        places[later] -= count;
+    }
+  }
+}
+
 void Shrinker::run_passes() {
+  if (begins_with_faults_) {
+    remove_faults(2);
+    remove_faults(4);
+  }
   for (const unsigned seeds : {1U, 3U, 8U}) {
     for (bool changed = true; changed;) {
       seeds_ = seeds;

@@ -31,6 +31,9 @@ class Shrinker {
   // scenario fail with most seeds, if it can, and keeps it so.
   void prefer_frequent_failures(FindFailures find_all) { find_all_ = std::move(find_all); }
 
+  // For runs that take seconds: shrink() first removes faults alone, since they say the most.
+  void begin_with_faults() { begins_with_faults_ = true; }
+
   // Ends when nothing smaller fails. If `find` throws, the best scenario so far remains.
   void shrink();
   // The same, but it only removes steps.
@@ -61,6 +64,7 @@ class Shrinker {
   void repeat_steps();
 
   void run_passes();
+  void remove_faults(unsigned seeds);
   void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
   static Tree& at_path(Tree& root, const Path& path);
   // Each returns whether it changed the scenario.
@@ -76,6 +80,7 @@ class Shrinker {
   scenario::Scenario best_;
   FindFailure find_;
   FindFailures find_all_;
+  bool begins_with_faults_ = false;
   unsigned seeds_ = 1;
   unsigned failures_ = 0;  // of kSample, which a candidate must reach; 0: one of seeds_ is enough
 };

@@ -8,6 +8,7 @@
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
@@ -116,13 +117,17 @@ search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) cons
           return reruns_.failing_seeds(candidate, seeds, least);
         });
   }
+  if (scenario::has_scheduled_kind(failing) && reruns_.is_simulated()) shrinker.begin_with_faults();
   return shrinker;
 }
 
-// On processes, each run of a stretched scenario takes longer by its factor.
+// On processes, each run of a stretched scenario takes longer by its factor. Under the scheduler,
+// each takes seconds.
 scenario::Duration Shrinking::time_for(const scenario::Scenario& scenario) const {
   constexpr unsigned kMostFactor = 10;
-  const unsigned factor = reruns_.is_simulated() ? 1 : scenario.scaled_by.value_or(1);
+  const unsigned factor = !reruns_.is_simulated()                  ? scenario.scaled_by.value_or(1)
+                          : scenario::has_scheduled_kind(scenario) ? 2
+                                                                   : 1;
   return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMostFactor));
 }
 
