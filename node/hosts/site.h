@@ -67,7 +67,7 @@ class Site {
 
   virtual bool is_in_virtual_time() const = 0;
   virtual std::unique_ptr<Child> start(const ChildPlan& plan) = 0;
-  // The text with each path of the node's state folder as the programs see it.
+  // The text with each path of the nodes' state folders as the programs see it.
   virtual std::string as_seen(std::string text) const = 0;
   // Appends to the node's stderr.
   virtual void print(std::string_view bytes) = 0;

@@ -48,6 +48,10 @@ class EtcdFindings(ServerCase):
     def test_without_the_repetition_the_read_is_fresh(self):
         self.squall(PASS, "run", SERVERS / "etcd/fresh_read_after_pause.yaml")
 
+    def test_a_lease_outlives_its_time_after_a_jump_of_the_leaders_clock(self):
+        output = self.finds("locks", SERVERS / "etcd/lease_after_clock_jump.yaml", tries=2)
+        self.assertIn("Lease never ends", output)
+
 
 class Nats(ServerCase):
     def test_a_kill_loses_nothing(self):

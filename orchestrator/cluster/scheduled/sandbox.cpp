@@ -33,7 +33,7 @@ namespace {
 // Each machine has this folder, and a node needs one of its own anyway.
 constexpr const char* kSharedMemory = "/dev/shm";
 constexpr const char* kTemporaryFolder = "/dev/shm/tmp";
-constexpr std::array kOwnFolders{kTemporaryFolder, "/dev/shm/squall", "/dev/shm/squall/nodes"};
+constexpr std::array kOwnFolders{kTemporaryFolder, "/dev/shm/squall", kNodesInSandbox};
 
 // They differ between two shells or two jobs, and their size alone can change a run.
 constexpr std::array<std::string_view, 22> kPrefixesOfPassingVariables{
@@ -50,8 +50,7 @@ struct SandboxReport {
 };
 
 struct SandboxPaths {
-  std::string state;
-  std::string inside;
+  std::string nodes;
   std::string hosts;
   std::string name;
 };
@@ -80,15 +79,14 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     return "detach the mounts from those of the machine";
   report.has_host_names =
       keeps_all && !paths.hosts.empty() && node::show_host_names(paths.hosts.c_str());
-  // The next mount may hide the state folder.
-  if (::chdir(paths.state.c_str()) != 0) return "enter the state folder";
+  // The next mount may hide the folder.
+  if (::chdir(paths.nodes.c_str()) != 0) return "enter the folder of the nodes";
   if (::mount("tmpfs", kSharedMemory, "tmpfs", MS_NOSUID, nullptr) != 0) return "mount /dev/shm";
   ::umask(0);
   for (const char* folder : kOwnFolders)
     ::mkdir(folder, ACCESSPERMS);
-  ::mkdir(paths.inside.c_str(), ACCESSPERMS);
-  if (::mount(".", paths.inside.c_str(), nullptr, MS_BIND, nullptr) != 0)
-    return "mount the state folder";
+  if (::mount(".", kNodesInSandbox, nullptr, MS_BIND, nullptr) != 0)
+    return "mount the folder of the nodes";
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return "mount /proc";
   return ::sethostname(paths.name.data(), paths.name.size()) == 0 ? nullptr : "set the host name";
@@ -182,14 +180,9 @@ struct SpawnPlan {
 
 }  // namespace
 
-std::filesystem::path state_in_sandbox(raft::NodeId node) {
-  return std::filesystem::path(kOwnFolders.back()) / node::node_name(node);
-}
-
 Sandbox::Sandbox(const Plan& plan) {
   const node::NamespaceSetup setup;
-  SandboxPaths paths{plan.state, state_in_sandbox(plan.node), plan.state / "hosts",
-                     node::node_name(plan.node)};
+  SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node)};
   if (!plan.has_network || !node::write_host_names(plan.nodes, paths.hosts)) paths.hosts.clear();
   namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
                 (setup.needs_user() ? CLONE_NEWUSER : 0);

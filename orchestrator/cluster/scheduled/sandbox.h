@@ -13,8 +13,8 @@
 
 namespace cluster {
 
-// Where the programs of a node find its state folder.
-std::filesystem::path state_in_sandbox(raft::NodeId node);
+// Where the programs find the folder with the state folders of the nodes.
+inline constexpr const char* kNodesInSandbox = "/dev/shm/squall/nodes";
 
 // The functions throw HarnessError.
 class Sandbox {

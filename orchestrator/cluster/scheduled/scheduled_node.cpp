@@ -50,13 +50,13 @@ DrawnLatencies::DrawnLatencies(std::uint64_t seed) {
 std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,
                                                         const evidence::RunFolder& folder,
                                                         NodeId node) {
-  return std::make_unique<SerialSupervisor>(
-      SerialSettings{.folder = folder.node_state(node) / node::kWorkFolder,
-                     .alias = state_in_sandbox(node) / node::kWorkFolder,
-                     .disk_seed = disk_seed(scenario, node),
-                     .reports_calls = scenario.log_disk,
-                     .sees_reads = scenario::disk_needs_of(scenario).reads,
-                     .sync_latency = DrawnLatencies(scenario.seed).sync});
+  return std::make_unique<SerialSupervisor>(SerialSettings{
+      .folder = folder.node_state(node) / node::kWorkFolder,
+      .alias = std::filesystem::path(kNodesInSandbox) / node::node_name(node) / node::kWorkFolder,
+      .disk_seed = disk_seed(scenario, node),
+      .reports_calls = scenario.log_disk,
+      .sees_reads = scenario::disk_needs_of(scenario).reads,
+      .sync_latency = DrawnLatencies(scenario.seed).sync});
 }
 
 ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,

@@ -54,8 +54,7 @@ class ScheduledChild final : public node::Child {
 ScheduledSite::ScheduledSite(SerialSupervisor& supervisor, const Sandbox::Plan& plan,
                              const std::filesystem::path& output)
     : supervisor_(supervisor),
-      state_(plan.state),
-      state_inside_(state_in_sandbox(plan.node)),
+      nodes_folder_(plan.state.parent_path()),
       output_(output),
       sandbox_(plan) {}
 
@@ -74,9 +73,10 @@ std::unique_ptr<node::Child> ScheduledSite::start(const node::ChildPlan& plan) {
 }
 
 std::string ScheduledSite::as_seen(std::string text) const {
-  for (std::size_t at = text.find(state_); at != std::string::npos;
-       at = text.find(state_, at + state_inside_.size()))
-    text.replace(at, state_.size(), state_inside_);
+  const std::string_view inside(kNodesInSandbox);
+  for (std::size_t at = text.find(nodes_folder_); at != std::string::npos;
+       at = text.find(nodes_folder_, at + inside.size()))
+    text.replace(at, nodes_folder_.size(), inside);
   return text;
 }
 

@@ -29,8 +29,7 @@ class ScheduledSite final : public node::Site {
 
  private:
   SerialSupervisor& supervisor_;
-  const std::string state_;
-  const std::string state_inside_;
+  const std::string nodes_folder_;
   proxy::AppendFile output_;
   Sandbox sandbox_;
 };

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Unmodified programs with a clock of squall's: in the simulator, and with clock faults."""
+import json
+import pathlib
+import platform
+import re
+import subprocess
+import sys
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent / "kinds"))
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, Case, needs_namespaces  # noqa: E402
+
+WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
+         "shell"}
+TOY = HERE / "toy/toy.yaml"
+
+
+@needs_namespaces
+@unittest.skipUnless(platform.machine() == "x86_64", "squall patches the vDSO only on x86-64")
+class ClockCase(Case):
+    def waiting(self, *arguments, first="sleep: 1ms"):
+        """A scenario that lasts until the node has done its work."""
+        self.kind(speaks="maelstrom", time_scale=1,
+                  command=["/usr/bin/python3", "-B", str(HERE / "waiting_node.py"), *arguments])
+        return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
+                             "checks: [no_crash]\nfinish: {converge: false}", "nodes: 1")
+
+    def said(self, out="runs"):
+        text = (self.folder / out / "latest/nodes/n1.stderr").read_text()
+        self.assertNotIn("Traceback", text)
+        return dict(re.findall(r"^(\w+): (.*)$", text, re.MULTILINE))
+
+    def evidence(self, out):
+        run = self.folder / out / "latest"
+        logs = [run / "history.jsonl", run / "network.jsonl", *sorted(run.glob("nodes/*.jsonl"))]
+        return [log.read_bytes() for log in logs]
+
+
+class Waits(ClockCase):
+    def test_each_wait_takes_its_virtual_time(self):
+        self.squall(PASS, "run", "--simulate", self.waiting("20"))
+        said = self.said()
+        self.assertEqual(said.keys(), WAITS)
+        for name, seconds in said.items():
+            self.assertTrue(20 <= float(seconds) < (21.3 if name == "date" else 20.3), said)
+
+    def test_calls_that_block_wait_for_other_threads_and_processes(self):
+        self.squall(PASS, "run", "--simulate", self.waiting("3", "block_on_streams"))
+        said = self.said()
+        for name in ("receive", "flock", "signalfd", "terminate"):
+            self.assertAlmostEqual(float(said[name]), 3, delta=0.3, msg=name)
+
+    def test_a_loop_over_the_clock_ends(self):
+        self.squall(PASS, "run", "--simulate", self.waiting("0", "watch_the_clock"))
+
+    def test_the_seed_decides_all_that_a_program_sees(self):
+        def seen(seed, out):
+            self.squall(PASS, "run", "--simulate", "--seed", seed, "--out", out,
+                        self.waiting("0", "show_surroundings"))
+            return self.said(out)
+
+        first, other = seen(1, "a"), seen(2, "a")
+        self.assertEqual(seen(1, "a folder with a long name"), first)
+        self.assertNotEqual(other["random"], first["random"])
+        self.assertNotEqual(other["order"], first["order"])
+
+    def test_a_wait_that_squall_does_not_model_is_named(self):
+        self.squall(HARNESS_ERROR, "run", "--simulate",
+                    self.waiting("0", "wait_for_a_message_queue"),
+                    says=r"n1: thread \d+ \(python3\) .* waits in the system call msgrcv.* no verdict")
+
+
+class ClockFaults(ClockCase):
+    def test_waits_follow_a_clock_that_leaps_while_they_last(self):
+        # A wait that begins after a leap needs the next one.
+        leaps = ("mark: begun, repeat: {times: 100, "
+                 "until: {acknowledged: {by: all, since: begun, at_least: 1}}, steps: ["
+                 "{fault: clock, target: n1, skew: 1h, duration: 100ms}, sleep: 200ms, "
+                 "get: {key: k1, retry: false, may_fail: true}]}")
+        for cluster in ([], ["--simulate"]):
+            with self.subTest(cluster):
+                self.squall(PASS, "run", *cluster, self.waiting("3500", first=leaps))
+                said = self.said()
+                self.assertEqual(said.keys(), WAITS)
+                self.assertGreaterEqual(min(map(float, said.values())), 3500)
+
+    def test_a_jump_changes_the_wall_clock_alone(self):
+        jump = "{fault: clock, target: n1, jump: -1h}, sleep: 500ms"
+        for cluster in ([], ["--simulate"]):
+            with self.subTest(cluster):
+                self.squall(PASS, "run", *cluster, self.waiting("3600", "show_the_date", first=jump))
+                self.assertEqual(self.said(), {"back": "3600"})
+
+    def test_a_fast_clock_shortens_waits(self):
+        fast = "{fault: clock, target: n1, rate: 10}"
+        self.squall(PASS, "run", "--simulate", self.waiting("200", first=fast))
+        self.assertEqual(self.said().keys(), WAITS)
+
+
+class EtcdTwice(ClockCase):
+    def test_a_seed_gives_the_same_run_again(self):
+        steps = ("sleep: 300ms, {fault: loss, percent: 20, duration: 300ms}, "
+                 "{fault: clock, target: follower, rate: 2, duration: 300ms}, "
+                 "{fault: pause, target: leader, duration: 1s}, sleep: 1s, "
+                 "{fault: power_loss, target: majority, restart_after: 0ms}, sleep: 1s")
+        scenario = self.scenario("etcd", steps, "scaled_by: 1\nworkload: {rate: 50}")
+        for out in ("a", "another folder"):
+            self.squall(PASS, "run", "--simulate", "--out", out, scenario)
+        self.assertEqual(self.evidence("a"), self.evidence("another folder"))
+        self.assertGreater(self.evidence("a")[0].count(b'"event":"ok"'), 30)
+
+
+class Searches(ClockCase):
+    def test_a_spinning_thread_is_named(self):
+        self.squall(HARNESS_ERROR, "run", "--simulate", self.waiting("0", "spin"),
+                    says=r"thread \d+ \(python3\) .* has computed for 5 s .* no verdict")
+
+    def test_a_failure_of_a_server_reproduces_and_shrinks(self):
+        output = self.squall(FAIL, "soak", "--simulate", "--kind", f"{TOY}:PLANT=set_lost",
+                             "--workload", "set", "--seeds", 10, "--confirm", 0,
+                             "--shrink-for", "30s", says="It reproduces")
+        self.squall(FAIL, "run", "--simulate", re.search(r"--simulate (\S+shrunk.yaml)", output)[1])
+
+    def test_a_sweep_visits_each_disk_call_of_a_server(self):
+        steps = "put: {key: k1, value: one}, put: {key: k1, value: two}"
+        scenario = self.scenario("etcd", steps, "scaled_by: 1", "nodes: 1")
+        lines = map(json.loads, self.lines("sweep", "--simulate", "--json", scenario).splitlines())
+        points = [line for line in lines if line.get("event") == "point"]
+        self.assertEqual({point["verdict"] for point in points}, {"pass"})
+        self.assertLessEqual({1, 2}, {point["nth"] for point in points if point["call"] == "sync"})
+
+    def test_verify_runs_a_seed_of_a_plain_program_twice(self):
+        kind = self.kind(speaks="maelstrom", time_scale=1,
+                         command=["/usr/bin/python3", "-B", str(ROOT / "tests/kinds/plain.py"), "0.2"])
+        self.squall(PASS, "kinds", "--verify", kind, says="two runs with one seed are equal")
+
+    def test_verify_names_the_first_difference(self):
+        node = f"stat -c %y . >&2; exec /usr/bin/python3 -B {ROOT}/tests/kinds/plain.py 0.2"
+        kind = self.kind(speaks="maelstrom", time_scale=1, command=["sh", "-c", node])
+        self.squall(FAIL, "kinds", "--verify", kind, says=r"differ at nodes/n\d.jsonl:2\b")
+
+
+class KnownBugs(ClockCase):
+    def test_each_shows_in_the_simulator(self):
+        for path in sorted((ROOT / "scenarios/servers").glob("*/*.yaml")):
+            kind = subprocess.run([SQUALL, "kinds", path.parent.name], text=True,
+                                  stdout=subprocess.PIPE).stdout
+            with self.subTest(path.name):
+                if "not here" in kind:
+                    self.skipTest(f"{path.parent.name} is not installed")
+                self.squall(FAIL if "known_bug" in path.read_text() else PASS, "run", "--simulate",
+                            path)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A Maelstrom node that waits in all ways at once, and prints how long each took by its own clock.
+
+usage: waiting_node.py SECONDS [HABIT]
+It answers reads when all waits are over. A habit is a function below, which it calls instead.
+"""
+import ctypes
+import fcntl
+import json
+import os
+import random
+import select
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import threading
+import time
+
+SECONDS = int(sys.argv[1])
+LIBC = ctypes.CDLL(None)
+FIRST_OFFSET = time.time() - time.monotonic()
+
+
+def say(name, value):
+    os.write(2, f"{name}: {value}\n".encode())
+
+
+def silent_pipe():
+    return os.pipe()[0]
+
+
+def poll():
+    polled = select.poll()
+    polled.register(silent_pipe())
+    assert polled.poll(SECONDS * 1000) == []
+
+
+def epoll():
+    polled = select.epoll()
+    polled.register(silent_pipe())
+    assert polled.poll(SECONDS) == []
+
+
+def timerfd():
+    timer = LIBC.timerfd_create(time.CLOCK_MONOTONIC, 0)
+    assert LIBC.timerfd_settime(timer, 0, struct.pack("4q", 0, 0, SECONDS, 0), None) == 0
+    assert os.read(timer, 8) == struct.pack("Q", 1)
+
+
+def until_a_date():
+    date = struct.pack("2q", int(time.time()) + SECONDS + 1, 0)
+    assert LIBC.clock_nanosleep(time.CLOCK_REALTIME, 1, date, None) == 0
+
+
+def in_a_child(work):
+    child = os.fork()
+    if child == 0:
+        work()
+        os._exit(0)
+    assert os.waitpid(child, 0) == (child, 0)
+
+
+def alarm():
+    signal.signal(signal.SIGALRM, lambda *_: os._exit(0))
+    signal.alarm(SECONDS)
+    time.sleep(2 * SECONDS)
+    os._exit(1)
+
+
+WAITS = {
+    "sleep": lambda: time.sleep(SECONDS),
+    "futex": lambda: threading.Event().wait(SECONDS),
+    "select": lambda: select.select([silent_pipe()], [], [], SECONDS),
+    "poll": poll,
+    "epoll": epoll,
+    "timerfd": timerfd,
+    "date": until_a_date,
+    "sigtimedwait": lambda: signal.sigtimedwait([signal.SIGUSR2], SECONDS),
+    "alarm": lambda: in_a_child(alarm),
+    "shell": lambda: subprocess.run(["sh", "-c", f"sleep {SECONDS} & wait"], check=True),
+}
+
+
+def timed(name, wait):
+    began = time.monotonic()
+    wait()
+    say(name, f"{time.monotonic() - began:.3f}")
+
+
+def wait_in_all_ways():
+    threads = [threading.Thread(target=timed, args=wait) for wait in WAITS.items()]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+
+def block_on_streams():
+    """Each of these would block in the kernel until another thread or process acts."""
+    data = os.urandom(1 << 20)
+    assert subprocess.run(["cat"], input=data, capture_output=True).stdout == data
+
+    listener = socket.create_server(("127.0.0.1", 0))
+    threading.Thread(
+        target=lambda: socket.create_connection(listener.getsockname()).sendall(data)).start()
+    connection, peer = listener.accept()
+    assert connection.makefile("rb").read() == data
+    say("ports", (listener.getsockname()[1], peer[1]))
+
+    one, _other = socket.socketpair()
+    one.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("2q", SECONDS, 0))
+    timed("receive", lambda: LIBC.recv(one.fileno(), data, 1, 0))
+
+    with open("lock", "w") as first, open("lock", "w") as second:
+        fcntl.flock(first, fcntl.LOCK_EX)
+        threading.Timer(SECONDS, first.close).start()
+        timed("flock", lambda: fcntl.flock(second, fcntl.LOCK_EX))
+
+    signals = LIBC.signalfd(-1, struct.pack("16Q", 1 << signal.SIGUSR1 - 1, *[0] * 15), 0)
+    threading.Timer(SECONDS, os.kill, [os.getpid(), signal.SIGUSR1]).start()
+    timed("signalfd", lambda: os.read(signals, 128))
+
+    sleeper = subprocess.Popen(["sleep", "infinity"])
+    threading.Timer(SECONDS, sleeper.terminate).start()
+    timed("terminate", sleeper.wait)
+
+
+def show_surroundings():
+    with open("/dev/urandom", "rb") as device, open("/proc/self/stat") as stat:
+        say("random", (random.random(), hash("text"), device.read(8).hex()))
+        say("process", (os.getpid(), id(object()), os.getcwd(), stat.read()))
+    say("machine", (time.time(), os.getloadavg(), os.sched_getaffinity(0), os.times()))
+    order = []
+    threads = [threading.Thread(target=lambda n=n: [order.append(n) or os.sched_yield()
+                                                    for _ in range(5)]) for n in range(4)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+    say("order", order)
+
+
+def watch_the_clock():
+    end = time.monotonic() + 0.01
+    while time.monotonic() < end:
+        pass
+
+
+def spin():
+    while True:
+        pass
+
+
+def wait_for_a_message_queue():
+    LIBC.msgrcv(LIBC.msgget(0, 0o600), ctypes.create_string_buffer(16), 8, 0, 0)
+
+
+def show_the_date():
+    """Waits until the wall clock has gone back."""
+    while time.time() - time.monotonic() > FIRST_OFFSET - SECONDS / 2:
+        time.sleep(0.01)
+    say("back", round(FIRST_OFFSET - time.time() + time.monotonic()))
+
+
+def main():
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    work = threading.Thread(target=globals()[(sys.argv[2:] or ["wait_in_all_ways"])[0]],
+                            daemon=True)
+    for line in sys.stdin:
+        message = json.loads(line)
+        asked = message["body"]
+        if asked["type"] == "init":
+            work.start()
+        body = {"type": asked["type"] + "_ok", "value": 1, "in_reply_to": asked["msg_id"]}
+        if asked["type"] != "init" and work.is_alive():
+            body.update(type="error", code=11)
+        print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}),
+              flush=True)
+
+
+if __name__ == "__main__":
+    main()
