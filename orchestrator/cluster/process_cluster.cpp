@@ -153,7 +153,6 @@ void ProcessCluster::pause(Node& node, std::uint64_t change, bool stopped) {
   if (stopped) {
     node.process->pause();
     if (node.tree) node.tree->pause();
-    if (node.disk) node.disk->notice_signals();
     node.pausing = change;
   } else {
     resume(node);  // a process continues at once
@@ -167,6 +166,7 @@ void ProcessCluster::confirm_pauses() {
     if (!node.process || !node.pausing) continue;
     if (!node.process->is_paused() && !(node.disk && node.disk->holds_calls())) continue;
     if (node.tree && !node.tree->pause()) continue;
+    if (node.disk) node.disk->notice_signals();
     confirm(node, *node.pausing);
     node.pausing.reset();
   }

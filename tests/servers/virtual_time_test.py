@@ -23,7 +23,8 @@ class ClockCase(Case):
     def waiting(self, *arguments, first="sleep: 1ms"):
         """A scenario that lasts until the node has done its work."""
         self.kind(speaks="maelstrom", time_scale=1,
-                  command=["/usr/bin/python3", "-B", str(HERE / "waiting_node.py"), *arguments])
+                  command=["env", "LD_PRELOAD=libstdc++.so.6", "/usr/bin/python3", "-B",
+                           str(HERE / "waiting_node.py"), *arguments])
         return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
                              "checks: [no_crash]\nfinish: {converge: false}", "nodes: 1")
 
@@ -51,6 +52,10 @@ class Waits(ClockCase):
         said = self.said()
         for name in ("receive", "flock", "signalfd", "terminate"):
             self.assertAlmostEqual(float(said[name]), 3, delta=0.3, msg=name)
+
+    def test_a_signal_interrupts_only_the_thread_that_gets_it(self):
+        self.squall(PASS, "run", "--simulate", self.waiting("0", "signal_another_thread"))
+        self.assertEqual(self.said(), {})
 
     def test_a_loop_over_the_clock_ends(self):
         self.squall(PASS, "run", "--simulate", self.waiting("0", "watch_the_clock"))

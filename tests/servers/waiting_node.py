@@ -127,9 +127,26 @@ def block_on_streams():
     timed("terminate", sleeper.wait)
 
 
+def signal_another_thread():
+    """SIGCHLD goes to the thread that has forked. The first one, in its read, gets no error."""
+    for _ in range(20):
+        subprocess.run(["true"], check=True)
+
+
+def draw_from_random_device():
+    """std::random_device, from the library that the test preloads."""
+    device = ctypes.create_string_buffer(1 << 13)
+    token = ctypes.create_string_buffer(32)  # a short std::string
+    token.raw = struct.pack("2Q16s", ctypes.addressof(token) + 16, 7, b"default")
+    LIBC._ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE(
+        device, token)
+    return LIBC._ZNSt13random_device9_M_getvalEv(device)
+
+
 def show_surroundings():
     with open("/dev/urandom", "rb") as device, open("/proc/self/stat") as stat:
         say("random", (random.random(), hash("text"), device.read(8).hex()))
+        say("device", draw_from_random_device())
         say("process", (os.getpid(), id(object()), os.getcwd(), stat.read()))
     say("machine", (time.time(), os.getloadavg(), os.sched_getaffinity(0), os.times()))
     order = []
@@ -166,6 +183,7 @@ def show_the_date():
 
 def main():
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    signal.signal(signal.SIGCHLD, lambda *_: None)
     work = threading.Thread(target=globals()[(sys.argv[2:] or ["wait_in_all_ways"])[0]],
                             daemon=True)
     for line in sys.stdin:

@@ -266,6 +266,7 @@ bool is_file_request(std::uint32_t request) {
 }
 
 std::string name_of_call(int number) {
+  if (number == ::seccomp_syscall_resolve_name("tuxcall")) return "clock_gettime";  // from_vdso
   const std::unique_ptr<char, void (*)(void*)> name(
       ::seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, number), std::free);
   return name ? name.get() : "number " + std::to_string(number);

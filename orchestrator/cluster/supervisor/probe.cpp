@@ -77,7 +77,7 @@ std::string probe_machine(bool with_clock) {
   try {
     try_supervision(with_clock);
     return {};
-  } catch (const VdsoRefused& error) {
+  } catch (const PatchRefused& error) {
     return error.what();
   } catch (const Unreachable& error) {
     return std::string("squall may not look into its own child processes (") + error.what() +

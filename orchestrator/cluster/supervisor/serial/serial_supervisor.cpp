@@ -6,6 +6,7 @@
 #include "orchestrator/cluster/supervisor/serial/programs.h"
 #include "orchestrator/cluster/supervisor/serial/scheduler.h"
 #include "orchestrator/cluster/supervisor/serial/serial_calls.h"
+#include "orchestrator/cluster/supervisor/time/vdso.h"
 #include "orchestrator/evidence/harness_error.h"
 
 namespace cluster {
@@ -18,6 +19,16 @@ using supervision::ThreadId;
 
 // Programs take a monotonic time near 0 for "never".
 constexpr std::chrono::seconds kUptime{1000};
+
+constexpr Nanos kTimeOfReading{50};
+// A thread that has read the clock for a whole turn waits for a time. It need not loop so often.
+constexpr Nanos kTimeOfReadingInLoop{10'000};
+
+bool loops_over_clock(const Thread& thread) {
+  return thread.syscall == supervision::Syscall::from_vdso &&
+         thread.request.notification.data.args[0] ==
+             static_cast<std::uint64_t>(supervision::VdsoRequest::give_way);
+}
 
 supervision::ClockReading reading_of(node::Instant now) {
   return {now.mono + kUptime, now.wall - now.mono - kUptime};
@@ -136,6 +147,7 @@ class SerialSupervisor::Session {
     const ThreadId id = thread.id;
     while (const std::optional<Answer> answer = answer_for(thread)) {
       const bool exits = thread.syscall == supervision::Syscall::exit;
+      clock.page.add_per_reading(loops_over_clock(thread) ? kTimeOfReadingInLoop : kTimeOfReading);
       const bool has_called = tasks.run(thread, *answer);
       clock.page.advance_by(scheduler.draw_cost());
       serial_calls.await_kernel();

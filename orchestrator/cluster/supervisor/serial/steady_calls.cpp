@@ -141,6 +141,14 @@ Answer serve_statfs(const TimedCall& call) {
   return stored_at(call, 1, system);
 }
 
+// std::random_device uses the instruction rdseed if it knows the maker of the processor, and else
+// getrandom. The loader has mapped all libraries when it sets up the first thread.
+void hide_maker_of_processor(const Caller& caller) {
+  const ProcessCode code(caller);
+  for (const char* start_of_name : {"Genu", "Auth", "Hygo"})
+    code.replace("/libstdc++.so", start_of_name, "None");
+}
+
 Answer serve_sysinfo(const TimedCall& call) {
   struct sysinfo machine {};
   machine.uptime = call.now.mono / std::chrono::seconds(1);
@@ -177,6 +185,9 @@ std::optional<Answer> serve_steady_call(const TimedCall& call, raft::Random& ran
     case Syscall::getcpu:
       stored_at(call, 1, 0U);
       return stored_at(call, 0, 0U);
+    case Syscall::arch_prctl:
+      if (call.caller.thread() == call.process) hide_maker_of_processor(call.caller);
+      return Answer::pass();
     case Syscall::rseq:  // it would show the number of the processor
       return Answer::error(ENOSYS);
     default:

@@ -95,7 +95,8 @@ void Tasks::await_calls(Family& family) {
                                    {process != nullptr ? process->pidfd.get() : -1, POLLIN, 0}}};
     if (!await_events(watched, Watchdog::kMillisecondsPerLook)) {
       if (!watchdog) watchdog.emplace();
-      watchdog->look_at(running_.empty() ? 0 : running_.front()->tid);
+      const Thread late = running_.empty() ? Thread{} : *running_.front();
+      watchdog->look_at(late.tid, late.request.notification.data.nr);
     } else if ((watched[0].revents & POLLIN) != 0) {
       receive(family);
     } else if (process != nullptr) {

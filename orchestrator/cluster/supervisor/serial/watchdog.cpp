@@ -39,7 +39,7 @@ void refuse_to_simulate(const Caller& caller, const std::string& what) {
                                            Caller(caller.process()).name(), what, kAdvice));
 }
 
-void Watchdog::look_at(pid_t tid) try {
+void Watchdog::look_at(pid_t tid, int last_call) try {
   if (tid == 0) {
     if (++looks_ < kMostLooksForNewThread) return;
     throw evidence::HarnessError(fmt::format(
@@ -48,10 +48,10 @@ void Watchdog::look_at(pid_t tid) try {
   const Caller caller(tid);
   const std::chrono::milliseconds busy = processor_time_of(caller);
   if (busy - busy_before_.value_or(busy) > kMostProcessorTime) {
-    refuse_to_simulate(caller, fmt::format("has computed for {} s without a system call that may "
-                                           "wait. It probably spins, and in the simulator no "
-                                           "other thread runs meanwhile",
-                                           kMostProcessorTime.count()));
+    refuse_to_simulate(caller, fmt::format("has computed for {} s since its system call {}. It "
+                                           "probably spins until another thread acts, and in the "
+                                           "simulator none runs meanwhile",
+                                           kMostProcessorTime.count(), name_of_call(last_call)));
   }
   if (!busy_before_) busy_before_ = busy;
   const std::string call = caller.state() == 'S' ? caller.text_of("syscall") : "";

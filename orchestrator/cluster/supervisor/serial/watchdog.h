@@ -17,7 +17,7 @@ class Watchdog {
 
   // Throws HarnessError when its patience ends. That does not depend on the load of the machine.
   // The thread 0 is a new one, which has made no call yet.
-  void look_at(pid_t tid);
+  void look_at(pid_t tid, int last_call);
 
  private:
   std::optional<std::chrono::milliseconds> busy_before_;

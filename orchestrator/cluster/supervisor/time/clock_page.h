@@ -24,6 +24,7 @@ struct ClockData {
   std::atomic<std::int64_t> wall_offset{};
   std::atomic<std::int64_t> since{};
   std::atomic<std::int64_t> end_of_turn{};  // a later reading gives way to the scheduler
+  std::atomic<std::int64_t> per_reading{};
 };
 
 // Of the machine.
@@ -43,6 +44,7 @@ class ClockPage {
   void advance_to(ClockReading time);
   void advance_by(Nanos time) { data_->mono += time.count(); }
   void end_turn_at(Nanos mono) { data_->end_of_turn = mono.count(); }
+  void add_per_reading(Nanos time) { data_->per_reading = time.count(); }
 
   // Real time: from now on the clock runs at this rate, from `from` if that is ahead of it.
   void run(ClockReading from, double rate);

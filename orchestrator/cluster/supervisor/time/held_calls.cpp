@@ -106,7 +106,7 @@ void HeldCalls::wake_changed_futexes() {
   }
 }
 
-// The kernel gives a signal for the process to its first thread, unless that blocks it.
+// The kernel chooses one thread for a signal to the process. Any other would see a strange errno.
 void HeldCalls::notice_signals(ThreadId thread, const Caller& caller) {
   const auto found = held_.find(thread);
   if (found == held_.end()) return;
@@ -114,10 +114,7 @@ void HeldCalls::notice_signals(ThreadId thread, const Caller& caller) {
   const Caller::Signals now = caller.signals();
   if (((now.for_thread | now.for_process) & blocking.awaited_signals) != 0)
     return wake(thread, Cause::other);
-  const std::uint64_t own =
-      now.for_thread | (caller.process() == caller.thread() ? now.for_process : 0);
-  if (blocking.on_signal != 0 && ((own & ~now.blocked) != 0 || caller.is_signalled()))
-    wake(thread, Cause::signal);
+  if (blocking.on_signal != 0 && caller.is_signalled()) wake(thread, Cause::signal);
 }
 
 void HeldCalls::serve_again(ThreadId thread) {

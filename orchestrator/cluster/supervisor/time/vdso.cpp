@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/supervisor/time/vdso.h"
 
-#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstring>
 #include <map>
-#include <sstream>
 #include <string>
 #include <string_view>
 
 #include <elf.h>
-#include <fcntl.h>
 #include <sys/auxv.h>
-#include <unistd.h>
 
 #ifdef __x86_64__
 extern "C" const char squall_vdso_begin[], squall_vdso_clock_gettime[], squall_vdso_gettimeofday[],
@@ -54,10 +50,10 @@ struct VdsoLayout {
 
 VdsoLayout read_vdso_layout() {
   const auto* image = std::bit_cast<const char*>(::getauxval(AT_SYSINFO_EHDR));
-  if (image == nullptr) throw VdsoRefused("the kernel gives its processes no vDSO");
+  if (image == nullptr) throw PatchRefused("the kernel gives its processes no vDSO");
   const auto* header = reinterpret_cast<const Elf64_Ehdr*>(image);
   if (header->e_shnum * sizeof(Elf64_Shdr) < offset_in_code(squall_vdso_end))
-    throw VdsoRefused("the vDSO of this kernel has no room for squall's clock");
+    throw PatchRefused("the vDSO of this kernel has no room for squall's clock");
   const std::span sections(reinterpret_cast<const Elf64_Shdr*>(image + header->e_shoff),
                            header->e_shnum);
   VdsoLayout layout{header->e_shoff, {}};
@@ -72,31 +68,6 @@ VdsoLayout read_vdso_layout() {
   return layout;
 }
 
-// Unlike process_vm_writev, this file also changes pages that are not writable.
-class CodeOfProcess {
- public:
-  explicit CodeOfProcess(const Caller& caller)
-      : fd_(::open(("/proc/" + std::to_string(caller.thread()) + "/mem").c_str(),
-                   O_RDWR | O_CLOEXEC)) {
-    if (fd_ < 0) throw Unreachable("open the memory of a process in /proc");
-  }
-  ~CodeOfProcess() { ::close(fd_); }
-  CodeOfProcess(const CodeOfProcess&) = delete;
-
-  void write(std::uint64_t address, std::string_view bytes) const {
-    const ssize_t written = ::pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(address));
-    if (written == 0) throw Unreachable("the process has ended");
-    if (written < 0) {
-      throw VdsoRefused(
-          "the kernel does not let squall change the vDSO of its child processes; boot it with "
-          "proc_mem.force_override=always");
-    }
-  }
-
- private:
-  int fd_;
-};
-
 // The kernel leaves a word free at the top of the stack, above the name of the program.
 std::uint64_t top_word_of_stack(const Caller& caller) {
   const std::uint64_t name = auxiliary_value(caller, AT_EXECFN);
@@ -107,26 +78,11 @@ std::uint64_t top_word_of_stack(const Caller& caller) {
 
 // Go before 1.22 seeds each thread's random numbers with the instruction rdtsc. Its runtime is at
 // the start of the program's code.
-void replace_go_ticks(const Caller& caller, const CodeOfProcess& code, std::uint64_t replacement) {
-  constexpr std::uint64_t kSearched = 2 << 20;
+void replace_go_ticks(const ProcessCode& code, std::uint64_t replacement) {
   // shl $32, %rdx; add %rdx, %rax; mov %rax, 8(%rsp); ret
   constexpr std::string_view kEndOfTicks = "\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3";
-  std::istringstream maps(caller.text_of("maps"));
-  for (std::string line; std::getline(maps, line);) {
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-    char dash = 0;
-    std::string rights;
-    std::istringstream(line) >> std::hex >> from >> dash >> to >> rights;
-    if (rights.find('x') == std::string::npos) continue;
-    std::string text(std::min(to - from, kSearched), '\0');
-    caller.read(from, text.data(), text.size());
-    const void* found = ::memmem(text.data(), text.size(), kEndOfTicks.data(), kEndOfTicks.size());
-    if (found == nullptr) return;
-    // movabs $replacement, %rax; jmp *%rax
-    return code.write(from + static_cast<std::uint64_t>(static_cast<const char*>(found) - &text[0]),
-                      "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
-  }
+  // movabs $replacement, %rax; jmp *%rax
+  code.replace("", kEndOfTicks, "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
 }
 
 }  // namespace
@@ -140,7 +96,7 @@ bool patch_vdso(const Caller& caller, ClockUse use) {
   if (!first_word) throw Unreachable("read the vDSO of a process");
   if (*first_word != 0) return false;
 
-  const CodeOfProcess code(caller);
+  const ProcessCode code(caller);
   std::string bytes(squall_vdso_begin, offset_in_code(squall_vdso_end));
   code.write(room, bytes.replace(0, sizeof room, bytes_of(top_word_of_stack(caller))));
   const auto redirect = [&](std::string_view name, const char* label) {
@@ -156,12 +112,12 @@ bool patch_vdso(const Caller& caller, ClockUse use) {
   if (use == ClockUse::real_time) return true;
   redirect("__vdso_getcpu", squall_vdso_getcpu);
   redirect("__vdso_getrandom", squall_vdso_getrandom);
-  replace_go_ticks(caller, code, room + offset_in_code(squall_vdso_go_ticks));
+  replace_go_ticks(code, room + offset_in_code(squall_vdso_go_ticks));
   return true;
 }
 #else
 bool patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
-  throw VdsoRefused("squall can replace the clock of a program only on x86-64");
+  throw PatchRefused("squall can replace the clock of a program only on x86-64");
 }
 #endif
 

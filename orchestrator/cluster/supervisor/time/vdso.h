@@ -5,9 +5,8 @@
 #pragma once
 
 #include <cstdint>
-#include <stdexcept>
 
-#include "orchestrator/cluster/supervisor/caller.h"
+#include "orchestrator/cluster/supervisor/process_code.h"
 #include "orchestrator/cluster/supervisor/time/clock_page.h"
 
 namespace cluster::supervision {
@@ -18,15 +17,9 @@ enum class VdsoRequest : std::uint8_t {
   give_way,  // the thread has read the clock until the end of its turn
 };
 
-// This kernel or processor does not allow it. what() says why.
-class VdsoRefused : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
-
 // Call it before a new program has read the time. In virtual time it also replaces Go's reading of
 // the processor's counter. Returns false if the process has been patched since its last exec.
-// Throws VdsoRefused and Unreachable.
+// Throws PatchRefused and Unreachable.
 bool patch_vdso(const Caller& caller, ClockUse use);
 
 // From the auxiliary vector of the process; 0 if it has no such entry.

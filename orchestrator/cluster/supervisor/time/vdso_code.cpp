@@ -11,7 +11,8 @@ namespace cluster::supervision {
 
 static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
               offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
-              offsetof(ClockData, end_of_turn) == 40 && ClockData::kRateShift == 20);
+              offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
+              ClockData::kRateShift == 20);
 static_assert(kOwnCall == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::give_way) == 1);
 
 }  // namespace cluster::supervision
@@ -23,7 +24,6 @@ asm(R"(
   .hidden squall_vdso_\name
   .endr
   .set .Lfrom_vdso, 184
-  .set .Lnanos_per_reading, 50
 
   # The address of a word of the process, in which it keeps the address of the page.
 squall_vdso_begin:
@@ -58,8 +58,9 @@ squall_vdso_begin:
 .Lhas_page:
   cmpq $0, 8(%rbx)
   jne .Lreal_time
-  addq $.Lnanos_per_reading, 16(%rbx)
   mov 16(%rbx), %rax
+  add 48(%rbx), %rax
+  mov %rax, 16(%rbx)
   mov 24(%rbx), %r8
   cmp 40(%rbx), %rax
   jle .Lreturn
