@@ -31,12 +31,6 @@ constexpr LatencyRange kExitLatency{microseconds(200), microseconds(400)};  // k
 // Checking for a signal costs more than handling an event.
 constexpr unsigned kEventsPerSignalCheck = 1 << 10;
 
-LatencyRange link_latency_of(const scenario::Scenario& scenario) {
-  if (!scenario::has_scheduled_kind(scenario)) return kLinkLatency;
-  const raft::Duration longest = DrawnLatencies(scenario.seed).link;
-  return {longest / 3, longest};
-}
-
 NodeId node_of(proxy::Address address) {
   return NodeId{static_cast<std::uint64_t>(address)};
 }
@@ -65,19 +59,21 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     : scenario_(scenario),
       messages_(messages),
       random_(scenario.seed),
-      link_latency_(link_latency_of(scenario)),
+      link_latency_(kLinkLatency),
       folder_(folder),
       memory_(memory),
       network_(scenario, folder.network_log(), kWallOrigin,
                memory != nullptr ? &memory->network : nullptr),
       log_(folder.cluster_log()) {
   if (memory_ == nullptr) folder.make_nodes();
+  const bool is_scheduled = scenario::has_scheduled_kind(scenario);
+  if (const DrawnLatencies drawn(scenario.seed); is_scheduled)
+    link_latency_ = {drawn.link / 3, drawn.link};
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
     Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
                                      node::Disk(disk_seed(scenario, id), scenario.log_disk));
     if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
-    if (scenario::has_scheduled_kind(scenario))
-      node.supervisor = serial_supervisor_for(scenario, folder, id);
+    if (is_scheduled) node.supervisor = serial_supervisor_for(scenario, folder, id);
   }
   if (scenario::has_remote_clients(scenario))
     announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
@@ -576,24 +572,10 @@ void SimulatedCluster::schedule_wake(Node& node) {
   schedule(at, Wake{node.id, node.incarnation});
 }
 
-void SimulatedCluster::end_process(Node& node, End how) {
-  const scenario::NodeKind& kind =
-      scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id));
-  NodeExited exited{.node = node.id,
-                    .incarnation = node.incarnation,
-                    .expected = how.asked,
-                    .exit_code = how.exit_code,
-                    .signal = how.signal,
-                    .reason = std::move(how.reason),
-                    .hung = how.hung};
-  const auto of_disk = [&node](bool copes) { return node.disk_model().excuse(copes); };
-  if (!how.asked && !how.hung) exited.disk = excuse_for(kind, how.exit_code, of_disk);
-  const auto* scheduled = dynamic_cast<const ScheduledNode*>(node.server.get());
-  const std::optional<Time> killed_after = scheduled ? scheduled->killed_after() : std::nullopt;
-  node.end();
-  if (node.supervisor &&
-      use_own_exit(folder_.node_state(node.id), killed_after, kind.stop_timeout, exited))
-    exited.disk = of_disk(false);
+void SimulatedCluster::end_process(Node& node, Node::End how) {
+  NodeExited exited =
+      node.end(std::move(how), scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)),
+               folder_);
   settle_disk(node);
   send_to_orchestrator(node, draw(kExitLatency), std::move(exited));
   announce(proxy::NodeDown{address_of(node.id)});

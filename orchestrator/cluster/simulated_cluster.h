@@ -159,14 +159,7 @@ class SimulatedCluster : public Cluster {
   void nudge(Node& node);
   raft::Duration disk_latency(const DiskWork& work);
 
-  struct End {
-    bool asked = false;
-    int exit_code = -1;  // -1: by a signal
-    int signal = 0;
-    std::string reason{};
-    bool hung = false;
-  };
-  void end_process(Node& node, End how);
+  void end_process(Node& node, Node::End how);
   // Runs a part of the node's work. An exception ends the process of this node alone, as it would
   // end squall-node; returns false then.
   template <class Part>

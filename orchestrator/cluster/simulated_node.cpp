@@ -3,6 +3,8 @@
 
 #include <iterator>
 
+#include "orchestrator/cluster/scheduled/scheduled_node.h"
+
 namespace cluster {
 
 bool SimulatedNode::is_free() const {
@@ -36,7 +38,21 @@ bool SimulatedNode::begin_turn(raft::Time now) {
   return false;
 }
 
-void SimulatedNode::end() {
+NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
+                              const evidence::RunFolder& folder) {
+  NodeExited exited{.node = id,
+                    .incarnation = incarnation,
+                    .expected = how.asked,
+                    .exit_code = how.exit_code,
+                    .signal = how.signal,
+                    .reason = std::move(how.reason),
+                    .hung = how.hung};
+  const auto of_disk = [this](bool copes) { return disk_model().excuse(copes); };
+  if (!how.asked && !how.hung) exited.disk = excuse_for(kind, how.exit_code, of_disk);
+  const auto* scheduled = dynamic_cast<const ScheduledNode*>(server.get());
+  const std::optional<raft::Duration> killed_after =
+      scheduled != nullptr ? scheduled->killed_after() : std::nullopt;
+
   up = false;
   server.reset();
   paused = boot_delayed = false;
@@ -47,6 +63,10 @@ void SimulatedNode::end() {
   source = Source::timer;
   wake_at.reset();
   wake_scheduled.reset();
+
+  if (supervisor && use_own_exit(folder.node_state(id), killed_after, kind.stop_timeout, exited))
+    exited.disk = of_disk(false);
+  return exited;
 }
 
 }  // namespace cluster

@@ -14,6 +14,7 @@
 #include "node/server/remote_clients.h"
 #include "node/server/server.h"
 #include "orchestrator/cluster/buffered_log.h"
+#include "orchestrator/cluster/cluster.h"
 #include "orchestrator/cluster/simulated_disk.h"
 #include "orchestrator/cluster/supervisor/serial/serial_supervisor.h"
 
@@ -41,8 +42,15 @@ struct SimulatedNode {
   bool begin_turn(raft::Time now);
   // When the current turn ends. This may change during the turn, with the speed of the machine.
   raft::Time turn_ends() const { return *turn_since + machine.per_event(); }
-  // The process has ended. The disk keeps its files.
-  void end();
+  struct End {
+    bool asked = false;
+    int exit_code = -1;  // -1: by a signal
+    int signal = 0;
+    std::string reason{};
+    bool hung = false;
+  };
+  // The process has ended. The disk keeps its files. Returns the event for the run.
+  NodeExited end(End how, const scenario::NodeKind& kind, const evidence::RunFolder& folder);
 
   raft::NodeId id;
   std::optional<BufferedLog> log;  // unless the run has its logs in memory

@@ -41,6 +41,7 @@ class Files(Case):
         file = self.scenario("squall-node", cluster="node_settings: {n3: {kind: libraft}}")
         self.squall(USAGE, "validate", file, says="cannot talk to each other")
 
-    def test_a_program_does_not_run_in_the_simulator(self):
-        self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(self.plain()),
-                    says="only libraries")
+    def test_a_node_with_its_own_sockets_does_not_run_in_the_simulator(self):
+        kind = self.kind(speaks="squall", command=["true"])
+        self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind),
+                    says="sockets of its own")

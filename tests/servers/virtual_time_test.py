@@ -14,6 +14,7 @@ from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, Case, needs_namespaces 
 
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
          "shell"}
+PLAIN = ROOT / "tests/kinds/plain.py"
 TOY = HERE / "toy/toy.yaml"
 
 
@@ -74,7 +75,7 @@ class Waits(ClockCase):
     def test_a_wait_that_squall_does_not_model_is_named(self):
         self.squall(HARNESS_ERROR, "run", "--simulate",
                     self.waiting("0", "wait_for_a_message_queue"),
-                    says=r"n1: thread \d+ \(python3\) .* waits in the system call msgrcv.* no verdict")
+                    says=r"n1: thread \d+ \(python3\) .* system call msgrcv.* no verdict")
 
 
 class ClockFaults(ClockCase):
@@ -95,7 +96,8 @@ class ClockFaults(ClockCase):
         jump = "{fault: clock, target: n1, jump: -1h}, sleep: 500ms"
         for cluster in ([], ["--simulate"]):
             with self.subTest(cluster):
-                self.squall(PASS, "run", *cluster, self.waiting("3600", "show_the_date", first=jump))
+                scenario = self.waiting("3600", "show_the_date", first=jump)
+                self.squall(PASS, "run", *cluster, scenario)
                 self.assertEqual(self.said(), {"back": "3600"})
 
     def test_a_fast_clock_shortens_waits(self):
@@ -126,7 +128,8 @@ class Searches(ClockCase):
         output = self.squall(FAIL, "soak", "--simulate", "--kind", f"{TOY}:PLANT=set_lost",
                              "--workload", "set", "--seeds", 10, "--confirm", 0,
                              "--shrink-for", "30s", says="It reproduces")
-        self.squall(FAIL, "run", "--simulate", re.search(r"--simulate (\S+shrunk.yaml)", output)[1])
+        shrunk = re.search(r"--simulate (\S+shrunk.yaml)", output)[1]
+        self.squall(FAIL, "run", "--simulate", shrunk)
 
     def test_a_sweep_visits_each_disk_call_of_a_server(self):
         steps = "put: {key: k1, value: one}, put: {key: k1, value: two}"
@@ -138,11 +141,11 @@ class Searches(ClockCase):
 
     def test_verify_runs_a_seed_of_a_plain_program_twice(self):
         kind = self.kind(speaks="maelstrom", time_scale=1,
-                         command=["/usr/bin/python3", "-B", str(ROOT / "tests/kinds/plain.py"), "0.2"])
+                         command=["/usr/bin/python3", "-B", str(PLAIN), "0.2"])
         self.squall(PASS, "kinds", "--verify", kind, says="two runs with one seed are equal")
 
     def test_verify_names_the_first_difference(self):
-        node = f"stat -c %y . >&2; exec /usr/bin/python3 -B {ROOT}/tests/kinds/plain.py 0.2"
+        node = f"stat -c %y . >&2; exec /usr/bin/python3 -B {PLAIN} 0.2"
         kind = self.kind(speaks="maelstrom", time_scale=1, command=["sh", "-c", node])
         self.squall(FAIL, "kinds", "--verify", kind, says=r"differ at nodes/n\d.jsonl:2\b")
 

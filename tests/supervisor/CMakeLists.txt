@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The disk supervisor, on real child processes and real files.
+# The supervisor, on real child processes and real files, and its scheduler as a value.
 squall_test(supervisor_test LABEL quick LIBRARIES supervisor
   SOURCES as_on_linux_test.cpp bounds_test.cpp faults_test.cpp random_calls_test.cpp
-    signals_test.cpp submitted_test.cpp supervised.cpp)
+    scheduler_test.cpp signals_test.cpp submitted_test.cpp supervised.cpp)

@@ -20,6 +20,7 @@
 #include <linux/sockios.h>
 #include <linux/veth.h>
 #include <net/if.h>
+#include <poll.h>
 #include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
@@ -221,10 +222,10 @@ int open_packet_socket() {
 
 // The kernel drops a device's packets until a thread of its own has noticed the link.
 bool await_link(const Netlink& netlink) {
-  constexpr int kMostLooks = 100'000;
+  constexpr int kMostLooks = 10'000;
   for (int looks = 0; looks < kMostLooks; ++looks) {
     if (netlink.is_running(kFarDevice) && netlink.is_running(kNodeDevice)) return true;
-    ::usleep(100);
+    ::poll(nullptr, 0, 1);
   }
   errno = ENETDOWN;
   return false;

@@ -94,7 +94,7 @@ constexpr Trap kTrapsOfClock[] = {
     {"clock_gettime", Syscall::clock_gettime},
     {"gettimeofday", Syscall::gettimeofday},
     {"time", Syscall::time},
-    {"nanosleep", Syscall::nanosleep},
+    {"nanosleep", Syscall::plain_sleep},
     {"clock_nanosleep", Syscall::clock_nanosleep},
     {"futex", Syscall::futex},
     {"epoll_wait", Syscall::epoll_wait},

@@ -63,7 +63,7 @@ enum class Syscall : std::uint8_t {
   clock_gettime,
   gettimeofday,
   time,
-  nanosleep,
+  plain_sleep,  // nanosleep
   clock_nanosleep,
   futex,
   epoll_wait,

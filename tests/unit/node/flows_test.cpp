@@ -125,6 +125,49 @@ TEST_F(FlowsTest, RepeatsASynAsLongAsTheKernelDoes) {
   EXPECT_EQ(flows_.size(), 0U);
 }
 
+class FlowsAloneTest : public FlowsTest {
+ protected:
+  FlowsAloneTest() { flows_ = Flows(raft::NodeId{1}, KernelTimers::stopped); }
+
+  void advertise(std::uint32_t ack, std::uint16_t window) {
+    const std::string bytes =
+        tcp_packet({{2}, {1}, 2380, 40000, Segment{kPeer, 0, ack, kAck, window}});
+    flows_.on_received(*parse_packet(bytes), 1, now_, added_);
+  }
+};
+
+TEST_F(FlowsAloneTest, RepeatsASynInPlaceOfTheKernelAndThenGivesUp) {
+  const std::string syn = send(kOwn - 1, 0, kSyn);
+  EXPECT_EQ(send(kOwn - 1, 0, kSyn), "");
+  for (int second = 1; second <= 130; ++second)
+    ASSERT_EQ(repeated_after(1s), Flows::Added{syn});
+  const Packet last = parse_packet(repeated_after(1s).back()).value();
+  EXPECT_TRUE(last.tcp->has(Segment::kRst));
+  EXPECT_EQ(last.dst.value, 1U);
+  EXPECT_EQ(last.tcp->ack, kOwn);
+}
+
+TEST_F(FlowsAloneTest, RepeatsAllThatALongOutageHasLostOnceThePeerAnswers) {
+  connect();
+  const std::string first = send(kOwn, kPeer, kAck, "abc");
+  const Flows::Added rest{send(kOwn + 3, kPeer, kAck, "de"), send(kOwn + 5, kPeer, kAck, "f")};
+  EXPECT_EQ(repeated_after(1h), Flows::Added{first});
+  receive(kPeer, kOwn + 3, kAck);
+  EXPECT_EQ(std::exchange(added_, {}), rest);
+  receive(kPeer, kOwn + 5, kAck);
+  EXPECT_TRUE(added_.empty());
+}
+
+TEST_F(FlowsAloneTest, ProbesAClosedWindowUntilItOpens) {
+  connect();
+  advertise(kOwn, 0);
+  const Segment probe = parse_packet(repeated_after(200ms).at(0)).value().tcp.value();
+  EXPECT_EQ(probe.seq, kOwn - 1);
+  EXPECT_EQ(probe.ack, kPeer);
+  advertise(kOwn, 60000);
+  EXPECT_TRUE(repeated_after(200ms).empty());
+}
+
 TEST_F(FlowsTest, ForgetsAConnectionThatWasRefusedOrClosed) {
   send(kOwn - 1, 0, kSyn);
   receive(0, kOwn, Segment::kRst | kAck);

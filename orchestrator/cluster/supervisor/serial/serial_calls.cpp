@@ -131,7 +131,7 @@ Served SerialCalls::serve_by_clock(const TimedCall& call) {
   Served served = clock_.serve(call);
   auto* const blocking = std::get_if<Blocking>(&served);
   const bool sleeps =
-      call.syscall == Syscall::nanosleep || call.syscall == Syscall::clock_nanosleep;
+      call.syscall == Syscall::plain_sleep || call.syscall == Syscall::clock_nanosleep;
   if (sleeps && blocking != nullptr && blocking->wait.deadline->is_relative) {
     Nanos& end = blocking->wait.deadline->at;
     end = std::max(end, call.now.mono + kShortestSleep);

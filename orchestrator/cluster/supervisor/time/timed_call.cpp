@@ -55,7 +55,7 @@ bool load_mask(const TimedCall& call, std::uint64_t address, Blocking& blocking)
 
 bool decode_sleep(const TimedCall& call, Blocking& blocking) {
   blocking.on_signal = kRestartIfNoHandler;
-  if (call.syscall == Syscall::nanosleep)
+  if (call.syscall == Syscall::plain_sleep)
     return call.argument(0) != 0 && load_deadline<timespec>(call, call.argument(0), blocking);
   const int clock = call.integer(0);
   const bool is_absolute = (call.integer(1) & TIMER_ABSTIME) != 0;
@@ -147,7 +147,7 @@ bool decode_signal_wait(const TimedCall& call, Blocking& blocking) {
 // Returns false if the kernel shall perform the call.
 bool decode_wait(const TimedCall& call, Blocking& blocking) {
   switch (call.syscall) {
-    case Syscall::nanosleep:
+    case Syscall::plain_sleep:
     case Syscall::clock_nanosleep:
       return decode_sleep(call, blocking);
     case Syscall::futex:
@@ -270,7 +270,7 @@ void store_time_left(const Caller& caller, const Request& request, Syscall sysca
   if (syscall == Syscall::pselect) address = arguments[4];
   if (syscall == Syscall::ppoll) address = arguments[2];
   // A sleep that has ended leaves its argument alone.
-  if (syscall == Syscall::nanosleep && left > Nanos{}) address = arguments[1];
+  if (syscall == Syscall::plain_sleep && left > Nanos{}) address = arguments[1];
   if (syscall == Syscall::clock_nanosleep && left > Nanos{} && (arguments[1] & TIMER_ABSTIME) == 0)
     address = arguments[3];
   if (address != 0) caller.store(address, timespec_of(left));

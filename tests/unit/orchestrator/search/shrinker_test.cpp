@@ -47,6 +47,23 @@ finish: {timeout: 33s}
   EXPECT_TRUE(scenario_of(shrinker.tree()) == shrinker.best());
 }
 
+TEST(Shrinker, removes_the_faults_first_if_runs_are_few) {
+  std::string text = "version: 1\nname: many\nsteps:\n";
+  for (int fault = 1; fault <= 9; ++fault)
+    text += "  - {fault: loss, percent: " + std::to_string(fault) + "7}\n  - sleep: 1s\n";
+  int runs = 0;
+  const auto find = [&runs](const scenario::Scenario& s, unsigned) {
+    if (++runs > 6) throw std::runtime_error("the time is up");
+    const bool fails = scenario::write_scenario(s).find("percent: 57") != std::string::npos;
+    return fails ? std::optional(s.seed) : std::nullopt;
+  };
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root), find);
+  shrinker.begin_with_faults();
+  EXPECT_THROW(shrinker.shrink(), std::runtime_error);
+  EXPECT_EQ(fault_steps(shrinker.tree()), 1U);
+  EXPECT_EQ(scenario::total_sleep(shrinker.best().steps), std::chrono::seconds(9));
+}
+
 // The imagined bug needs a kill of the leader, and n2 leads with every third seed.
 TEST(Shrinker, frees_a_scenario_from_its_seed) {
   const auto all = [](const scenario::Scenario& s, unsigned seeds, unsigned) {
