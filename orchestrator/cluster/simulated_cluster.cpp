@@ -28,7 +28,7 @@ constexpr LatencyRange kLinkLatency{microseconds(50), microseconds(150)};     //
 constexpr LatencyRange kControlLatency{microseconds(20), microseconds(80)};   // one way
 constexpr LatencyRange kExitLatency{microseconds(200), microseconds(400)};  // kill -9 to NodeExited
 
-// Checking for a signal costs more than handling an event.
+// Checking for a signal costs more than handling an event, unless that runs threads.
 constexpr unsigned kEventsPerSignalCheck = 1 << 10;
 
 NodeId node_of(proxy::Address address) {
@@ -58,6 +58,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
                                    evidence::MemoryLogs* memory)
     : scenario_(scenario),
       messages_(messages),
+      has_scheduled_nodes_(scenario::has_scheduled_kind(scenario)),
       random_(scenario.seed),
       link_latency_(kLinkLatency),
       folder_(folder),
@@ -66,14 +67,13 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
                memory != nullptr ? &memory->network : nullptr),
       log_(folder.cluster_log()) {
   if (memory_ == nullptr) folder.make_nodes();
-  const bool is_scheduled = scenario::has_scheduled_kind(scenario);
-  if (const DrawnLatencies drawn(scenario.seed); is_scheduled)
+  if (const DrawnLatencies drawn(scenario.seed); has_scheduled_nodes_)
     link_latency_ = {drawn.link / 3, drawn.link};
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
     Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
                                      node::Disk(disk_seed(scenario, id), scenario.log_disk));
     if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
-    if (is_scheduled) node.supervisor = serial_supervisor_for(scenario, folder, id);
+    if (has_scheduled_nodes_) node.supervisor = serial_supervisor_for(scenario, folder, id);
   }
   if (scenario::has_remote_clients(scenario))
     announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
@@ -82,12 +82,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
 void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   Node& node = node_at(id);
   if (node.up) throw std::logic_error(node::node_name(id) + " is up already");
-  if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
-    node.disk.wipe();
-    if (memory_ == nullptr) remove_real_files(folder_.node_state(id));
-    if (node.supervisor) node.supervisor->wipe();
-  }
-  node.disk_model().process_started();
+  open_disk(node);
   node.up = true;
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
@@ -191,7 +186,7 @@ Event SimulatedCluster::next(Time deadline) {
 }
 
 bool SimulatedCluster::advance(Time deadline) {
-  if (++events_since_signal_check_ % kEventsPerSignalCheck == 0) {
+  if (++events_since_signal_check_ % kEventsPerSignalCheck == 0 || has_scheduled_nodes_) {
     if (const auto signal = interrupts_.read()) events_.emplace_back(now_, Interrupted{*signal});
   }
   if (network_.has_notices()) tell_losses();

@@ -151,6 +151,8 @@ class SimulatedCluster : public Cluster {
   // The faults of the disk have changed, so its delay begins anew.
   void review_disk_delay(Node& node);
   void report_disk(Node& node);
+  // For a new process. It carries out a wipe.
+  void open_disk(Node& node);
   // Carries out a power loss or a corruption, once the process has ended.
   void settle_disk(Node& node);
   // The process shall exit in order, so the disk is no longer slow for it.
@@ -189,6 +191,7 @@ class SimulatedCluster : public Cluster {
 
   scenario::Scenario scenario_;
   const Messages messages_;
+  const bool has_scheduled_nodes_;
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;
   raft::Random random_;

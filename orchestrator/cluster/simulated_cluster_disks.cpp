@@ -28,6 +28,15 @@ void SimulatedCluster::write_back() {
   }
 }
 
+void SimulatedCluster::open_disk(Node& node) {
+  if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
+    node.disk.wipe();
+    if (memory_ == nullptr) remove_real_files(folder_.node_state(node.id));
+    if (node.supervisor) node.supervisor->wipe();
+  }
+  node.disk_model().process_started();
+}
+
 void SimulatedCluster::settle_disk(Node& node) {
   node.supervisor ? node.supervisor->process_ended() : node.disk.process_ended();
   report_disk(node);

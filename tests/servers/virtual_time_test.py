@@ -13,7 +13,7 @@ sys.path.insert(0, str(HERE.parent / "kinds"))
 from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, Case, needs_namespaces  # noqa: E402
 
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
-         "shell"}
+         "timer", "shell"}
 PLAIN = ROOT / "tests/kinds/plain.py"
 TOY = HERE / "toy/toy.yaml"
 
@@ -100,6 +100,11 @@ class ClockFaults(ClockCase):
                 self.squall(PASS, "run", *cluster, scenario)
                 self.assertEqual(self.said(), {"back": "3600"})
 
+    def test_a_signalfd_keeps_its_events(self):
+        fault = "{fault: clock, target: n1, jump: 1h}, sleep: 500ms"
+        self.squall(PASS, "run", self.waiting("20", "poll_for_a_signal", first=fault))
+        self.assertEqual(self.said(), {"events": "1"})
+
     def test_a_fast_clock_shortens_waits(self):
         fast = "{fault: clock, target: n1, rate: 10}"
         self.squall(PASS, "run", "--simulate", self.waiting("200", first=fast))
@@ -120,9 +125,13 @@ class EtcdTwice(ClockCase):
 
 
 class Searches(ClockCase):
-    def test_a_spinning_thread_is_named(self):
-        self.squall(HARNESS_ERROR, "run", "--simulate", self.waiting("0", "spin"),
-                    says=r"thread \d+ \(python3\) .* has computed for 5 s .* no verdict")
+    def test_a_spinning_server_is_named(self):
+        kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
+                         environment={"CONFIG": "{config}"},
+                         command=["sh", "-c", "echo up; sleep 1; while :; do :; done"],
+                         driver=["/usr/bin/python3", "-SB", str(HERE / "toy/driver.py")])
+        self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind),
+                    says=r"thread \d+ \(sh\) .* 5 s since its system call \w+.* no verdict")
 
     def test_a_failure_of_a_server_reproduces_and_shrinks(self):
         output = self.squall(FAIL, "soak", "--simulate", "--kind", f"{TOY}:PLANT=set_lost",

@@ -69,7 +69,17 @@ def alarm():
     os._exit(1)
 
 
+def posix_timer():
+    timer = ctypes.c_void_p()
+    signal.signal(signal.SIGALRM, lambda *_: os._exit(0))
+    assert LIBC.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)) == 0
+    assert LIBC.timer_settime(timer, 0, struct.pack("4q", 0, 0, SECONDS, 0), None) == 0
+    time.sleep(2 * SECONDS)
+    os._exit(1)
+
+
 WAITS = {
+    "timer": lambda: in_a_child(posix_timer),
     "sleep": lambda: time.sleep(SECONDS),
     "futex": lambda: threading.Event().wait(SECONDS),
     "select": lambda: select.select([silent_pipe()], [], [], SECONDS),
@@ -97,6 +107,17 @@ def wait_in_all_ways():
         thread.join()
 
 
+def signalfd(number):
+    return LIBC.signalfd(-1, struct.pack("16Q", 1 << number - 1, *[0] * 15), 0)
+
+
+def poll_for_a_signal():
+    polled = select.epoll()
+    polled.register(signalfd(signal.SIGUSR1))
+    threading.Timer(0.1, os.kill, [os.getpid(), signal.SIGUSR1]).start()
+    say("events", len(polled.poll(SECONDS)))
+
+
 def block_on_streams():
     """Each of these would block in the kernel until another thread or process acts."""
     data = os.urandom(1 << 20)
@@ -113,12 +134,21 @@ def block_on_streams():
     one.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("2q", SECONDS, 0))
     timed("receive", lambda: LIBC.recv(one.fileno(), data, 1, 0))
 
+    for _ in range(200):  # the socket polls as full long before it is
+        one.send(b"x")
+
+    timer = LIBC.timerfd_create(time.CLOCK_MONOTONIC, 0)
+    LIBC.timerfd_settime(timer, 0, struct.pack("4q", 1, 0, 1, 0), None)
+    time.sleep(5.5)
+    assert os.read(timer, 8) == struct.pack("Q", 5)
+
     with open("lock", "w") as first, open("lock", "w") as second:
         fcntl.flock(first, fcntl.LOCK_EX)
         threading.Timer(SECONDS, first.close).start()
         timed("flock", lambda: fcntl.flock(second, fcntl.LOCK_EX))
 
-    signals = LIBC.signalfd(-1, struct.pack("16Q", 1 << signal.SIGUSR1 - 1, *[0] * 15), 0)
+    signals = signalfd(signal.SIGUSR1)
+    signalfd(signal.SIGUSR2)
     threading.Timer(SECONDS, os.kill, [os.getpid(), signal.SIGUSR1]).start()
     timed("signalfd", lambda: os.read(signals, 128))
 
@@ -131,6 +161,8 @@ def signal_another_thread():
     """SIGCHLD goes to the thread that has forked. The first one, in its read, gets no error."""
     for _ in range(20):
         subprocess.run(["true"], check=True)
+    # These children end while their parent is about to fork.
+    subprocess.run(["sh", "-c", "for n in $(seq 30); do : & done; wait"], check=True)
 
 
 def draw_from_random_device():
@@ -162,11 +194,6 @@ def show_surroundings():
 def watch_the_clock():
     end = time.monotonic() + 0.01
     while time.monotonic() < end:
-        pass
-
-
-def spin():
-    while True:
         pass
 
 

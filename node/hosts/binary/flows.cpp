@@ -13,6 +13,8 @@ constexpr std::chrono::seconds kMemoryOfReset{5};
 // Nothing tells that a server has given up on a connection, so an old SYN comes less often.
 constexpr std::chrono::seconds kAgeOfOldSyn{2};
 constexpr std::chrono::seconds kIntervalOfOldSyn{1};
+// A server may count on a keep-alive to end a connection that its peer has forgotten.
+constexpr raft::Duration kKeepAliveTime = std::chrono::seconds(2);
 
 // Sequence numbers wrap around.
 bool is_after(std::uint32_t one, std::uint32_t other) {
@@ -135,14 +137,15 @@ void Flows::repeat(raft::Time now, Added& added) {
 
 void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const {
   if (flow.waiting.empty()) {
-    if (!flow.is_open || flow.has_own_fin || flow.peer_window >= kMtu) return;
-    // The peer answers a segment that it has already with its present window.
+    const bool is_idle = now - flow.active_at >= kKeepAliveTime;
+    if (!flow.is_open || flow.has_own_fin || (flow.peer_window >= kMtu && !is_idle)) return;
+    // The peer answers an old segment with its present window, or with a reset.
     const Segment probe{.seq = flow.sent - 1,
                         .ack = flow.expected,
                         .flags = Segment::kAck,
                         .window = flow.own_window};
     added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, probe}));
-    flow.repeat_at = now + kRepeatInterval;
+    flow.repeat_at = now + (flow.peer_window < kMtu ? kRepeatInterval : kKeepAliveTime);
   } else if (!flow.waiting.front().segment.has(Segment::kSyn)) {
     flow.has_repeated = true;
   } else if (now - flow.begun_at > kLongestSilence) {

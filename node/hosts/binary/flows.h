@@ -2,7 +2,7 @@
 // Follows the TCP connections between a node and its peers, to reset them and to repeat what they
 // have lost. The kernel doubles its wait after each loss, so a connection would stay silent long
 // after a partition has healed, and the server would get the blame. If the kernel's timers are
-// stopped, it does all their work: it also repeats each SYN, and probes a closed window.
+// stopped, it does all their work: it also repeats each SYN, and probes idle connections.
 #pragma once
 
 #include <deque>

@@ -107,6 +107,9 @@ constexpr Trap kTrapsOfClock[] = {
     {"timerfd_create", Syscall::timerfd_create},
     {"timerfd_settime", Syscall::timerfd_settime},
     {"timerfd_gettime", Syscall::timerfd_gettime},
+    {"timer_settime", Syscall::timer_settime},
+    {"timer_gettime", Syscall::timer_gettime},
+    {"timer_delete", Syscall::timer_delete},
     {"setitimer", Syscall::setitimer},
     {"alarm", Syscall::alarm},
     {"kill", Syscall::kill},
@@ -114,6 +117,8 @@ constexpr Trap kTrapsOfClock[] = {
     {"tgkill", Syscall::tgkill},
     {"rt_tgsigqueueinfo", Syscall::tgkill},
     {"tkill", Syscall::tkill},
+    {"signalfd", Syscall::signalfd},
+    {"signalfd4", Syscall::signalfd4},
     {"rt_sigaction", Syscall::sigaction},
 };
 
@@ -134,8 +139,6 @@ constexpr Trap kTrapsOfScheduler[] = {
     {"pidfd_send_signal", Syscall::pidfd_send_signal},
     {"rt_sigsuspend", Syscall::sigsuspend},
     {"pause", Syscall::pause},
-    {"signalfd", Syscall::signalfd},
-    {"signalfd4", Syscall::signalfd4},
     {"sched_yield", Syscall::yield},
     {"recvfrom", Syscall::recvfrom},
     {"recvmsg", Syscall::recvmsg},
@@ -162,7 +165,7 @@ constexpr Trap kTrapsOfScheduler[] = {
 
 // Newer forms of waits. Programs fall back on the older ones, as they do on an older kernel.
 constexpr const char* kAbsentWithClock[] = {"epoll_pwait2", "futex_waitv"};
-constexpr const char* kAbsentWithScheduler[] = {"clone3", "timer_create", "io_pgetevents"};
+constexpr const char* kAbsentWithScheduler[] = {"clone3", "io_pgetevents"};
 // These succeed and do nothing: all threads stay on one processor, and no real disk is waited for.
 constexpr const char* kIdleWithScheduler[] = {"sched_setaffinity", "sync_file_range"};
 // The same for the options of a socket that start a timer of the kernel.

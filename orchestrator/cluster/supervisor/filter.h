@@ -76,11 +76,16 @@ enum class Syscall : std::uint8_t {
   timerfd_create,
   timerfd_settime,
   timerfd_gettime,
+  timer_settime,
+  timer_gettime,
+  timer_delete,
   setitimer,
   alarm,
   kill,  // and sigqueue
   tgkill,
   tkill,
+  signalfd,
+  signalfd4,
 
   // Only the scheduler needs these.
   first_of_thread,  // a new thread makes one of these calls before it does anything else
@@ -96,8 +101,6 @@ enum class Syscall : std::uint8_t {
   pidfd_send_signal,
   sigsuspend,
   pause,
-  signalfd,
-  signalfd4,
   yield,
   recvfrom,
   recvmsg,

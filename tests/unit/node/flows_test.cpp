@@ -168,6 +168,14 @@ TEST_F(FlowsAloneTest, ProbesAClosedWindowUntilItOpens) {
   EXPECT_TRUE(repeated_after(200ms).empty());
 }
 
+TEST_F(FlowsAloneTest, ProbesAnIdleConnectionSoThatARestartedPeerResetsIt) {
+  connect();
+  advertise(kOwn, 60000);
+  EXPECT_TRUE(repeated_after(1s).empty());
+  EXPECT_EQ(repeated_after(1s).size(), 1U);
+  EXPECT_TRUE(repeated_after(1s).empty());
+}
+
 TEST_F(FlowsTest, ForgetsAConnectionThatWasRefusedOrClosed) {
   send(kOwn - 1, 0, kSyn);
   receive(0, kOwn, Segment::kRst | kAck);

@@ -16,33 +16,40 @@ namespace {
 
 // Returns false if the process has no signalfd for it.
 bool pipe_signal(const Process& process, int signal, pid_t sender) {
-  if (process.has_ended || (process.piped_signals & bit_of_signal(signal)) == 0) return false;
-  pollfd watched{process.signal_pipe.get(), POLLOUT, 0};
-  if (::poll(&watched, 1, 0) < 0 || (watched.revents & POLLERR) != 0) return false;  // it is closed
   signalfd_siginfo info{};
   info.ssi_signo = static_cast<std::uint32_t>(signal);
   info.ssi_pid = static_cast<std::uint32_t>(sender);
-  // A full pipe loses the signal, as the kernel merges it with one that is pending.
-  [[maybe_unused]] const ssize_t written = ::write(watched.fd, &info, sizeof info);
-  return true;
+  for (const auto& [fd, pipe] : process.signal_pipes) {
+    pollfd watched{pipe.writer.get(), POLLOUT, 0};
+    const bool is_open = ::poll(&watched, 1, 0) >= 0 && (watched.revents & POLLERR) == 0;
+    if (process.has_ended || !is_open || (pipe.signals & bit_of_signal(signal)) == 0) continue;
+    // A full pipe loses the signal, as the kernel merges it with one that is pending.
+    [[maybe_unused]] const ssize_t written = ::write(watched.fd, &info, sizeof info);
+    return true;
+  }
+  return false;
 }
 
 // A signalfd is ready only for the process that polls it, so the caller gets a pipe.
 Answer serve_signalfd(Process& process, const TimedCall& call) {
   const std::optional<std::uint64_t> signals = call.caller.load<std::uint64_t>(call.argument(1));
   if (!signals) return Answer::pass();
-  if (call.integer(0) >= 0) {
-    process.piped_signals = *signals;
+  if (const auto known = process.signal_pipes.find(call.integer(0));
+      known != process.signal_pipes.end()) {
+    known->second.signals = *signals;
     return result_of(call.integer(0));
   }
+  if (call.integer(0) >= 0)
+    refuse_to_simulate(call.caller, "changes a signalfd that it has inherited");
   const int flags = call.syscall == Syscall::signalfd4 ? call.integer(3) : 0;
   std::array<int, 2> ends{};
   checked(::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK), "pipe");
   const proxy::Descriptor reader(ends[0], "pipe");
-  process.signal_pipe = proxy::Descriptor(ends[1], "pipe");
-  process.piped_signals = *signals;
+  SignalPipe pipe{*signals, proxy::Descriptor(ends[1], "pipe")};
   ::fcntl(reader.get(), F_SETFL, flags & SFD_NONBLOCK);
-  return result_of(call.request.hand_over(reader.get(), (flags & SFD_CLOEXEC) != 0));
+  const std::int64_t fd = call.request.hand_over(reader.get(), (flags & SFD_CLOEXEC) != 0);
+  if (fd >= 0) process.signal_pipes[static_cast<int>(fd)] = std::move(pipe);
+  return result_of(fd);
 }
 
 // Whether the call asks for this child. A group of processes counts as all children.
@@ -65,6 +72,13 @@ std::optional<Served> ProcessCalls::serve(Thread& thread, const TimedCall& call)
     case Syscall::tgkill:
     case Syscall::pidfd_send_signal:
       return serve_kill(thread, call);
+    case Syscall::clone:
+    case Syscall::fork:
+    case Syscall::vfork:
+      // The kernel would make no child either, and the supervisor would wait for one.
+      if (thread.may_have_signal && call.caller.state() == 'D')
+        return Answer::error(kRestartInAnyCase);
+      return Answer::pass();
     case Syscall::signalfd:
     case Syscall::signalfd4:
       return serve_signalfd(*thread.process, call);
@@ -83,7 +97,10 @@ Answer ProcessCalls::serve_kill(const Thread& thread, const TimedCall& call) {
     refuse_to_simulate(call.caller, "sends SIGSTOP, which squall does not model");
   if (signal == 0) return Answer::pass();
   if (names_both || call.syscall == Syscall::tkill) {
-    looks_at_ = call.integer(names_both ? 1 : 0);
+    const Thread* const target = tasks_.find(call.integer(names_both ? 1 : 0));
+    if (target == nullptr) return Answer::pass();
+    if (pipe_signal(*target->process, signal, thread.process->id)) return result_of(0);
+    looks_at_ = target->id;
     return Answer::pass();
   }
   const auto target = tasks_.processes().find(call.integer(0));
@@ -134,7 +151,7 @@ void ProcessCalls::look_at(ThreadId id) {
       thread != nullptr ? tasks_.await_rest(*thread) : std::nullopt;
   if (!caller) return;
   const Caller::Signals now = caller->signals();
-  thread->may_have_signal = (now.for_thread | now.for_process) != 0;
+  if ((now.for_thread | now.for_process) != 0) thread->may_have_signal = true;
   clock_.held.notice_signals(id, *caller);
 }
 

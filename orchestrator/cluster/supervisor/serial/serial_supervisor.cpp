@@ -124,10 +124,16 @@ class SerialSupervisor::Session {
     take_woken();
   }
 
+  // They have come while the thread was ready.
+  void notice_own_signals(const Thread& thread) {
+    if (thread.may_have_signal) clock.held.notice_signals(thread.id, thread.caller());
+  }
+
   // Nothing if the thread waits.
   std::optional<Answer> answer_for(Thread& thread) {
     if (clock.held.holds(thread.id)) {
       const std::optional<Answer> answer = clock.held.release(thread.id, clock.page.read());
+      if (!answer) notice_own_signals(thread);
       if (!answer || answer->kind != Answer::Kind::hold) return answer;
     }
     const supervision::TimedCall call{thread.request,
@@ -139,7 +145,7 @@ class SerialSupervisor::Session {
     supervision::Served served = serial_calls.serve(thread, call);
     if (const auto* answer = std::get_if<Answer>(&served)) return *answer;
     clock.held.hold(thread.id, call, std::get<supervision::Blocking>(std::move(served)));
-    if (thread.may_have_signal) clock.held.notice_signals(thread.id, thread.caller());
+    notice_own_signals(thread);
     return std::nullopt;
   }
 

@@ -88,30 +88,32 @@ std::vector<iovec> without_first(std::vector<iovec> parts, std::size_t bytes) {
   return parts;
 }
 
-// The kernel would block in the middle of a long write. So the supervisor writes it in parts.
+// Returns what write() does, without blocking and without SIGPIPE.
+ssize_t write_part(const Handle& file, const char* bytes, std::size_t size) {
+  if (S_ISSOCK(file.status().st_mode))
+    return ::send(file.get(), bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
+  const short events = poll_once(file, POLLOUT);
+  if (events == POLLOUT) return ::write(file.get(), bytes, std::min(size, kSureRoom));
+  errno = events == 0 ? EAGAIN : EPIPE;
+  return -1;
+}
+
+// The kernel would block in the middle of a long write. And a socket takes data long after it has
+// ceased to poll as writable. So the supervisor writes as much as fits.
 Served write_in_parts(Thread& thread, const TimedCall& call, Handle file,
                       const std::vector<iovec>& parts) {
-  const bool is_socket = S_ISSOCK(file.status().st_mode);
-  std::vector<char> bytes(is_socket ? 16 * kSureRoom : kSureRoom);
-  for (short events = 0; (events = poll_once(file, POLLOUT)) != 0;) {
+  std::vector<char> bytes(S_ISSOCK(file.status().st_mode) ? 16 * kSureRoom : kSureRoom);
+  int error = 0;
+  while (error == 0 && thread.progress < size_of_buffers(parts)) {
     const std::size_t size =
         call.caller.read(without_first(parts, thread.progress), bytes.data(), bytes.size());
-    ssize_t written = 0;
-    if (events == POLLOUT && size > 0) {
-      written = is_socket ? ::send(file.get(), bytes.data(), size, MSG_DONTWAIT | MSG_NOSIGNAL)
-                          : ::write(file.get(), bytes.data(), size);
-    }
-    if (written > 0) {
-      thread.progress += static_cast<std::uint64_t>(written);
-      continue;
-    }
-    // It is complete, or the kernel gives the error.
-    if (thread.progress == 0) return Answer::pass();
-    break;
+    const ssize_t written = size == 0 ? 0 : write_part(file, bytes.data(), size);
+    thread.progress += static_cast<std::uint64_t>(std::max<ssize_t>(written, 0));
+    if (written <= 0) error = written == 0 ? EFAULT : errno;
   }
   const auto done = static_cast<std::int64_t>(thread.progress);
-  if (thread.progress == size_of_buffers(parts) || poll_once(file, POLLOUT) != 0)
-    return result_of(done);
+  if (error == EPIPE && done == 0) return Answer::pass();  // the kernel sends the signal
+  if (error != EAGAIN) return result_of(done > 0 ? done : -error);
   Blocking blocking = until_ready(call, std::move(file), POLLOUT, EAGAIN);
   if (done == 0) return blocking;
   blocking.on_signal = 0;  // it must not begin anew
@@ -131,13 +133,14 @@ Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file) {
   if (asks_not_to_wait(call) || (::fcntl(file.get(), F_GETFL) & O_NONBLOCK) != 0)
     return Answer::pass();
   const short events = writes_to_stream(call.syscall) ? POLLOUT : POLLIN;
+  const bool is_ready = poll_once(file, events) != 0;
   if (events == POLLOUT) {
     const std::vector<iovec> parts = buffers_to_write(call);
-    if (size_of_buffers(parts) > kSureRoom &&
+    if (size_of_buffers(parts) > (is_ready && thread.progress == 0 ? kSureRoom : 0) &&
         (S_ISFIFO(type) || socket_option<int>(file, SO_TYPE) == SOCK_STREAM))
       return write_in_parts(thread, call, std::move(file), parts);
   }
-  if (poll_once(file, events) != 0) return Answer::pass();
+  if (is_ready) return Answer::pass();
   return until_ready(call, std::move(file), events, EAGAIN);
 }
 

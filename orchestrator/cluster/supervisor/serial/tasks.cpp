@@ -175,7 +175,6 @@ void Tasks::after_exec(Process& process) {
   const ThreadId id = *found;
   if (!patch_vdso(threads_.at(id).caller(), ClockUse::virtual_time)) return;
   process.has_new_program = true;
-  process.piped_signals = 0;
   remove_threads(process, id);
   release_vfork_parent(process);
 }
@@ -189,7 +188,8 @@ void Tasks::release_vfork_parent(Process& process) {
 
 std::optional<Caller> Tasks::await_rest(Thread& thread) {
   try {
-    for (;; ::sched_yield()) {
+    // After an error of the watchdog, a thread may still run, and would never rest.
+    for (; std::ranges::count(running_, &thread) == 0; ::sched_yield()) {
       Caller caller = thread.caller();
       if (caller.state() == 'R') continue;
       const bool is_killed = (caller.signals().for_thread & bit_of_signal(SIGKILL)) != 0;

@@ -22,6 +22,12 @@ struct Family {
   std::vector<std::uint64_t> calls{};  // how many were trapped, by their number
 };
 
+// In place of a signalfd.
+struct SignalPipe {
+  std::uint64_t signals = 0;
+  proxy::Descriptor writer{};
+};
+
 // `pid` and `tid` are the ids here. `id` is that in the node's PID namespace, and the same in
 // each run.
 struct Process {
@@ -31,11 +37,10 @@ struct Process {
   Family* family = nullptr;
   proxy::Descriptor pidfd{};
   bool has_ended = false;
-  bool is_settled = false;                 // the others have learnt of its end
-  bool has_new_program = false;            // whose first call has not been served
-  std::optional<ThreadId> vfork_parent{};  // it sleeps until this process runs a program or ends
-  std::uint64_t piped_signals = 0;         // they go to `signal_pipe`, in place of a signalfd
-  proxy::Descriptor signal_pipe{};
+  bool is_settled = false;                   // the others have learnt of its end
+  bool has_new_program = false;              // whose first call has not been served
+  std::optional<ThreadId> vfork_parent{};    // it sleeps until this process runs a program or ends
+  std::map<int, SignalPipe> signal_pipes{};  // by the descriptor in the process
 };
 
 struct Thread {

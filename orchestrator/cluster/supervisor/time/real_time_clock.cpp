@@ -37,6 +37,7 @@ void RealTimeClock::reset() {
   machine_ = {};
   steer_at_ = Nanos::max();
   threads_.clear();
+  with_signalfd_.clear();
   clock_.timers = {};
   clock_.page.reset();
   wall_offset_ = clock_.page.read().wall_offset;
@@ -93,6 +94,11 @@ Answer RealTimeClock::attempt(Waiting& waiting) try {
       waiting.syscall == Syscall::tkill)
     signalled_until_ = true_time().mono + kWayOfSignal;
   if (thread.is_of_host) return Answer::pass();
+  // A poll from another process would take the events of a signalfd away.
+  if (waiting.syscall == Syscall::signalfd || waiting.syscall == Syscall::signalfd4)
+    with_signalfd_.insert(thread.process);
+  const bool polls = waiting.syscall >= Syscall::epoll_wait && waiting.syscall <= Syscall::pselect;
+  if (polls && with_signalfd_.contains(thread.process)) return Answer::pass();
   if (may_be_new) patch_vdso(caller, ClockUse::real_time);
   const TimedCall call{waiting.request, waiting.syscall,     caller,
                        thread.process,  ClockUse::real_time, clock_.page.read()};
@@ -162,7 +168,10 @@ void RealTimeClock::tend() {
     look_at_ = now + kLookInterval;
     look_at_threads(now < signalled_until_);
   }
-  if (clock_.timers.fire(clock_.page.read())) look_at_ = now;
+  if (clock_.timers.fire(clock_.page.read())) {
+    look_at_ = now;
+    signalled_until_ = now + kWayOfSignal;
+  }
   clock_.held.poll_descriptors();
   clock_.held.expire(clock_.page.read());
   release_woken();

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "node/server/machine.h"
@@ -60,6 +61,7 @@ class RealTimeClock {
   NodeClock clock_;
   std::map<pid_t, Thread> threads_;
   std::map<pid_t, Waiting> waiting_;
+  std::set<pid_t> with_signalfd_;  // processes
 };
 
 }  // namespace cluster::supervision

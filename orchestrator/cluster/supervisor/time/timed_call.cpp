@@ -17,10 +17,6 @@ using std::chrono::seconds;
 constexpr seconds kLongestWait{4'000'000'000};  // its nanoseconds leave room for a sum
 constexpr std::uint64_t kMostDescriptors = 1 << 20;
 
-bool is_processor_clock(int clock) {
-  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-}
-
 // Sets the deadline from the caller's timespec or timeval. Returns false if that is not valid.
 template <class Time>
 bool load_deadline(const TimedCall& call, std::uint64_t address, Blocking& blocking,
@@ -212,6 +208,10 @@ std::optional<Nanos> nanos_of(const timeval& time) {
   if (time.tv_usec < 0 || time.tv_sec < 0) return std::nullopt;
   return nanos_of(timespec{std::min(time.tv_sec, kLongestWait.count()) + time.tv_usec / kPerSecond,
                            time.tv_usec % kPerSecond * 1000});
+}
+
+bool is_processor_clock(int clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
 
 bool is_wall_clock(int clock) {

@@ -17,6 +17,7 @@ namespace cluster::supervision {
 // The kernel turns these results into EINTR or into a restart of the call. Only a thread with a
 // signal may get them.
 inline constexpr int kRestartIfHandlerAsks = 512;  // ERESTARTSYS
+inline constexpr int kRestartInAnyCase = 513;      // ERESTARTNOINTR
 inline constexpr int kRestartIfNoHandler = 514;    // ERESTARTNOHAND
 
 constexpr std::uint64_t bit_of_signal(int signal) {
@@ -66,6 +67,7 @@ timeval timeval_of(Nanos time);
 std::optional<Nanos> nanos_of(const timespec& time);
 std::optional<Nanos> nanos_of(const timeval& time);
 bool is_wall_clock(int clock);
+bool is_processor_clock(int clock);
 
 // These throw Unreachable.
 

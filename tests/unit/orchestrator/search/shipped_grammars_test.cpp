@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/search/grammar/generator.h"
 
@@ -65,6 +66,20 @@ motifs:
   EXPECT_EQ(seeds_with_both(""), 40U);
   EXPECT_NEAR(seeds_with_both("swarm: 50"), 10, 6);
   EXPECT_THROW(seeds_with_both("swarm: 100"), GrammarError);
+}
+
+TEST(ShippedGrammars, draw_wrong_clocks_only_for_a_program_that_tolerates_them) {
+  const auto draws_one = [](const char* grammar, const std::string& kind) {
+    const Grammar read = built_in_grammar(grammar);
+    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+      if (scenario::may_get_wrong_clock(generate(read, {seed}, {.kind = kind}), raft::NodeId{1}))
+        return true;
+    }
+    return false;
+  };
+  EXPECT_TRUE(draws_one("servers", "etcd"));
+  EXPECT_FALSE(draws_one("servers", "nats"));
+  EXPECT_FALSE(draws_one("programs", "pysyncobj"));
 }
 
 }  // namespace
