@@ -127,9 +127,8 @@ class EtcdTwice(ClockCase):
 class Searches(ClockCase):
     def test_a_spinning_server_is_named(self):
         kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
-                         environment={"CONFIG": "{config}"},
                          command=["sh", "-c", "echo up; sleep 1; while :; do :; done"],
-                         driver=["/usr/bin/python3", "-SB", str(HERE / "toy/driver.py")])
+                         driver=["sleep", "infinity"])
         self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind),
                     says=r"thread \d+ \(sh\) .* 5 s since its system call \w+.* no verdict")
 

@@ -96,7 +96,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
                                        const SandboxPaths& paths, int report_to) {
   reset_signals(true);
   ::signal(SIGCHLD, SIG_IGN);  // the kernel then reaps the orphans
-  ::setsid();
+  ::setpgid(0, 0);
   ::dup2(report_to, STDIN_FILENO);
   ::close_range(STDIN_FILENO + 1, ~0U, 0);
   SandboxReport report{setup.finish(address, node::KernelTimers::stopped)};
@@ -151,7 +151,7 @@ struct SpawnPlan {
 
 [[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
   const char* name = plan.command.get()[0];
-  ::setsid();
+  ::setpgid(0, 0);
   reset_signals(false);
   ::dup2(plan.child.input, STDIN_FILENO);
   ::dup2(plan.child.output, STDOUT_FILENO);
