@@ -18,8 +18,8 @@ namespace cluster {
 struct DrawnLatencies {
   explicit DrawnLatencies(std::uint64_t seed);
 
-  raft::Duration link;  // the longest; the shortest is a third of it
-  raft::Duration sync;
+  raft::Duration link{};  // the longest; the shortest is a third of it
+  raft::Duration sync{};
 };
 
 std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,

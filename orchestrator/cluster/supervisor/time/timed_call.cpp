@@ -173,8 +173,9 @@ bool decode_wait(const TimedCall& call, Blocking& blocking) {
 
 bool Blocking::watch(const Caller& caller, int fd, short events) {
   std::optional<Handle> file = caller.fetch(fd);
-  if (file) watch(*std::move(file), events);
-  return file.has_value();
+  if (!file) return false;
+  watch(*std::move(file), events);
+  return true;
 }
 
 void Blocking::watch(Handle file, short events) {
