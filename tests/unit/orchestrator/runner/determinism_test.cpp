@@ -141,9 +141,12 @@ Contents without_times(const fs::path& out) {
 // Separate processes differ in all addresses and in the contents of uninitialised memory.
 TEST(Determinism, separate_processes_write_the_same_bytes) {
   const cluster::TemporaryFolder folder;
-  const std::string commands[] = {
-      fmt::format("run --simulate --seed 1001 '{}'", (kSource / "scenarios").string()),
-      "soak --simulate --keep always --seed 1001 --seeds 10"};
+  std::string run = "run --simulate --seed 1001";
+  for (const fs::path& path : scenario::scenario_files({(kSource / "scenarios").string()})) {
+    // The environment is a part of what a server sees.
+    if (!needs_a_server(path)) run += fmt::format(" '{}'", path.string());
+  }
+  const std::string commands[] = {run, "soak --simulate --keep always --seed 1001 --seeds 10"};
   for (const std::string& command : commands) {
     const int first = squall_in(folder.path(), command, "first");
     EXPECT_EQ(squall_in(folder.path(), command, "second", "MALLOC_PERTURB_=90 PADDING=xxxxxxx"),

@@ -27,7 +27,7 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
        fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / "scenarios")) {
     if (entry.path().extension() != ".yaml" || scenario::is_grammar(entry)) continue;
     const auto read = scenario::read_scenario(entry.path());
-    if (!why_not_here(std::get<scenario::Scenario>(read), true).empty()) continue;  // a server
+    if (!reproduces(std::get<scenario::Scenario>(read), true)) continue;  // a server
     const FinishedRun run =
         run_scenario(std::get<scenario::Scenario>(read),
                      {true, false, folder.path(), Keep::never, "again"}, silent);

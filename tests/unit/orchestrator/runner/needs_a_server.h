@@ -5,7 +5,7 @@
 #include <fstream>
 #include <string>
 
-// Such a scenario does not run in the simulator. It is not parsed, because the tests' parameters
+// Such a scenario takes seconds in the simulator. It is not parsed, because the tests' parameters
 // are listed before the shipped kinds can be found.
 inline bool needs_a_server(const std::filesystem::path& scenario) {
   std::string text;
