@@ -21,6 +21,15 @@ bool is_after(std::uint32_t one, std::uint32_t other) {
   return static_cast<std::int32_t>(one - other) > 0;
 }
 
+// If the kernel had to repeat its answer to a SYN, it would not know the round trip, and would then
+// repeat data after three real seconds. So it gets the peer's acknowledgement at once.
+std::string end_of_handshake(const Packet& answer) {
+  const Segment& segment = answer.tcp.value();
+  const Segment last{
+      .seq = segment.ack, .ack = segment.end, .flags = Segment::kAck, .window = segment.window};
+  return tcp_packet({answer.dst, answer.src, answer.dst_port, answer.src_port, last});
+}
+
 }  // namespace
 
 bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added) {
@@ -56,6 +65,8 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   flow.own_window = segment.window;
   flow.active_at = now;
   if (segment.end != segment.seq) remember(flow, segment, bytes, now);
+  if (is_alone_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
+    added.push_back(end_of_handshake(packet));
   return true;
 }
 
@@ -90,6 +101,8 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   if (found == flows_.end() || found->second.is_reset) return true;
   const Segment& segment = *packet.tcp;
   Flow& flow = found->second;
+  // For the kernel the handshake is over, and repeat() answers this SYN again.
+  if (is_alone_ && segment.flags == Segment::kSyn && segment.end == flow.expected) return false;
   if (segment.has(Segment::kAck) && is_after(segment.ack, flow.acknowledged) &&
       !is_after(segment.ack, flow.sent)) {
     flow.acknowledged = segment.ack;

@@ -55,7 +55,7 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
 constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
     {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},
-    {"/proc/sys/net/ipv4/tcp_synack_retries", "255"},
+    {"/proc/sys/net/ipv4/tcp_syn_linear_timeouts", "0"},
     {"/proc/sys/net/ipv4/tcp_fin_timeout", "86400"},
     {"/proc/sys/net/ipv4/tcp_early_retrans", "0"},
     {"/proc/sys/net/ipv4/tcp_sack", "0"},

@@ -147,6 +147,19 @@ TEST_F(FlowsAloneTest, RepeatsASynInPlaceOfTheKernelAndThenGivesUp) {
   EXPECT_EQ(last.tcp->ack, kOwn);
 }
 
+TEST_F(FlowsAloneTest, EndsTheHandshakeOfTheKernelAndRepeatsItsAnswerForThePeer) {
+  EXPECT_TRUE(receive(kPeer - 1, 0, kSyn));
+  const std::string answer = send(kOwn - 1, kPeer, kSyn | kAck);
+  const Packet last = parse_packet(added_.at(0)).value();
+  EXPECT_EQ(last.dst.value, 1U);
+  EXPECT_EQ(last.tcp->seq, kPeer);
+  EXPECT_EQ(last.tcp->ack, kOwn);
+  EXPECT_FALSE(receive(kPeer - 1, 0, kSyn));
+  EXPECT_EQ(repeated_after(200ms), Flows::Added{answer});
+  advertise(kOwn, 60000);
+  EXPECT_TRUE(repeated_after(200ms).empty());
+}
+
 TEST_F(FlowsAloneTest, RepeatsAllThatALongOutageHasLostOnceThePeerAnswers) {
   connect();
   const std::string first = send(kOwn, kPeer, kAck, "abc");
