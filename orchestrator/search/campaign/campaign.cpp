@@ -43,7 +43,9 @@ void add_to_documented(std::vector<Documented>& sums, const Documented& more) {
 }  // namespace
 
 bool Trial::fails_with(const std::string& signature) const {
-  const auto has_its_rule = [&](const auto& own) { return rule_of(own) == rule_of(signature); };
+  const auto has_its_rule = [&](const auto& own) {
+    return anomaly_of(own) == anomaly_of(signature);
+  };
   return verdict == TrialVerdict::fail && std::ranges::any_of(signatures, has_its_rule);
 }
 

@@ -81,6 +81,16 @@ std::string_view rule_of(std::string_view signature) {
   return signature.substr(0, signature.find(kBeforeFaults));
 }
 
+std::string_view anomaly_of(std::string_view signature) {
+  constexpr int kWordsOfHeading = 2;
+  const std::string_view rule = rule_of(signature);
+  if (!rule.starts_with("set:") && !rule.starts_with("watch:")) return rule;
+  std::size_t end = rule.find(' ');
+  for (int word = 0; word < kWordsOfHeading && end != std::string_view::npos; ++word)
+    end = rule.find(' ', end + 1);
+  return rule.substr(0, end);
+}
+
 std::string rate_text(const Rate& rate) {
   return fmt::format("fails in {} of {} {}", rate.failed, rate.runs,
                      rate.simulated ? "simulated runs" : "runs on processes");

@@ -22,6 +22,9 @@ unsigned gravity_of(const std::vector<std::string>& faults);
 std::string with_faults(const std::string& signature, const std::vector<std::string>& faults);
 // The signature without that addition.
 std::string_view rule_of(std::string_view signature);
+// The same. But one bug breaks the check of a set or a watch in several ways, depending on which
+// client looks when. So such a signature is cut after its heading: "set: Lost write".
+std::string_view anomaly_of(std::string_view signature);
 
 struct Rate {
   std::uint64_t failed = 0;

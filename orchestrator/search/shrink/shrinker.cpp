@@ -101,6 +101,7 @@ void Shrinker::remove_faults(unsigned seeds) {
 
 void Shrinker::run_passes() {
   if (begins_with_faults_) {
+    everywhere(&Shrinker::remove_defaults);  // it needs no run
     remove_faults(2);
     remove_faults(4);
   }

@@ -138,5 +138,15 @@ TEST(Campaign, guides_alike_however_many_seeds_are_still_running) {
   EXPECT_NEAR(varied, 140, 30);
 }
 
+TEST(Signature, of_a_lost_write_is_alike_wherever_the_loss_shows) {
+  Trial trial;
+  trial.verdict = TrialVerdict::fail;
+  trial.signatures = {signature_of("set", "Lost write: in the end every node has every write."),
+                      signature_of("no_crash", "No crash: n1 ended with a panic")};
+  EXPECT_TRUE(trial.fails_with(signature_of("set", "Lost write: an element stays in the set.")));
+  EXPECT_FALSE(trial.fails_with(signature_of("set", "Stale read: a read sees every write.")));
+  EXPECT_FALSE(trial.fails_with(signature_of("no_crash", "No crash: n1 ended with a signal")));
+}
+
 }  // namespace
 }  // namespace search
