@@ -52,6 +52,9 @@ class EtcdFindings(ServerCase):
         output = self.finds("locks", SERVERS / "etcd/lease_after_clock_jump.yaml", tries=2)
         self.assertIn("Lease never ends", output)
 
+    def test_a_jump_of_a_followers_clock_does_no_harm(self):
+        self.squall(PASS, "run", SERVERS / "etcd/lease_after_follower_clock_jump.yaml")
+
 
 class Nats(ServerCase):
     def test_a_kill_loses_nothing(self):
