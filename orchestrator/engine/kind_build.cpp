@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/hosts/program/exec_parts.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {
@@ -24,16 +25,6 @@ namespace {
 
 constexpr std::size_t kLongestBuildOutput = 1 << 20;
 constexpr std::chrono::milliseconds kBuildCleanUp{500};  // between SIGTERM and SIGKILL
-
-struct BuildPipe {
-  BuildPipe() {
-    std::array<int, 2> ends{-1, -1};
-    reader = proxy::Descriptor(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
-    writer = proxy::Descriptor(ends[1], "pipe");
-  }
-  proxy::Descriptor reader;
-  proxy::Descriptor writer;
-};
 
 // Returns whether /proc lists any.
 bool signal_build_descendants(pid_t parent, int signal) {
@@ -65,15 +56,11 @@ void end_build_descendants(const sigset_t& blocked) {
 
 // Writes the reason to `errors` if the program cannot be executed.
 [[noreturn]] void execute_build(std::vector<std::string> command, int output, int errors) {
-  std::vector<char*> argv;
-  argv.reserve(command.size() + 1);
-  for (std::string& word : command)
-    argv.push_back(word.data());
-  argv.push_back(nullptr);
+  const node::ExecWords argv(std::move(command));
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
-  ::execvp(argv[0], argv.data());
+  ::execvp(argv.get()[0], argv.get());
   const std::string_view reason = std::strerror(errno);
   [[maybe_unused]] const ssize_t written = ::write(errors, reason.data(), reason.size());
   ::_exit(EXIT_FAILURE);
@@ -119,8 +106,8 @@ squall::Result<std::string> run_kind_build(const std::vector<std::string>& comma
   const auto cannot_run = [&](std::string_view reason) {
     return squall::Error{fmt::format("cannot run {}: {}", command[0], reason)};
   };
-  BuildPipe output;
-  BuildPipe errors;
+  node::Pipe output;
+  node::Pipe errors;
   const pid_t squall = ::getpid();
   const pid_t keeper = ::fork();
   if (keeper < 0) return cannot_run(std::strerror(errno));
