@@ -42,7 +42,10 @@ def runs_by_seed(out):
 
 
 def history(run):
-    return [log.read_bytes() for log in sorted(run.glob("history.jsonl*"))]
+    logs = [log.read_bytes() for log in sorted(run.glob("history.jsonl*"))]
+    if not any(logs):
+        sys.exit(f"{run.name} has no history, so it cannot show that a seed repeats")
+    return logs
 
 
 def seconds_until_served(run):
