@@ -10,7 +10,7 @@ namespace {
 constexpr std::chrono::seconds kLongestSilence{130};
 constexpr std::chrono::milliseconds kSilenceAfterSyn{1500};
 constexpr std::chrono::seconds kMemoryOfReset{5};
-// Nothing tells that a server has given up on a connection, so an old SYN comes less often.
+// A server may have given up on a connection without a packet, so an old SYN is sent less often.
 constexpr std::chrono::seconds kAgeOfOldSyn{2};
 constexpr std::chrono::seconds kIntervalOfOldSyn{1};
 // A server may count on a keep-alive to end a connection that its peer has forgotten.

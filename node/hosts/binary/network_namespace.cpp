@@ -51,7 +51,7 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
     {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
 }};
 
-// With these, and with the metrics of Netlink::stop_timers(), real time decides nothing in TCP.
+// These settings and Netlink::stop_timers() turn the timers of TCP off, or make them very long.
 constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
     {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
     {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a process prepares before it forks in order to run a program.
+// The pipes and argument lists that fork and exec need.
 #pragma once
 
 #include <array>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server or a Maelstrom program as a node of the simulator. Its host is the one of a real run,
 // but lives in this process. A step hands the input to the host, runs the threads of the programs
-// until all wait, and returns what the host has made of their packets and lines.
+// until all wait, and returns the host's output for their packets and lines.
 #pragma once
 
 #include <exception>
@@ -26,7 +26,7 @@ std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario
                                                         const evidence::RunFolder& folder,
                                                         NodeId node);
 
-// The functions throw what the host throws, and HarnessError.
+// The functions throw HarnessError, and the host's exceptions.
 class ScheduledNode final : public node::Node {
  public:
   ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,

@@ -126,7 +126,7 @@ constexpr bool is_of_disk(Syscall call) {
   return call < Syscall::arch_prctl;
 }
 
-// What a filter is for.
+// The groups of system calls that a filter traps.
 struct Traps {
   bool disk = true;
   bool reads = false;  // for the disk

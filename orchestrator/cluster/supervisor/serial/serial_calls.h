@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides about each trapped call under the scheduler: its answer, or what it waits for. The disk,
-// the clock and the other parts each serve their own.
+// Answers each trapped call under the scheduler, or lets it wait. It passes the calls of the disk,
+// the clock and the other parts on to them.
 #pragma once
 
 #include <optional>

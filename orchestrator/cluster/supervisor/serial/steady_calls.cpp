@@ -54,7 +54,7 @@ Answer store_random_bytes(const Caller& caller, std::uint64_t address, std::uint
                                                              : -EFAULT);
 }
 
-// "PID (NAME) STATE" and six more fields tell who it is. The others count.
+// The state and the next five fields (ppid to tpgid) are kept. The later ones differ between runs.
 std::string steady_stat(const std::string& text) {
   constexpr int kIdentifying = 6;
   constexpr int kResident = 21;

@@ -40,7 +40,7 @@ Family* Tasks::adopt(pid_t pid, int number) {
   if (!listener) return nullptr;
   wake_in_turns(*listener);
   Family& family =
-      families_.emplace_back(Family{number, {std::move(*listener), SignalTracer(filter_)}, pid});
+      families_.emplace_back(Family{number, {std::move(*listener), SignalTracer(filter_)}});
   running_ = {&add_thread(family, pid)};
   await_calls(family);
   for (const ThreadId id : std::exchange(trapped_, {}))

@@ -18,7 +18,6 @@ namespace cluster::supervision {
 struct Family {
   int number = 0;
   Listener listener;
-  pid_t first = 0;                     // a child of this process
   std::vector<std::uint64_t> calls{};  // how many were trapped, by their number
 };
 

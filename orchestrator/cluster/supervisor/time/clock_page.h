@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The clocks of one node, in a page of memory that its processes share with the supervisor. The
-// code of vdso.cpp reads it.
+// code of vdso_code.cpp reads it.
 #pragma once
 
 #include <atomic>
