@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "orchestrator/scenario/meaning.h"
 
@@ -54,6 +55,10 @@ Tree& Shrinker::at_path(Tree& root, const Path& path) {
 
 Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
     : tree_(tree_of(failing)), find_(std::move(find)) {
+  const std::vector<Tree>& steps = entry(tree_, "steps").children;
+  for (std::size_t place = 0; place < steps.size(); ++place) {
+    if (steps[place].find("name") != nullptr) motifs_.push_back(place);
+  }
   // The words of the large scenario would be wrong for the small one.
   drop(tree_, "description");
   drop(tree_, "tags");
@@ -72,6 +77,23 @@ void Shrinker::shrink() {
     throw;
   }
   failures_ = 0;
+}
+
+// A soak names the first step of each motif. The steps before the first one await the cluster.
+void Shrinker::keep_one_motif() {
+  std::vector<std::size_t> bounds = std::exchange(motifs_, {});
+  if (bounds.size() < 2) return;
+  bounds.push_back(entry(tree_, "steps").children.size());
+  for (std::size_t motif = 0; motif + 1 < bounds.size(); ++motif) {
+    Tree candidate = tree_;
+    std::vector<Tree>& steps = entry(candidate, "steps").children;
+    const auto at = [&](std::size_t bound) {
+      return steps.begin() + static_cast<std::ptrdiff_t>(bounds[bound]);
+    };
+    steps.erase(at(motif + 1), steps.end());
+    steps.erase(at(0), at(motif));
+    if (attempt(std::move(candidate), 2)) return;
+  }
 }
 
 // The other steps stay, so the run is the same up to the first fault that is missing. The later
@@ -102,6 +124,7 @@ void Shrinker::remove_faults(unsigned seeds) {
 void Shrinker::run_passes() {
   if (begins_with_faults_) {
     everywhere(&Shrinker::remove_defaults);  // it needs no run
+    keep_one_motif();
     remove_faults(2);
     remove_faults(4);
   }

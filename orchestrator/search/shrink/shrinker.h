@@ -31,7 +31,8 @@ class Shrinker {
   // scenario fail with most seeds, if it can, and keeps it so.
   void prefer_frequent_failures(FindFailures find_all) { find_all_ = std::move(find_all); }
 
-  // For runs that take seconds: shrink() first removes faults alone, since they say the most.
+  // For runs that take seconds: shrink() first tries each motif alone, which makes the runs short.
+  // Then it removes faults, since they say the most.
   void begin_with_faults() { begins_with_faults_ = true; }
 
   // Ends when nothing smaller fails. If `find` throws, the best scenario so far remains.
@@ -64,6 +65,7 @@ class Shrinker {
   void repeat_steps();
 
   void run_passes();
+  void keep_one_motif();
   void remove_faults(unsigned seeds);
   void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
   static Tree& at_path(Tree& root, const Path& path);
@@ -80,6 +82,8 @@ class Shrinker {
   scenario::Scenario best_;
   FindFailure find_;
   FindFailures find_all_;
+  std::vector<std::size_t>
+      motifs_;  // the places of the steps that had a name, until one is removed
   bool begins_with_faults_ = false;
   unsigned seeds_ = 1;
   unsigned failures_ = 0;  // of kSample, which a candidate must reach; 0: one of seeds_ is enough

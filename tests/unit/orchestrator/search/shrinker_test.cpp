@@ -64,6 +64,25 @@ TEST(Shrinker, removes_the_faults_first_if_runs_are_few) {
   EXPECT_EQ(scenario::total_sleep(shrinker.best().steps), std::chrono::seconds(9));
 }
 
+TEST(Shrinker, tries_each_motif_alone_if_runs_are_few) {
+  std::string text = "version: 1\nname: many\nsteps:\n  - sleep: 2s\n";
+  for (int motif = 1; motif <= 4; ++motif) {
+    text += "  - {name: m, sleep: 1s}\n  - {fault: loss, percent: " + std::to_string(motif) +
+            "7}\n  - {fault: kill, target: n1}\n  - sleep: 10s\n";
+  }
+  int runs = 0;
+  const auto find = [&runs](const scenario::Scenario& s, unsigned) {
+    if (++runs > 3) throw std::runtime_error("the time is up");
+    const bool fails = scenario::write_scenario(s).find("percent: 37") != std::string::npos;
+    return fails ? std::optional(s.seed) : std::nullopt;
+  };
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root), find);
+  shrinker.begin_with_faults();
+  EXPECT_THROW(shrinker.shrink(), std::runtime_error);
+  EXPECT_EQ(fault_steps(shrinker.tree()), 2U);
+  EXPECT_EQ(scenario::total_sleep(shrinker.best().steps), std::chrono::seconds(13));
+}
+
 // The imagined bug needs a kill of the leader, and n2 leads with every third seed.
 TEST(Shrinker, frees_a_scenario_from_its_seed) {
   const auto all = [](const scenario::Scenario& s, unsigned seeds, unsigned) {
