@@ -166,6 +166,9 @@ constexpr Trap kTrapsOfScheduler[] = {
 // Newer forms of waits. Programs fall back on the older ones, as they do on an older kernel.
 constexpr const char* kAbsentWithClock[] = {"epoll_pwait2", "futex_waitv"};
 constexpr const char* kAbsentWithScheduler[] = {"clone3", "io_pgetevents"};
+// A host syncs its folder under any filter. Without a disk model no power loss follows, and the
+// real call would wait for all files of the machine.
+constexpr const char* kIdleWithoutDisk[] = {"syncfs"};
 // These succeed and do nothing: all threads stay on one processor, and no real disk is waited for.
 constexpr const char* kIdleWithScheduler[] = {"sched_setaffinity", "sync_file_range"};
 // The same for the options of a socket that start a timer of the kernel.
@@ -233,6 +236,7 @@ void add_fixed_results(scmp_filter_ctx rules, Traps wanted) {
     }
   };
   if (wanted.clock || wanted.scheduler) answer(kAbsentWithClock, ENOSYS);
+  if (!wanted.disk && !wanted.scheduler) answer(kIdleWithoutDisk, 0);
   if (!wanted.scheduler) return;
   answer(kAbsentWithScheduler, ENOSYS);
   answer(kIdleWithScheduler, 0);

@@ -9,16 +9,13 @@
 #include <set>
 
 #include "orchestrator/cluster/supervisor/serial/process_calls.h"
+#include "orchestrator/cluster/supervisor/serial/serial_supervisor.h"
 
 namespace cluster::supervision {
 
 class Programs {
  public:
-  struct End {
-    int status = 0;
-    bool left_descendants = false;
-    std::string costs{};  // for a profile
-  };
+  using End = SerialSupervisor::End;
 
   Programs(Tasks& tasks, ProcessCalls& signals) : tasks_(tasks), signals_(signals) {}
   ~Programs();

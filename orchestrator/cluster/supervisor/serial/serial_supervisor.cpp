@@ -237,8 +237,7 @@ void SerialSupervisor::pause(int program, bool is_paused) {
 }
 
 SerialSupervisor::End SerialSupervisor::collect(int program) {
-  const auto end = supervising([&] { return parts_->session.value().programs.collect(program); });
-  return {end.status, end.left_descendants, end.costs};
+  return supervising([&] { return parts_->session.value().programs.collect(program); });
 }
 
 void SerialSupervisor::kill_all() {

@@ -162,8 +162,17 @@ void Tasks::await_exit(Thread& thread) {
     return one.second.process == &process && one.first != thread.id;
   };
   if (std::ranges::none_of(threads_, is_other)) return await_end(process);
-  while (!is_dead(Caller(thread.tid)))
-    ::sched_yield();
+  // It is usually gone after a few turns. After that, the looks are far apart.
+  constexpr int kQuickLooks = 10'000;
+  Watchdog watchdog;
+  for (int looks = 0; !is_dead(Caller(thread.tid)); ++looks) {
+    if (looks < kQuickLooks) {
+      ::sched_yield();
+      continue;
+    }
+    await_events({}, Watchdog::kMillisecondsPerLook);
+    watchdog.look_at(thread.tid, thread.request.notification.data.nr);
+  }
   remove(thread);
 }
 

@@ -43,7 +43,9 @@ void Watchdog::look_at(pid_t tid, int last_call) try {
   if (tid == 0) {
     if (++looks_ < kMostLooksForNewThread) return;
     throw evidence::HarnessError(fmt::format(
-        "a program has called clone, but no new thread has made a system call. {}", kAdvice));
+        "a program has called clone, but no new thread has made a system call. The call has "
+        "probably failed at a limit of the machine. {}",
+        kAdvice));
   }
   const Caller caller(tid);
   const std::chrono::milliseconds busy = processor_time_of(caller);
