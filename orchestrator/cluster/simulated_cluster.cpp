@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/exit_codes.h"
 #include "node/protocol/message_codec.h"
-#include "node/server/exit_codes.h"
 #include "node/server/server.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
@@ -459,10 +459,7 @@ void SimulatedCluster::end_by(Node& node, const std::exception& error) {
   // No fault of the disk may excuse it.
   if (node.supervisor && dynamic_cast<const evidence::HarnessError*>(&error) && failure_.empty())
     failure_ = fmt::format("{}: {}", node::node_name(node.id), error.what());
-  const auto exit_code = node::exit_code_after(error);
-  end_process(node, {.exit_code = exit_code.value_or(-1),
-                     .signal = exit_code ? 0 : SIGABRT,
-                     .reason = error.what()});
+  end_process(node, Node::End::by(error));
 }
 
 void SimulatedCluster::perform(Node& node, node::Output& output) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/cluster/simulated_node.h"
 
+#include <csignal>
 #include <iterator>
 
+#include "node/server/exit_codes.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
 
 namespace cluster {
@@ -38,8 +40,22 @@ bool SimulatedNode::begin_turn(raft::Time now) {
   return false;
 }
 
+SimulatedNode::End SimulatedNode::End::by(const std::exception& error) {
+  const auto exit_code = node::exit_code_after(error);
+  return {.exit_code = exit_code.value_or(-1),
+          .signal = exit_code ? 0 : SIGABRT,
+          .reason = error.what()};
+}
+
 NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
                               const evidence::RunFolder& folder) {
+  const auto* scheduled = dynamic_cast<const ScheduledNode*>(server.get());
+  try {  // a kill must not hide that the node had already failed
+    if (how.asked && scheduled != nullptr && scheduled->failure())
+      std::rethrow_exception(scheduled->failure());
+  } catch (const std::exception& error) {
+    how = End::by(error);
+  }
   NodeExited exited{.node = id,
                     .incarnation = incarnation,
                     .expected = how.asked,
@@ -49,7 +65,6 @@ NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
                     .hung = how.hung};
   const auto of_disk = [this](bool copes) { return disk_model().excuse(copes); };
   if (!how.asked && !how.hung) exited.disk = excuse_for(kind, how.exit_code, of_disk);
-  const auto* scheduled = dynamic_cast<const ScheduledNode*>(server.get());
   const std::optional<raft::Duration> killed_after =
       scheduled != nullptr ? scheduled->killed_after() : std::nullopt;
 

@@ -48,6 +48,8 @@ struct SimulatedNode {
     int signal = 0;
     std::string reason{};
     bool hung = false;
+
+    static End by(const std::exception& error);
   };
   // The process has ended. The disk keeps its files. Returns the event for the run.
   NodeExited end(End how, const scenario::NodeKind& kind, const evidence::RunFolder& folder);

@@ -94,12 +94,17 @@ node::Output& ScheduledNode::step(node::Instant now, node::Input&& input) {
 }
 
 // An exception would take the earlier output of this step with it.
-void ScheduledNode::step_host(node::Instant now, node::Input&& input) {
+template <class Work>
+void ScheduledNode::defer_failure_of(const Work& work) {
   try {
-    take(host_->step(now, std::move(input)));
+    work();
   } catch (const std::exception&) {
     failure_ = std::current_exception();
   }
+}
+
+void ScheduledNode::step_host(node::Instant now, node::Input&& input) {
+  defer_failure_of([&] { take(host_->step(now, std::move(input))); });
 }
 
 void ScheduledNode::take(node::Output& output) {
@@ -127,7 +132,7 @@ void ScheduledNode::attend_host(node::Instant now) {
 node::Output& ScheduledNode::finish_step(node::Instant now) {
   if (now.mono >= supervisor_.busy_until()) {
     attend_host(now);
-    if (!failure_ && !out_.stop) supervisor_.run(now);
+    if (!failure_ && !out_.stop) defer_failure_of([&] { supervisor_.run(now); });
   }
   if (failure_ || supervisor_.busy_until() > now.mono) {
     out_.wake_at = std::max(now.mono, supervisor_.busy_until());

@@ -40,7 +40,12 @@ class ScheduledNode final : public node::Node {
   // The time in which they did not stop.
   std::optional<raft::Duration> killed_after() const { return killed_after_; }
 
+  // What the next step would throw.
+  std::exception_ptr failure() const { return failure_; }
+
  private:
+  template <class Work>
+  void defer_failure_of(const Work& work);
   void step_host(node::Instant now, node::Input&& input);
   void take(node::Output& output);
   void attend_host(node::Instant now);
@@ -52,7 +57,7 @@ class ScheduledNode final : public node::Node {
   std::unique_ptr<node::Node> host_;
   node::Output out_;
   std::optional<raft::Time> host_wake_at_;
-  std::exception_ptr failure_;  // of the host, for the next step
+  std::exception_ptr failure_;  // of the host or the supervisor
   raft::Duration stop_limit_;
   std::optional<raft::Time> stop_asked_at_;
   std::optional<raft::Duration> killed_after_;
