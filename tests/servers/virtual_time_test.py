@@ -159,6 +159,19 @@ class Searches(ClockCase):
 
 
 class KnownBugs(ClockCase):
+    # What the account says of each, so that another failure does not pass for it.
+    SIGNS = {"dqlite/write_twice": "fail linearizable",
+             "etcd/lease_after_clock_jump": "fail locks.* Lease never ends",
+             "etcd/stale_read_after_pause": "fail no_stale_read.* Stale read",
+             "nats/diverged_replica": "fail set.* lost on some nodes",
+             "nats/double_swap": "fail linearizable",
+             "nats/flipped_bit": "fail acknowledged_writes_survive",
+             "nats/power_loss": "fail no_stale_read.* an acknowledged write is never lost",
+             "nats/stale_direct_read": "fail no_stale_read.* Stale read",
+             "nats/stale_leader_read": "fail no_stale_read.* Stale read",
+             "ovsdb/stale_leader_read": "fail no_stale_read.* Stale read",
+             "ovsdb/write_twice": "fail linearizable"}
+
     def test_each_shows_in_the_simulator(self):
         for path in sorted((ROOT / "scenarios/servers").glob("*/*.yaml")):
             kind = subprocess.run([SQUALL, "kinds", path.parent.name], text=True,
@@ -166,8 +179,11 @@ class KnownBugs(ClockCase):
             with self.subTest(path.name):
                 if "not here" in kind:
                     self.skipTest(f"{path.parent.name} is not installed")
-                self.squall(FAIL if "known_bug" in path.read_text() else PASS, "run", "--simulate",
-                            path)
+                if "known_bug" in path.read_text():
+                    self.squall(FAIL, "run", "--simulate", path,
+                                says=self.SIGNS[f"{path.parent.name}/{path.stem}"])
+                else:
+                    self.squall(PASS, "run", "--simulate", path)
 
 
 if __name__ == "__main__":
