@@ -10,6 +10,11 @@ squall::Error no_node(Address node) {
   return {fmt::format("no node {}", node_name(node))};
 }
 
+bool is_cut_off(DropReason reason) {
+  return reason == DropReason::partition || reason == DropReason::peer_down ||
+         reason == DropReason::stale_incarnation;
+}
+
 }  // namespace
 
 Network::Network(const Settings& settings, NetworkLog& log)
@@ -218,7 +223,11 @@ void Network::drop(const Flight& flight, DropReason reason, std::string_view rul
   }
   --in_flight_;
   log_.dropped(flight, reason, rule, now);
+  const std::size_t told = notices_.size();
   tell_loss(flight);
+  // A notice has the kind `request` if the request itself had no way to its receiver.
+  if (notices_.size() > told && flight.envelope.kind == MessageKind::request && is_cut_off(reason))
+    notices_.back().kind = MessageKind::request;
 }
 
 void Network::tell_loss(const Flight& flight) {

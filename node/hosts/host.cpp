@@ -59,7 +59,8 @@ void Host::on_peer_bytes(PeerBytes& input) {
   if (!going_ && !hears_before_go()) return;
   const proxy::Envelope& envelope = input.envelope;
   const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
-  if (envelope.id == proxy::kNoticeOfLoss) return on_loss(src, envelope.in_reply_to);
+  if (envelope.id == proxy::kNoticeOfLoss)
+    return on_loss(src, envelope.in_reply_to, envelope.kind == proxy::MessageKind::request);
   const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
   cause_ = MessageCause{src, incarnation, envelope.id, nullptr, 0};
   on_message({.peer = src.value,

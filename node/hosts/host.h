@@ -39,8 +39,9 @@ class Host : public Node {
   virtual void on_go() = 0;
   virtual void on_wake() = 0;
   virtual void on_message(const squall_message& message) = 0;
-  // `request` is the number of a message to `peer`; 0: all of them.
-  virtual void on_loss(raft::NodeId /*peer*/, proxy::MessageId /*request*/) {}
+  // `request` is the number of a message to `peer`; 0: all of them. A peer is unreachable if it was
+  // down or cut off when the request was to arrive.
+  virtual void on_loss(raft::NodeId /*peer*/, proxy::MessageId /*request*/, bool /*unreachable*/) {}
   virtual void on_requests(std::vector<ClientRequest>& requests) = 0;
   virtual void on_written(raft::WriteId /*up_to*/) {}
   virtual void on_change(const ChangeMembers& change);

@@ -15,6 +15,8 @@ inline constexpr std::size_t kCrashTailBytes = 1 << 20;
 // The `printed` lines for the report `stuck` of a program: the beginning of one, and a whole one.
 inline constexpr std::string_view kStuck = "squall: stuck: ";
 inline constexpr std::string_view kNoLongerStuck = "squall: no longer stuck";
+// The beginning of the line for a report `note`.
+inline constexpr std::string_view kNote = "squall: note: ";
 
 // One line: "panic: index out of range", "KeyError: 'term'". Without a stack at the end of `tail`,
 // this is its last line that is not blank.

@@ -7,7 +7,8 @@
 
 namespace commands {
 
-// The last report `stuck` of each node that has not taken it back, as lines for the terminal.
+// The last report `stuck` of each node that has not taken it back, and each different report
+// `note`, as lines for the terminal.
 std::string stuck_nodes_text(const std::filesystem::path& folder);
 
 }  // namespace commands

@@ -125,10 +125,11 @@ class ProgramHost final : public ReportingHost {
     }
   }
 
-  void on_loss(raft::NodeId peer, proxy::MessageId request) override {
+  void on_loss(raft::NodeId peer, proxy::MessageId request, bool unreachable) override {
     if (!requests_) return;
     for (const std::uint64_t msg_id : requests_->on_lost(peer, request))
-      send_body("squall", {{"type", "lost"}, {"in_reply_to", msg_id}});
+      send_body("squall",
+                {{"type", "lost"}, {"in_reply_to", msg_id}, {"unreachable", unreachable}});
   }
 
   Json value_for(const std::string& text) const {

@@ -38,7 +38,15 @@ void ReportingHost::on_report(const std::string& type, const nlohmann::json& bod
   if (type == "applied") return on_applied_report(body);
   if (type == "restored") return on_restored_report(body);
   if (type == "stuck") return on_stuck_report(body.at("text").get<std::string>());
-  if (type != "sizes") refuse_line("reports neither role nor applied, restored, sizes or stuck");
+  if (type == "note") {
+    const auto text = body.at("text").get<std::string>();
+    line("printed", "prints a line")
+        .field("text", fmt::format("{}{}", kNote, squall::first_bytes(text, kLongestStuckText)))
+        .end_line();
+    return;
+  }
+  if (type != "sizes")
+    refuse_line("reports neither role nor applied, restored, sizes, stuck or note");
   status_.snapshot_index = {number_in(body, "snapshot_index")};
   sizes_ = {.log_bytes = number_in(body, "log_bytes"),
             .snapshot_bytes = number_in(body, "snapshot_bytes")};
