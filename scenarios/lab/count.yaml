@@ -16,13 +16,10 @@ steps:
     steps:
       - {include: parts/check_one_leader.yml, with: {as: first}}
       - mark: before
-      - repeat:
-          times: 12
-          steps:
-            - start: {target: first, accepted: true, as: last}
-      - wait_for: {applied: {commands: last, at_least: 3}, timeout: 10s, may_fail: true}
+      - start: {target: first, count: 12, accepted: true, as: burst}
+      - wait_for: {applied: {commands: burst, at_least: 3}, timeout: 10s, may_fail: true}
       - expect: {term_unchanged: first}
-  - expect: {applied: {commands: last, at_least: 3}}
+  - expect: {applied: {commands: burst, at_least: 3}}
   - expect: {messages: {since: before, at_most: 42}}
 
   - mark: idle

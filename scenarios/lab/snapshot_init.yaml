@@ -9,7 +9,7 @@ include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 10}
 steps:
   - agree: {nodes: 3, times: 12}
-  - expect: {snapshot: {of: all, log_index: 10}}
+  - expect: {snapshot: {of: all, log_index: 9}}
   - {fault: kill, target: all}
   - restart: all
   - agree: {nodes: 3}

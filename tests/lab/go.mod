@@ -1,6 +1,6 @@
 module labtest
 
-go 1.18
+go 1.19
 
 require squalllab v0.0.0
 

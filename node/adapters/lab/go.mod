@@ -1,3 +1,3 @@
 module squalllab
 
-go 1.18
+go 1.19

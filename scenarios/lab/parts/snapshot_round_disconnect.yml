@@ -1,7 +1,7 @@
 # The others may compact the entries that the isolated victim lacks.
 - disconnect: $victim
 - agree: {nodes: 2}
-- repeat: {times: {min: 5, max: 14}, steps: [{start: {target: $sender}}]}
+- repeat: {times: {min: 5, max: 14}, steps: [{start: {target: $sender, wait: false}}]}
 - agree: {nodes: 2}
 - expect: {log_bytes: {at_most: 1999}}
 - heal: $victim

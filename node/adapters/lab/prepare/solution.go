@@ -23,7 +23,7 @@ type solution struct {
 	files  []*sourceFile
 
 	edition        string
-	appliesOnce    bool
+	tester         testerRules
 	noBytes        []byte // see node.Solution
 	persists       bool
 	takesSnapshots bool
@@ -114,23 +114,6 @@ func readSolution(root string) (*solution, error) {
 func isSave(node ast.Node) bool {
 	selector, ok := node.(*ast.SelectorExpr)
 	return ok && strings.HasPrefix(selector.Sel.Name, "Save")
-}
-
-// The interface decides, since many students rename their module.
-func (s *solution) detectEdition(tester []*sourceFile) {
-	s.language, s.noBytes = 15, []byte{}
-	switch {
-	case anyFile(s.files, func(file *sourceFile) bool { return file.imports("raftapi") }):
-		s.edition, s.appliesOnce, s.language = "2025 or 2026", true, 22
-	case findFunction(s.files, "CondInstallSnapshot", 3) != nil:
-		s.edition, s.appliesOnce = "2021 or 2022", mentions(tester, "ingestSnap")
-	case mentions(s.files, "SnapshotValid") && findFunction(s.files, "Snapshot", 2) != nil:
-		s.edition, s.appliesOnce = "2023 or 2024", true
-	case mentions(s.files, "CommandValid"):
-		s.edition, s.noBytes = "2018 to 2020", nil
-	default:
-		s.edition, s.noBytes = "2016 or 2017", nil
-	}
 }
 
 var goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)

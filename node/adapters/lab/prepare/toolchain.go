@@ -72,7 +72,7 @@ func (files workspace) digest(others ...interface{}) string {
 
 // buildInCache builds unless the cache has the programs of these very files.
 func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (programs, error) {
-	folder := filepath.Join(t.cache, files.digest(t.name, race, virtualRuntime, patches))
+	folder := filepath.Join(t.cache, files.digest(t.name, race, virtualRuntime, virtualTime, t.patches()))
 	built := programs{filepath.Join(folder, "node"), filepath.Join(folder, "virtual-node")}
 	if now := time.Now(); os.Chtimes(folder, now, now) == nil {
 		return built, nil
@@ -102,7 +102,7 @@ func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (progr
 }
 
 func (t *toolchain) build(files workspace, folder string, race bool) error {
-	overlay, err := writeOverlay(t.root, folder)
+	overlay, err := t.writeOverlay(folder)
 	if err != nil {
 		return err
 	}

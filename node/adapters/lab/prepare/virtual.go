@@ -41,6 +41,32 @@ func init() {
 	faketime += int64(squallRandom() % 1e14)
 }
 
+var squallLastNow int64
+
+// No two readings of a real clock are equal, and solutions compare them with After and Before.
+func squallNow() int64 {
+	if squallLastNow++; squallLastNow < faketime {
+		squallLastNow = faketime
+	}
+	return squallLastNow
+}
+
+var squallIsExact bool
+
+// A real timer fires after its deadline, on Linux by up to a millisecond.
+func SquallLate(wait int64) int64 {
+	if squallIsExact || wait <= 0 || wait > 1<<62 {
+		squallIsExact = false
+		return wait
+	}
+	return wait + 50e3 + int64(squallRandom()%950e3)
+}
+
+func SquallSleepExactly(wait int64) {
+	squallIsExact = true
+	timeSleep(wait)
+}
+
 // A goroutine may have woken in the same nanosecond as the caller, and not have run yet.
 func SquallUntilNextTimer() int64 {
 	if !runqempty(getg().m.p.ptr()) || !sched.runq.empty() {
@@ -48,6 +74,13 @@ func SquallUntilNextTimer() int64 {
 	}
 	return timeSleepUntil() - faketime
 }
+`
+
+const virtualTime = `package time
+
+import "runtime"
+
+func squallLate(wait Duration) Duration { return Duration(runtime.SquallLate(int64(wait))) }
 `
 
 const virtualMain = `//go:build faketime
@@ -80,20 +113,32 @@ func (seededReader) Read(bytes []byte) (int, error) { return rand.Read(bytes) }
 func init() { crypto.Reader = seededReader{} }
 `
 
-// A patch puts `addition` directly after `anchor`. Each version of Go has only some of the anchors.
-var patches = []struct{ file, anchor, addition string }{
+// A patch puts `addition` directly after `anchor`.
+type patch struct{ file, anchor, addition string }
+
+var patchesOfAll = []patch{
 	// No other goroutine runs while one is in a system call, or has run for long.
 	{"runtime/proc.go", "func retake(now int64) uint32 {", "if faketime != 0 { return 0 };"},
 	// With faketime, each write to stderr would begin with a binary header.
 	{"runtime/time_fake.go", "if !(fd == 1 || fd == 2)", " || true"},
 	// Each RPC has a goroutine, whose stack would be copied three times while it grows.
 	{"runtime/stack.go", "var startingStackSize uint32 =", " 8 *"},
-	// Until Go 1.21.
+	{"runtime/time_fake.go", "func time_now() (sec int64, nsec int32, mono int64) {",
+		"faketime := squallNow();"},
+	{"time/time.go", "func Since(t Time) Duration {", "return Now().Sub(t);"},
+	{"time/time.go", "func Until(t Time) Duration {", "return t.Sub(Now());"},
+	{"runtime/time.go", "func timeSleep(ns int64) {", "ns = SquallLate(ns);"},
+	{"time/sleep.go", "func when(d Duration) int64 {", "d = squallLate(d);"},
+}
+
+var patchesUntil21 = []patch{
 	{"runtime/stubs.go", "func fastrand() uint32 {", drawInGoroutine("uint32")},
 	{"runtime/stubs.go", "func fastrand64() uint64 {", drawInGoroutine("uint64")},
 	{"runtime/os_linux.go", "func getRandomData(r []byte) {",
 		"if faketime != 0 { for i := range r { r[i] = byte(squallRandom()) }; return };"},
-	// From Go 1.22.
+}
+
+var patchesFrom22 = []patch{
 	{"runtime/rand.go", "func rand() uint64 {", drawInGoroutine("uint64")},
 	{"runtime/rand.go", "func cheaprand() uint32 {", drawInGoroutine("uint32")},
 	{"runtime/rand.go", "func cheaprand64() int64 {",
@@ -101,27 +146,41 @@ var patches = []struct{ file, anchor, addition string }{
 	{"runtime/alg.go", "= bootstrapRand()", "&0 | squallRandom()"},
 }
 
+func (t *toolchain) patches() []patch {
+	if t.version < 22 {
+		return append(patchesUntil21, patchesOfAll...)
+	}
+	return append(patchesFrom22, patchesOfAll...)
+}
+
 func drawInGoroutine(result string) string {
 	return fmt.Sprintf("if squallInGoroutine() { return %s(squallRandom()) };", result)
 }
 
-// writeOverlay returns the file for `go build -overlay`.
-func writeOverlay(root, folder string) (string, error) {
-	changed := workspace{"runtime/squall.go": []byte(virtualRuntime)}
-	for _, patch := range patches {
+// writeOverlay returns the file for `go build -overlay`. A missing patch would compile, and give
+// runs that do not repeat, or a clock that accuses a correct solution.
+func (t *toolchain) writeOverlay(folder string) (string, error) {
+	changed := workspace{
+		"runtime/squall.go": []byte(virtualRuntime),
+		"time/squall.go":    []byte(virtualTime),
+	}
+	for _, patch := range t.patches() {
 		text := changed[patch.file]
 		if text == nil {
-			text, _ = os.ReadFile(filepath.Join(root, "src", patch.file))
+			text, _ = os.ReadFile(filepath.Join(t.root, "src", patch.file))
 		}
-		if anchor := []byte(patch.anchor); bytes.Contains(text, anchor) {
-			changed[patch.file] = bytes.ReplaceAll(text, anchor, []byte(patch.anchor+patch.addition))
+		anchor := []byte(patch.anchor)
+		if !bytes.Contains(text, anchor) {
+			return "", fmt.Errorf("squall cannot give %s a virtual clock: its %s has no `%s`. "+
+				"Put a Go from 1.19 to 1.26 on PATH.", t.name, patch.file, patch.anchor)
 		}
+		changed[patch.file] = bytes.ReplaceAll(text, anchor, []byte(patch.anchor+patch.addition))
 	}
 	files := workspace{}
 	replace := map[string]string{}
 	for name, text := range changed {
 		files["_overlay/"+name] = text
-		replace[filepath.Join(root, "src", name)] = filepath.Join(folder, "_overlay", name)
+		replace[filepath.Join(t.root, "src", name)] = filepath.Join(folder, "_overlay", name)
 	}
 	files["overlay.json"], _ = json.Marshal(map[string]interface{}{"Replace": replace})
 	return filepath.Join(folder, "overlay.json"), files.write(folder)

@@ -25,11 +25,12 @@ type copier struct {
 	tools    *toolchain
 	copied   map[string]string // by the student's folder: the import path of its copy
 	sources  []*sourceFile
-	external bool // it imports a package of another module
+	external map[string]bool // the imports that neither Go nor the solution has
 }
 
 func workspaceOf(s *solution, tools *toolchain) (workspace, error) {
-	c := &copier{files: workspace{}, solution: s, tools: tools, copied: map[string]string{}}
+	c := &copier{files: workspace{}, solution: s, tools: tools, copied: map[string]string{},
+		external: map[string]bool{}}
 	err := filepath.WalkDir("shim", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() && !strings.HasSuffix(name, "_test.go") {
 			c.files[name], err = os.ReadFile(name)
@@ -96,7 +97,7 @@ func (c *copier) resolve(imported, from string) string {
 	if name == "raftapi" {
 		return module + "/shim/raftapi"
 	}
-	c.external = true
+	c.external[imported] = true
 	return imported
 }
 
@@ -135,30 +136,29 @@ import (
 var untilNextTimer func() time.Duration
 
 func main() {
-	node.Run(node.Solution{Make: solution.Make, AppliesOnce: %t, NoBytes: %#v,
+	node.Run(node.Solution{Make: solution.Make, Tester: %s, NoBytes: %#v,
 		UntilNextTimer: untilNextTimer})
 }
 `
 
 func (c *copier) addMain(raft string) {
-	c.files["main.go"] = []byte(fmt.Sprintf(mainText, raft, c.solution.appliesOnce, c.solution.noBytes))
+	c.files["main.go"] = []byte(fmt.Sprintf(mainText, raft, c.solution.tester.source(),
+		c.solution.noBytes))
 	c.files["virtual.go"] = []byte(virtualMain)
 	if anyFile(c.sources, func(file *sourceFile) bool { return file.imports("crypto/rand") }) {
 		c.files["shim/wire/virtual.go"] = []byte(virtualCryptoRand)
 	}
 }
 
-var requirements = regexp.MustCompile(`(?ms)^require\s*\(.*?\)|^require\s+[^(\n]*$`)
+var (
+	requirements = regexp.MustCompile(`(?ms)^require\s*\(.*?\)|^require\s+[^(\n]*$`)
+	ofPorcupine  = regexp.MustCompile(`(?m)^.*/porcupine\s.*$`)
+)
 
 func (c *copier) addModule() error {
 	language := c.solution.language
-	if language >= 22 && c.tools.version < 22 {
-		for _, source := range c.sources {
-			if place := source.capturedLoopVariable(); place != "" {
-				return fmt.Errorf("This solution needs Go 1.%d, and the go on PATH is 1.%d. The loop "+
-					"at %s would behave differently.", language, c.tools.version, place)
-			}
-		}
+	if err := c.checkVersion(language); err != nil {
+		return err
 	}
 	// From 1.22 on, the version decides what loops and timers do. Up to 1.21 it only adds features.
 	if language < 21 {
@@ -168,8 +168,12 @@ func (c *copier) addModule() error {
 		language = c.tools.version
 	}
 	text := []byte(fmt.Sprintf("module %s\n\ngo 1.%d\n", module, language))
-	if c.external && c.solution.module != "" {
+	if len(c.external) > 0 && c.solution.module != "" {
 		own, _ := os.ReadFile(filepath.Join(c.solution.module, "go.mod"))
+		// Only the course's tester needs this module, so it may never have been downloaded.
+		if !anyFile(c.sources, func(file *sourceFile) bool { return file.imports("porcupine") }) {
+			own = ofPorcupine.ReplaceAll(own, nil)
+		}
 		text = append(text, bytes.Join(requirements.FindAll(own, -1), []byte("\n"))...)
 	}
 	c.files["go.mod"] = append(text, '\n')

@@ -8,12 +8,13 @@ import (
 	"reflect"
 	"sync"
 
+	"squalllab/shim/labgob"
 	"squalllab/shim/wire"
 )
 
 func encode(value reflect.Value, what string) []byte {
 	var buffer bytes.Buffer
-	if err := gob.NewEncoder(&buffer).EncodeValue(value); err != nil {
+	if err := labgob.NewEncoder(&buffer).EncodeValue(value); err != nil {
 		wire.Fail("cannot encode %s: %v", what, err)
 	}
 	return buffer.Bytes()

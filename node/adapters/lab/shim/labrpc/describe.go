@@ -24,7 +24,8 @@ const (
 // select messages by this type; no check judges it.
 func describe(method string, args reflect.Value) *wire.Body {
 	data := encode(args, "the arguments of "+method)
-	body := &wire.Body{Type: "rpc", Method: method, Data: wire.Text(data), Term: termIn(args)}
+	body := &wire.Body{Type: "rpc", Method: method, Data: wire.Text(data), Term: termIn(args),
+		ArgsType: args.Type().String()}
 	name := strings.ToLower(shortName(method))
 	entries := fieldIn(args, "entries", "logentries", "logs", "log")
 	switch {

@@ -13,9 +13,6 @@ import (
 	"squalllab/shim/wire"
 )
 
-// A Call that was lost fails within this time, but not at once: callers retry in tight loops.
-const longestFailure = 50 * time.Millisecond
-
 type ClientEnd struct{ peer string }
 
 func EndOf(peer string) *ClientEnd { return &ClientEnd{peer} }
@@ -39,13 +36,15 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	request.MsgID = calls.lastID
 	calls.open[request.MsgID] = answer
 	calls.Unlock()
+	sent := time.Now()
 	wire.Send(end.peer, request, show(method, reflect.ValueOf(args)))
 
 	body := <-answer
 	if body.Type == "lost" {
-		time.Sleep(time.Millisecond + time.Duration(rand.Int63n(int64(longestFailure))))
+		time.Sleep(failureDelay(body.Unreachable, time.Since(sent)))
 		return false
 	}
+	noteUsedReply(method, reflect.ValueOf(reply))
 	decode(body.Data, reflect.ValueOf(reply), "the reply of "+method)
 	return true
 }
@@ -61,13 +60,8 @@ func Complete(body *wire.Body) {
 }
 
 // Serve calls the method that the request names, and sends the reply.
-func Serve(methods map[string]reflect.Value, from string, request *wire.Body) {
-	handler := methods[shortName(request.Method)]
-	if !handler.IsValid() || handler.Type().NumIn() != 2 ||
-		handler.Type().In(1).Kind() != reflect.Ptr {
-		wire.Fail("a peer calls %s, but there is no such exported method with args and *reply",
-			request.Method)
-	}
+func Serve(handlers Handlers, from string, request *wire.Body) {
+	handler := handlers.find(request)
 	args := reflect.New(handler.Type().In(0))
 	decode(request.Data, args, "the arguments of "+request.Method)
 	reply := reflect.New(handler.Type().In(1).Elem())

@@ -34,8 +34,11 @@ func newLockstep(n *node) *lockstep {
 	return &lockstep{node: n, collectAt: leastGarbage}
 }
 
+// A timer of package time fires late, as a real one does. The build for virtual time replaces this.
+var sleepExactly = time.Sleep
+
 // settle returns when all other goroutines wait.
-func settle() { time.Sleep(time.Nanosecond) }
+func settle() { sleepExactly(time.Nanosecond) }
 
 func (l *lockstep) step(step *wire.Message) {
 	now := time.Duration(step.Body.NowMicros) * time.Microsecond
@@ -43,7 +46,7 @@ func (l *lockstep) step(step *wire.Message) {
 		l.origin = time.Now().Add(-now)
 	}
 	l.steps++
-	time.Sleep(time.Until(l.origin.Add(now)) + time.Nanosecond) // past the timers that are due
+	sleepExactly(time.Until(l.origin.Add(now)) + time.Microsecond) // past the timers that are due
 	messages := step.Body.Messages
 	for i := range messages {
 		l.node.handle(&messages[i])

@@ -19,9 +19,8 @@ import (
 const roleInterval = 10 * time.Millisecond
 
 type Solution struct {
-	Make interface{}
-	// From 2022 on, a tester that takes snapshots demands each index exactly once.
-	AppliesOnce bool
+	Make   interface{}
+	Tester Tester
 	// What the persister returns for no bytes. It is nil until 2020.
 	NoBytes []byte
 	// The time until the next timer of any goroutine. Nil in real time.
@@ -31,6 +30,7 @@ type Solution struct {
 type node struct {
 	solution Solution
 	methods  map[string]reflect.Value // valid once `made` is closed
+	handlers labrpc.Handlers          // the same
 	made     chan struct{}
 	poke     chan struct{}
 	disk     *disk
@@ -39,7 +39,8 @@ type node struct {
 }
 
 func Run(solution Solution) {
-	n := &node{solution: solution, made: make(chan struct{}), poke: make(chan struct{}, 1)}
+	n := &node{solution: solution, handlers: labrpc.Handlers{}, made: make(chan struct{}),
+		poke: make(chan struct{}, 1)}
 	handle := n.handle
 	if solution.UntilNextTimer != nil {
 		handle = newLockstep(n).step
@@ -71,8 +72,8 @@ func (n *node) handle(message *wire.Message) {
 	case body.Method != "":
 		go n.serve(message.Src, body)
 	default:
-		go n.service.submit(command{message.Src, body.MsgID, body.Type, body.Key, body.From,
-			body.Value + body.To})
+		n.service.submit(command{client: message.Src, id: body.MsgID, op: body.Type, key: body.Key,
+			before: body.From, value: body.Value + body.To})
 	}
 }
 
@@ -97,14 +98,16 @@ func (n *node) start(src string, init *wire.Body) {
 	}).SquallAttach(n.disk.state, n.disk.snapshot, n.solution.NoBytes, n.disk.save)
 	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
 
-	n.service = newService(n, init.Settings.SnapshotThreshold, n.disk.snapshot)
+	n.service = newService(n, init.Settings, n.disk.snapshot)
 	go n.service.applyFrom(applied)
 	go n.watchdog.run()
 	go n.reportRoles()
 	go func() {
 		defer n.watchdog.watch("Make")()
 		made := callWith(makeRaft, peers, me, persister.Interface(), applied.Interface())
-		n.methods = methodsOf(reflect.ValueOf(made[0].Interface()))
+		raft := reflect.ValueOf(made[0].Interface())
+		n.methods = methodsOf(raft)
+		n.handlers.Add(raft)
 		wire.Reseed()
 		close(n.made)
 	}()
@@ -140,7 +143,7 @@ func (n *node) call(name string, arguments ...interface{}) []reflect.Value {
 func (n *node) serve(peer string, request *wire.Body) {
 	<-n.made
 	defer n.watchdog.watch(request.Method)()
-	labrpc.Serve(n.methods, peer, request)
+	labrpc.Serve(n.handlers, peer, request)
 	if n.solution.UntilNextTimer == nil {
 		n.askForRole()
 	}
@@ -164,6 +167,7 @@ func (n *node) reportRoles() {
 			continue
 		}
 		lastTerm, led = term, leads
+		n.service.onRole(int(term), leads)
 		report := wire.Fields{"type": "role", "role": "follower", "term": term}
 		if leads {
 			report["role"], report["leader"] = "leader", wire.Self()

@@ -4,40 +4,49 @@ package node
 
 import (
 	"fmt"
+	"math/rand"
 	"reflect"
 	"sync"
 
+	"squalllab/shim/labrpc"
 	"squalllab/shim/wire"
 )
 
-// Maelstrom's error codes.
-const (
-	notLeader = 11
-	unknown   = 13
-	mismatch  = 22
-)
+// Tester has what differs between the course's testers.
+type Tester struct {
+	// Until 2020 it reads the apply channel before Make has returned.
+	ReadsDuringMake bool
+	// From 2022 on, a tester that takes snapshots demands exactly the next index.
+	AppliesOnce bool
+	// In 2021 and 2022 it calls CondInstallSnapshot.
+	AsksBeforeInstall bool
+}
 
 // service serves clients from the solution's log. Like the course's tester, it holds no lock while
 // it calls the solution, and takes its snapshots in the goroutine that reads the apply channel.
 type service struct {
 	node      *node
+	tester    Tester
 	threshold int // entries between snapshots; 0: none
+	isSlow    bool
 
 	sync.Mutex
-	store     *store
-	snapshot  int               // the index of the latest one
-	next      int               // the index after the channel's last entry or snapshot
-	digests   map[int]uint64    // of the entries that this process has applied, each alone
-	waiting   map[string]uint64 // by client: the id of its request
-	acceptors map[int][]command // by the index that Start returned
+	store   *store
+	highest int            // the last index that squall was told of; an old snapshot sets the store back
+	digests map[int]uint64 // of the entries that this process has applied, each alone
+	starts
 }
 
-func newService(n *node, threshold int, saved []byte) *service {
-	s := &service{node: n, threshold: threshold, store: newStore(), next: 1,
-		digests: map[int]uint64{}, waiting: map[string]uint64{}, acceptors: map[int][]command{}}
+func newService(n *node, settings *wire.Settings, saved []byte) *service {
+	// Only the Raft tests forbid a leader's empty entry, since they count on each command's index.
+	isRaftTest := !settings.NoopOnElection
+	labrpc.LongDelays = isRaftTest
+	s := &service{node: n, tester: n.solution.Tester, threshold: settings.SnapshotThreshold,
+		isSlow: !isRaftTest && rand.Intn(slowProcesses) == 0, store: newStore(),
+		digests: map[int]uint64{}, starts: newStarts()}
 	// A solution of 2020 or before may keep bytes of its own there. A node that takes no snapshots
 	// may still have got one from its leader.
-	if len(saved) > 0 && (threshold > 0 || loadStore(saved) != nil) {
+	if len(saved) > 0 && (s.threshold > 0 || loadStore(saved) != nil) {
 		s.restore(mustLoad(saved, "the persister's snapshot"))
 	}
 	return s
@@ -51,49 +60,12 @@ func mustLoad(snapshot []byte, what string) *store {
 	return loaded
 }
 
-func (s *service) submit(c command) {
-	s.Lock()
-	s.waiting[c.client] = c.id
-	s.Unlock()
-	result := s.node.call("Start", c.String())
-	index, leads := int(result[0].Int()), result[2].Bool()
-
-	s.Lock()
-	defer s.Unlock()
-	if !leads {
-		s.reply(c, wire.Fields{"type": "error", "code": notLeader})
-	} else if s.waiting[c.client] == c.id {
-		s.acceptors[index] = append(s.acceptors[index], c)
-		wire.Send(c.client,
-			wire.Fields{"type": "accepted", "in_reply_to": c.id, "log_index": index}, "")
-	}
-}
-
-func (s *service) reply(c command, body wire.Fields) {
-	if s.waiting[c.client] != c.id {
-		return
-	}
-	delete(s.waiting, c.client)
-	body["in_reply_to"] = c.id
-	wire.Send(c.client, body, "")
-}
-
-func (s *service) applyFrom(channel reflect.Value) {
-	for {
-		message, isOpen := channel.Recv()
-		if !isOpen {
-			return
-		}
-		s.onMessage(reflect.Indirect(message))
-	}
-}
-
 // The message's fields differ between the editions.
 func (s *service) onMessage(message reflect.Value) {
 	field := message.FieldByName
 	isSet := func(name string) bool { return field(name).IsValid() && field(name).Bool() }
 	switch {
-	case isSet("SnapshotValid"):
+	case isSet("SnapshotValid") && (s.threshold > 0 || !isSet("CommandValid")):
 		s.onSnapshot(int(field("SnapshotTerm").Int()), int(field("SnapshotIndex").Int()),
 			field("Snapshot").Bytes())
 	case isSet("CommandValid"):
@@ -104,8 +76,12 @@ func (s *service) onMessage(message reflect.Value) {
 }
 
 func (s *service) onSnapshot(term, index int, snapshot []byte) {
-	agrees := s.node.call("CondInstallSnapshot", term, index, snapshot)
-	if (agrees != nil && !agrees[0].Bool()) || (index <= 0 && len(snapshot) == 0) {
+	// A tester that takes no snapshots ignores these messages.
+	if s.threshold == 0 && loadStore(snapshot) == nil {
+		return
+	}
+	if s.tester.AsksBeforeInstall &&
+		!s.node.call("CondInstallSnapshot", term, index, snapshot)[0].Bool() {
 		return
 	}
 	what := fmt.Sprintf("the ApplyMsg with SnapshotIndex %d", index)
@@ -115,63 +91,68 @@ func (s *service) onSnapshot(term, index int, snapshot []byte) {
 	}
 	s.Lock()
 	defer s.Unlock()
-	s.next = index + 1
-	// The testers accept an older snapshot, if the entries after it follow again.
-	if index > s.store.Index {
-		s.restore(loaded)
-	}
+	s.restore(loaded)
 }
 
+// The testers accept an older snapshot, if the entries after it follow again.
 func (s *service) restore(loaded *store) {
-	s.store, s.snapshot, s.next = loaded, loaded.Index, loaded.Index+1
-	wire.Report(wire.Fields{"type": "restored", "log_index": loaded.Index, "digest": loaded.Digest})
+	s.store = loaded
+	if loaded.Index > s.highest {
+		s.highest = loaded.Index
+		wire.Report(wire.Fields{"type": "restored", "log_index": s.highest, "digest": loaded.Digest})
+	}
 }
 
 func (s *service) onEntry(index int, entry interface{}) {
-	if index < 1 { // the placeholder at index 0, which the testers ignore
-		return
-	}
 	text, _ := entry.(string) // any other command is a no-op of the solution's own
 	if snapshot := s.apply(index, text); snapshot != nil {
 		s.node.call("Snapshot", index, snapshot)
 	}
 }
 
-// apply returns a snapshot if one is due. An entry out of order is reported like any other one, and
-// squall's checks judge it.
+// apply returns a snapshot if one is due: as in the testers, before each multiple of the threshold.
 func (s *service) apply(index int, entry string) []byte {
 	s.Lock()
 	defer s.Unlock()
-	isRepeat := s.isHarmlessRepeat(index, entry)
-	s.next = index + 1
-	if isRepeat {
+	digest, isKnown := s.digests[index]
+	hasChanged := isKnown && digest != chain(0, entry)
+	isNext := index == s.store.Index+1
+	if !isNext && !hasChanged && s.ignores(index) {
 		return nil
+	}
+	if !isNext {
+		s.onDisorder(index)
 	}
 	s.digests[index] = chain(0, entry)
 	s.store.Index, s.store.Digest = index, chain(s.store.Digest, entry)
-	wire.Report(wire.Fields{"type": "applied", "log_index": index, "digest": s.store.Digest})
-	if c, ok := parseCommand(entry); ok {
-		if body := s.store.execute(c); body != nil {
-			body["log_index"] = index
-			s.reply(c, body)
-		}
+	if index > s.highest || !isNext || hasChanged {
+		s.highest = index
+		wire.Report(wire.Fields{"type": "applied", "log_index": index, "digest": s.store.Digest})
 	}
-	for _, displaced := range s.acceptors[index] {
-		s.reply(displaced, wire.Fields{"type": "error", "code": unknown})
-	}
-	delete(s.acceptors, index)
-
-	if s.threshold == 0 || index < s.snapshot+s.threshold {
+	s.execute(index, entry)
+	if s.threshold == 0 || (index+1)%s.threshold != 0 {
 		return nil
 	}
-	s.snapshot = index
 	return s.store.snapshot()
 }
 
-func (s *service) isHarmlessRepeat(index int, entry string) bool {
-	digest, isKnown := s.digests[index]
-	if index > s.store.Index || (isKnown && digest != chain(0, entry)) {
-		return false
+// Unless the tester demands the next index, an entry may come again, and so may the placeholder at 0.
+func (s *service) ignores(index int) bool {
+	return index <= s.store.Index && (s.threshold == 0 || !s.tester.AppliesOnce)
+}
+
+// An entry out of order is reported like any other one, and squall's checks judge it. This ends the
+// node for those that the checks cannot see.
+func (s *service) onDisorder(index int) {
+	if index < 1 {
+		wire.Fail("applyCh has a command with the index %d; the first index is 1", index)
 	}
-	return index == s.next || s.threshold == 0 || !s.node.solution.AppliesOnce
+	if s.store.Index < s.highest {
+		wire.Fail("applyCh has index %d where %d is next: a snapshot has set the service back from "+
+			"index %d", index, s.store.Index+1, s.highest)
+	}
+	if len(s.digests) == 0 && index > s.store.Index && s.threshold == 0 {
+		wire.Note("Most of the lab's testers remember what a server applied before its restart, so " +
+			"the grader may not notice that this one leaves entries out. A service loses them.")
+	}
 }

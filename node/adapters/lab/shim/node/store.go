@@ -22,6 +22,7 @@ type command struct {
 	op            string
 	key           string
 	before, value string // before: the value that a cas expects
+	ticket        uint32 // tells apart the calls of Start for one request
 }
 
 const commandStart, commandEnd = "«", "»"
@@ -31,7 +32,7 @@ func (c command) String() string {
 	if c.op == "cas" {
 		text += " " + strconv.Quote(c.before)
 	}
-	return commandStart + text + commandEnd
+	return commandStart + text + " " + strconv.FormatUint(uint64(c.ticket), 36) + commandEnd
 }
 
 // sizeWithLabCommands is the size that a persisted state would have with the commands of the lab's

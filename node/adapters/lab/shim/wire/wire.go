@@ -29,6 +29,9 @@ type Body struct {
 	Term    uint64 `json:"term,omitempty"`
 	Entries int    `json:"entries,omitempty"`
 
+	ArgsType    string `json:"args,omitempty"`
+	Unreachable bool   `json:"unreachable,omitempty"`
+
 	Key   string `json:"key,omitempty"`
 	Value string `json:"value,omitempty"`
 	From  string `json:"from,omitempty"`
@@ -43,7 +46,8 @@ type Body struct {
 }
 
 type Settings struct {
-	SnapshotThreshold int `json:"snapshot_threshold"`
+	SnapshotThreshold int  `json:"snapshot_threshold"`
+	NoopOnElection    bool `json:"noop_on_election"`
 }
 
 type Message struct {
