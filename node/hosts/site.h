@@ -58,6 +58,8 @@ class Child {
   virtual void resume() = 0;
   // Once, when `output` has been closed.
   virtual End collect() = 0;
+  // The process below which they all run; nullopt under the scheduler.
+  virtual std::optional<pid_t> keeper() const { return std::nullopt; }
 };
 
 // The functions throw std::runtime_error.

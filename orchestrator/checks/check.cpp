@@ -82,6 +82,7 @@ constexpr Maker kMandatory[] = {
     {"service_met_faults", from_clients::service_met_faults, kAnyKind},
     {"only_written_values", from_clients::only_written_values, kAnyKind},
     {"conservation", conservation, kAnyKind},
+    {"no_livelock", no_livelock, kAnyKind},
 };
 
 }  // namespace

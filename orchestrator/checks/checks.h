@@ -38,5 +38,6 @@ std::unique_ptr<Check> within_limits();
 std::unique_ptr<Check> expectations();
 std::unique_ptr<Check> faults_took_effect();
 std::unique_ptr<Check> conservation();
+std::unique_ptr<Check> no_livelock();
 
 }  // namespace checks

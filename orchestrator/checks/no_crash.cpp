@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/exit_codes.h"
+#include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 
@@ -45,6 +46,7 @@ class NoCrash final : public Check {
   void on_exit(const evidence::FaultEvent& event, const evidence::NodeExited& exited) {
     ++ends_;
     if (exited.expected && is_orderly(exited)) return;
+    if (exited.reason.ends_with(node::kEndedInLivelock)) return;  // no_livelock reports it
     if (run().disks().excuses(exited.node, exited.disk)) {
       ++by_disks_;
       return;

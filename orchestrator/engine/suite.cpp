@@ -12,6 +12,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "node/hosts/program/step_patience.h"
 #include "orchestrator/engine/live_table.h"
 #include "orchestrator/engine/workers.h"
 #include "orchestrator/report/numbers.h"
@@ -125,7 +126,7 @@ class RunningSuite {
 
   void start_runs() {
     if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
-    if (options_.until_fail && result_.exit_code != kPass) return;
+    if (has_stopped_time_ || (options_.until_fail && result_.exit_code != kPass)) return;
     while (workers_.busy() < options_.jobs) {
       const std::optional<RunRecord> next = suite_.plan(started_);
       if (!next) return;
@@ -160,6 +161,7 @@ class RunningSuite {
       account_ = options_.json ? worker.errors : worker.out;
       has_failure_ = code == kFail;
     }
+    if (code == kHarnessError && node::stops_virtual_time(run.message)) has_stopped_time_ = true;
     passed_ += run.passed() ? 1U : 0U;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));
@@ -174,6 +176,8 @@ class RunningSuite {
     if (!options_.quiet || result_.exit_code != kPass) console_.prose("\n");
     print(result_.exit_code == kPass ? Colour::good : Colour::bad, score());
     console_.prose(failures_table(result_.runs));
+    if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
+      console_.warn("The other runs were left out, because the program stops virtual time.");
     console_.json(summary_json(result_.runs));
   }
 
@@ -193,6 +197,7 @@ class RunningSuite {
   SuiteResult result_;
   std::string account_;       // of the first run that failed, else of the first that did not pass
   bool has_failure_ = false;  // account_ is that of a failure
+  bool has_stopped_time_ = false;  // in some run, a program has
 };
 
 }  // namespace

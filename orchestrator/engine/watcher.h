@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "orchestrator/engine/processor_budget.h"
 #include "orchestrator/engine/read_ahead.h"
 #include "orchestrator/engine/run_scenario.h"
 
@@ -41,7 +42,7 @@ class Watcher final : public run::RunObserver {
     return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted());
   }
   bool too_costly() override {
-    if (programs_until_ && std::chrono::steady_clock::now() > *programs_until_) return true;
+    if (programs_) return programs_->is_spent();
     constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event
     return affordable_until_ && ++events_ % kEventsPerLook == 0 &&
            std::clock() > *affordable_until_;
@@ -54,7 +55,7 @@ class Watcher final : public run::RunObserver {
     const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kLeast);
     affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
     // Programs in lockstep spend their own processor time, while this process waits for them.
-    if (has_programs) programs_until_ = std::chrono::steady_clock::now() + seconds;
+    if (has_programs) programs_.emplace(seconds);
   }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
@@ -107,7 +108,7 @@ class Watcher final : public run::RunObserver {
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> affordable_until_;
-  std::optional<std::chrono::steady_clock::time_point> programs_until_;
+  std::optional<ProcessorBudget> programs_;
   unsigned events_ = 0;
 };
 

@@ -248,6 +248,8 @@ class KeptChild final : public Child {
 
   void resume() override { resume_all(descendants_of(keeper_)); }
 
+  std::optional<pid_t> keeper() const override { return keeper_; }
+
   End collect() override {
     End end;
     ::waitpid(keeper_, &end.status, 0);

@@ -119,7 +119,7 @@ void Program::exchange(std::string& output) {
   await_exchange(output, {});
 }
 
-bool Program::await_exchange(std::string& output, std::chrono::milliseconds patience) {
+void Program::await_exchange(std::string& output, std::chrono::milliseconds patience) {
   std::array<epoll_event, 3> seen{};
   const int count =
       ::epoll_wait(events_.get(), seen.data(), seen.size(), static_cast<int>(patience.count()));
@@ -130,7 +130,6 @@ bool Program::await_exchange(std::string& output, std::chrono::milliseconds pati
   if (std::any_of(seen.begin(), seen.begin() + std::max(count, 0), is_error_pipe))
     append_from(error_pipe_.get(), piped_errors_);
   if (append_from(output_.get(), output) == 0 && !end_) collect_end();
-  return count != 0;
 }
 
 void Program::collect_end() {

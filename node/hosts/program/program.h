@@ -13,6 +13,7 @@
 
 #include <sys/types.h>
 
+#include "node/hosts/program/processor_use.h"
 #include "node/hosts/site.h"
 #include "proxy/edge/descriptor.h"
 
@@ -56,6 +57,8 @@ class Program {
   // As those of Child.
   bool pause() const;
   void resume() const;
+  // Of the program and all processes that it has started. Not under the scheduler.
+  ProcessorUse processor_use() const { return processor_use_below(child_->keeper().value()); }
 
   // Readable when exchange() has something to do.
   int descriptor() const { return events_.get(); }
@@ -63,8 +66,8 @@ class Program {
   void send(std::string_view line);
   // Writes waiting input, and appends a part of the program's output to `output`.
   void exchange(std::string& output);
-  // The same, once there is something to do. Returns false if that takes longer than `patience`.
-  bool await_exchange(std::string& output, std::chrono::milliseconds patience);
+  // The same, once there is something to do. It waits no longer than `patience`.
+  void await_exchange(std::string& output, std::chrono::milliseconds patience);
 
   // Appends a part of the bytes that stderr has got since the last call, if it is a file or an
   // own pipe. Returns false if there are none.

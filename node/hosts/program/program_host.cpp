@@ -11,7 +11,10 @@
 #include "node/hosts/program/own_exit.h"
 #include "node/hosts/program/program.h"
 #include "node/hosts/program/reporting_host.h"
+#include "node/hosts/program/rpc_watch.h"
+#include "node/hosts/program/step_patience.h"
 #include "node/hosts/program/transcript.h"
+#include "node/protocol/rpc_texts.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "proxy/wire/utf8.h"
@@ -26,8 +29,6 @@ constexpr std::size_t kQuoted = 120;  // bytes of a bad line
 constexpr int kMostLastParts = 8;     // of stderr
 constexpr int kDeepestJson = 200;
 constexpr std::chrono::seconds kInitPatience{10};
-// In real time. A step that takes so long is taken never to end.
-constexpr std::chrono::seconds kStepPatience{10};
 
 constexpr std::array<std::string_view, 4> kServices{"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
 
@@ -110,7 +111,11 @@ class ProgramHost final : public ReportingHost {
 
   void on_message(const squall_message& message) override {
     const std::string_view text(message.bytes.data, message.bytes.size);
-    if (requests_) note_received(message, Json::parse(text).at("body"));
+    if (requests_ || message.is_reply) {
+      const Json whole = Json::parse(text);
+      if (requests_) note_received(message, whole.at("body"));
+      if (message.is_reply) rpcs_.on_reply({message.peer}, whole, now_.mono);
+    }
     send(text);
   }
 
@@ -167,16 +172,26 @@ class ProgramHost final : public ReportingHost {
   void on_step_end() override {
     if (!lockstep_ || has_ended_ || !lockstep_->is_due(now_.mono)) return;
     program_.send(lockstep_->begin(name_for_program(status_.node), now_.mono));
-    // Counts reads and not the clock, which also runs while squall is stopped. A read with output
-    // counts too, because a program may write for ever.
-    constexpr raft::Duration kOneRead{50};
-    for (raft::Duration waited{}; lockstep_->is_stepping() && !program_.end();) {
-      waited += read_output(kPulse) ? kOneRead : kPulse;
-      if (waited > kStepPatience) give_up_step();
-    }
+    await_step_end();
     log_errors();
     kind_wake_at_ = lockstep_->wake_at();
     notice_end();
+  }
+
+  void await_step_end() {
+    StepPatience patience;
+    raft::Time looked = proxy::monotonic_now();
+    while (lockstep_->is_stepping() && !program_.end() && !is_in_livelock_) {
+      if (proxy::monotonic_now() - looked >= StepPatience::kLookInterval) {
+        patience.on_look(program_.processor_use());
+        looked = proxy::monotonic_now();
+      }
+      if (patience.is_over()) {
+        program_.quit();
+        throw std::runtime_error(patience.complaint(await_end().place));
+      }
+      patience.on_output(read_output(kPulse));
+    }
   }
 
   const Program::End& await_end() {
@@ -185,19 +200,9 @@ class ProgramHost final : public ReportingHost {
     return *program_.end();
   }
 
-  [[noreturn]] void give_up_step() {
-    program_.quit();
-    const std::string& place = await_end().place;
-    throw std::runtime_error(
-        fmt::format("the program did not end its step within {} s. It probably spins{}, and "
-                    "virtual time passes only while a program waits. Run it on processes, without "
-                    "--simulate",
-                    kStepPatience.count(), place.empty() ? "" : " at " + place));
-  }
-
   // The end throws, and takes the lines of its step with it. So it gets a step of its own.
   void notice_end() {
-    has_ended_ = program_.end().has_value();
+    has_ended_ = program_.end() || is_in_livelock_;
     if (!has_ended_) return;
     on_stop();
     kind_wake_at_ = now_.mono;
@@ -205,6 +210,7 @@ class ProgramHost final : public ReportingHost {
 
   void on_wake() override {
     if (has_ended_ && is_stopping_) return stop();
+    if (is_in_livelock_) throw KindCrashed(std::string(kEndedInLivelock));
     if (has_ended_) on_end(*program_.end());
     if (lockstep_) return;
     log_errors();
@@ -263,10 +269,11 @@ class ProgramHost final : public ReportingHost {
         .end_line();
   }
 
-  // Returns false if the program has done nothing within `patience`.
-  bool read_output(std::chrono::milliseconds patience) {
+  // Returns the number of bytes that have come within `patience`.
+  std::size_t read_output(std::chrono::milliseconds patience) {
     const std::size_t searched = unread_.size();
-    const bool is_alive = program_.await_exchange(unread_, patience);
+    program_.await_exchange(unread_, patience);
+    const std::size_t bytes = unread_.size() - searched;
     std::size_t from = 0;
     for (std::size_t end = unread_.find('\n', searched); end != unread_.npos;
          end = unread_.find('\n', from)) {
@@ -277,7 +284,7 @@ class ProgramHost final : public ReportingHost {
     }
     line_ = unread_.erase(0, from);
     if (unread_.size() > kLongestLine) refuse_line("has no newline within 16 MiB");
-    return is_alive;
+    return bytes;
   }
 
   // A program that has never been ready is taken to be set up wrongly, and is not accused.
@@ -347,6 +354,7 @@ class ProgramHost final : public ReportingHost {
     if (const auto found = whole.find("shown"); found != whole.end() && found->is_string()) {
       shown = found->get<std::string>();
       whole.erase(found);
+      RpcWatch::mark_refusal(whole, shown);
     }
     // The id goes into the text, because parsing and printing may change numbers.
     std::string text = shown.empty() ? std::string(line_) : whole.dump();
@@ -378,6 +386,19 @@ class ProgramHost final : public ReportingHost {
     if (requests_ && !message.is_reply && body.contains("msg_id"))
       requests_->on_sent(peer, number, number_in(body, "msg_id"));
     log_sent(node_name(peer), number, body, shown);
+    if (!message.is_reply) watch_request(message, body, shown);
+  }
+
+  // The node ends in its next step. A simulation would take minutes to reach the next look of the
+  // checks.
+  void watch_request(const squall_message& message, const Json& body, const std::string& shown) {
+    if (is_in_livelock_) return;
+    const std::string found = rpcs_.on_request(status_.node, message, body, shown);
+    if (found.empty()) return;
+    is_in_livelock_ = true;
+    line("printed", "prints a line")
+        .field("text", fmt::format("{}{}", kLivelock, found))
+        .end_line();
   }
 
   void on_reply(const std::string& client, const std::string& type, const Json& body) {
@@ -414,6 +435,8 @@ class ProgramHost final : public ReportingHost {
   std::optional<Lockstep> lockstep_;      // in the simulator
   Program program_;
   Transcript transcript_;
+  RpcWatch rpcs_;
+  bool is_in_livelock_ = false;
   bool has_ended_ = false;
   bool is_stopping_ = false;
   bool ready_ = false;

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -30,7 +31,7 @@ std::optional<std::string> Transcript::admit(std::string_view text) {
   std::string shown(squall::first_bytes(text, kLongestText));
   if (shown.size() < text.size()) shown += "...";
   bytes_ += shown.size() + kBytesOfFields;
-  if (is_full()) shown += " (the log has no further stderr or messages of this process)";
+  if (is_full()) shown += kTranscriptEnds;
   return shown;
 }
 

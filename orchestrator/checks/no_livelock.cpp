@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// No program repeats a request to another node for ever, without a pause and with the same answer.
+// Its host sees all of its messages, while the log repeats only a part of them. So the host finds
+// the loop (node/hosts/program/livelock.h), writes a line about it, and ends the program.
+#include <fmt/format.h>
+
+#include "node/protocol/rpc_texts.h"
+#include "orchestrator/checks/checks.h"
+
+namespace checks {
+namespace {
+
+class NoLivelock final : public Check {
+ public:
+  void on_node(const evidence::NodeEvent& event) override {
+    const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+    if (printed == nullptr || !printed->text.starts_with(node::kLivelock)) return;
+    violated(fmt::format("Livelock: {}", printed->text.substr(node::kLivelock.size())),
+             {event.where});
+  }
+
+  // It knows one sort of livelock, so finding none is no pass.
+  Conclusion conclude(const Ending&) override { return {{}, {}, false}; }
+};
+
+}  // namespace
+
+std::unique_ptr<Check> no_livelock() {
+  return std::make_unique<NoLivelock>();
+}
+
+}  // namespace checks
