@@ -25,8 +25,10 @@
 #include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/packed_state.h"
+#include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
+#include "orchestrator/report/failing_rpcs.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
@@ -168,6 +170,12 @@ void find_faults_before_failure(FinishedRun& run) {
   std::vector<evidence::Where> lines = first->lines;
   if (first->name == "set" && !lines.empty()) lines.resize(1);
   run.faults = faults_before(run.folder, lines);
+}
+
+std::string failing_rpcs_text(const fs::path& folder) {
+  report::FailingRpcs rpcs;
+  evidence::RunReader(folder).read(rpcs);
+  return rpcs.text();
 }
 
 // The run has its verdict, so a failure here is only a warning.
@@ -367,7 +375,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.speaks.is_program()) run.stuck = stuck_nodes_text(run.folder);
+    if (kind.speaks.is_program())
+      run.stuck = stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
     if (kind.speaks.has_own_files && kind.program.has_disk)
       run.stuck += empty_state_text(run.folder);
   }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/steps/applied_so_far.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 
@@ -40,8 +41,8 @@ class RunningAgree final : public RunningStep {
           client_.empty() ? submit_to_next(context) : check_submission(context);
       if (progress == Progress::wait) {
         if (context.now() < deadline_) return false;
-        fail(fmt::format("no agreement within {}{}", scenario::duration_text(step_.timeout),
-                         last_failure_));
+        fail(fmt::format("no agreement within {}{}{}", scenario::duration_text(step_.timeout),
+                         last_failure_, applied_so_far(context)));
       }
     }
     if (outcome && outcome->needs_quorum && context.view().connected().size() < step_.nodes) {
@@ -129,7 +130,7 @@ class RunningAgree final : public RunningStep {
                   submission.applied_at ? context.view().applied_by(*submission.applied_at) : 0,
                   step_.nodes, scenario::duration_text(context.scaled(kApplyTimeout)));
     last_failure_ = "; last attempt: " + detail;
-    if (!step_.retry) fail(detail);
+    if (!step_.retry) fail(detail + applied_so_far(context));
     client_.clear();
     to_ask_.clear();
     return retry_later(context);

@@ -7,6 +7,7 @@
 
 #include "orchestrator/run/conditions/conditions.h"
 #include "orchestrator/run/election_time.h"
+#include "orchestrator/run/steps/applied_so_far.h"
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/final_reads.h"
@@ -262,6 +263,7 @@ class RunningFinish final : public RunningStep {
                      : phase_ == Phase::reading ? "not every key could be read"
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
+    if (phase_ != Phase::converging) end.observed += applied_so_far(context);
     end.catching_up = end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late());
     if (const auto outsider = disturbing_outsider(context)) {
       end.observed += fmt::format(

@@ -77,7 +77,8 @@ TEST(Agree, without_retry_the_first_accepted_attempt_must_succeed) {
   cluster.boot();
   cluster.lead(1, 1);
   cluster.pass_until_over();
-  EXPECT_EQ(cluster.failure().observed, "1 of 3 nodes applied it within 2s");
+  EXPECT_EQ(cluster.failure().observed,
+            "1 of 3 nodes applied it within 2s; highest applied index: 1 on n1, 0 on n2 n3");
   EXPECT_NEAR(static_cast<double>((cluster.now() - ms(1000)).count()), 2e6, 1e5);
 }
 
@@ -88,6 +89,7 @@ TEST(Agree, with_retry_it_repeats_attempts_until_the_timeout) {
   cluster.lead(1, 1);
   cluster.pass_until_over();
   EXPECT_THAT(cluster.failure().observed, HasSubstr("no agreement within 10s"));
+  EXPECT_THAT(cluster.failure().observed, HasSubstr("highest applied index: 0 on n1 n2 n3"));
   EXPECT_NEAR(static_cast<double>((cluster.now() - ms(1000)).count()), 10e6, 1e5);
   // Each attempt ends as `info`.
   EXPECT_EQ(count(cluster, Phase::info), 5u);

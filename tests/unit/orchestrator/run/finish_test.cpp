@@ -114,7 +114,8 @@ TEST(FinishTest, fails_if_the_probe_is_not_committed) {
   cluster.lead(1, 1);
   cluster.pass_until_over();
   EXPECT_EQ(cluster.ended(), RunEnded::Reason::expectation_failed);
-  EXPECT_EQ(cluster.recorded<NotConverged>().front().observed, "the probe was not committed");
+  EXPECT_EQ(cluster.recorded<NotConverged>().front().observed,
+            "the probe was not committed; highest applied index: 0 on n1 n2 n3");
   EXPECT_EQ(cluster.failure().text, "all members have the same state within 10s");
   EXPECT_EQ(cluster.failure().about, Expectation::About::time);
   // The workload's clients give up after 5 s, the probe 10 s later.
