@@ -379,6 +379,12 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
       run.stuck = stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
     if (kind.speaks.has_own_files && kind.program.has_disk)
       run.stuck += empty_state_text(run.folder);
+    for (const checks::CheckResult& check : run.result.checks) {
+      const auto caveat = kind.caveats.find(check.name);
+      if (check.verdict != checks::Verdict::fail || caveat == kind.caveats.end()) continue;
+      run.stuck += report::indented(
+          fmt::format("Note on {} and {}: {}", kind.name, check.name, caveat->second), 2);
+    }
   }
   console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);

@@ -3,4 +3,6 @@
 squall_script_test(lab lockstep_test Lockstep suite)
 squall_script_test(lab lab_test Solutions suite RESOURCE_LOCK go)
 squall_script_test(lab lab_test Failures suite RESOURCE_LOCK go)
+squall_script_test(lab grader_test Grader suite RESOURCE_LOCK go)
+squall_script_test(lab grader_test Editions all RESOURCE_LOCK go)
 squall_script_test(lab lab_test Thorough all RUN_SERIAL ON)

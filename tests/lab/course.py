@@ -13,7 +13,7 @@ EDITIONS = {
     2025: ("raft1", "6.5840/", "module 6.5840\n\ngo 1.22\n"),
 }
 # It must be left out, like the course's own file.
-TESTER = 'package raft\n\nimport "testing"\n\nvar _ testing.T = doesNotCompile\n'
+TESTER = 'package raft\n\nimport "testing"\n\ntype config struct{ t testing.T; n doesNotCompile }\n'
 
 
 def lay_out(root, year=2025, changes=()):

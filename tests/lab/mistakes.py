@@ -93,8 +93,7 @@ OF_STUDENTS = {
         ("\t\trf.commit(args.LastIndex)\n",
          "rf.commitIndex, rf.lastApplied = rf.base, rf.base\n"
          "message := snapshotMessage(rf.base, args.LastTerm, args.Data)\n"
-         "go func() { rf.applyCh <- message }()\n"),
-        ("\t\trf.applyCh <- message\n", "time.Sleep(time.Millisecond)\nrf.applyCh <- message\n")],
+         "go func() { rf.applyCh <- message }()\n")],
     "winner_clears_its_vote": [(LEADS, "rf.role, rf.votedFor = leader, nobody\n")],
     "applies_with_the_lock": [("\t\trf.mu.Unlock()\n\t\trf.applyCh <- message\n",
                                "\t\trf.applyCh <- message\n\t\trf.mu.Unlock()\n")],

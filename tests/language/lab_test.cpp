@@ -84,7 +84,7 @@ TEST(Lab, figure8_crashes_and_elects_as_often_as_the_lab) {
 }
 
 TEST(Lab, random_and_repeated_steps_are_as_many_as_in_the_lab) {
-  EXPECT_EQ(lab("many_elections").steps("wait until a node leads"), 11);
+  EXPECT_EQ(lab("many_elections").steps("wait until a node leads and all"), 11);
   EXPECT_EQ(lab("figure8_unreliable").steps("submit 1 command"), 1000);
   EXPECT_EQ(lab("unreliable_churn").steps("sleep 700ms"), 20);
   EXPECT_EQ(lab("snapshot_install_crash").tally.kills, 30U);

@@ -43,3 +43,9 @@ caveats:
   one_way_partition: >-
     The lab always cuts both directions of a link. Raft must survive a cut of one, but the grader
     may not notice this bug.
+  election_safety: >-
+    This is stricter than the grader, which looks at terms and leaders only now and then. Raft must
+    keep this rule at all times.
+  convergence: >-
+    This is stricter than the grader, which does not end each test with all servers connected and
+    in agreement. Raft must be able to get there.

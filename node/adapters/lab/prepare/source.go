@@ -22,7 +22,7 @@ type sourceFile struct {
 	positions *token.FileSet
 }
 
-// readPackage returns the files of a folder that `go build` would compile.
+// readPackage returns the files of a folder that `go build` would compile, less the helpers of tests.
 func readPackage(folder string) ([]*sourceFile, error) {
 	entries, err := os.ReadDir(folder)
 	var files []*sourceFile
@@ -39,12 +39,15 @@ func readPackage(folder string) ([]*sourceFile, error) {
 			return nil, err
 		}
 		file.text = bytes.TrimPrefix(file.text, []byte("\ufeff"))
-		// The compiler reports mistakes better, and the parser returns all that it has understood.
-		file.syntax, _ = parser.ParseFile(file.positions, file.path, file.text, 0)
+		file.parse()
 		files = append(files, file)
 	}
+	dropTestHelpers(files)
 	return files, err
 }
+
+// The compiler reports mistakes better, and the parser returns all that it has understood.
+func (f *sourceFile) parse() { f.syntax, _ = parser.ParseFile(f.positions, f.path, f.text, 0) }
 
 func (f *sourceFile) offset(position token.Pos) int {
 	return f.positions.PositionFor(position, false).Offset

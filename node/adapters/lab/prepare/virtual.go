@@ -15,6 +15,8 @@ import (
 // that the runtime draws, such as the order of a select or of a map.
 const virtualRuntime = `package runtime
 
+import "unsafe"
+
 var squallState uint64
 
 //go:nosplit
@@ -65,6 +67,22 @@ func SquallLate(wait int64) int64 {
 func SquallSleepExactly(wait int64) {
 	squallIsExact = true
 	timeSleep(wait)
+}
+
+// SquallOnGo may replace the function of a go statement of the solution.
+var SquallOnGo func(func()) func()
+
+func squallOnGo(fn *funcval) *funcval {
+	const ofSolution = "squalllab/solution/"
+	if SquallOnGo == nil || fn == nil || !squallInGoroutine() {
+		return fn
+	}
+	name := funcname(findfunc(fn.fn))
+	if len(name) < len(ofSolution) || name[:len(ofSolution)] != ofSolution {
+		return fn
+	}
+	replaced := SquallOnGo(*(*func())(unsafe.Pointer(&fn)))
+	return *(**funcval)(unsafe.Pointer(&replaced))
 }
 
 // A goroutine may have woken in the same nanosecond as the caller, and not have run yet.
@@ -125,6 +143,7 @@ var patchesOfAll = []patch{
 	{"runtime/stack.go", "var startingStackSize uint32 =", " 8 *"},
 	{"runtime/time_fake.go", "func time_now() (sec int64, nsec int32, mono int64) {",
 		"faketime := squallNow();"},
+	{"runtime/proc.go", "func newproc(fn *funcval) {", "fn = squallOnGo(fn);"},
 	{"time/time.go", "func Since(t Time) Duration {", "return Now().Sub(t);"},
 	{"time/time.go", "func Until(t Time) Duration {", "return t.Sub(Now());"},
 	{"runtime/time.go", "func timeSleep(ns int64) {", "ns = SquallLate(ns);"},

@@ -9,4 +9,7 @@ import (
 	"time"
 )
 
-func init() { sleepExactly = func(wait time.Duration) { runtime.SquallSleepExactly(int64(wait)) } }
+func init() {
+	sleepExactly = func(wait time.Duration) { runtime.SquallSleepExactly(int64(wait)) }
+	runtime.SquallOnGo = sometimesLate
+}

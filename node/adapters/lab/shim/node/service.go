@@ -41,6 +41,7 @@ func newService(n *node, settings *wire.Settings, saved []byte) *service {
 	// Only the Raft tests forbid a leader's empty entry, since they count on each command's index.
 	isRaftTest := !settings.NoopOnElection
 	labrpc.LongDelays = isRaftTest
+	snapshotsHoldCommands = isRaftTest && n.solution.Tester.AppliesOnce
 	s := &service{node: n, tester: n.solution.Tester, threshold: settings.SnapshotThreshold,
 		isSlow: !isRaftTest && rand.Intn(slowProcesses) == 0, store: newStore(),
 		digests: map[int]uint64{}, starts: newStarts()}
@@ -147,6 +148,7 @@ func (s *service) onDisorder(index int) {
 	if index < 1 {
 		wire.Fail("applyCh has a command with the index %d; the first index is 1", index)
 	}
+	noteLateGoroutine()
 	if s.store.Index < s.highest {
 		wire.Fail("applyCh has index %d where %d is next: a snapshot has set the service back from "+
 			"index %d", index, s.store.Index+1, s.highest)

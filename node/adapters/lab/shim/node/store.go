@@ -39,7 +39,7 @@ func (c command) String() string {
 // tests, which are integers. The lab's limits on the size of the log are made for those.
 func sizeWithLabCommands(state []byte) int {
 	const largestCounted, integerBytes = 64 << 10, 6
-	size := len(state) - sizeOfSnapshotIn(state)
+	size := len(state) - excessOfSnapshotIn(state)
 	for len(state) <= largestCounted {
 		_, rest, _ := bytes.Cut(state, []byte(commandStart))
 		text, rest, isCommand := bytes.Cut(rest, []byte(commandEnd))
@@ -52,13 +52,20 @@ func sizeWithLabCommands(state []byte) int {
 	return size
 }
 
-// Some solutions keep the snapshot in their log. That of the lab's tests has only a few bytes.
-func sizeOfSnapshotIn(state []byte) int {
+// From 2022 on, the snapshots of the Raft tests hold every command. Others have only a few bytes.
+var snapshotsHoldCommands bool
+
+// Some solutions keep the snapshot in their state. This is how much larger it is than the lab's.
+func excessOfSnapshotIn(state []byte) int {
+	const commandBytes = 16 // a random integer within an interface
 	_, rest, _ := bytes.Cut(state, []byte(labrpc.SnapshotMark))
-	_, text, _ := bytes.Cut(rest, []byte("\n"))
+	heading, text, _ := bytes.Cut(rest, []byte("\n"))
 	var snapshot json.RawMessage
 	if json.NewDecoder(bytes.NewReader(text)).Decode(&snapshot) != nil {
 		return 0
+	}
+	if index, _ := strconv.Atoi(string(heading)); snapshotsHoldCommands {
+		return len(snapshot) - index*commandBytes
 	}
 	return len(snapshot)
 }
