@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/flows.h"
 
+#include <tuple>
 #include <utility>
 
 namespace node {
@@ -15,6 +16,9 @@ constexpr std::chrono::seconds kAgeOfOldSyn{2};
 constexpr std::chrono::seconds kIntervalOfOldSyn{1};
 // A server may count on a keep-alive to end a connection that its peer has forgotten.
 constexpr raft::Duration kKeepAliveTime = std::chrono::seconds(2);
+
+// Many more than a fast retransmission needs.
+constexpr unsigned kMostEqualAcks = 64;
 
 // Sequence numbers wrap around.
 bool is_after(std::uint32_t one, std::uint32_t other) {
@@ -40,6 +44,7 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
     flows_.erase(key);
     return true;
   }
+  if (is_alone_ && is_needless_ack(key, segment)) return false;
   auto found = flows_.find(key);
   const bool is_known = found != flows_.end();
   if (!is_known && segment.end == segment.seq) return true;
@@ -68,6 +73,17 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   if (is_alone_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
     added.push_back(end_of_handshake(packet));
   return true;
+}
+
+// The kernel answers each segment outside its window with an ACK, and its limit on those counts
+// real time, so it is off. Two kernels may then answer each other for ever, and a link that copies
+// packets doubles them on each way.
+bool Flows::is_needless_ack(const Key& key, const Segment& segment) {
+  if (segment.flags != Segment::kAck || segment.end != segment.seq) return false;
+  EqualAcks& last = last_acks_[key];
+  const auto content = [](const Segment& one) { return std::tie(one.seq, one.ack, one.window); };
+  if (content(last.segment) != content(segment)) last = {segment};
+  return ++last.count > kMostEqualAcks;
 }
 
 void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now) {
@@ -137,6 +153,7 @@ bool Flows::is_abandoned(const Flow& flow, raft::Time now) const {
 }
 
 void Flows::repeat(raft::Time now, Added& added) {
+  last_acks_.clear();
   std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
   for (auto& [key, flow] : flows_) {
     if (now < flow.repeat_at) continue;

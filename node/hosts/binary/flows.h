@@ -64,6 +64,12 @@ class Flows {
     raft::Time repeat_at{};
   };
 
+  struct EqualAcks {
+    Segment segment{};
+    unsigned count = 0;
+  };
+
+  bool is_needless_ack(const Key& key, const Segment& segment);
   static void remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now);
   bool is_abandoned(const Flow& flow, raft::Time now) const;
   void repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const;
@@ -72,6 +78,7 @@ class Flows {
   raft::NodeId self_;
   bool is_alone_;  // the kernel repeats nothing by its timers
   std::map<Key, Flow> flows_;
+  std::map<Key, EqualAcks> last_acks_;  // since the last repeat(); they outlive their flows
   std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
 };
 

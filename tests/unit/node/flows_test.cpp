@@ -222,6 +222,18 @@ TEST_F(FlowsTest, ResetsAgainWithTheNumberThatTheKernelAsksFor) {
   EXPECT_NE(send(77, 0, kSyn), "");
 }
 
+TEST_F(FlowsTest, InVirtualTimeEqualAcksAreLimited) {
+  flows_ = Flows({1}, KernelTimers::stopped);
+  int passed = 0;
+  for (int ack = 0; ack < 1000; ++ack)
+    passed += send(kOwn, kPeer, kAck).empty() ? 0 : 1;
+  EXPECT_EQ(passed, 64);
+  flows_.repeat(now_, added_);
+  EXPECT_NE(send(kOwn, kPeer, kAck), "");
+  for (std::uint32_t news = 1; news < 1000; ++news)
+    ASSERT_NE(send(kOwn, kPeer + news, kAck), "");
+}
+
 TEST_F(FlowsTest, ANewIncarnationEndsTheConnectionsOfTheOldOne) {
   connect();
   const std::string other = tcp_packet({{2}, {1}, 50000, 2380, Segment{1, 0, 0, kSyn}});
