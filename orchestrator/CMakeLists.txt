@@ -49,7 +49,7 @@ set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERT
 squall_part(engine PUBLIC report PRIVATE cluster Threads::Threads)
 
 squall_part(search PUBLIC engine)
-foreach(name default programs blackbox servers)
+foreach(name default programs services blackbox servers)
   set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
   file(READ ${grammar} ${name}_text)

@@ -25,6 +25,7 @@
 //   {"type":"ready","endpoint":"ipc:///run/net"}        once, as soon as nodes can connect there
 //   {"type":"done","id":1}                              the command is in effect
 //   {"type":"seen","watch":1}                           once: a message matched the watch
+//   {"type":"lost","request":12}                        with --tell-losses, for the clients
 //   {"type":"totals","id":7,"links":[{"src":"n1","dst":"n2",SUMS}],
 //    "types":[{"type":"append_entries","kind":"request",SUMS}],
 //    "rules":[{"rule":"slow","matched":3,"affected":3,"held":0}],
@@ -84,7 +85,12 @@ struct Seen {
   std::uint64_t watch = 0;  // of WatchLinks
   friend bool operator==(const Seen&, const Seen&) = default;
 };
-using Report = std::variant<Ready, Done, Totals, Refused, Seen>;
+// A client's request was lost, or the reply that named it.
+struct Lost {
+  MessageId request = 0;
+  friend bool operator==(const Lost&, const Lost&) = default;
+};
+using Report = std::variant<Ready, Done, Totals, Refused, Seen, Lost>;
 
 // Longer control messages are malformed.
 inline constexpr std::size_t kMaxControlMessage = std::size_t{4} << 20;  // bytes

@@ -246,6 +246,7 @@ Report read_report(Fields& in) {
   const std::string type = in.text("type");
   if (type == "ready") return Ready{in.text("endpoint")};
   if (type == "seen") return Seen{in.number("watch")};
+  if (type == "lost") return Lost{in.number("request")};
   if (type == "done") return Done{in.number("id")};
   if (type == "totals") return read_totals(in);
   if (type == "error") {

@@ -72,6 +72,9 @@ struct ReportWriter {
   }
   void operator()(const Done& done) const { line.field("type", "done").field("id", done.id); }
   void operator()(const Seen& seen) const { line.field("type", "seen").field("watch", seen.watch); }
+  void operator()(const Lost& lost) const {
+    line.field("type", "lost").field("request", lost.request);
+  }
   void operator()(const Totals& totals) const {
     write_sums(line.field("type", "totals").field("id", totals.id), totals.sums);
   }

@@ -232,7 +232,7 @@ void Network::drop(const Flight& flight, DropReason reason, std::string_view rul
 
 void Network::tell_loss(const Flight& flight) {
   const Envelope& lost = flight.envelope;
-  if (!settings_.tell_losses || flight.copy != 0 || lost.type == MessageType::client) return;
+  if (!settings_.tell_losses || flight.copy != 0) return;
   if (lost.kind == MessageKind::request) {
     tell(lost.src, lost.src_incarnation, lost.dst, lost.id);
   } else if (lost.in_reply_to != 0) {

@@ -269,6 +269,10 @@ void Relay::act(Time now) {
   outgoing_.clear();
   flush_log();  // refused hand-overs
   for (const Envelope& notice : network_.pop_notices()) {
+    if (notice.dst == kClients) {
+      reports_.emplace_back(Lost{notice.in_reply_to});
+      continue;
+    }
     zmq::message_t frame(encode(notice, {}));
     send_to(nodes_, peers_.id_of(notice.dst), frame);
   }

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "node/protocol/clerk_calls.h"
 #include "node/protocol/protocol.h"
 #include "proxy/wire/envelope.h"
 #include "raft/types.h"
@@ -43,7 +44,8 @@ class RemoteClients {
                            .src = static_cast<proxy::Address>(self_.value),
                            .src_incarnation = static_cast<proxy::Incarnation>(incarnation_),
                            .dst = proxy::kClients,
-                           .id = ++last_id_};
+                           .id = ++last_id_,
+                           .in_reply_to = reply->client == kAllClerks ? reply->request : 0};
   }
 
  private:

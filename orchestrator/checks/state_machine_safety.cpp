@@ -246,7 +246,8 @@ class StateMachineSafety final : public Check {
 
   void check_same_digest(const evidence::NodeEvent& event, const evidence::Restored& restored) {
     const replay::CommittedSequence::Entry* first = run().committed().find(restored.log_index);
-    if (!first || first->digest == restored.digest) return;
+    // A program that cannot look into its snapshots reports no digest.
+    if (!first || first->digest == restored.digest || restored.digest == 0) return;
     violated(fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
                          kStateMachineRule, node::node_name(event.node), restored.log_index.value,
                          node::node_name(first->node)),

@@ -44,12 +44,16 @@ struct DiskNews {
 struct NetworkReport {
   proxy::Report report;
 };
+// The program of a kind's own clerks has crashed, or has found that the service broke its contract.
+struct ClerksFailed {
+  std::string reason;
+};
 struct DeadlineReached {};
 struct Interrupted {  // the orchestrator received a signal
   int signal = 0;     // SIGINT or SIGTERM
 };
-using Event =
-    std::variant<NodeMessage, NodeExited, NetworkReport, DeadlineReached, Interrupted, DiskNews>;
+using Event = std::variant<NodeMessage, NodeExited, NetworkReport, DeadlineReached, Interrupted,
+                           DiskNews, ClerksFailed>;
 
 // The longest time that a node may take to stop. A working node needs far less, even on a loaded
 // machine.
@@ -89,7 +93,7 @@ class Cluster {
   // Messages to a paused node wait.
   virtual void send(NodeId node, const node::ToNode& message) = 0;
   // A client's request that passes the network between the nodes. Its faults concern the request
-  // and the answer.
+  // and the answer. The network numbers these requests from 1.
   virtual void request(NodeId node, const node::ClientRequest& request) = 0;
   // Sends a command to the network; it is in effect once a NetworkReport with its id arrives. Its
   // id is below kFirstOwnCommand. The cluster itself sends NodeUp, NodeDown and Stop.

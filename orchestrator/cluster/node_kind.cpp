@@ -146,6 +146,18 @@ node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerS
   return how;
 }
 
+node::Launch launch_of_clerks(const scenario::ClusterSpec& cluster,
+                              const node::ServerSettings& settings,
+                              const evidence::RunFolder& folder) {
+  node::Launch how = launch_of(cluster, settings, folder);
+  how.words = scenario::kind_of(cluster.settings).program.clerks;
+  fill_in(how.words, cluster, settings, {}, {}, folder);
+  how.steps_in_lockstep = true;
+  how.folder = folder.clerks() / node::kWorkFolder;
+  how.error_file = folder.clerks().replace_extension("stderr");
+  return how;
+}
+
 std::vector<std::string> node_command(const std::filesystem::path& binaries,
                                       const scenario::ClusterSpec& cluster,
                                       const node::ServerSettings& settings,

@@ -43,6 +43,10 @@ struct Endpoints {
 node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerSettings& settings,
                        const evidence::RunFolder& folder, bool keeps_packets = false,
                        PlainPaths* paths = nullptr);
+// The program of the kind's own clerks.
+node::Launch launch_of_clerks(const scenario::ClusterSpec& cluster,
+                              const node::ServerSettings& settings,
+                              const evidence::RunFolder& folder);
 // The command line of a node. squall-node, in the folder `binaries`, hosts libraries and Maelstrom
 // programs. A server gets its folders from `paths`, if given.
 std::vector<std::string> node_command(const std::filesystem::path& binaries,

@@ -375,6 +375,10 @@ void SimulatedCluster::schedule_network() {
 
 void SimulatedCluster::tell_losses() {
   for (const proxy::Envelope& notice : network_.pop_notices()) {
+    if (notice.dst == proxy::kClients) {
+      schedule(now_, Event{NetworkReport{proxy::Lost{notice.in_reply_to}}});
+      continue;
+    }
     schedule(now_ + draw(link_latency_),
              Arrival{node_of(notice.dst), static_cast<std::uint32_t>(notice.dst_incarnation),
                      node::PeerBytes{notice, {}}});

@@ -21,6 +21,7 @@
 #include "orchestrator/engine/full_disk.h"
 #include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
+#include "orchestrator/engine/service_account.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/describe.h"
@@ -375,8 +376,9 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+    if (kind.has_clerks()) run.stuck = service_account_text(run.folder, run.result);
     if (kind.speaks.is_program())
-      run.stuck = stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
+      run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
     if (kind.speaks.has_own_files && kind.program.has_disk)
       run.stuck += empty_state_text(run.folder);
     for (const checks::CheckResult& check : run.result.checks) {

@@ -35,6 +35,8 @@ struct RunFolder {
   std::filesystem::path node_output(raft::NodeId node) const {
     return nodes() / (node::node_name(node) + ".stderr");
   }
+  // Of a kind's own clerks. Their log and their output are beside it, as for a node.
+  std::filesystem::path clerks() const { return nodes() / "clerks"; }
   std::filesystem::path network_output() const { return root / "proxy.stderr"; }
   // Malformed messages that the orchestrator dropped; missing if there were none.
   std::filesystem::path cluster_log() const { return root / "cluster.jsonl"; }

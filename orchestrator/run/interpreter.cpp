@@ -75,6 +75,9 @@ Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
     on_network_report(*report);
   } else if (const auto* disk = std::get_if<cluster::DiskNews>(&event)) {
     context_.on_disk_report(disk->node, disk->report);
+  } else if (const auto* failed = std::get_if<cluster::ClerksFailed>(&event)) {
+    conclude({false, "the clerks keep running, and keep their contract", failed->reason,
+              Expectation::About::safety});
   } else if (std::holds_alternative<cluster::Interrupted>(event)) {
     end(RunEnded::Reason::interrupted);
   }
@@ -153,7 +156,7 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   if (phase_ == Phase::over) return;
   if (const auto* error = std::get_if<node::ClientError>(&reply.outcome)) {
     context_.view().on_error_reply(*error);
-  } else {
+  } else if (node != raft::NodeId{}) {  // a kind's clerk may answer without a node
     context_.view().on_acknowledged(node, context_.now());
   }
   context_.with_clients([&](ClientOutput& out) {

@@ -79,13 +79,17 @@ struct SendToNode {
   node::ToNode message;
   bool through_proxy = false;  // a client's request that passes the network
 };
+struct AskClerk {  // of a kind that has its own
+  node::ClientRequest request;
+  std::vector<raft::NodeId> only;  // the nodes that it can reach; empty: all
+};
 struct OrderDisk {
   raft::NodeId node;
   node::DiskOrder order;
 };
 struct WriteBack {};  // see Cluster::write_back
-using Action =
-    std::variant<Record, StartNode, KillNode, SendToNode, proxy::Command, OrderDisk, WriteBack>;
+using Action = std::variant<Record, StartNode, KillNode, SendToNode, proxy::Command, OrderDisk,
+                            WriteBack, AskClerk>;
 
 struct Output {
   std::vector<evidence::Operation> history;  // written before any action

@@ -29,7 +29,8 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (scenario.workload) {
     workload_.emplace(*scenario.workload, scenario.cluster.nodes,
                       seed_of(Stream::clients, scenario.seed),
-                      scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario));
+                      scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario),
+                      scenario::has_clerks(scenario));
   }
   if (!scenario::knows_leader(scenario)) {
     guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
@@ -59,6 +60,10 @@ void RunContext::append(ClientOutput out) {
   }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
+    if (scenario::has_clerks(scenario_)) {
+      out_.actions.push_back(AskClerk{std::move(request.request), std::move(request.only)});
+      continue;
+    }
     if (refuse_for_absent_node(request)) continue;
     out_.actions.push_back(
         SendToNode{request.to, std::move(request.request), request.through_proxy});

@@ -27,6 +27,8 @@ Runner::Runner(const scenario::Scenario& scenario, cluster::Cluster& cluster,
       journal_(evidence::RunFolder{folder}, cluster.wall() - cluster.now(), memory),
       interpreter_(scenario, std::move(origin)) {
   if (memory == nullptr) compressor_.emplace(evidence::RunFolder{folder});
+  if (scenario::has_clerks(scenario))
+    clerks_.emplace(scenario, evidence::RunFolder{folder}, cluster);
 }
 
 int Runner::run(std::optional<Fork> fork) {
@@ -46,6 +48,7 @@ int Runner::run_to_end() {
   while (!interpreter_.finished())
     handle_next_event();
   journal_.flush();
+  if (clerks_) clerks_->flush();
   const raft::Time ended = cluster_.now();
   cluster_.shut_down();
   // Events during the shutdown count too: a node may have crashed in the meantime.
@@ -68,6 +71,7 @@ void Runner::flush_evidence() {
   try {
     cluster_.flush();
     journal_.flush();
+    if (clerks_) clerks_->flush();
   } catch (const evidence::HarnessError&) {
     // The disk is probably full. The caller reports the exception that ended the run.
   }
@@ -83,7 +87,7 @@ void Runner::handle_next_event() {
   }
   const raft::Time deadline =
       std::min({wanted, next_check_, next_turn_, fork_ ? began_ + fork_->at : limit});
-  const cluster::Event event = cluster_.next(deadline);
+  const cluster::Event event = clerks_ ? clerks_->next(deadline) : cluster_.next(deadline);
   const raft::Time now = cluster_.now();
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
   if (const auto stall = stalls_.on_wake(now, late)) record({*stall}, now);

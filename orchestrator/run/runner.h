@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "orchestrator/cluster/cluster.h"
+#include "orchestrator/cluster/own_clerks.h"
 #include "orchestrator/evidence/compressor.h"
 #include "orchestrator/evidence/journal.h"
 #include "orchestrator/run/interpreter.h"
@@ -87,6 +88,7 @@ class Runner {
   void act(const StartNode& start);
   void act(const KillNode& kill);
   void act(const SendToNode& send);
+  void act(const AskClerk& ask) { clerks_.value().ask(ask.request, ask.only); }
   void act(const OrderDisk& disk) { cluster_.order_disk(disk.node, disk.order); }
   void act(const WriteBack&) { cluster_.write_back(); }
   void act(const proxy::Command& command) { cluster_.command(command); }
@@ -96,6 +98,7 @@ class Runner {
   RunObserver& observer_;
   evidence::Journal journal_;
   std::optional<evidence::Compressor> compressor_;  // only for files
+  std::optional<cluster::OwnClerks> clerks_;        // if the kind has them
   Interpreter interpreter_;
   Player* player_ = nullptr;
   raft::Time next_turn_ = raft::Time::max();

@@ -430,9 +430,15 @@ struct Scenario {
 // rate divided by it. The result keeps the time_scale, for the interpreter's own time limits.
 Scenario in_real_time(const Scenario& scenario);
 
+// Whether the kind's own clients perform the operations, in place of squall's.
+inline bool has_clerks(const Scenario& scenario) {
+  const std::optional<NodeKind>& kind = scenario.cluster.settings.kind;
+  return kind && kind->has_clerks();
+}
+
 // Whether the clients of the workload send their requests through the proxy.
 inline bool has_remote_clients(const Scenario& scenario) {
-  return scenario.workload && scenario.workload->through_proxy;
+  return (scenario.workload && scenario.workload->through_proxy) || has_clerks(scenario);
 }
 
 // The calls that the disk model must see for this scenario.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/program/program_host.h"
 
+#include <map>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -14,6 +16,7 @@
 #include "node/hosts/program/rpc_watch.h"
 #include "node/hosts/program/step_patience.h"
 #include "node/hosts/program/transcript.h"
+#include "node/protocol/clerk_calls.h"
 #include "node/protocol/rpc_texts.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
@@ -59,6 +62,15 @@ std::optional<std::string> client_from_program(const std::string& name) {
 std::string type_in(const Json& body) {
   const auto found = body.find("type");
   return found != body.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+// The text that the log has in place of the body; empty if the message has none.
+std::string take_shown(Json& whole) {
+  const auto found = whole.find("shown");
+  if (found == whole.end() || !found->is_string()) return {};
+  std::string shown = found->get<std::string>();
+  whole.erase(found);
+  return shown;
 }
 
 ProgramOptions options_of_program(const Launch& how, const ServerSettings& settings) {
@@ -143,6 +155,10 @@ class ProgramHost final : public ReportingHost {
 
   void on_requests(std::vector<ClientRequest>& requests) override {
     for (const ClientRequest& request : requests) {
+      if (request.client == kAllClerks) {
+        on_call(request);
+        continue;
+      }
       const Operation& op = request.operation;
       // A msg_id holds the number of the request and its operation: any node may send the reply.
       const auto kind = static_cast<std::size_t>(op.kind);
@@ -155,8 +171,28 @@ class ProgramHost final : public ReportingHost {
       } else if (op.kind != OpKind::get) {
         body["value"] = value_for(op.value);
       }
+      if (hosts_clerks()) body["operation"] = fmt::format("{}/{}", request.client, request.request);
       send_body(client_for_program(request.client), body);
     }
+  }
+
+  bool hosts_clerks() const { return status_.node == raft::NodeId{}; }
+
+  // The lab's network never repeats a call, and its clerks may rely on that.
+  void on_call(const ClientRequest& call) {
+    if (!is_call_for(call, settings_.incarnation)) return;
+    const std::string& message = call.operation.value;
+    if (calls_.emplace(number_in(Json::parse(message).at("body"), "msg_id"), call.request).second)
+      send(message);
+  }
+
+  void to_clerks(Json& whole) {
+    const std::string shown = take_shown(whole);
+    const auto call = calls_.find(number_in(whole.at("body"), "in_reply_to"));
+    if (call == calls_.end()) refuse_line("is for the clerks, but answers none of their calls");
+    out_.replies.push_back(ClientReply{
+        std::string(kAllClerks), call->second, OpResult{whole.dump()}, {}, status_.term, {}});
+    log_sent(std::string(kClerks), 0, whole.at("body"), shown);
   }
 
   void send_body(const std::string& src, const Json& body) {
@@ -322,6 +358,7 @@ class ProgramHost final : public ReportingHost {
     const Json& body = message.at("body");
     const auto dest = message.at("dest").get<std::string>();
     if (const auto peer = node_from_program(dest)) return to_peer(*peer, message);
+    if (dest == kClerks) return to_clerks(message);
     if (dest == "squall" && lockstep_ && body.at("type") == "step_ok") return end_step(body);
     if (dest == "squall") return on_report(body.at("type").get<std::string>(), body);
     if (dest == "c0") {
@@ -332,7 +369,7 @@ class ProgramHost final : public ReportingHost {
     const auto client = client_from_program(dest);
     if (!client) refuse_receiver(dest);
     on_reply(*client, body.at("type").get<std::string>(), body);
-    log_sent(*client, 0, body);
+    log_sent(*client, 0, body, take_shown(message));
   }
 
   void end_step(const Json& body) {
@@ -350,12 +387,8 @@ class ProgramHost final : public ReportingHost {
   // Faults can select a message whose type begins with one of Raft's: "append_entries_res".
   void to_peer(raft::NodeId peer, Json& whole) {
     const Json& body = whole.at("body");
-    std::string shown;
-    if (const auto found = whole.find("shown"); found != whole.end() && found->is_string()) {
-      shown = found->get<std::string>();
-      whole.erase(found);
-      RpcWatch::mark_refusal(whole, shown);
-    }
+    const std::string shown = take_shown(whole);
+    if (!shown.empty()) RpcWatch::mark_refusal(whole, shown);
     // The id goes into the text, because parsing and printing may change numbers.
     std::string text = shown.empty() ? std::string(line_) : whole.dump();
     if (!whole.contains("id"))
@@ -386,7 +419,8 @@ class ProgramHost final : public ReportingHost {
     if (requests_ && !message.is_reply && body.contains("msg_id"))
       requests_->on_sent(peer, number, number_in(body, "msg_id"));
     log_sent(node_name(peer), number, body, shown);
-    if (!message.is_reply) watch_request(message, body, shown);
+    // A clerk that retries during an election is in no livelock.
+    if (!message.is_reply && !hosts_clerks()) watch_request(message, body, shown);
   }
 
   // The node ends in its next step. A simulation would take minutes to reach the next look of the
@@ -431,8 +465,9 @@ class ProgramHost final : public ReportingHost {
   const bool has_texts_;
   const bool is_scheduled_;
   const std::filesystem::path state_;
-  std::optional<OpenRequests> requests_;  // if it hears of losses
-  std::optional<Lockstep> lockstep_;      // in the simulator
+  std::optional<OpenRequests> requests_;          // if it hears of losses
+  std::optional<Lockstep> lockstep_;              // in the simulator
+  std::map<std::uint64_t, std::uint64_t> calls_;  // of clerks, by msg_id: the number of the request
   Program program_;
   Transcript transcript_;
   RpcWatch rpcs_;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/protocol/clerk_calls.h"
 #include "node/protocol/crash_cause.h"
 #include "proxy/wire/utf8.h"
 
@@ -22,6 +23,7 @@ std::uint64_t number_in(const nlohmann::json& body, const char* name) {
 }
 
 std::string ReportingHost::name_for_program(raft::NodeId node) const {
+  if (node == raft::NodeId{}) return std::string(kClerks);
   return fmt::format("n{}", node.value - 1 + names_from_);
 }
 
@@ -93,7 +95,7 @@ void ReportingHost::on_restored_report(const nlohmann::json& body) {
   log_applied();
   status_.log_index = status_.applied_index = reported_index(body);
   status_.commit_index = std::max(status_.commit_index, status_.applied_index);
-  status_.digest = body.at("digest").get<std::uint64_t>();
+  status_.digest = body.value("digest", std::uint64_t{0});
   log_restored();
 }
 

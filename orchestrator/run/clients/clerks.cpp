@@ -25,7 +25,8 @@ std::string Clerk::state() const {
                       : "it got no answer";
   }
   const bool saw = end->op == node::OpKind::get || (end->op == node::OpKind::cas && !end->swapped);
-  return fmt::format("{} answered {}{}", node::node_name(end->node),
+  return fmt::format("{} answered {}{}",
+                     end->node == raft::NodeId{} ? "its clerk" : node::node_name(end->node),
                      saw ? value_text(end->value) : "ok",
                      end->log_index ? fmt::format(" at index {}", end->log_index->value) : "");
 }
@@ -37,6 +38,7 @@ Clerks::Clerks(const scenario::Scenario& scenario) {
   settings_.numbers_attempts = scenario::numbers_attempts(scenario);
   if (scenario.workload) settings_.request_timeout = scenario.workload->request_timeout;
   settings_.through_proxy = scenario::has_remote_clients(scenario);
+  settings_.has_clerk = scenario::has_clerks(scenario);
   settings_.seed = scenario.seed;
 }
 

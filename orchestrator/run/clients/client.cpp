@@ -41,7 +41,7 @@ void Client::invoke(node::Operation operation, raft::Time now, ClientOutput& out
   back_off_ = kFirstBackOff;
   last_error_.reset();
   give_up_at_ = now + conduct_.give_up_after.value_or(settings_.give_up_after);
-  sent_to_ = target_;
+  sent_to_ = settings_.has_clerk ? raft::NodeId{} : target_;
   out.history.push_back(event(Phase::invoke, now));
   send_request(now, out);
 }
@@ -56,6 +56,7 @@ void Client::resend(std::vector<raft::NodeId> only, raft::NodeId first, raft::Ti
 }
 
 void Client::send_request(raft::Time now, ClientOutput& out) {
+  if (settings_.has_clerk) return hand_to_clerk(out);
   if (!conduct_.session && pending_attempts_ > 0) {
     give_up(now, out);
     Conduct rest = conduct_;
@@ -75,6 +76,14 @@ void Client::send_request(raft::Time now, ClientOutput& out) {
   last_number_ = settings_.numbers_attempts ? last_number_ + 1 : request_;
   out.requests.push_back(
       {target_, {settings_.name, last_number_, operation_, since_}, settings_.through_proxy});
+}
+
+void Client::hand_to_clerk(ClientOutput& out) {
+  state_ = State::waiting;
+  deadline_ = give_up_at_;
+  attempts_ = pending_attempts_ = 1;
+  last_number_ = request_;
+  out.requests.push_back({{}, {settings_.name, request_, operation_}, true, conduct_.only});
 }
 
 void Client::double_timeout() {
@@ -102,12 +111,13 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
   end.value = result->value;
   end.swapped = result->swapped;
   // A kind without sessions may have no index, and lin-kv's cas_ok has no value.
-  if (settings_.sessions || reply.log_index != raft::Index{}) end.log_index = reply.log_index;
+  if ((settings_.sessions && !settings_.has_clerk) || reply.log_index != raft::Index{})
+    end.log_index = reply.log_index;
   if (!settings_.sessions && end.swapped && end.value.empty()) end.value = operation_.expected;
   end.term = reply.term;
   end.node = from;
   out.history.push_back(std::move(end));
-  set_target(from);
+  if (!settings_.has_clerk) set_target(from);
   state_ = State::idle;
 }
 
@@ -116,6 +126,7 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
   using Error = node::ClientError;
   const Error error = std::get<node::ClientError>(reply.outcome);
   last_error_ = error;
+  if (settings_.has_clerk) return give_up(now, out);
   // Each attempt gets at most one reply, so counting the attempts without effect is enough. A proxy
   // may have repeated the request, and the copy can still take effect.
   const bool has_no_copy = !settings_.through_proxy;

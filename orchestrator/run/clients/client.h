@@ -25,6 +25,8 @@ struct ClientSettings {
   bool sessions = true;
   // True: the nodes see the number of the attempt in place of that of the request.
   bool numbers_attempts = false;
+  // True: a clerk of the kind gets the request once. It chooses the nodes, and retries.
+  bool has_clerk = false;
 };
 
 // How a client treats one operation, if not as usual.
@@ -77,6 +79,7 @@ class Client {
   };
 
   void send_request(raft::Time now, ClientOutput& out);
+  void hand_to_clerk(ClientOutput& out);
   void back_off(raft::Time now);
   void on_error(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
                 ClientOutput& out);

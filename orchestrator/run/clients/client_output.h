@@ -13,6 +13,7 @@ struct Request {
   raft::NodeId to;
   node::ClientRequest request;
   bool through_proxy = false;
+  std::vector<raft::NodeId> only{};  // the nodes that a kind's clerk can reach; empty: all
 };
 
 // The output of a client's step. The history is written before the requests are sent.

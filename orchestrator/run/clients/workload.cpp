@@ -21,7 +21,7 @@ std::string padded(std::string id, std::size_t size) {
 }  // namespace
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
-                   bool sessions, bool numbers_attempts)
+                   bool sessions, bool numbers_attempts, bool has_clerks)
     : spec_(spec), random_(seed), usage_(usage_of(spec, nodes)), appended_(spec.keys) {
   for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
@@ -36,7 +36,8 @@ Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint
                        .through_proxy = spec.through_proxy,
                        .seed = random_.next(),
                        .sessions = sessions,
-                       .numbers_attempts = numbers_attempts});
+                       .numbers_attempts = numbers_attempts,
+                       .has_clerk = has_clerks});
   }
 }
 

@@ -13,7 +13,8 @@ Caller::Caller(const char* name, const RunContext& context)
                .give_up_after = context.finish_timeout(),
                .seed = context.scenario().seed,
                .sessions = scenario::offers(context.scenario(), "sessions"),
-               .numbers_attempts = scenario::numbers_attempts(context.scenario())}),
+               .numbers_attempts = scenario::numbers_attempts(context.scenario()),
+               .has_clerk = scenario::has_clerks(context.scenario())}),
       sessions_(scenario::offers(context.scenario(), "sessions")) {}
 
 template <class Act>

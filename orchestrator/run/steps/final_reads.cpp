@@ -53,7 +53,7 @@ FinalReads::FinalReads(Caller& reader, RunContext& context)
       sees_store_(scenario::offers(context.scenario(), "store")),
       may_be_stale_(!sees_store_ && scenario::promises_of(context.scenario()).may_lag()),
       reads_(final_reads(context, sees_store_, may_be_stale_)),
-      nodes_(sees_store_ ? 1 : context.view().size()) {
+      nodes_(sees_store_ || scenario::has_clerks(context.scenario()) ? 1 : context.view().size()) {
   // If only one node served, it led a system whose followers serve nobody.
   if (context.formed.serving.size() < 2) return;
   for (const raft::NodeId node : context.formed.serving) {

@@ -191,13 +191,27 @@ class RunningFinish final : public RunningStep {
     const bool is_new = !probed_ || (!leaders.empty() && leaders.rbegin()->first > *probed_);
     if (is_new && probe_.idle()) {
       if (probed_ && !leaders.empty()) asked_in_ = leaders.rbegin()->first;
-      probe_.invoke({.kind = node::OpKind::put,
-                     .key = "probe",
-                     .value = fmt::format("probe.{}", ++probes_),
-                     .expected = {}},
-                    context);
+      send_probe(context);
     }
     return !is_new && probe_.idle();
+  }
+
+  void send_probe(RunContext& context) {
+    probe_sent_at_ = context.now();
+    probe_.invoke({.kind = node::OpKind::put,
+                   .key = "probe",
+                   .value = fmt::format("probe.{}", ++probes_),
+                   .expected = {}},
+                  context);
+  }
+
+  // The snapshots of a service with its own clerks are opaque. A node that has caught up by one
+  // shows that only with its next entry.
+  void probe_past_snapshots(RunContext& context) {
+    const raft::Settings& settings = context.scenario().cluster.settings.raft;
+    if (scenario::has_clerks(context.scenario()) &&
+        context.now() >= probe_sent_at_ + 2 * settings.election_timeout_max)
+      send_probe(context);
   }
 
   void read_next_key(RunContext& context) {
@@ -235,7 +249,7 @@ class RunningFinish final : public RunningStep {
     asked_.reset();
     next_ask_ = context.now() + kLookInterval;
     catching_up_->look(context);
-    if (!result_.met) return;
+    if (!result_.met) return probe_past_snapshots(context);
     const raft::NodeId member = context.view().connected(context.view().configuration().voters)[0];
     const node::Status& status = *context.view().at(member).answer;
     if (status.applied_index < probe_index_) return;
@@ -302,6 +316,7 @@ class RunningFinish final : public RunningStep {
   std::optional<FinalReads> reads_;
   bool sees_entries_;
   unsigned probes_ = 0;
+  raft::Time probe_sent_at_{};
   std::optional<raft::Term> probed_;  // the term of the last committed probe
   raft::Term asked_in_;               // the highest term with a leader when a further probe began
   raft::Index probe_index_;

@@ -19,6 +19,7 @@ namespace scenario {
 struct ProgramTraits {
   bool lockstep = false;
   std::vector<std::string> lockstep_command{};  // empty: its usual command
+  std::vector<std::string> clerks{};            // the program of its own clients; empty: none
   bool hears_losses = false;
   bool names_leader = true;  // a follower reports whom it follows
   bool has_disk = true;      // false: its way to persist is not under test
@@ -66,6 +67,7 @@ struct NodeKind {
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }
+  bool has_clerks() const { return !program.clerks.empty(); }
   friend bool operator==(const NodeKind&, const NodeKind&) = default;
 };
 

@@ -32,6 +32,21 @@ bool reports_roles(const NodeKind& kind) {
   return lists(kind.evidence, "roles") || lists(kind.evidence, "leader");
 }
 
+// From 2025 on the lab's service has a conditional put in place of the append, and so have its
+// tests.
+bool swaps_for_appends(const NodeKind& kind) {
+  return kind.has_clerks() && !lists(kind.operations, "append") && lists(kind.operations, "cas");
+}
+
+void replace_appends_by_swaps(WorkloadSpec& workload) {
+  using Type = WorkloadSpec::Type;
+  workload.mix.cas += std::exchange(workload.mix.append, 0);
+  if (workload.type != Type::append && workload.type != Type::list_append) return;
+  workload.type = Type::mixed;
+  // Only clients that share a key can make each other's swaps fail.
+  if (std::exchange(workload.private_keys, false)) workload.keys = 1;
+}
+
 const std::vector<KindNeed>& kind_needs() {
   static const std::vector<KindNeed> all = {
       {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
@@ -48,6 +63,10 @@ const std::vector<KindNeed>& kind_needs() {
        "reports no applied entries",
        {"agree", "start", "submit", "applied", "converged", "applied_index", "commit_index",
         "is=accepted"}},
+      {[](const NodeKind& k) { return !k.has_clerks(); },
+       "has clerks of its own, which choose the node and retry",
+       {"agree", "start", "submit", "is=accepted", "retry=false", "session=false", "reads_from=any",
+        "log_index"}},
       {[](const NodeKind& k) { return k.has_store(); },
        "keeps its log and its store to itself",
        {"entry", "vote", "last_index", "last_term", "log_entries", "state_bytes", "value.key",
@@ -125,7 +144,10 @@ const std::vector<KindNeed>& kind_needs() {
        {"kind=request", "kind=reply"}},
       {[](const NodeKind& k) { return lists(k.operations, "append"); },
        "has no append",
-       {"append", "mix.append", "type=append", "type=list_append"}},
+       {"append"}},
+      {[](const NodeKind& k) { return lists(k.operations, "append") || swaps_for_appends(k); },
+       "has no append",
+       {"mix.append", "type=append", "type=list_append"}},
       {[](const NodeKind& k) { return lists(k.operations, "cas"); },
        "has no cas",
        {"cas", "mix.cas", "type=cas", "type=counter", "type=bank", "type=unique_ids"}},
@@ -405,6 +427,7 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     }
     if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
     if (!scenario.workload) continue;
+    if (swaps_for_appends(*kind)) replace_appends_by_swaps(*scenario.workload);
     Mix& mix = scenario.workload->mix;
     if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);
     if (!lists(kind->operations, "cas")) mix.put += std::exchange(mix.cas, 0);

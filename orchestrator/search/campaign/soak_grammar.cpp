@@ -86,8 +86,9 @@ const search::Grammar& grammar_for(const search::Limits& limits) {
   if (kind == nullptr || kind->has_store()) return search::default_grammar();
   const bool has_roles = std::ranges::count(kind->evidence, "roles") > 0;
   const search::Grammar& fitting = search::built_in_grammar(kind->speaks.has_own_network ? "servers"
-                                                            : has_roles ? "programs"
-                                                                        : "blackbox");
+                                                            : kind->has_clerks() ? "services"
+                                                            : has_roles          ? "programs"
+                                                                                 : "blackbox");
   const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
     return std::ranges::count(fitting.faults, fault) > 0;
   });

@@ -54,7 +54,7 @@ Tree with_base(const Tree& root) {
   const std::string_view text = built_in_grammar_text(extends->text);
   if (text.empty()) {
     throw GrammarError(extends->at,
-                       "expected 'extends: default', or programs, blackbox or servers");
+                       "expected 'extends: default', or programs, services, blackbox or servers");
   }
   Tree base = with_base(scenario::parse_yaml(text, extends->text).root);
   walk(base, [](Tree& tree) { tree.at = tree.key_at = {}; });  // they are not the user's lines

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/service_account.h"
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+#include <map>
+#include <regex>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kMostOperationsShown = 3;
+constexpr std::size_t kMomentsAtEachEnd = 7;
+constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
+constexpr std::array<std::string_view, 5> kChecksOfAnswers{
+    "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
+    "only_written_values"};
+// A node prints this before a delivery that a service can survive, although Raft should not make
+// it.
+constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
+
+// "c3/17: text", by the clerks or by a node.
+struct Moment {
+  raft::Time at{};
+  std::string text;
+  bool is_of_node = false;
+};
+
+struct ServiceEvidence final : evidence::Observer {
+  struct Call {
+    raft::Time invoked_at{};
+    raft::Time ended_at{};
+    std::string summary;
+    std::string value;
+    bool is_answered = false;
+  };
+
+  void on_fault(const evidence::FaultEvent& event) override {
+    began = began.value_or(event.at);
+    const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
+    if (expectation != nullptr && !expectation->met && !unmet) unmet = *expectation;
+  }
+
+  void on_operation(const evidence::Operation& event) override {
+    const std::string name = evidence::request_name(event.client, event.request);
+    names[event.where.line] = name;
+    Call& call = calls[name];
+    call.ended_at = event.at;
+    call.is_answered = event.phase == evidence::Operation::Phase::ok || event.error;
+    if (event.phase != evidence::Operation::Phase::invoke) return;
+    call.invoked_at = event.at;
+    call.value = event.value;
+    call.summary = fmt::format("{} of {}", node::name_of(event.op), event.key);
+  }
+
+  void on_node(const evidence::NodeEvent& event) override {
+    if (std::holds_alternative<evidence::Applied>(event.detail)) {
+      const raft::Index index =
+          std::get<evidence::Applied>(event.detail).entries.back().entry.index;
+      if (index > last_index) last_commit_at = event.at;
+      last_index = std::max(last_index, index);
+    }
+    const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+    if (printed == nullptr) return;
+    const std::string node = node::node_name(event.node);
+    if (remark.empty() && printed->text.starts_with(kRemarkOnRaft))
+      remark = fmt::format("on {}, {}", node, printed->text);
+    note(printed->text, event.at, node + ": ", true);
+  }
+
+  // The clerks' log has the lines of a node's log, but is no evidence for any check.
+  void read_clerks(const std::filesystem::path& log) {
+    std::ifstream lines(log);
+    for (std::string text; std::getline(lines, text);) {
+      const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
+      if (!line.is_object() || line.value("event", "") != "printed") continue;
+      note(line.value("text", ""), raft::Time(line.value("mono_us", std::int64_t{0})), "", false);
+    }
+  }
+
+  void note(const std::string& text, raft::Time at, const std::string& who, bool is_of_node) {
+    const std::size_t colon = text.find(": ");
+    if (colon != std::string::npos && text.find('/') < colon)
+      moments[text.substr(0, colon)].push_back({at, who + text.substr(colon + 2), is_of_node});
+  }
+
+  std::optional<raft::Time> began;
+  std::optional<evidence::Expectation> unmet;  // the first
+  std::map<std::uint32_t, std::string> names;  // by the line of the history
+  std::map<std::string, Call> calls;
+  std::map<std::string, std::vector<Moment>> moments;  // by operation
+  raft::Index last_index;
+  raft::Time last_commit_at{};  // when a node first applied that index
+  std::string remark;
+};
+
+template <std::size_t Size>
+const checks::CheckResult* first_with(checks::Verdict verdict,
+                                      const std::array<std::string_view, Size>& names,
+                                      const checks::Result& result) {
+  const auto found = std::ranges::find_if(result.checks, [&](const checks::CheckResult& check) {
+    return check.verdict == verdict && std::ranges::count(names, check.name) > 0;
+  });
+  return found == result.checks.end() ? nullptr : &*found;
+}
+
+// The operation without an answer that has waited longest; empty if there is none.
+std::string longest_unanswered(const ServiceEvidence& seen) {
+  std::string longest;
+  raft::Duration waited{};
+  for (const auto& [name, call] : seen.calls) {
+    if (call.is_answered || call.ended_at - call.invoked_at <= waited) continue;
+    waited = call.ended_at - call.invoked_at;
+    longest = name;
+  }
+  return longest;
+}
+
+std::vector<std::string> operations_in(const std::string& message,
+                                       const std::vector<evidence::Where>& lines,
+                                       const ServiceEvidence& seen) {
+  std::vector<std::string> names;
+  const auto add = [&](const std::string& name) {
+    if (seen.calls.contains(name) && std::ranges::count(names, name) == 0 &&
+        names.size() < kMostOperationsShown)
+      names.push_back(name);
+  };
+  for (const evidence::Where line : lines) {
+    const auto name = seen.names.find(line.line);
+    if (line.file == evidence::Where::kHistory && name != seen.names.end()) add(name->second);
+  }
+  static const std::regex kName(R"([\w.-]+/\d+)");
+  for (std::sregex_iterator name(message.begin(), message.end(), kName), end; name != end; ++name)
+    add(name->str());
+  std::ranges::sort(names, {}, [&](const auto& name) { return seen.calls.at(name).invoked_at; });
+  return names;
+}
+
+std::string seconds_text(raft::Time at, const ServiceEvidence& seen) {
+  return fmt::format("{:.3f}", std::chrono::duration<double>(at - seen.began.value_or(at)).count());
+}
+
+// A clerk may try hundreds of times. What the nodes did with the operation matters most.
+std::string way_of(const std::string& name, const ServiceEvidence& seen) {
+  const auto found = seen.moments.find(name);
+  std::vector<Moment> moments = found != seen.moments.end() ? found->second : std::vector<Moment>{};
+  std::ranges::stable_sort(moments, {}, &Moment::at);
+  std::string text = fmt::format("  {}, {}:\n", report::printable(name),
+                                 report::printable(seen.calls.at(name).summary));
+  std::size_t left_out = 0;
+  std::size_t of_nodes = 0;
+  for (std::size_t place = 0; place < moments.size(); ++place) {
+    const Moment& moment = moments[place];
+    const bool is_at_an_end =
+        place < kMomentsAtEachEnd || place + kMomentsAtEachEnd >= moments.size();
+    if (!(moment.is_of_node && ++of_nodes <= 2 * kMomentsAtEachEnd) && !is_at_an_end) {
+      ++left_out;
+      continue;
+    }
+    if (left_out > 0)
+      text +=
+          fmt::format("{:12}({})\n", "", evidence::count(std::exchange(left_out, 0), "more line"));
+    text +=
+        fmt::format("{:>10}  {}\n", seconds_text(moment.at, seen), report::printable(moment.text));
+  }
+  if (of_nodes == 0) text += fmt::format("{:12}squall saw no call of Start for it\n", "");
+  return text;
+}
+
+std::string blame_for_answers(const checks::Result& result, const ServiceEvidence& seen) {
+  const auto has_passed = [&](std::string_view name) {
+    return first_with(checks::Verdict::pass, std::array{name}, result) != nullptr;
+  };
+  if (!has_passed("state_machine_safety"))
+    return "The check state_machine_safety did not judge this run, so Raft or the service may be "
+           "at fault.";
+  if (!seen.remark.empty())
+    return fmt::format(
+        "Raft or the service broke its promise: {}, and the service must then not "
+        "execute it.",
+        seen.remark);
+  return "The service broke its promise, in its server or in its clerk. Raft gave all nodes the "
+         "same entry at each index, in order. squall cannot look into snapshots.";
+}
+
+std::string blame_for_waiting(const std::string& name, const ServiceEvidence& seen) {
+  const ServiceEvidence::Call& call = seen.calls.at(name);
+  if (seen.last_index == raft::Index{})
+    return fmt::format("{} got no answer, and Raft has delivered no entry at all.", name);
+  const bool went_on = seen.last_commit_at > call.invoked_at + std::chrono::seconds(1);
+  return fmt::format(
+      "{} got no answer from {} to {} s. Raft delivered its last new entry, {}, at {} s. {}", name,
+      seconds_text(call.invoked_at, seen), seconds_text(call.ended_at, seen), seen.last_index.value,
+      seconds_text(seen.last_commit_at, seen),
+      went_on ? "So Raft went on, and the service left this operation unanswered."
+              : "If Start returned an index below, and the nodes read applyCh, Raft owes that "
+                "entry. Else look in the service.");
+}
+
+}  // namespace
+
+std::string service_account_text(const std::filesystem::path& folder,
+                                 const checks::Result& result) {
+  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfRaft, result)) {
+    return report::indented(
+        fmt::format("Raft broke its promise ({}), so the service could not keep its own.",
+                    check->name),
+        2);
+  }
+  ServiceEvidence seen;
+  evidence::RunReader(folder).read(seen);
+  seen.read_clerks(evidence::RunFolder{folder}.clerks().replace_extension("jsonl"));
+
+  std::string blame;
+  std::vector<std::string> names;
+  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfAnswers, result)) {
+    blame = blame_for_answers(result, seen);
+    names = operations_in(check->message, check->lines, seen);
+  } else if (seen.unmet && seen.unmet->about == evidence::Expectation::About::safety) {
+    blame = blame_for_answers(result, seen);
+    names = operations_in(seen.unmet->observed, {}, seen);
+  } else if (first_with(checks::Verdict::fail, std::array<std::string_view, 1>{"no_crash"},
+                        result) == nullptr) {
+    if (const std::string name = longest_unanswered(seen); !name.empty()) {
+      blame = blame_for_waiting(name, seen);
+      names = {name};
+    }
+  }
+  std::string text = blame.empty() ? "" : report::indented(report::printable(blame), 2);
+  for (const std::string& name : names)
+    text += way_of(name, seen);
+  return text;
+}
+
+}  // namespace commands
