@@ -5,6 +5,8 @@
 //
 //	prepare 'FOLDER'
 //	prepare 'FOLDER --race'
+//
+// With SQUALL_LAB=service it builds the key-value service there, with its Raft and its clerk.
 package main
 
 import (
@@ -29,7 +31,11 @@ func prepare(folder string, race bool) error {
 	if err != nil {
 		return err
 	}
-	solution, err := readSolution(folder)
+	read := readSolution
+	if os.Getenv("SQUALL_LAB") == "service" {
+		read = readService
+	}
+	solution, err := read(folder)
 	if err != nil {
 		return err
 	}
@@ -43,10 +49,13 @@ func prepare(folder string, race bool) error {
 	}
 
 	environment := []string{"env", "GORACE=halt_on_error=1 atexit_sleep_ms=0", "GOTRACEBACK=single"}
+	inLockstep := func(words ...string) []string {
+		return append(append(environment[:3:3], "GOMAXPROCS=1", "GOGC=off", "GOMEMLIMIT=off",
+			"GODEBUG=asyncpreemptoff=1,adaptivestackstart=0"), words...)
+	}
 	keys := map[string]interface{}{
-		"command": append(environment[:3:3], built.inRealTime),
-		"lockstep_command": append(environment, "GOMAXPROCS=1", "GOGC=off", "GOMEMLIMIT=off",
-			"GODEBUG=asyncpreemptoff=1,adaptivestackstart=0", built.inVirtualTime),
+		"command":          append(environment[:3:3], built.inRealTime),
+		"lockstep_command": inLockstep(built.inVirtualTime),
 	}
 	if race {
 		keys["lockstep"] = false
@@ -56,7 +65,13 @@ func prepare(folder string, race bool) error {
 		keys["persists"] = false
 		note("This solution never calls the persister's Save, so squall restarts no node.")
 	}
-	if !solution.takesSnapshots {
+	if solution.service != nil {
+		// The clerks are always in lockstep, which a build for the race detector cannot be.
+		if built, err = tools.buildInCache(files, solution, false); err != nil {
+			return err
+		}
+		solution.service.addKeys(keys, inLockstep(built.inVirtualTime, "clerks"))
+	} else if !solution.takesSnapshots {
 		keys["settings"] = []string{}
 		note("This solution has no Snapshot(index, snapshot) with a body, so squall asks for none.")
 	}

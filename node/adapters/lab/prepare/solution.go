@@ -22,6 +22,8 @@ type solution struct {
 	folder string
 	files  []*sourceFile
 
+	service *service // on top of this Raft, if it is under test
+
 	edition        string
 	tester         testerRules
 	noBytes        []byte // see node.Solution
@@ -38,14 +40,16 @@ func isRaft(folder string) bool {
 	return function != nil && function.Recv == nil
 }
 
-func findRaft(root string) (string, error) {
+// findPackage returns the one folder that fits. Its name begins with `prefix`, unless it is the
+// root. `sign` says what fits.
+func findPackage(root, prefix string, fits func(folder string) bool, sign string) (string, error) {
 	if info, err := os.Stat(root); err != nil {
 		return "", fmt.Errorf("There is no folder %s.", root)
 	} else if !info.IsDir() {
 		root = filepath.Dir(root)
 	}
-	for _, usual := range []string{".", "raft1", "raft", "src/raft1", "src/raft"} {
-		if folder := filepath.Join(root, usual); isRaft(folder) {
+	for _, usual := range []string{".", prefix + "1", prefix, "src/" + prefix + "1", "src/" + prefix} {
+		if folder := filepath.Join(root, usual); fits(folder) {
 			return folder, nil
 		}
 	}
@@ -57,14 +61,14 @@ func findRaft(root string) (string, error) {
 		if strings.HasPrefix(entry.Name(), ".") || strings.Count(path, "/") >= deepestSearch {
 			return fs.SkipDir
 		}
-		if folder := filepath.Join(root, path); strings.HasPrefix(entry.Name(), "raft") &&
-			isRaft(folder) {
+		if folder := filepath.Join(root, path); strings.HasPrefix(entry.Name(), prefix) &&
+			fits(folder) {
 			found = append(found, folder)
 		}
 		return nil
 	})
 	if len(found) == 0 {
-		return "", fmt.Errorf("No package in %s has func Make(peers, me, persister, applyCh).", root)
+		return "", fmt.Errorf("No package in %s has %s.", root, sign)
 	}
 	if len(found) > 1 {
 		return "", fmt.Errorf("%s has several solutions. Name one:\n  %s", root,
@@ -79,13 +83,14 @@ func isOfTester(file *sourceFile) bool {
 	case "persister.go":
 		return file.declares("Persister")
 	case "config.go", "test.go", "server.go", "proxy.go":
-		return file.imports("testing") || file.declares("rfsrv") || file.declares("Rfproxy")
+		return file.imports("testing") || file.declares("rfsrv") || file.declares("Rfproxy") ||
+			file.declares("rsmSrv") || file.declares("RSMproxy")
 	}
 	return false
 }
 
 func readSolution(root string) (*solution, error) {
-	folder, err := findRaft(root)
+	folder, err := findPackage(root, "raft", isRaft, "func Make(peers, me, persister, applyCh)")
 	if err != nil {
 		return nil, err
 	}

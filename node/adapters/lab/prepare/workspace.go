@@ -51,7 +51,14 @@ func (c *copier) copyPackage(folder string, sources []*sourceFile) string {
 	target := fmt.Sprintf("solution/p%d/%s", len(c.copied), plainName(filepath.Base(folder)))
 	c.copied[folder] = module + "/" + target
 	c.sources = append(c.sources, sources...)
+	if c.solution.service != nil {
+		c.files[target+"/squall_service.go"] =
+			[]byte(fmt.Sprintf(hookFunctions, sources[0].syntax.Name.Name))
+	}
 	for _, source := range sources {
+		if c.solution.service != nil {
+			source = withServiceHooks(source, folder == c.solution.folder)
+		}
 		c.files[path.Join(target, filepath.Base(source.path))] = c.withOwnImports(source)
 	}
 	return c.copied[folder]
@@ -80,7 +87,7 @@ func (c *copier) withOwnImports(source *sourceFile) []byte {
 
 func (c *copier) resolve(imported, from string) string {
 	name := path.Base(imported)
-	if name == "labrpc" || name == "labgob" || name == "tester1" {
+	if name == "labrpc" || name == "labgob" || name == "tester1" || name == "kvtest1" {
 		return module + "/shim/" + name
 	}
 	if !strings.HasPrefix(imported, ".") && isFolder(filepath.Join(c.tools.root, "src", imported)) {
@@ -90,8 +97,8 @@ func (c *copier) resolve(imported, from string) string {
 		if copied, ok := c.copied[folder]; ok {
 			return copied
 		}
-		if sources, _ := readPackage(folder); len(sources) > 0 {
-			return c.copyPackage(folder, sources)
+		if sources, _ := readPackage(folder); len(withoutTester(sources)) > 0 {
+			return c.copyPackage(folder, withoutTester(sources))
 		}
 	}
 	if name == "raftapi" {
@@ -144,6 +151,9 @@ func main() {
 func (c *copier) addMain(raft string) {
 	c.files["main.go"] = []byte(fmt.Sprintf(mainText, raft, c.solution.tester.source(),
 		c.solution.noBytes))
+	if c.solution.service != nil {
+		c.files["main.go"] = []byte(c.addService())
+	}
 	c.files["virtual.go"] = []byte(virtualMain)
 	if anyFile(c.sources, func(file *sourceFile) bool { return file.imports("crypto/rand") }) {
 		c.files["shim/wire/virtual.go"] = []byte(virtualCryptoRand)

@@ -13,9 +13,17 @@ import (
 	"squalllab/shim/wire"
 )
 
-type ClientEnd struct{ peer string }
+type ClientEnd struct {
+	peer       string
+	beforeCall func() (operation string) // nil for a Raft
+}
 
-func EndOf(peer string) *ClientEnd { return &ClientEnd{peer} }
+func EndOf(peer string) *ClientEnd { return &ClientEnd{peer: peer} }
+
+// EndOfClerk traces each Call as a part of the operation that beforeCall returns.
+func EndOfClerk(server string, beforeCall func() string) *ClientEnd {
+	return &ClientEnd{server, beforeCall}
+}
 
 var calls = struct {
 	sync.Mutex
@@ -29,7 +37,23 @@ var calls = struct {
 
 // Call blocks until the reply arrives, or until the network says that it has lost a message.
 func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
-	request := describe(method, reflect.ValueOf(args))
+	request, shown := describe(method, reflect.ValueOf(args)), show(method, reflect.ValueOf(args))
+	if end.beforeCall == nil {
+		return end.exchange(request, shown, reply)
+	}
+	request.Type, request.Operation = "client", end.beforeCall()
+	wire.Trace(request.Operation, "calls %s: %s", end.peer, shown)
+	ok := end.exchange(request, request.Operation, reply)
+	if ok {
+		wire.Trace(request.Operation, "%s returns %s", end.peer, Show(reflect.ValueOf(reply)))
+	} else {
+		wire.Trace(request.Operation, "the call to %s fails", end.peer)
+	}
+	return ok
+}
+
+func (end *ClientEnd) exchange(request *wire.Body, shown string, reply interface{}) bool {
+	method := request.Method
 	answer := make(chan *wire.Body, 1)
 	calls.Lock()
 	calls.lastID++
@@ -37,7 +61,7 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	calls.open[request.MsgID] = answer
 	calls.Unlock()
 	sent := time.Now()
-	wire.Send(end.peer, request, show(method, reflect.ValueOf(args)))
+	wire.Send(end.peer, request, shown)
 
 	body := <-answer
 	if body.Type == "lost" {
@@ -66,13 +90,32 @@ func Serve(handlers Handlers, from string, request *wire.Body) {
 	decode(request.Data, args, "the arguments of "+request.Method)
 	reply := reflect.New(handler.Type().In(1).Elem())
 	handler.Call([]reflect.Value{args.Elem(), reply})
+	shown := show(request.Method+" returns", reply)
+	if request.Operation != "" {
+		shown = request.Operation + ": " + shown
+	}
 	wire.Send(from, &wire.Body{
 		Type:      request.Type + "_reply",
 		InReplyTo: request.MsgID,
 		Data:      wire.Text(encode(reply, "the reply of "+request.Method)),
 		Term:      termIn(reply),
 		Entries:   request.Entries,
-	}, show(request.Method+" returns", reply))
+	}, shown)
 }
 
 func shortName(method string) string { return method[strings.LastIndex(method, ".")+1:] }
+
+// Show gives "{Key:k1 Value:x}".
+func Show(value reflect.Value) string { return strings.TrimPrefix(show("", value), " ") }
+
+// ShowCall gives "Put(k1, x, 3) returns ErrMaybe".
+func ShowCall(method string, arguments, results []reflect.Value) string {
+	list := func(values []reflect.Value) string {
+		var texts []string
+		for _, value := range values {
+			texts = append(texts, Show(value))
+		}
+		return strings.Join(texts, ", ")
+	}
+	return strings.TrimSpace(method + "(" + list(arguments) + ") returns " + list(results))
+}

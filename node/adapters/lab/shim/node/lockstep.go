@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"squalllab/shim/clerks"
 	"squalllab/shim/wire"
 )
 
@@ -19,19 +20,35 @@ const (
 	leastGarbage         = 8 << 20 // bytes
 )
 
-// lockstep runs the node in the simulator's time. The program is built so that Go's clock moves
-// only when all goroutines wait, and then jumps to the next timer.
-type lockstep struct {
-	node      *node
-	origin    time.Time // Go's time at the simulator's time 0
-	steps     int
-	askedAt   time.Duration // for the role
-	collectAt uint64
+// program is a node, or the clerks.
+type program interface {
+	handle(message *wire.Message)
+	finishStep(now time.Duration, hadMessages bool)
 }
 
-func newLockstep(n *node) *lockstep {
+type clerksProgram struct{ *clerks.Clerks }
+
+// No two clerks begin in the same nanosecond, since some take the time as their id.
+func (c clerksProgram) handle(message *wire.Message) {
+	c.Handle(message)
+	settle()
+}
+
+func (clerksProgram) finishStep(time.Duration, bool) {}
+
+// lockstep runs the program in the simulator's time. The program is built so that Go's clock moves
+// only when all goroutines wait, and then jumps to the next timer.
+type lockstep struct {
+	program        program
+	untilNextTimer func() time.Duration
+	origin         time.Time // Go's time at the simulator's time 0
+	steps          int
+	collectAt      uint64
+}
+
+func newLockstep(p program, solution Solution) *lockstep {
 	wire.Batch()
-	return &lockstep{node: n, collectAt: leastGarbage}
+	return &lockstep{program: p, untilNextTimer: solution.UntilNextTimer, collectAt: leastGarbage}
 }
 
 // A timer of package time fires late, as a real one does. The build for virtual time replaces this.
@@ -49,24 +66,17 @@ func (l *lockstep) step(step *wire.Message) {
 	sleepExactly(time.Until(l.origin.Add(now)) + time.Microsecond) // past the timers that are due
 	messages := step.Body.Messages
 	for i := range messages {
-		l.node.handle(&messages[i])
+		l.program.handle(&messages[i])
 	}
 	if len(messages) > 0 {
 		settle()
 	}
-	l.node.disk.flush()
-	// In most steps a ticker of the solution wakes up, and finds nothing to do.
-	if len(messages) > 0 || wire.HasUnsent() || now >= l.askedAt+longestWithoutRole {
-		l.askedAt = now
-		l.node.askForRole()
-		settle()
-		l.node.disk.flush()
-	}
+	l.program.finishStep(now, len(messages) > 0)
 	if l.steps%stepsPerLookAtMemory == 0 {
 		l.collectGarbage()
 	}
 
-	wait := l.node.solution.UntilNextTimer()
+	wait := l.untilNextTimer()
 	if wait < shortestStep {
 		wait = shortestStep
 	}

@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"time"
 
+	"squalllab/shim/clerks"
 	"squalllab/shim/labrpc"
 	"squalllab/shim/wire"
 )
@@ -21,6 +22,8 @@ const roleInterval = 10 * time.Millisecond
 type Solution struct {
 	Make   interface{}
 	Tester Tester
+	// Of a key-value service, in place of the two above.
+	StartServer, MakeClerk interface{}
 	// What the persister returns for no bytes. It is nil until 2020.
 	NoBytes []byte
 	// The time until the next timer of any goroutine. Nil in real time.
@@ -34,7 +37,9 @@ type node struct {
 	made     chan struct{}
 	poke     chan struct{}
 	disk     *disk
-	service  *service
+	service  *service      // squall's own, on the solution's Raft; or else:
+	kvServer *kvServer     // the solution's
+	askedAt  time.Duration // for the role, in lockstep
 	watchdog watchdog
 }
 
@@ -42,8 +47,10 @@ func Run(solution Solution) {
 	n := &node{solution: solution, handlers: labrpc.Handlers{}, made: make(chan struct{}),
 		poke: make(chan struct{}, 1)}
 	handle := n.handle
-	if solution.UntilNextTimer != nil {
-		handle = newLockstep(n).step
+	if len(os.Args) > 1 && os.Args[1] == "clerks" {
+		handle = newLockstep(clerksProgram{clerks.New(solution.MakeClerk)}, solution).step
+	} else if solution.UntilNextTimer != nil {
+		handle = newLockstep(n, solution).step
 	} else {
 		go func() {
 			for range time.Tick(roleInterval) {
@@ -71,6 +78,10 @@ func (n *node) handle(message *wire.Message) {
 		labrpc.Complete(body)
 	case body.Method != "":
 		go n.serve(message.Src, body)
+		// Some services take the time as the id of a command.
+		if body.Operation != "" && n.solution.UntilNextTimer != nil {
+			settle()
+		}
 	default:
 		n.service.submit(command{client: message.Src, id: body.MsgID, op: body.Type, key: body.Key,
 			before: body.From, value: body.Value + body.To})
@@ -90,27 +101,68 @@ func (n *node) start(src string, init *wire.Body) {
 			me = i
 		}
 	}
-	makeRaft := reflect.ValueOf(n.solution.Make)
 	n.disk = openDisk(n.solution.UntilNextTimer != nil)
-	persister := reflect.New(makeRaft.Type().In(2).Elem())
-	persister.Interface().(interface {
-		SquallAttach(state, snapshot, empty []byte, saved func(_, _ []byte))
-	}).SquallAttach(n.disk.state, n.disk.snapshot, n.solution.NoBytes, n.disk.save)
-	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
-
-	n.service = newService(n, init.Settings, n.disk.snapshot)
-	go n.service.applyFrom(applied)
 	go n.watchdog.run()
 	go n.reportRoles()
+	if n.solution.StartServer != nil {
+		n.startServer(peers, me, init.Settings)
+	} else {
+		n.startRaft(peers, me, init.Settings)
+	}
+}
+
+// persisterAs takes the type of the parameter, which differs between the editions.
+func (n *node) persisterAs(pointer reflect.Type) interface{} {
+	persister := reflect.New(pointer.Elem()).Interface()
+	persister.(interface {
+		SquallAttach(state, snapshot, empty []byte, saved func(_, _ []byte))
+	}).SquallAttach(n.disk.state, n.disk.snapshot, n.solution.NoBytes, n.disk.save)
+	return persister
+}
+
+func (n *node) startRaft(peers []*labrpc.ClientEnd, me int, settings *wire.Settings) {
+	makeRaft := reflect.ValueOf(n.solution.Make)
+	persister := n.persisterAs(makeRaft.Type().In(2))
+	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
+	n.service = newService(n, settings, n.disk.snapshot)
+	go n.service.applyFrom(applied)
 	go func() {
 		defer n.watchdog.watch("Make")()
-		made := callWith(makeRaft, peers, me, persister.Interface(), applied.Interface())
-		raft := reflect.ValueOf(made[0].Interface())
-		n.methods = methodsOf(raft)
-		n.handlers.Add(raft)
-		wire.Reseed()
-		close(n.made)
+		made := callWith(makeRaft, peers, me, persister, applied.Interface())
+		n.open(reflect.ValueOf(made[0].Interface()))
 	}()
+}
+
+func (n *node) startServer(peers []*labrpc.ClientEnd, me int, settings *wire.Settings) {
+	function := reflect.ValueOf(n.solution.StartServer)
+	persister := n.persisterAs(function.Type().In(function.Type().NumIn() - 2))
+	n.kvServer = &kvServer{handlers: map[string]string{}}
+	go func() {
+		defer n.watchdog.watch("StartKVServer")()
+		n.open(n.kvServer.start(function, peers, me, persister, settings)...)
+	}()
+}
+
+// open lets RPCs reach these receivers. The first one is the Raft.
+func (n *node) open(receivers ...reflect.Value) {
+	n.methods = methodsOf(receivers[0])
+	for _, receiver := range receivers {
+		n.handlers.Add(receiver)
+	}
+	wire.Reseed()
+	close(n.made)
+}
+
+// finishStep runs in lockstep, when all goroutines wait.
+func (n *node) finishStep(now time.Duration, hadMessages bool) {
+	n.disk.flush()
+	// In most steps a ticker of the solution wakes up, and finds nothing to do.
+	if hadMessages || wire.HasUnsent() || now >= n.askedAt+longestWithoutRole {
+		n.askedAt = now
+		n.askForRole()
+		settle()
+		n.disk.flush()
+	}
 }
 
 func methodsOf(raft reflect.Value) map[string]reflect.Value {
@@ -143,6 +195,9 @@ func (n *node) call(name string, arguments ...interface{}) []reflect.Value {
 func (n *node) serve(peer string, request *wire.Body) {
 	<-n.made
 	defer n.watchdog.watch(request.Method)()
+	if request.Operation != "" {
+		defer n.kvServer.serving(request.Operation)()
+	}
 	labrpc.Serve(n.handlers, peer, request)
 	if n.solution.UntilNextTimer == nil {
 		n.askForRole()
@@ -167,7 +222,9 @@ func (n *node) reportRoles() {
 			continue
 		}
 		lastTerm, led = term, leads
-		n.service.onRole(int(term), leads)
+		if n.service != nil {
+			n.service.onRole(int(term), leads)
+		}
 		report := wire.Fields{"type": "role", "role": "follower", "term": term}
 		if leads {
 			report["role"], report["leader"] = "leader", wire.Self()

@@ -29,6 +29,8 @@ type Body struct {
 	Term    uint64 `json:"term,omitempty"`
 	Entries int    `json:"entries,omitempty"`
 
+	Operation string `json:"operation,omitempty"` // of a clerk, such as "c3/17"
+
 	ArgsType    string `json:"args,omitempty"`
 	Unreachable bool   `json:"unreachable,omitempty"`
 

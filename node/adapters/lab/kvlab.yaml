@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: Apache-2.0
+name: kvlab
+description: a solution of the key-value lab of MIT 6.824 or 6.5840, with its Raft and its clerk
+speaks: maelstrom
+package: golang-go
+argument: the folder of your solution
+build: [env, SQUALL_LAB=service, sh, "{here}/lab/build.sh"]
+command: ["false"]  # the build replaces both
+clerks: ["false"]
+lockstep: true
+texts: true
+sessions: true
+hears_losses: true
+names_leader: false
+disk_faults: false  # the lab's persister is atomic
+operations: [read, put, append]
+settings: [snapshot_threshold]
+ignores: [all]
+serves: [message_types, terms]
+evidence: [roles, applied, sizes]
+time_scale: 3  # the lab's own scenarios then keep their times
+caveats:
+  delay: The lab's network holds no request back for long, so the grader may not notice this bug.
+  reorder: The lab's network holds no request back for long, so the grader may not notice this bug.
+  hold: The lab's network holds no request back for long, so the grader may not notice this bug.
+  clog: The lab's network holds no request back for long, so the grader may not notice this bug.
+  bandwidth: The lab's network holds no request back for long, so the grader may not notice this bug.
+  duplicate: The lab's network never copies an RPC of Raft, so the grader may not notice this bug.
+  pause: The lab never pauses a server, so the grader may not notice this bug.
+  slow: The lab never slows a server down, so the grader may not notice this bug.

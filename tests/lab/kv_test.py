@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The kind kvlab, as a student uses it."""
+import json
+
+import kv_course
+from kit import FAIL, PASS, USAGE
+from kv_course import MISTAKES, NEW, OLD, lay_out
+from lab_test import LAB, LabCase
+from mistakes import MISTAKES as MISTAKES_OF_RAFT
+
+LOOP = "\tfor message := range applyCh {\n"
+# The other ways to read a channel. The last one passes each message on.
+RECEIVES = ["for { message := <-applyCh\n",
+            "for { var message, isOpen = (<-applyCh); if !isOpen { return }\n",
+            "for { var message raft.ApplyMsg\nselect { case message = <-applyCh:\n"
+            "case <-time.After(time.Second): continue }\n",
+            "own := make(chan raft.ApplyMsg, 1)\nfor { own <- <-applyCh; message := <-own\n"]
+LOST_REPLIES = ("wait_for: {leader: one}, {fault: loss, percent: 50, dst: clients, duration: 1s}, "
+                "sleep: 2s")
+
+
+class KvCase(LabCase):
+    def run_kv(self, exit_code, file, *more, year=OLD, changes=(), of_raft=(), says=""):
+        lay_out(self.folder / f"my {year}", year, changes, of_raft)
+        return self.squall(exit_code, "run", "--kind", f"kvlab:my {year}", file, *more, says=says)
+
+    def steps(self, steps, workload="workload: {clients: 3, keys: 1, rate: 60}"):
+        return self.write("s.yaml", f"version: 1\nname: s\nneeds: [time_scale]\n{workload}\n"
+                                    f"steps: [{steps}]\n")
+
+    def run_mistake(self, name, file, says):
+        year, changes, of_raft = MISTAKES[name]
+        return self.run_kv(FAIL, file, "--simulate", year=year, changes=changes, of_raft=of_raft,
+                           says=says)
+
+    def evidence(self):
+        run = self.folder / "runs/latest"
+        return [log.read_bytes() for log in (run / "history.jsonl", *sorted(run.glob("nodes/*.jsonl")))]
+
+
+class Services(KvCase):
+    def test_both_editions_serve_their_clerks_and_repeat_their_runs(self):
+        for year in (OLD, NEW):
+            self.run_kv(PASS, LAB / "kv_one_partition.yaml", LAB / "kv_snapshot_rpc.yaml",
+                        "--simulate", year=year)
+            self.run_kv(PASS, self.steps(LOST_REPLIES), "--simulate", year=year)
+            first = self.evidence()
+            self.run_kv(PASS, self.steps(LOST_REPLIES), "--simulate", year=year)
+            self.assertTrue(first == self.evidence())
+            self.assertRegex(self.lines("logs"), "Start returns index 1 ")
+            self.squall(PASS, "check", "runs/latest")
+            self.squall(USAGE, "run", "--kind", f"kvlab:my {year}", LAB / "basic_agree.yaml",
+                        says="has clerks of its own")
+        self.run_kv(PASS, LAB / "kv_one_partition.yaml", year=NEW)
+
+    def test_a_repeated_append_is_followed_through_its_calls_and_entries(self):
+        self.run_mistake(
+            "no_duplicate_detection", self.steps(LOST_REPLIES),
+            "The service broke its promise.* append of k1:.* calls n\\d: Do {Op:Append.* "
+            "n\\d: Start returns index (\\d+) .* applyCh delivers this command at index \\1 .* "
+            "the call to n\\d fails.* Start returns index")
+
+    def test_err_maybe_is_demanded(self):
+        self.run_mistake("err_version_for_err_maybe", self.steps(LOST_REPLIES),
+                         "ErrMaybe was due.* the clerk's Put\\(k1, .*\\) returns ErrVersion")
+
+    def test_a_folder_without_a_service_is_named(self):
+        kv_course.course.lay_out(self.folder / "only raft")
+        self.squall(USAGE, "run", "--kind", "kvlab:only raft", LAB / "kv_basic.yaml",
+                    says="has func StartKVServer")
+
+
+class Thorough(KvCase):
+    def test_all_tests_of_the_key_value_lab_pass(self):
+        for year in (OLD, NEW):
+            self.run_kv(PASS, LAB, "--simulate", "--tag", "kv", "--jobs", "2", year=year,
+                        says="23 of 23 passed")
+            self.squall(PASS, "soak", "--kind", f"kvlab:my {year}", "--simulate", "--seeds", "30")
+
+    def test_a_soak_finds_each_mistake(self):
+        for name in MISTAKES:
+            with self.subTest(name):
+                self.assertIsNotNone(kv_course.soak(name))
+
+    def test_entries_are_seen_however_the_service_receives_them(self):
+        for receive in RECEIVES:
+            self.run_kv(PASS, self.steps("put: {key: x, times: 3}", ""), "--simulate",
+                        changes=[(LOOP, receive)], says="all nodes have applied 6 entries")
+
+    def test_a_mistake_of_raft_is_not_blamed_on_the_service(self):
+        steps = "put: {key: x, times: 3}, {fault: blackout, restart_after: 0ms}, put: {key: y}"
+        said = self.run_kv(FAIL, self.steps(steps, ""), "--simulate",
+                           of_raft=MISTAKES_OF_RAFT["log_not_persisted"],
+                           says="Raft broke its promise")
+        self.assertNotIn("The service broke", said)
+
+    def test_a_panic_of_a_clerk_fails_with_its_line(self):
+        self.run_kv(FAIL, LAB / "kv_speed.yaml", "--simulate",
+                    changes=[("\tck.number++\n", "\tck.servers[7] = nil\n")],
+                    says="index out of range .*/client.go:\\d+")
+
+    def test_a_clerk_that_calls_nobody_fails(self):
+        self.run_kv(FAIL, self.steps("put: {key: x}, get: {key: x}", ""), "--simulate",
+                    changes=[("\tck.number++\n", "\tif true {\n\t\treturn \"\"\n\t}\n")],
+                    says="no call of Start")
+
+    def test_a_version_that_no_put_made_fails(self):
+        self.run_kv(FAIL, self.steps("put: {key: x}, get: {key: x}", ""), "--simulate", year=NEW,
+                    changes=[("current.Version + 1", "current.Version + 2")],
+                    says="in version 2, but no Put could have written that")
+
+    def test_a_log_that_outgrows_maxraftstate_fails(self):
+        self.run_kv(FAIL, LAB / "kv_snapshot_size.yaml", "--simulate",
+                    changes=[("> r.maxState {", "> 100*r.maxState {")], says="at most 8000")
+
+    def test_a_client_that_gives_up_gets_a_new_clerk(self):
+        workload = "workload: {clients: 2, keys: 1, rate: 20, give_up_after: 1s}"
+        self.run_kv(PASS, self.steps("sleep: 2s, {fault: blackout, restart_after: 2s}, sleep: 5s",
+                                     workload), "--simulate")
+        history = (self.folder / "runs/latest/history.jsonl").read_text().splitlines()
+        self.assertIn("info", {json.loads(line)["event"] for line in history})
+
+    def test_the_race_detector_watches_the_servers(self):
+        self.run_kv(PASS, LAB / "kv_one_partition.yaml", "--race")
