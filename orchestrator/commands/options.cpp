@@ -182,7 +182,7 @@ void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
       ->type_name("N");
   if (shrinks) {
     add_duration(app, "--shrink-for", options.shrink_for,
-                 "the time for shrinking (default: 90s, more for a slow kind)");
+                 "the time for all that follows a failure (default: 90s for shrinking alone)");
     app.add_option("--confirm", options.confirm, "replay a shrunk failure N times on processes")
         ->check(whole_number(0, 1000))
         ->type_name("N")

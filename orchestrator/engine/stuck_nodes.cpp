@@ -40,7 +40,7 @@ std::string stuck_nodes_text(const std::filesystem::path& folder) {
   evidence::RunReader(folder).read(stuck);
   std::string text;
   for (const auto& [id, said] : stuck.reports) {
-    std::istringstream lines(fmt::format("{} is stuck: {}", node::node_name(id), said));
+    std::istringstream lines(fmt::format("{}{}{}", node::node_name(id), kIsStuck, said));
     for (std::string line; std::getline(lines, line);)
       text += fmt::format("  {}\n", report::printable(line));
   }

@@ -4,8 +4,12 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 namespace commands {
+
+// Follows the name of the node.
+inline constexpr std::string_view kIsStuck = " is stuck: ";
 
 // The last report `stuck` of each node that has not taken it back, and each different report
 // `note`, as lines for the terminal.

@@ -121,8 +121,10 @@ class Campaigns(Case):
         self.squall(FAIL, *FAILING, "--no-shrink")
         self.squall(FAIL, *FAILING, "--resume", *briefly)
         shrunk, = self.folder.glob("runs/soak/*/shrunk.yaml")
+        self.squall(USAGE, "confirm", shrunk, says="give --failed")  # it had no time for a rate
+        shrunk.write_text("# It fails in 3 of 20 simulated runs.\n" + shrunk.read_text())
         self.squall(FAIL, "confirm", shrunk, "--failed", "9/20", says="9 of 20 simulated runs")
-        self.squall(FAIL, "shrink", shrunk.parent, *briefly, says="of 20 simulated runs")
+        self.squall(FAIL, "shrink", shrunk.parent, *briefly, says=r"shrunk: \S+ run --simulate")
         shrunk.write_text(re.sub(r"\d+ of 20 simulated runs", "0 of 3 runs on processes",
                                  shrunk.read_text()))
         self.squall(USAGE, "confirm", shrunk, says="would prove nothing")

@@ -44,21 +44,27 @@ constexpr std::array<KindOfFault, 10> kKindsOfFault = {{
 
 }  // namespace
 
-std::string signature_of(std::string_view check, std::string_view message) {
-  constexpr unsigned kWords = 12;
-  std::string signature = fmt::format("{}:", check);
+std::vector<std::string> rule_words_of(std::string_view message) {
+  std::vector<std::string> kept;
   std::istringstream words{std::string(message.substr(0, message.find('\n')))};
-  std::string word;
-  for (unsigned taken = 0; taken < kWords && words >> word;) {
+  for (std::string word; words >> word;) {
     if (word.find_first_of("0123456789\"") != word.npos || word == "and") continue;
     std::erase_if(word, [](unsigned char c) { return std::isalpha(c) == 0 && c != '_'; });
     // "1 entry" and "2 entries" differ by their numbers alone.
     if (word.ends_with("ies")) word = word.substr(0, word.size() - 3) + 'y';
     if (word.size() > 3 && word.ends_with('s')) word.pop_back();
-    if (word.empty()) continue;
-    signature += ' ' + word;
-    ++taken;
+    if (!word.empty()) kept.push_back(word);
   }
+  return kept;
+}
+
+std::string signature_of(std::string_view check, std::string_view message) {
+  constexpr std::size_t kWords = 12;
+  std::vector<std::string> words = rule_words_of(message);
+  words.resize(std::min(words.size(), kWords));
+  std::string signature = fmt::format("{}:", check);
+  for (const std::string& word : words)
+    signature += ' ' + word;
   return signature;
 }
 

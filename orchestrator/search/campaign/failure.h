@@ -10,6 +10,8 @@
 
 namespace search {
 
+// The words of the first line, without nodes, numbers and values.
+std::vector<std::string> rule_words_of(std::string_view message);
 // The check and the first words of its message, without nodes, numbers and values. Failures with
 // equal signatures broke the same rule.
 std::string signature_of(std::string_view check, std::string_view message);

@@ -166,7 +166,11 @@ class SeriesRun {
     }
     // A run in real time may take minutes, for which the end of the series must not wait.
     is_in_real_time_ = !reproduces(request->scenario, request->options.simulate);
-    if (is_in_real_time_) request->options.is_unwanted = [this] { return ended_.is_raised(); };
+    if (is_in_real_time_) {
+      request->options.is_unwanted = [this, own = std::move(request->options.is_unwanted)] {
+        return ended_.is_raised() || (own && own());
+      };
+    }
     requests_.emplace(requested_, *std::move(request));
     waiting_.insert(requested_);
     return requested_++;

@@ -5,6 +5,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
+#include "proxy/edge/descriptor.h"
 
 namespace commands {
 
@@ -12,6 +13,16 @@ Inquiry::~Inquiry() {
   status_.erase();
   std::error_code ignored;
   std::filesystem::remove_all(folder_of_runs(), ignored);
+}
+
+void Inquiry::begin(Stage stage) {
+  if (!began_) began_ = proxy::monotonic_now();
+  if (options_.shrink_for)
+    stage_ends_ = *began_ + *options_.shrink_for / 100 * static_cast<int>(stage);
+}
+
+bool Inquiry::is_time_up() const {
+  return proxy::monotonic_now() >= stage_ends_;
 }
 
 void Inquiry::count_run(const scenario::Scenario& scenario) {

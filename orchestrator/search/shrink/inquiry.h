@@ -6,17 +6,26 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/search/campaign/search_options.h"
 #include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/shrink/same_bug.h"
 
 namespace commands {
+
+// The steps of an investigation, each with the percent of --shrink-for after which it ends. A step
+// inherits the time that those before it have left.
+enum class Stage : std::uint8_t {
+  measuring = 10,
+  choosing_cluster = 20,
+  searching = 60,
+  measuring_result = 70,
+  commenting = 75,
+  no_return = 80,
+  replaying = 100,
+};
 
 class Inquiry {
  public:
   Inquiry(const search::Trial& failure, const SearchOptions& options, report::ConsoleLog& console)
-      : failure_(failure),
-        signature_(failure.signatures.at(0)),
-        options_(options),
-        console_(console),
-        status_(options.json) {}
+      : failure_(failure), options_(options), console_(console), status_(options.json) {}
   // Removes the folders of the runs.
   ~Inquiry();
   Inquiry(const Inquiry&) = delete;
@@ -25,10 +34,16 @@ class Inquiry {
   // As the user gave them. `simulate` says where the failure was found.
   const SearchOptions& options() const { return options_; }
   const std::string& check() const { return failure_.check; }
-  bool fails_alike(const search::Trial& trial) const { return trial.fails_with(signature_); }
+  bool fails_alike(const search::Trial& trial) const {
+    return search::is_same_bug(failure_, trial);
+  }
   // Of the run that failed. The results go there.
   std::filesystem::path folder() const { return failure_.folder; }
   std::filesystem::path folder_of_runs() const { return folder() / "trials"; }
+
+  void begin(Stage stage);
+  // Without --shrink-for, no stage has a limit.
+  bool is_time_up() const;
 
   void count_run(const scenario::Scenario& scenario);
   std::uint64_t runs() const { return runs_; }
@@ -40,12 +55,13 @@ class Inquiry {
 
  private:
   const search::Trial& failure_;
-  const std::string signature_;
   const SearchOptions& options_;
   report::ConsoleLog& console_;
   cluster::Interrupts interrupts_;  // between two series of trials, too
   StatusLines status_;
   std::uint64_t runs_ = 0;
+  std::optional<raft::Time> began_;  // the first stage
+  raft::Time stage_ends_ = raft::Time::max();
 };
 
 }  // namespace commands

@@ -14,12 +14,13 @@ namespace {
 
 // Returns whether the run reproduces.
 bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario) {
-  const TwinRuns twins = simulated.compare_with_failure(scenario);
-  simulated.inquiry().say(twins.have_same_history
+  const std::optional<TwinRuns> twins = simulated.compare_with_failure(scenario);
+  if (!twins) return false;
+  simulated.inquiry().say(twins->have_same_history
                               ? "It reproduces: a second run had the same history, to the byte."
                               : fmt::format("It does not reproduce: a second run differs at {}.",
-                                            twins.first_difference));
-  return twins.have_same_history;
+                                            twins->first_difference));
+  return twins->have_same_history;
 }
 
 void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
@@ -27,11 +28,13 @@ void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& sce
   if (reruns.is_simulated() && !reproduces(scenario, true) &&
       !(scenario::has_scheduled_kind(scenario) && show_repetition(reruns, scenario))) {
     constexpr unsigned kRepeats = 4;
-    inquiry.say(fmt::format("With its own seed it {}.",
-                            search::rate_text(reruns.with_own_seed(scenario, kRepeats))));
+    if (const search::Rate own = reruns.with_own_seed(scenario, kRepeats); own.runs > 0)
+      inquiry.say(fmt::format("With its own seed it {}.", search::rate_text(own)));
   }
-  inquiry.say(fmt::format("With other seeds the scenario of seed {} {}.", scenario.seed,
-                          search::rate_text(reruns.with_other_seeds(scenario))));
+  const search::Rate rate = reruns.with_other_seeds(scenario);
+  inquiry.say(rate.runs == 0 ? "--shrink-for leaves no time to try other seeds."
+                             : fmt::format("With other seeds the scenario of seed {} {}.",
+                                           scenario.seed, search::rate_text(rate)));
 }
 
 // The simulator, if the scenario fails there. The scenario then gets a seed with which it does.
@@ -43,6 +46,9 @@ Reruns fastest_failing_cluster(const Reruns& found_on, scenario::Scenario& scena
   try {
     seed = simulated.first_failing_seed(scenario, sample_size(scenario, true));
   } catch (const evidence::HarnessError&) {  // these nodes run only as processes
+  } catch (const ShrinkTimeIsUp&) {
+    inquiry.say("No simulated run has failed alike in time, so squall shrinks it on processes.");
+    return found_on;
   }
   scenario.seed = seed.value_or(scenario.seed);
   inquiry.say(seed ? "It fails in the simulator too, so squall shrinks it there."
@@ -55,12 +61,15 @@ void take_the_steps(Inquiry& inquiry, scenario::Scenario scenario) {
   const Reruns found_on =
       inquiry.options().simulate ? Reruns::simulated(inquiry) : Reruns::on_processes(inquiry);
   inquiry.print("\n");
+  inquiry.begin(Stage::measuring);
   show_how_often_it_fails(found_on, scenario);
+  inquiry.begin(Stage::choosing_cluster);
   const Reruns reruns = fastest_failing_cluster(found_on, scenario);
   Shrinking shrinking(reruns);
   const search::Shrinker shrunk = shrinking.shrink(scenario);
   inquiry.print(caveats_text(shrunk.best()));
   if (!reruns.is_simulated()) return;
+  inquiry.begin(Stage::no_return);
   // A program in lockstep takes no new seed, and the hundred runs of a server would take too long.
   if (reproduces(scenario, true)) show_no_return(reruns, shrunk.best());
   if (inquiry.options().confirm > 0) replay_on_processes(reruns, shrinking, shrunk, seed);

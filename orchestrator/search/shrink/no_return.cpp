@@ -31,13 +31,17 @@ std::string futures_json(scenario::Duration at, std::size_t step, const search::
 
 void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario) {
   const auto story = simulated.follow(scenario);
-  if (!story) return;
   Inquiry& inquiry = simulated.inquiry();
+  constexpr const char* kNoTime =
+      "\n--shrink-for leaves no time to find the moment of no return.\n";
+  if (inquiry.is_time_up()) return inquiry.print(kNoTime);
+  if (!story) return;
   std::string table =
       fmt::format("\nsquall continued the run {} times from each moment. Failures:\n", kFutures);
   std::string certain;
   for (const scenario::Duration at : story->fork_times()) {
     const search::Rate rate = simulated.forked_at(scenario, at, kFutures);
+    if (rate.runs < kFutures) return inquiry.print(kNoTime);
     const auto& starts = story->step_times();
     const auto step = static_cast<std::size_t>(std::upper_bound(starts.begin(), starts.end(), at) -
                                                starts.begin());

@@ -37,7 +37,7 @@ void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
 void add_to_result(const Inquiry& inquiry, const search::Rate& rate) {
   if (!inquiry.options().simulate || !report::read_result(inquiry.folder())) return;
   checks::Result result = checks::judge(inquiry.folder());
-  result.confirmation = {static_cast<unsigned>(rate.failed), inquiry.options().confirm};
+  result.confirmation = {static_cast<unsigned>(rate.failed), static_cast<unsigned>(rate.runs)};
   report::write_result(inquiry.folder(), result);
 }
 
@@ -49,11 +49,16 @@ void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::
   search::Shrinker named = shrunk;
   if (!scenario::has_scheduled_kind(shrunk.best()))
     shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
-  named.add_time();
-  shrunk.add_time();
+  inquiry.begin(Stage::replaying);
+  shrinking.within(shrinking.allowed_time(), [&] {
+    named.add_time();
+    shrunk.add_time();
+  });
   const Reruns processes = Reruns::on_processes(inquiry);
   const search::Shrinker* best = &named;
   search::Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
+  if (rate.runs == 0)
+    return inquiry.print("\n--shrink-for leaves no time for a replay on processes.\n");
   // The names fit only if the same nodes win the elections.
   if (rate.failed == 0 && named.best() != shrunk.best()) {
     const search::Rate other = processes.with_own_seed(shrunk.best(), inquiry.options().confirm);

@@ -36,9 +36,10 @@ search::Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Dur
 std::optional<std::uint64_t> Reruns::first_failing_seed(const scenario::Scenario& scenario,
                                                         unsigned seeds) const {
   std::uint64_t passed = 0;
-  repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
     return !inquiry_.fails_alike(trial) && ++passed < seeds;
   });
+  if (!had_time) throw ShrinkTimeIsUp{};
   return passed < seeds ? std::optional(scenario.seed + passed) : std::nullopt;
 }
 
@@ -46,15 +47,16 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
                                                  unsigned least) const {
   std::vector<std::uint64_t> failing;
   std::uint64_t done = 0;
-  repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
     if (inquiry_.fails_alike(trial)) failing.push_back(scenario.seed + done);
     return failing.size() + (seeds - ++done) >= least;
   });
+  if (!had_time) throw ShrinkTimeIsUp{};
   return failing;
 }
 
-TwinRuns Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
-  TwinRuns twins;
+std::optional<TwinRuns> Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
+  std::optional<TwinRuns> twins;
   repeat(
       scenario, 1,
       [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
@@ -79,13 +81,16 @@ std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario
   return story;
 }
 
-void Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
+bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
                     const std::function<bool(const search::Trial&)>& wants_more) const {
+  bool has_time = !inquiry_.is_time_up();
+  if (!has_time) return false;
   ScenarioRunOptions options = run_options(inquiry_.options(), "");
   options.simulate = is_simulated_;
   options.out = inquiry_.folder_of_runs();
   options.keep = Keep::never;
   options.needs_account = false;
+  if (inquiry_.options().shrink_for) options.is_unwanted = [this] { return inquiry_.is_time_up(); };
   TrialSeries series{.jobs = jobs_for_search(inquiry_.options().jobs, is_simulated_)};
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place == times) return std::nullopt;
@@ -96,16 +101,20 @@ void Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Ch
   series.report = [&](std::uint64_t, const search::Trial& trial) {
     if (trial.verdict == search::TrialVerdict::harness_error)
       throw evidence::HarnessError(trial.reason);
+    has_time = !inquiry_.is_time_up();
+    if (!has_time) return false;  // the run may have been stopped, so its verdict says nothing
     inquiry_.count_run(scenario);
     return wants_more(trial);
   };
   if (const int signal = run_trials(series)) throw ShrinkInterrupted{signal};
+  return has_time;
 }
 
 search::Rate Reruns::count_failures(const scenario::Scenario& scenario, unsigned times,
                                     const Change& change) const {
-  search::Rate rate{0, times, is_simulated_};
+  search::Rate rate{0, 0, is_simulated_};
   repeat(scenario, times, change, [&](const search::Trial& trial) {
+    ++rate.runs;
     if (inquiry_.fails_alike(trial)) ++rate.failed;
     return true;
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs scenarios on one type of cluster, and says which runs fail like the investigated one. The
-// functions throw HarnessError and ShrinkInterrupted.
+// functions throw HarnessError and ShrinkInterrupted. When the time of the stage is up, they stop
+// their runs: a rate then has only those that ended before, and may have none.
 #pragma once
 
 #include <functional>
@@ -16,6 +17,8 @@ namespace commands {
 struct ShrinkInterrupted {
   int signal = 0;
 };
+
+struct ShrinkTimeIsUp {};
 
 class Reruns {
  public:
@@ -33,15 +36,15 @@ class Reruns {
   search::Rate forked_at(const scenario::Scenario& scenario, scenario::Duration at,
                          unsigned times) const;
 
-  // As search::FindFailure and search::FindFailures.
+  // As search::FindFailure and search::FindFailures. Both throw ShrinkTimeIsUp.
   std::optional<std::uint64_t> first_failing_seed(const scenario::Scenario& scenario,
                                                   unsigned seeds) const;
   std::vector<std::uint64_t> failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
                                            unsigned least) const;
 
-  // Runs the scenario of the investigated failure once more.
-  TwinRuns compare_with_failure(const scenario::Scenario& scenario) const;
-  // Null if the run passes this time, or crashes before it has written its evidence.
+  // Runs the scenario of the investigated failure once more. Nullopt if the time is up.
+  std::optional<TwinRuns> compare_with_failure(const scenario::Scenario& scenario) const;
+  // Null if the run passes this time, crashes before it has written its evidence, or has no time.
   std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
 
  private:
@@ -50,7 +53,8 @@ class Reruns {
   Reruns(Inquiry& inquiry, bool is_simulated) : inquiry_(inquiry), is_simulated_(is_simulated) {}
 
   // Runs the scenario so many times, each with its own change, until `wants_more` returns false.
-  void repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
+  // Returns false if the time was up first.
+  bool repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
               const std::function<bool(const search::Trial&)>& wants_more) const;
   search::Rate count_failures(const scenario::Scenario& scenario, unsigned times,
                               const Change& change) const;

@@ -18,8 +18,6 @@ namespace {
 
 constexpr scenario::Duration kShrinkTime{90'000'000};
 
-struct ShrinkTimeIsUp {};
-
 std::string size_of_scenario(const search::Shrinker& shrinker) {
   const scenario::Scenario& best = shrinker.best();
   return fmt::format("{}, {}, {}, {}", evidence::count(best.steps.size(), "step"),
@@ -37,11 +35,14 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
   const unsigned faults_before = search::fault_steps(shrinker.tree());
   search::Rate rate;
   try {
+    inquiry_.begin(Stage::searching);
     const bool complete = within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
     inquiry_.say(fmt::format(
         "Shrunk from {}\nto {}, in {} runs.{}", before, size_of_scenario(shrinker), inquiry_.runs(),
         complete ? "" : "\nThe time was up first: --shrink-for gives it more."));
+    inquiry_.begin(Stage::measuring_result);
     rate = reruns_.with_other_seeds(shrinker.best());
+    inquiry_.begin(Stage::commenting);
     inquiry_.print('\n' + report::printable_lines(save(file, shrinker, "other seeds", rate)) +
                    '\n');
   } catch (const ShrinkInterrupted&) {
@@ -50,9 +51,12 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
     inquiry_.say("The smallest scenario so far is " + file.string());
     throw;
   }
-  inquiry_.print(fmt::format("shrunk: {0} run {1}{2}\nafter a fix: {0} confirm {2}\n", program(),
+  const std::string path = shell_quoted_path(file.string());
+  inquiry_.print(fmt::format("shrunk: {} run {}{}\n", program(),
                              cluster_flags(reruns_.is_simulated(), inquiry_.options().encoded),
-                             shell_quoted_path(file.string())));
+                             path));
+  // `confirm` reads the rate from the file.
+  if (rate.runs > 0) inquiry_.print(fmt::format("after a fix: {} confirm {}\n", program(), path));
   std::string json;
   proxy::JsonLine(json)
       .field("event", "shrunk")
@@ -91,8 +95,8 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
   for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
     comments.push_back(story->comment_on(step));
   std::string heading =
-      fmt::format("Breaks the check {} at commit {}.\nWith {} it {}.", inquiry_.check(),
-                  inquiry_.options().commit, seeds, search::rate_text(rate));
+      fmt::format("Breaks the check {} at commit {}.", inquiry_.check(), inquiry_.options().commit);
+  if (rate.runs > 0) heading += fmt::format("\nWith {} it {}.", seeds, search::rate_text(rate));
   if (inquiry_.check() == "expectations") {
     heading +=
         "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
@@ -104,10 +108,14 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
 }
 
 search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
-  search::Shrinker shrinker(failing, [this](const scenario::Scenario& candidate, unsigned seeds) {
-    throw_if_time_is_up();
-    return reruns_.first_failing_seed(candidate, seeds);
-  });
+  const unsigned fewest = search::fewest_nodes_for(failing);
+  search::Shrinker shrinker(failing,
+                            [this, fewest](const scenario::Scenario& candidate,
+                                           unsigned seeds) -> std::optional<std::uint64_t> {
+                              throw_if_time_is_up();
+                              if (candidate.cluster.nodes < fewest) return std::nullopt;
+                              return reruns_.first_failing_seed(candidate, seeds);
+                            });
   // Only the simulator can afford many seeds for each candidate. And a scenario that is made to
   // miss an expectation more often may just have become unfair.
   if (reproduces(failing, reruns_.is_simulated()) && inquiry_.check() != "expectations") {

@@ -19,7 +19,8 @@ class Shrinking {
 
   // Of --shrink-for, or its default.
   scenario::Duration allowed_time() const;
-  // Ends the work at the first candidate after this time, and then returns false.
+  // Ends the work at the first candidate after this time, or with the stage, and then returns
+  // false.
   bool within(scenario::Duration time, const std::function<void()>& work);
 
   // Writes the best scenario with a comment on each step, and returns the text. `seeds` says with
