@@ -298,6 +298,7 @@ const std::vector<std::string_view>& shells() {
       "node/hosts/program/exec_parts.h",
       "node/hosts/program/keeper.cpp",
       "node/hosts/program/other_user.cpp",
+      "node/hosts/program/processor_use.",
       "node/hosts/program/own_exit.cpp",
       "node/hosts/program/program.",
       "node/hosts/binary/capture.",
