@@ -90,13 +90,13 @@ class ProgramLimits(ChangedRaft):
         self.assertNotIn("spins", output)
 
     def test_shrinking_ends_although_one_run_takes_longer(self):
-        # Only the first run is quick. Each later one would take minutes, in steps of 20 ms.
+        # Only the first run is quick. Each later one would take ten seconds, in steps of 20 ms.
         drags = (f'        if len(glob.glob("{self.folder}/runs/s/*/trials/*")) > 0:\n'
                  "            time.sleep(0.02)\n")
         scenario = self.changed(NEVER_STANDS, (APPENDS, REFUSES % "success=False"),
                                 (STEP_ENDS, drags + STEP_ENDS),
                                 ("import json", "import glob, json"),
-                                steps="sleep: 100s, agree: {nodes: 3, timeout: 3s}")
+                                steps="sleep: 5s, agree: {nodes: 3, timeout: 3s}")
         self.squall(FAIL, "shrink", "--simulate", "--shrink-for", "2s", scenario,
                     says="no time to try other seeds.* in 0 runs.* no time for a replay")
         shrunk, = self.folder.glob("runs/s/*/shrunk.yaml")
