@@ -34,6 +34,12 @@ node::PeerBytes notice_of_loss(NodeId node, proxy::MessageId call, bool is_unrea
   return notice;
 }
 
+// The clerks end in order if they find fault with the service. That they have ended is then no news.
+std::string last_words(const std::string& end) {
+  constexpr std::string_view kOrderly = "the program ended with exit code 1: ";
+  return end.starts_with(kOrderly) ? end.substr(kOrderly.size()) : end;
+}
+
 // A call names its operation, such as "c3/17".
 std::string client_of_call(const std::string& message) {
   const nlohmann::json name =
@@ -146,7 +152,7 @@ void OwnClerks::step(node::Input&& input) {
   } catch (const node::KindCrashed& crash) {
     host_.reset();
     wake_at_.reset();
-    events_.emplace_back(ClerksFailed{crash.what()});
+    events_.emplace_back(ClerksFailed{last_words(crash.what())});
   } catch (const std::runtime_error& error) {
     throw evidence::HarnessError(std::string("the clerks: ") + error.what());
   }

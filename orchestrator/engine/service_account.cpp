@@ -6,6 +6,7 @@
 #include <fstream>
 #include <map>
 #include <regex>
+#include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -20,7 +21,8 @@ namespace commands {
 namespace {
 
 constexpr std::size_t kMostOperationsShown = 3;
-constexpr std::size_t kMomentsAtEachEnd = 7;
+constexpr std::size_t kMomentsAtEnd = 5;
+constexpr std::size_t kMostMomentsOfNodes = 8;
 constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
 constexpr std::array<std::string_view, 5> kChecksOfAnswers{
     "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
@@ -28,6 +30,9 @@ constexpr std::array<std::string_view, 5> kChecksOfAnswers{
 // A node prints this before a delivery that a service can survive, although Raft should not make
 // it.
 constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
+// The lab's shim says these of an operation.
+constexpr std::string_view kStarted = ": Start returns ";
+constexpr std::string_view kDelivered = ": applyCh delivers ";
 
 // "c3/17: text", by the clerks or by a node.
 struct Moment {
@@ -41,7 +46,6 @@ struct ServiceEvidence final : evidence::Observer {
     raft::Time invoked_at{};
     raft::Time ended_at{};
     std::string summary;
-    std::string value;
     bool is_answered = false;
   };
 
@@ -59,7 +63,6 @@ struct ServiceEvidence final : evidence::Observer {
     call.is_answered = event.phase == evidence::Operation::Phase::ok || event.error;
     if (event.phase != evidence::Operation::Phase::invoke) return;
     call.invoked_at = event.at;
-    call.value = event.value;
     call.summary = fmt::format("{} of {}", node::name_of(event.op), event.key);
   }
 
@@ -69,6 +72,11 @@ struct ServiceEvidence final : evidence::Observer {
           std::get<evidence::Applied>(event.detail).entries.back().entry.index;
       if (index > last_index) last_commit_at = event.at;
       last_index = std::max(last_index, index);
+    }
+    if (event.role == raft::Role::leader) {
+      leading.insert(event.node);
+    } else {
+      leading.erase(event.node);
     }
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr) return;
@@ -99,6 +107,7 @@ struct ServiceEvidence final : evidence::Observer {
   std::map<std::uint32_t, std::string> names;  // by the line of the history
   std::map<std::string, Call> calls;
   std::map<std::string, std::vector<Moment>> moments;  // by operation
+  std::set<raft::NodeId> leading;  // by their last lines
   raft::Index last_index;
   raft::Time last_commit_at{};  // when a node first applied that index
   std::string remark;
@@ -150,30 +159,50 @@ std::string seconds_text(raft::Time at, const ServiceEvidence& seen) {
   return fmt::format("{:.3f}", std::chrono::duration<double>(at - seen.began.value_or(at)).count());
 }
 
-// A clerk may try hundreds of times. What the nodes did with the operation matters most.
-std::string way_of(const std::string& name, const ServiceEvidence& seen) {
+std::vector<Moment> moments_of(const std::string& name, const ServiceEvidence& seen) {
   const auto found = seen.moments.find(name);
-  std::vector<Moment> moments = found != seen.moments.end() ? found->second : std::vector<Moment>{};
+  if (found == seen.moments.end()) return {};
+  std::vector<Moment> moments = found->second;
   std::ranges::stable_sort(moments, {}, &Moment::at);
+  return moments;
+}
+
+// A clerk may try hundreds of times. The attempts that reached the log matter, and the end.
+std::vector<bool> worth_showing(const std::vector<Moment>& moments) {
+  std::vector<bool> shown(moments.size(), moments.size() <= kMomentsAtEnd * 2);
+  std::size_t of_nodes = 0;
+  for (std::size_t place = 0; place < moments.size(); ++place) {
+    if (moments[place].is_of_node && ++of_nodes <= kMostMomentsOfNodes) {
+      shown[place] = shown[std::max<std::size_t>(place, 1) - 1] = true;
+      shown[std::min(place + 1, moments.size() - 1)] = true;
+    }
+    if (place == 0 || place + kMomentsAtEnd >= moments.size()) shown[place] = true;
+  }
+  return shown;
+}
+
+std::string way_of(const std::string& name, const ServiceEvidence& seen) {
+  constexpr std::size_t kIndent = 12;
+  const std::vector<Moment> moments = moments_of(name, seen);
+  const std::vector<bool> shown = worth_showing(moments);
   std::string text = fmt::format("  {}, {}:\n", report::printable(name),
                                  report::printable(seen.calls.at(name).summary));
   std::size_t left_out = 0;
-  std::size_t of_nodes = 0;
   for (std::size_t place = 0; place < moments.size(); ++place) {
-    const Moment& moment = moments[place];
-    const bool is_at_an_end =
-        place < kMomentsAtEachEnd || place + kMomentsAtEachEnd >= moments.size();
-    if (!(moment.is_of_node && ++of_nodes <= 2 * kMomentsAtEachEnd) && !is_at_an_end) {
+    if (!shown[place]) {
       ++left_out;
       continue;
     }
-    if (left_out > 0)
-      text +=
-          fmt::format("{:12}({})\n", "", evidence::count(std::exchange(left_out, 0), "more line"));
-    text +=
-        fmt::format("{:>10}  {}\n", seconds_text(moment.at, seen), report::printable(moment.text));
+    if (left_out > 0) {
+      text += report::indented(
+          fmt::format("({})", evidence::count(std::exchange(left_out, 0), "more line")), kIndent);
+    }
+    const std::string wrapped = report::indented(report::printable(moments[place].text), kIndent);
+    text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kIndent - 2,
+                        wrapped.substr(std::min(kIndent, wrapped.size())));
   }
-  if (of_nodes == 0) text += fmt::format("{:12}squall saw no call of Start for it\n", "");
+  if (std::ranges::none_of(moments, &Moment::is_of_node))
+    text += report::indented("squall saw no call of Start for it", kIndent);
   return text;
 }
 
@@ -195,16 +224,28 @@ std::string blame_for_answers(const checks::Result& result, const ServiceEvidenc
 
 std::string blame_for_waiting(const std::string& name, const ServiceEvidence& seen) {
   const ServiceEvidence::Call& call = seen.calls.at(name);
-  if (seen.last_index == raft::Index{})
-    return fmt::format("{} got no answer, and Raft has delivered no entry at all.", name);
-  const bool went_on = seen.last_commit_at > call.invoked_at + std::chrono::seconds(1);
-  return fmt::format(
-      "{} got no answer from {} to {} s. Raft delivered its last new entry, {}, at {} s. {}", name,
-      seconds_text(call.invoked_at, seen), seconds_text(call.ended_at, seen), seen.last_index.value,
-      seconds_text(seen.last_commit_at, seen),
-      went_on ? "So Raft went on, and the service left this operation unanswered."
-              : "If Start returned an index below, and the nodes read applyCh, Raft owes that "
-                "entry. Else look in the service.");
+  const std::string waited =
+      fmt::format("{} got no answer from {} to {} s.", name, seconds_text(call.invoked_at, seen),
+                  seconds_text(call.ended_at, seen));
+  bool has_started = false;
+  bool is_delivered = false;  // the index of its last Start
+  for (const Moment& moment : moments_of(name, seen)) {
+    if (moment.text.find(kStarted) != std::string::npos) is_delivered = false;
+    if (moment.text.find(kDelivered) != std::string::npos) is_delivered = true;
+    has_started = has_started || moment.is_of_node;
+  }
+  if (is_delivered || seen.last_commit_at > call.invoked_at + std::chrono::seconds(2)) {
+    return fmt::format("{} Raft {}, so the service left it unanswered.", waited,
+                       is_delivered ? "delivered its index" : "went on with other entries");
+  }
+  if (!has_started) {
+    return waited + (seen.leading.empty()
+                         ? " Raft had no leader in the end."
+                         : " Raft had a leader, but the service got no entry from it for this.");
+  }
+  return waited +
+         " Raft accepted it, but the service never received its index. Raft owes it, unless the "
+         "service has stopped reading applyCh or holds up Raft.";
 }
 
 }  // namespace

@@ -7,7 +7,7 @@ name: kv persist concurrent
 tags: [lab, kv, kill]
 include: parts/kv.yml
 cluster: {nodes: 5}
-workload: {clients: 5, rate: 150}
+workload: {clients: 5, rate: 75}
 steps:
   - repeat:
       times: 3

@@ -1,6 +1,6 @@
 # 6.5840 TestPersistPartitionUnreliableLinearizable4A. In three rounds, 15 clients work on shared
 # keys over the unreliable network while partitions change. All nodes crash after each round. The
-# history must be linearizable. Unlike the lab's clients, these are limited to 450 operations per
+# history must be linearizable. Unlike the lab's clients, these are limited to 225 operations per
 # second, which keeps the evidence small.
 # Fails with: retry_executed_again
 version: 1
@@ -11,7 +11,7 @@ cluster: {nodes: 7}
 workload:
   type: mixed
   clients: 15
-  rate: 450
+  rate: 225
   private_keys: false
   keys: 15
   mix: {append: 50, put: 5, read: 45}

@@ -1,7 +1,7 @@
 # 6.5840 TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4B. In three rounds, 15 clients
 # work on shared keys over the unreliable network while partitions change. All nodes crash after
 # each round. The history must be linearizable. Snapshots keep the logs within 8,000 bytes. Unlike
-# the lab's clients, these are limited to 450 operations per second, which keeps the evidence small.
+# the lab's clients, these are limited to 225 operations per second, which keeps the evidence small.
 # Fails with: installed_state_not_loaded
 version: 1
 name: kv snapshot unreliable recover concurrent partition linearizable
@@ -12,7 +12,7 @@ cluster: {nodes: 7, snapshot_threshold: 14}
 workload:
   type: mixed
   clients: 15
-  rate: 450
+  rate: 225
   private_keys: false
   keys: 15
   mix: {append: 50, put: 5, read: 45}

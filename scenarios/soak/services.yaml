@@ -30,6 +30,8 @@ motif_count: 1..2
 last:
   - heal: all
   - restart: all
+  - wait_for: {leader: stable, timeout: 10T}
+  - sleep: 1T
   - clients: pause
   - put: {client: last, key: last, times: 12, timeout: 30T}
   - {clients: finish, timeout: 30T}

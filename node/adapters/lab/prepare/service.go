@@ -23,7 +23,7 @@ type service struct {
 func isService(folder string) bool {
 	files, _ := readPackage(folder)
 	for _, parameters := range []int{4, 5} {
-		if function := findFunction(files, "StartKVServer", parameters); function != nil {
+		if function := findFunction(withoutTester(files), "StartKVServer", parameters); function != nil {
 			list := function.Type.Params.List
 			last, isNamed := list[len(list)-1].Type.(*ast.Ident)
 			return isNamed && last.Name == "int"

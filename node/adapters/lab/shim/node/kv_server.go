@@ -118,7 +118,7 @@ func (s *kvServer) Starting(command interface{}) func(index, term, leads interfa
 	operation := s.operationOf(goroutineName())
 	own := started{operation, digestOf(reflect.ValueOf(command))}
 	shown := labrpc.Show(reflect.ValueOf(command))
-	s.mayStall(operation, "before")
+	time.Sleep(s.drawStall())
 	return func(index, term, leads interface{}) {
 		result := func(pointer interface{}) reflect.Value { return reflect.ValueOf(pointer).Elem() }
 		if !result(leads).Bool() {
@@ -129,17 +129,18 @@ func (s *kvServer) Starting(command interface{}) func(index, term, leads interfa
 		s.Lock()
 		s.entries.onStart(int(result(index).Int()), own)
 		s.Unlock()
-		s.mayStall(operation, "after")
+		if stall := s.drawStall(); stall > 0 {
+			wire.Trace(operation, "its goroutine rests for %v after Start, as on a busy machine", stall)
+			time.Sleep(stall)
+		}
 	}
 }
 
-func (s *kvServer) mayStall(operation, when string) {
+func (s *kvServer) drawStall() time.Duration {
 	if !s.stalls || rand.Intn(callsPerStall) != 0 {
-		return
+		return 0
 	}
-	stall := shortestStall << rand.Intn(stallScales)
-	wire.Trace(operation, "its goroutine rests for %v %s Start, as on a busy machine", stall, when)
-	time.Sleep(stall)
+	return shortestStall << rand.Intn(stallScales)
 }
 
 func (s *kvServer) IsApplyMsg(value interface{}) bool {
