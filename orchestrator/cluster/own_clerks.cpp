@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "node/protocol/clerk_calls.h"
@@ -34,7 +35,8 @@ node::PeerBytes notice_of_loss(NodeId node, proxy::MessageId call, bool is_unrea
   return notice;
 }
 
-// The clerks end in order if they find fault with the service. That they have ended is then no news.
+// The clerks end in order if they find fault with the service. That they have ended is then no
+// news.
 std::string last_words(const std::string& end) {
   constexpr std::string_view kOrderly = "the program ended with exit code 1: ";
   return end.starts_with(kOrderly) ? end.substr(kOrderly.size()) : end;
@@ -168,6 +170,12 @@ void OwnClerks::perform(node::Output& output) {
     auto* reply = std::get_if<node::ClientReply>(&message);
     if (reply == nullptr) continue;
     const Clerk& clerk = clerks_[reply->client];
+    if (clerk.answered_by == NodeId{}) {
+      events_.emplace_back(
+          ClerksFailed{fmt::format("{}/{}: the clerk has returned before any server answered",
+                                   reply->client, reply->request)});
+      continue;
+    }
     reply->term = clerk.term;
     events_.emplace_back(NodeMessage{clerk.answered_by, 0, std::move(message)});
   }

@@ -123,6 +123,7 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   // Under the scheduler, this process takes a steady share of the processor time.
   const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
   if (options.simulate) watcher.limit_processor_time(scaled.time_limit, has_lockstep);
+  if (scenario::has_scheduled_kind(scaled)) watcher.look_after_each_event();
   run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher, memory.get());
   if (options.player) {
     options.player->begin(run.folder);

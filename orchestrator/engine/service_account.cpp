@@ -32,6 +32,7 @@ constexpr std::array<std::string_view, 5> kChecksOfAnswers{
 constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
 // The lab's shim says these of an operation.
 constexpr std::string_view kStarted = ": Start returns ";
+constexpr std::string_view kReturned = "the clerk's ";
 constexpr std::string_view kDelivered = ": applyCh delivers ";
 
 // "c3/17: text", by the clerks or by a node.
@@ -107,7 +108,7 @@ struct ServiceEvidence final : evidence::Observer {
   std::map<std::uint32_t, std::string> names;  // by the line of the history
   std::map<std::string, Call> calls;
   std::map<std::string, std::vector<Moment>> moments;  // by operation
-  std::set<raft::NodeId> leading;  // by their last lines
+  std::set<raft::NodeId> leading;                      // by their last lines
   raft::Index last_index;
   raft::Time last_commit_at{};  // when a node first applied that index
   std::string remark;
@@ -171,11 +172,14 @@ std::vector<Moment> moments_of(const std::string& name, const ServiceEvidence& s
 std::vector<bool> worth_showing(const std::vector<Moment>& moments) {
   std::vector<bool> shown(moments.size(), moments.size() <= kMomentsAtEnd * 2);
   std::size_t of_nodes = 0;
+  std::size_t returns = 0;
   for (std::size_t place = 0; place < moments.size(); ++place) {
     if (moments[place].is_of_node && ++of_nodes <= kMostMomentsOfNodes) {
       shown[place] = shown[std::max<std::size_t>(place, 1) - 1] = true;
       shown[std::min(place + 1, moments.size() - 1)] = true;
     }
+    if (moments[place].text.starts_with(kReturned) && ++returns <= kMomentsAtEnd)
+      shown[place] = true;
     if (place == 0 || place + kMomentsAtEnd >= moments.size()) shown[place] = true;
   }
   return shown;

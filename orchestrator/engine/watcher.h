@@ -43,8 +43,7 @@ class Watcher final : public run::RunObserver {
   }
   bool too_costly() override {
     if (programs_) return programs_->is_spent();
-    constexpr unsigned kEventsPerLook = 256;  // reading the clock costs more than an event
-    return affordable_until_ && ++events_ % kEventsPerLook == 0 &&
+    return affordable_until_ && ++events_ % events_per_look_ == 0 &&
            std::clock() > *affordable_until_;
   }
 
@@ -57,6 +56,9 @@ class Watcher final : public run::RunObserver {
     // Programs in lockstep spend their own processor time, while this process waits for them.
     if (has_programs) programs_.emplace(seconds);
   }
+
+  // For runs in which one event may take long.
+  void look_after_each_event() { events_per_look_ = 1; }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
     progress_ = progress;
@@ -110,6 +112,7 @@ class Watcher final : public run::RunObserver {
   std::optional<std::clock_t> affordable_until_;
   std::optional<ProcessorBudget> programs_;
   unsigned events_ = 0;
+  unsigned events_per_look_ = 256;  // reading the clock costs more than most events
 };
 
 }  // namespace commands

@@ -156,7 +156,7 @@ void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& re
   if (phase_ == Phase::over) return;
   if (const auto* error = std::get_if<node::ClientError>(&reply.outcome)) {
     context_.view().on_error_reply(*error);
-  } else if (node != raft::NodeId{}) {  // a kind's clerk may answer without a node
+  } else {
     context_.view().on_acknowledged(node, context_.now());
   }
   context_.with_clients([&](ClientOutput& out) {

@@ -62,7 +62,7 @@ class Services(KvCase):
 
     def test_err_maybe_is_demanded(self):
         self.run_mistake("err_version_for_err_maybe", self.steps(LOST_REPLIES),
-                         "ErrMaybe was due.* the clerk's Put\\(k1, .*\\) returns ErrVersion")
+                         "ErrMaybe was due.* the clerk's Put.* returns \"ErrVersion\"")
 
     def test_a_folder_without_a_service_is_named(self):
         kv_course.course.lay_out(self.folder / "only raft")
@@ -102,7 +102,7 @@ class Thorough(KvCase):
     def test_a_clerk_that_calls_nobody_fails(self):
         self.run_kv(FAIL, self.steps("put: {key: x}, get: {key: x}", ""), "--simulate",
                     changes=[("\tck.number++\n", "\tif true {\n\t\treturn \"\"\n\t}\n")],
-                    says="no call of Start")
+                    says="returned before any server answered")
 
     def test_a_version_that_no_put_made_fails(self):
         self.run_kv(FAIL, self.steps("put: {key: x}, get: {key: x}", ""), "--simulate", year=NEW,

@@ -25,8 +25,7 @@ std::string Clerk::state() const {
                       : "it got no answer";
   }
   const bool saw = end->op == node::OpKind::get || (end->op == node::OpKind::cas && !end->swapped);
-  return fmt::format("{} answered {}{}",
-                     end->node == raft::NodeId{} ? "its clerk" : node::node_name(end->node),
+  return fmt::format("{} answered {}{}", node::node_name(end->node),
                      saw ? value_text(end->value) : "ok",
                      end->log_index ? fmt::format(" at index {}", end->log_index->value) : "");
 }

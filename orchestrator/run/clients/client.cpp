@@ -117,7 +117,7 @@ void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::T
   end.term = reply.term;
   end.node = from;
   out.history.push_back(std::move(end));
-  if (!settings_.has_clerk) set_target(from);
+  set_target(from);
   state_ = State::idle;
 }
 

@@ -67,6 +67,13 @@ func readService(root string) (*solution, error) {
 	return s, nil
 }
 
+func (s *solution) underTest() string {
+	if s.service != nil {
+		return s.service.folder + " on " + filepath.Base(s.folder)
+	}
+	return s.folder
+}
+
 var ofSnapshots = regexp.MustCompile(`(?i)snapshot|compact`)
 
 func callsForSnapshot(node ast.Node) bool {

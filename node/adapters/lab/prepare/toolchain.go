@@ -77,7 +77,7 @@ func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (progr
 	if now := time.Now(); os.Chtimes(folder, now, now) == nil {
 		return built, nil
 	}
-	note("Building %s, of the edition %s, with %s.", s.folder, s.edition, t.name)
+	note("Building %s, of the edition %s, with %s.", s.underTest(), s.edition, t.name)
 	t.removeOldBuilds()
 	if err := os.MkdirAll(t.cache, 0o700); err != nil {
 		return built, err

@@ -4,6 +4,7 @@
 package labrpc
 
 import (
+	"fmt"
 	"math/rand"
 	"reflect"
 	"strings"
@@ -108,14 +109,18 @@ func shortName(method string) string { return method[strings.LastIndex(method, "
 // Show gives "{Key:k1 Value:x}".
 func Show(value reflect.Value) string { return strings.TrimPrefix(show("", value), " ") }
 
-// ShowCall gives "Put(k1, x, 3) returns ErrMaybe".
+// ShowCall gives `Put("k1", "x", 3) returns "ErrMaybe"`.
 func ShowCall(method string, arguments, results []reflect.Value) string {
 	list := func(values []reflect.Value) string {
 		var texts []string
 		for _, value := range values {
-			texts = append(texts, Show(value))
+			if value.Kind() == reflect.String {
+				texts = append(texts, fmt.Sprintf("%.60q", value.String()))
+			} else {
+				texts = append(texts, Show(value))
+			}
 		}
 		return strings.Join(texts, ", ")
 	}
-	return strings.TrimSpace(method + "(" + list(arguments) + ") returns " + list(results))
+	return method + "(" + list(arguments) + ") returns " + list(results)
 }
