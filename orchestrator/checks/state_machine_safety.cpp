@@ -130,11 +130,13 @@ class StateMachineSafety final : public Check {
   }
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Restored& restored) {
+    // A program that cannot look into its snapshots reports no digest.
+    const bool is_known = restored.digest != 0 || run().offers(evidence::offer::kStore);
     const bool is_installed = server.installed && server.installed->index == restored.log_index &&
                               server.installed->digest == restored.digest;
     if (!run().offers(evidence::offer::kStore)) {  // a program does not report its log
       server.commit = std::max(server.commit, restored.log_index);
-      check_same_digest(event, restored);
+      if (is_known) check_same_digest(event, restored);
     } else if (!is_installed) {
       violated(fmt::format(
                    "{} {} restored the state of a snapshot up to {} with digest {}, but {}.",
@@ -151,7 +153,7 @@ class StateMachineSafety final : public Check {
     server.applied = restored.log_index;
     server.digest = restored.digest;
     server.applied_at = event.where;
-    compare_state(event, {restored.log_index, restored.state_digest});
+    if (is_known) compare_state(event, {restored.log_index, restored.state_digest});
   }
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::ReadServed& read) {
@@ -246,8 +248,7 @@ class StateMachineSafety final : public Check {
 
   void check_same_digest(const evidence::NodeEvent& event, const evidence::Restored& restored) {
     const replay::CommittedSequence::Entry* first = run().committed().find(restored.log_index);
-    // A program that cannot look into its snapshots reports no digest.
-    if (!first || first->digest == restored.digest || restored.digest == 0) return;
+    if (!first || first->digest == restored.digest) return;
     violated(fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
                          kStateMachineRule, node::node_name(event.node), restored.log_index.value,
                          node::node_name(first->node)),

@@ -7,7 +7,7 @@ extends: programs
 
 scenario:
   cluster:
-    snapshot_threshold: {one_of: [~, 4, 14]}
+    snapshot_threshold: {one_of: [0, 4, 14]}
     # The shim of the lab takes this as leave to hold goroutines back.
     noop_on_election: true
   workload:
@@ -18,6 +18,7 @@ scenario:
   deliver_stale: ~
 
 rules:
+  odd_node: {one_of: [~]}  # the lab gives all servers one maxraftstate
   operations:
     one_of:
       - mix: {read: 45, put: 5, append: 50}

@@ -53,6 +53,11 @@ class Services(KvCase):
                         says="has clerks of its own")
         self.run_kv(PASS, LAB / "kv_one_partition.yaml", year=NEW)
 
+    def test_a_node_that_stops_in_order_restarts_from_its_snapshot(self):
+        steps = ("put: {key: x, times: 9}, sleep: 1s, {fault: terminate, target: all, "
+                 "restart_after: 0ms}, get: {key: x}")
+        self.run_kv(PASS, self.steps(steps, "cluster: {snapshot_threshold: 1}"), "--simulate")
+
     def test_a_repeated_append_is_followed_through_its_calls_and_entries(self):
         self.run_mistake(
             "no_duplicate_detection", self.steps(LOST_REPLIES),
