@@ -226,30 +226,32 @@ std::string blame_for_answers(const checks::Result& result, const ServiceEvidenc
          "same entry at each index, in order. squall cannot look into snapshots.";
 }
 
+std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
+  bool is_owed = false;       // the index of its last Start
+  bool is_delivered = false;  // the same, and the clerk has done nothing since
+  for (const Moment& moment : moments_of(name, seen)) {
+    if (moment.text.find(kStarted) != std::string::npos) is_owed = true;
+    if (!moment.is_of_node) is_delivered = false;
+    if (moment.text.find(kDelivered) == std::string::npos) continue;
+    is_owed = false;
+    is_delivered = true;
+  }
+  if (is_delivered) return "Raft delivered its index, so the service left it unanswered.";
+  if (seen.last_commit_at > seen.calls.at(name).invoked_at + std::chrono::seconds(2))
+    return "Raft went on with other entries, so the service left it unanswered.";
+  if (seen.leading.empty()) return "Raft had no leader in the end.";
+  if (is_owed) {
+    return "Raft accepted it, and owes its index, unless the service has stopped reading applyCh "
+           "or holds Raft up.";
+  }
+  return "The log stood still too, so Raft and the service may be waiting for each other.";
+}
+
 std::string blame_for_waiting(const std::string& name, const ServiceEvidence& seen) {
   const ServiceEvidence::Call& call = seen.calls.at(name);
-  const std::string waited =
-      fmt::format("{} got no answer from {} to {} s.", name, seconds_text(call.invoked_at, seen),
-                  seconds_text(call.ended_at, seen));
-  bool has_started = false;
-  bool is_delivered = false;  // the index of its last Start
-  for (const Moment& moment : moments_of(name, seen)) {
-    if (moment.text.find(kStarted) != std::string::npos) is_delivered = false;
-    if (moment.text.find(kDelivered) != std::string::npos) is_delivered = true;
-    has_started = has_started || moment.is_of_node;
-  }
-  if (is_delivered || seen.last_commit_at > call.invoked_at + std::chrono::seconds(2)) {
-    return fmt::format("{} Raft {}, so the service left it unanswered.", waited,
-                       is_delivered ? "delivered its index" : "went on with other entries");
-  }
-  if (!has_started) {
-    return waited + (seen.leading.empty()
-                         ? " Raft had no leader in the end."
-                         : " Raft had a leader, but the service got no entry from it for this.");
-  }
-  return waited +
-         " Raft accepted it, but the service never received its index. Raft owes it, unless the "
-         "service has stopped reading applyCh or holds up Raft.";
+  return fmt::format("{} got no answer from {} to {} s. {}", name,
+                     seconds_text(call.invoked_at, seen), seconds_text(call.ended_at, seen),
+                     why_unanswered(name, seen));
 }
 
 }  // namespace

@@ -87,6 +87,14 @@ class Thorough(KvCase):
             with self.subTest(name):
                 self.assertIsNotNone(kv_course.soak(name))
 
+    def test_an_operation_without_an_answer_says_who_waits(self):
+        for name, says in (
+                ("waiter_registers_too_late", "Raft delivered its index, so the service left it"),
+                ("four_way_deadlock", "for a lock at raft.go:\\d+ Start, from rsm.go:\\d+ Submit")):
+            folder = lay_out(self.folder / name, *MISTAKES[name])
+            self.squall(FAIL, "soak", "--kind", f"kvlab:{folder}", "--simulate", "--no-shrink",
+                        "--seeds", "200", says=says)
+
     def test_entries_are_seen_however_the_service_receives_them(self):
         for receive in RECEIVES:
             self.run_kv(PASS, self.steps("put: {key: x, times: 3}", ""), "--simulate",
