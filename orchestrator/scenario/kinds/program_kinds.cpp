@@ -46,8 +46,7 @@ void program_fields(Form& f, NodeKind& kind) {
   f.optional("lockstep_command", command_value(program.lockstep_command));
   f.optional("hears_losses", flag(program.hears_losses));
   f.optional("clerks", command_value(program.clerks));
-  f.check(!kind.has_clerks() || program.hears_losses, {"clerks"},
-          "clerks must learn that a call has failed: add 'hears_losses: true'");
+  if (kind.has_clerks()) program.hears_losses = true;  // or a lost call would block for ever
   f.optional("names_leader", flag(program.names_leader));
   f.optional("disk_faults", flag(program.has_disk));
   f.optional("build", command_value(kind.build));
