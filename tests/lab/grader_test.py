@@ -46,6 +46,11 @@ func checkClock() {
         if time.Since(began).Microseconds() <= wait.Microseconds() { panic("a punctual timer") }
     }
     if first := time.Now(); !time.Now().After(first) { panic("the clock stands still") }
+    var latest time.Duration
+    began, delays := time.Now(), make(chan time.Duration)
+    for i := 0; i < 500; i++ { go func() { delays <- time.Since(began) }() }
+    for i := 0; i < 500; i++ { latest = <-delays }
+    if latest < 200*time.Microsecond { panic("no goroutine is late") }
     println("the clock is real enough")
 }
 
@@ -94,7 +99,9 @@ HOOKS = [
     (SENDS, """old := snapshotMessage(rf.base, rf.log[0].Term, rf.snapshot)
         isLate := rf.base > 0 && rf.lastApplied == rf.base+3 && rf.base > replayed
         if isLate && is("replays") { rf.lastApplied, replayed = rf.base, rf.base }
+        offered := time.Now()
     """ + SENDS + """if isLate && (is("old_snapshot") || is("replays")) { rf.applyCh <- old }
+        if is("impatient") && time.Since(offered) > time.Millisecond { panic("read late") }
     """),
     ("\trf.save(buffer.Bytes())\n", """if is("snapshot_in_state") { buffer.Write(rf.snapshot) }
         rf.save(buffer.Bytes())
@@ -129,7 +136,8 @@ class VariantCase(LabCase):
 
     def judge(self, variant, exit_code, *arguments, command="run", says=""):
         with self.subTest(variant), unittest.mock.patch.dict(os.environ, VARIANT=variant):
-            self.squall(exit_code, command, "--kind", self.kind, "--simulate", *arguments, says=says)
+            self.squall(exit_code, command, "--kind", self.kind, "--simulate", *arguments,
+                        says=says)
 
     def run_variant(self, variant, exit_code, scenario, *more, says=""):
         self.judge(variant, exit_code, LAB / f"{scenario}.yaml", "--seed", 1, *more, says=says)
@@ -158,6 +166,9 @@ class Grader(VariantCase):
         run("other_service", FAIL, "count", says="calls Peer.Lower, but there is no such")
         run("warnings", FAIL, "count",
             says="already had values.* field hidden of raft.LowerArgs is in lower case")
+        run("impatient", PASS, "persist1", "--repeat", 3)
+        self.judge("impatient", FAIL, "--seeds", 30, "--no-shrink", command="soak",
+                   says="panic: read late")
         self.judge("two_senders", FAIL, "--seeds", 300, "--no-shrink", command="soak",
                    says="Note: .*goroutine.* grader may not notice")
 
@@ -171,7 +182,7 @@ class Grader(VariantCase):
                     says="" if has_it else "needs Go 1.24, .*raft.go imports the package weak")
 
     def with_go(self, script, says):
-        """The script answers the commands of go that it knows, and leaves the rest to the real one."""
+        """The script answers some commands of go, and leaves the rest to the real one."""
         self.write("go", f'#!/bin/sh\n{script}\nexec {shutil.which("go")} "$@"\n')
         (self.folder / "go").chmod(0o755)
         with unittest.mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}"):
@@ -184,7 +195,8 @@ class Grader(VariantCase):
     def test_a_runtime_that_a_patch_misses_is_refused(self):
         (self.folder / "other/src/runtime").mkdir(parents=True)
         self.write("other/src/runtime/rand.go", "package runtime\n")
-        self.with_go(f'[ "$2" = GOVERSION ] && printf "go1.99\\n{self.folder}/other\\n.\\n" && exit',
+        answer = f"go1.99\\n{self.folder}/other\\n.\\n"
+        self.with_go(f'[ "$2" = GOVERSION ] && printf "{answer}" && exit',
                      says="cannot give go1.99 a virtual clock: its runtime/rand.go has no")
 
 

@@ -22,7 +22,8 @@ type sourceFile struct {
 	positions *token.FileSet
 }
 
-// readPackage returns the files of a folder that `go build` would compile, less the helpers of tests.
+// readPackage returns the files of a folder that `go build` would compile, less the helpers of
+// tests.
 func readPackage(folder string) ([]*sourceFile, error) {
 	entries, err := os.ReadDir(folder)
 	var files []*sourceFile

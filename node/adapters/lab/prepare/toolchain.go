@@ -72,7 +72,8 @@ func (files workspace) digest(others ...interface{}) string {
 
 // buildInCache builds unless the cache has the programs of these very files.
 func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (programs, error) {
-	folder := filepath.Join(t.cache, files.digest(t.name, race, virtualRuntime, virtualTime, t.patches()))
+	digest := files.digest(t.name, race, virtualRuntime, virtualTime, t.patches())
+	folder := filepath.Join(t.cache, digest)
 	built := programs{filepath.Join(folder, "node"), filepath.Join(folder, "virtual-node")}
 	if now := time.Now(); os.Chtimes(folder, now, now) == nil {
 		return built, nil

@@ -17,7 +17,9 @@ type (
 func NewEncoder(to io.Writer) *LabEncoder   { return &LabEncoder{gob.NewEncoder(to)} }
 func NewDecoder(from io.Reader) *LabDecoder { return &LabDecoder{gob.NewDecoder(from)} }
 
-func (e *LabEncoder) Encode(value interface{}) error { return e.EncodeValue(reflect.ValueOf(value)) }
+func (e *LabEncoder) Encode(value interface{}) error {
+	return e.EncodeValue(reflect.ValueOf(value))
+}
 
 func (e *LabEncoder) EncodeValue(value reflect.Value) error {
 	if value.IsValid() {

@@ -32,7 +32,7 @@ type service struct {
 
 	sync.Mutex
 	store   *store
-	highest int            // the last index that squall was told of; an old snapshot sets the store back
+	highest int            // as squall was told; an old snapshot sets only the store back
 	digests map[int]uint64 // of the entries that this process has applied, each alone
 	starts
 }
@@ -137,7 +137,7 @@ func (s *service) apply(index int, entry string) []byte {
 	return s.store.snapshot()
 }
 
-// Unless the tester demands the next index, an entry may come again, and so may the placeholder at 0.
+// Unless the tester demands the next index, an entry may come again, and so may index 0.
 func (s *service) ignores(index int) bool {
 	return index <= s.store.Index && (s.threshold == 0 || !s.tester.AppliesOnce)
 }
