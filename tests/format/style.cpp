@@ -312,6 +312,7 @@ const std::vector<std::string_view>& shells() {
       "node/main.cpp",
       "node/storage/posix_file.",
       "orchestrator/cluster/buffered_log.h",
+      "orchestrator/cluster/own_clerks.cpp",
       "orchestrator/cluster/child_process.",
       "orchestrator/cluster/control_socket.",
       "orchestrator/cluster/interrupts.",

@@ -74,7 +74,8 @@ def soak(name):
     if done.returncode > 2:
         sys.exit(f"{name}: {done.stderr}")
     runs = map(json.loads, done.stdout.splitlines())
-    return next((run for run in runs if run["event"] == "soaked" and run["verdict"] == "fail"), None)
+    failed = (run for run in runs if run["event"] == "soaked" and run["verdict"] == "fail")
+    return next(failed, None)
 
 
 def main(names):

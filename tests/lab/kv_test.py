@@ -35,7 +35,8 @@ class KvCase(LabCase):
 
     def evidence(self):
         run = self.folder / "runs/latest"
-        return [log.read_bytes() for log in (run / "history.jsonl", *sorted(run.glob("nodes/*.jsonl")))]
+        logs = [run / "history.jsonl", *sorted(run.glob("nodes/*.jsonl"))]
+        return [log.read_bytes() for log in logs]
 
 
 class Services(KvCase):

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include <gtest/gtest.h>
+
 #include "orchestrator/run/interpreter.h"
 
 namespace run {
@@ -136,6 +138,7 @@ class ScriptedCluster {
   void act(const KillNode& kill);
   void act(const OrderDisk&) {}  // its nodes have no disks
   void act(const WriteBack&) {}
+  void act(const AskClerk&) { ADD_FAILURE() << "no scripted kind has clerks"; }
   void act(const SendToNode& send);
   void act(const proxy::Command& command);
   void change_machine(raft::NodeId node, const node::ChangeMachine& change);
