@@ -212,6 +212,10 @@ class Raft {
   const Log& log() const { return log_; }
   // The latest snapshot, taken here or received.
   const std::optional<Snapshot>& snapshot() const { return snapshot_; }
+  // Of a snapshot whose last chunk has not arrived.
+  std::size_t received_snapshot_bytes() const {
+    return incoming_snapshot_ ? incoming_snapshot_->data.size() : 0;
+  }
   Index commit_index() const { return volatile_state_.commit_index; }
   Index last_applied() const { return volatile_state_.last_applied; }
   // The last log entry that survives a crash of this server.

@@ -221,6 +221,7 @@ std::string encode_one(const Status& status) {
   }
   if (!status.key.empty()) writer.field("key", status.key).field("value", status.value);
   if (!status.awaits.empty()) writer.field("awaits", status.awaits);
+  if (status.received_bytes) writer.field("received_bytes", *status.received_bytes);
   return writer.finish();
 }
 
@@ -396,6 +397,7 @@ Status read_status(Reader& in) {
   if (in.has("key")) status.key = in.text("key");
   if (!status.key.empty()) status.value = in.text("value");
   if (in.has("awaits")) status.awaits = in.text("awaits");
+  if (in.has("received_bytes")) status.received_bytes = in.number("received_bytes");
   return status;
 }
 

@@ -190,6 +190,7 @@ void Server::on_control(const Control& input) {
   if (const auto* request = std::get_if<StatusRequest>(&input.message)) {
     Status answer = status(request->id);
     answer.sizes = sizes_of(raft_.log(), raft_.snapshot(), store_);
+    answer.received_bytes = raft_.received_snapshot_bytes();
     answer.key = request->key;
     if (!answer.key.empty()) answer.value = store_.get(answer.key).value;
     out_.replies.push_back(std::move(answer));

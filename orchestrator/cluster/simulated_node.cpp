@@ -5,7 +5,11 @@
 #include <iterator>
 
 #include "node/server/exit_codes.h"
+#include "node/storage/file.h"
+#include "node/storage/owner.h"
+#include "node/storage/versions.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace cluster {
 
@@ -44,7 +48,10 @@ SimulatedNode::End SimulatedNode::End::by(const std::exception& error) {
   const auto exit_code = node::exit_code_after(error);
   return {.exit_code = exit_code.value_or(-1),
           .signal = exit_code ? 0 : SIGABRT,
-          .reason = error.what()};
+          .reason = error.what(),
+          .by_files = dynamic_cast<const node::DiskError*>(&error) != nullptr ||
+                      dynamic_cast<const node::ForeignState*>(&error) != nullptr ||
+                      dynamic_cast<const node::NewerVersion*>(&error) != nullptr};
 }
 
 NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
@@ -65,6 +72,9 @@ NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
                     .hung = how.hung};
   const auto of_disk = [this](bool copes) { return disk_model().excuse(copes); };
   if (!how.asked && !how.hung) exited.disk = excuse_for(kind, how.exit_code, of_disk);
+  // Only the node and the faults touch files in memory, so no environment can be to blame.
+  if (how.by_files && exited.disk == node::DiskExcuse::none && kind == scenario::default_kind())
+    exited.exit_code = node::kDamagedState;
   const std::optional<raft::Duration> killed_after =
       scheduled != nullptr ? scheduled->killed_after() : std::nullopt;
 

@@ -48,6 +48,7 @@ struct SimulatedNode {
     int signal = 0;
     std::string reason{};
     bool hung = false;
+    bool by_files = false;  // the node could not use one of its files
 
     static End by(const std::exception& error);
   };

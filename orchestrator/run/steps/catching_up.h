@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "orchestrator/run/run_context.h"
@@ -19,9 +20,9 @@ class CatchingUp {
   void look(RunContext& context);
   // Call it at each event while the probe waits for its commit.
   void look_at_leader(const RunContext& context);
-  // Shortly before the deadline, the last member applied entries, parts of a snapshot arrived, or
-  // the leader committed a part of the entries before the probe.
-  bool seen() const { return (first_ && last_ != *first_) || has_backlog_; }
+  // Shortly before the deadline, the last member applied entries, a member got further with a
+  // snapshot, or the leader committed a part of the entries before the probe.
+  bool seen() const;
 
  private:
   static constexpr raft::Duration kWindow{2'000'000};
@@ -30,13 +31,21 @@ class CatchingUp {
   struct State {
     raft::Index applied;               // by all members
     std::uint64_t parts_of_snapshots;  // that were delivered
-    friend bool operator==(const State&, const State&) = default;
   };
+  struct Receiver {
+    std::uint64_t bytes = 0;
+    bool has_gained = false;
+    unsigned restarts = 0;
+  };
+
+  void look_at_receivers(const ClusterView& view);
 
   raft::Time from_;
   raft::Time next_question_{};
   std::optional<State> first_;
   State last_{};
+  std::map<raft::NodeId, Receiver> receivers_;
+  bool counts_deliveries_ = false;        // some member does not say how much it has received
   std::optional<raft::Index> committed_;  // at the first look in the window
   bool has_backlog_ = false;
 };
