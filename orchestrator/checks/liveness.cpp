@@ -15,6 +15,10 @@
 //   - all nodes are connected, and a client waits for an answer to a request that it sent since.
 // Nor may a leader that waits for its own disk keep the others from serving for so long.
 //
+// Two rules need exact times, so they apply only where nothing causes friction (friction.h):
+//   - A leader does not step down for lack of a quorum while a quorum answers it.
+//   - After the last fault, writes become about as fast as they were (throughput.h).
+//
 // Why ten: the followers notice the loss of a leader after one timeout. Then votes may be split,
 // and each time the next attempt begins at most one timeout later. Suppose n1 and n2 ask n3 and n4
 // at the same time, and each gets one vote: nobody wins. This happens if the two timers fire within
@@ -32,8 +36,10 @@
 
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/blocked_leaders.h"
+#include "orchestrator/checks/liveness/friction.h"
 #include "orchestrator/checks/liveness/leaderless.h"
 #include "orchestrator/checks/liveness/obliged_quorum.h"
+#include "orchestrator/checks/liveness/throughput.h"
 #include "orchestrator/checks/liveness/waits.h"
 #include "orchestrator/evidence/describe.h"
 
@@ -64,9 +70,12 @@ class Liveness final : public Check {
       nodes_ = started->nodes;
     if (std::holds_alternative<evidence::RunEnded>(event.detail)) end_ = event.at;
     blocked_.on_fault(event);
+    friction_.on_fault(event);
+    throughput_.on_fault(event);
   }
   void on_operation(const evidence::Operation& operation) override {
     waits_.on_operation(operation);
+    throughput_.on_operation(operation);
   }
   void on_network(const evidence::NetworkEvent& event) override {
     const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
@@ -76,6 +85,10 @@ class Liveness final : public Check {
   void on_node(const evidence::NodeEvent& event) override {
     waits_.on_node(event);
     blocked_.on_node(event);
+    friction_.on_node(event);
+    throughput_.on_node(event);
+    const auto* changed = std::get_if<evidence::RoleChanged>(&event.detail);
+    if (changed && changed->reason == "quorum_silent") resignations_.emplace(event.node, event.at);
     std::vector<Life>& lives = lives_[event.node];
     if (lives.empty() || std::holds_alternative<evidence::Started>(event.detail)) {
       lives.push_back({event.at, {}});
@@ -91,6 +104,7 @@ class Liveness final : public Check {
     now_ = &now;
     follow_waits();
     judge_blocked_leaders();
+    judge_throughput();
     Conclusion conclusion;
     conclusion.applies = judged_;
     conclusion.saw =
@@ -148,6 +162,7 @@ class Liveness final : public Check {
     while (!failed() && now_->next() && now_->next()->at <= std::min(up_to, end_)) {
       const replay::Change& change = *now_->next();
       judge(change.at);
+      judge_resignation(change);
       now_->step();
       const bool elects = leaderless_.holds();
       const raft::Time since = leaderless_.since();
@@ -212,6 +227,46 @@ class Liveness final : public Check {
           {server.where});
   }
 
+  void judge_resignation(const replay::Change& change) {
+    const auto* role = std::get_if<replay::Leads>(&change.detail);
+    if (!role || role->leads || !resignations_.contains({role->node, change.at})) return;
+    // Each timeout must leave room for a heartbeat and its reply, also on a clock that drifts.
+    const raft::Duration round = settings_.heartbeat_interval + 2 * Friction::kSlowWrite;
+    if (5 * round > 4 * settings_.shortest_timeout) return;
+    const raft::Time since = change.at - settings_.longest_timeout;
+    const replay::Connectivity& network = now_->network();
+    Nodes answering = network.nodes();
+    std::erase_if(answering, [&](raft::NodeId node) {
+      return network.steady_since(node) > since || network.steady_since(role->node, node) > since;
+    });
+    if (network.steady_since(role->node) > since ||
+        !evidence::is_quorum(now_->servers().at(role->node).uses.configuration, answering) ||
+        friction_.occurs_between(since, change.at))
+      return;
+    judged_ = true;
+    found(change.at, {role->node},
+          fmt::format("{} {} stepped down in term {}, although {} were a quorum, and had been "
+                      "connected to it for an election timeout.",
+                      kCheckQuorumRule, node::node_name(role->node), role->term.value,
+                      evidence::names_of_nodes(answering)),
+          {change.where});
+  }
+
+  void judge_throughput() {
+    if (failed()) return;
+    const auto slow = throughput_.collapse(all_connected_since(), patience_);
+    if (!slow || friction_.occurs_between(slow->from, slow->to)) return;
+    if (!waits_.behind(slow->from, slow->to).empty()) return;
+    judged_ = true;
+    found(slow->to, {},
+          fmt::format("Availability (section 2): a cluster recovers from its faults. All nodes had "
+                      "been connected for {}, under one leader. Then clients waited {} in all, and "
+                      "got {} done. Earlier, a write took {:.1f} ms.",
+                      seconds(patience_), seconds(slow->busy), evidence::count(slow->done, "write"),
+                      static_cast<double>(slow->earlier_latency.count()) / 1e3),
+          {slow->where});
+  }
+
   void judge_blocked_leaders() {
     const auto block = blocked_.longer_than(patience_);
     if (!block) return;
@@ -250,7 +305,7 @@ class Liveness final : public Check {
       if (hit != clients_disturbed_.end() && *hit <= at) return;
       if (waits_.had_backlog(at - patience_, at)) return;
       // An earlier fault may have swallowed the request, and not every client sends it again.
-      if (quorum.empty() || !all_connected(std::min(wait.from, at - patience_))) return;
+      if (quorum.empty() || all_connected_since() > std::min(wait.from, at - patience_)) return;
       return found(
           at, quorum,
           fmt::format("{} For {}, {} got no answer, although all nodes were connected.",
@@ -266,16 +321,15 @@ class Liveness final : public Check {
           {wait.where});
   }
 
-  bool all_connected(raft::Time since) const {
+  raft::Time all_connected_since() const {
     const replay::Connectivity& network = now_->network();
-    const Nodes& nodes = network.nodes();
-    return std::ssize(nodes) == nodes_ &&
-           std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId a) {
-             return network.steady_since(a) <= since &&
-                    std::all_of(nodes.begin(), nodes.end(), [&](raft::NodeId b) {
-                      return a == b || network.steady_since(a, b) <= since;
-                    });
-           });
+    if (std::ssize(network.nodes()) != nodes_) return replay::Connectivity::kNever;
+    raft::Time since{};
+    for (const raft::NodeId a : network.nodes()) {
+      for (const raft::NodeId b : network.nodes())
+        since = std::max(since, a == b ? network.steady_since(a) : network.steady_since(a, b));
+    }
+    return since;
   }
 
   // A process that got no processor time writes nothing, not even that it is late. So a node is
@@ -305,6 +359,9 @@ class Liveness final : public Check {
 
   Waits waits_;
   BlockedLeaders blocked_;
+  Friction friction_;
+  Throughput throughput_;
+  std::set<std::pair<raft::NodeId, raft::Time>> resignations_;  // by CheckQuorum
   std::set<std::chrono::seconds> clients_disturbed_;  // when a fault met a message of theirs
   replay::ByNode<std::vector<Life>> lives_;
   std::int64_t nodes_ = 0;  // of the run

@@ -9,15 +9,13 @@ namespace {
 // A node that copies a long log appends entries more often than this.
 constexpr raft::Duration kPause{100'000};
 
-// The scenario decides whom a clerk asks, and may let it ask a follower for ever. squall names all
-// other clients: c1, start.1, probe, final.
+}  // namespace
+
 bool is_scripted(std::string_view client) {
   const bool numbered = client.size() > 1 && client[0] == 'c' &&
                         client.find_first_not_of("0123456789", 1) == client.npos;
   return !numbered && client.find('.') == client.npos && client != "probe" && client != "final";
 }
-
-}  // namespace
 
 void Waits::on_operation(const evidence::Operation& operation) {
   if (is_scripted(operation.client)) return;

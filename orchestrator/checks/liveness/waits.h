@@ -14,6 +14,10 @@
 
 namespace checks {
 
+// The scenario decides whom a clerk asks, and may let it ask a follower for ever. squall names all
+// other clients: c1, start.1, probe, final.
+bool is_scripted(std::string_view client);
+
 struct Wait {
   raft::NodeId leader;  // 0: a client waits
   raft::Index index;    // of the leader's entry

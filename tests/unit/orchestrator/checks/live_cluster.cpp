@@ -37,10 +37,12 @@ evidence::Configuration voters(const Nodes& now, const Nodes& old, const Nodes& 
 }
 
 LiveCluster::LiveCluster(const std::string& check, unsigned nodes,
-                         const evidence::Protocol& features, unsigned voters)
+                         const evidence::Protocol& features, unsigned voters,
+                         const std::string& cluster)
     : checks_(*make_checks({check}, replay_)) {
   evidence::RunStarted run;
   run.nodes = nodes;
+  run.cluster = cluster;
   fault(run);
   for (unsigned i = 1; i <= nodes; ++i)
     fault(evidence::NodeStarted{{i}, 1});
@@ -87,9 +89,11 @@ LiveCluster& LiveCluster::lead(unsigned node) {
   return log(node, evidence::RoleChanged{});
 }
 
-LiveCluster& LiveCluster::follow(unsigned node) {
+LiveCluster& LiveCluster::follow(unsigned node, const std::string& reason) {
   up_[node] = raft::Role::follower;
-  return log(node, evidence::RoleChanged{});
+  evidence::RoleChanged changed;
+  changed.reason = reason;
+  return log(node, changed);
 }
 
 LiveCluster& LiveCluster::ask(unsigned node) {
@@ -162,13 +166,15 @@ LiveCluster& LiveCluster::kill(unsigned node) {
   return fault(evidence::NodeKilled{{node}, 1});
 }
 
-LiveCluster& LiveCluster::operation(evidence::Operation::Phase phase, unsigned request) {
+LiveCluster& LiveCluster::operation(evidence::Operation::Phase phase, unsigned request,
+                                    node::OpKind op) {
   evidence::Operation event;
   event.where = {evidence::Where::kHistory, ++line_};
   event.at = now_;
   event.phase = phase;
   event.client = "c1";
   event.request = request;
+  event.op = op;
   feed(&evidence::Observer::on_operation, event);
   return *this;
 }

@@ -23,7 +23,8 @@ class LiveCluster {
  public:
   // All nodes are up. The first `voters` of them are the members; 0: all.
   LiveCluster(const std::string& check, unsigned nodes,
-              const evidence::Protocol& features = default_profile(), unsigned voters = 0);
+              const evidence::Protocol& features = default_profile(), unsigned voters = 0,
+              const std::string& cluster = "");
 
   LiveCluster& pass(unsigned milliseconds);
 
@@ -36,7 +37,7 @@ class LiveCluster {
     return add(node, std::move(event));
   }
   LiveCluster& lead(unsigned node);
-  LiveCluster& follow(unsigned node);
+  LiveCluster& follow(unsigned node, const std::string& reason = "");
   // The node's election timer runs out.
   LiveCluster& ask(unsigned node);
   LiveCluster& deny(unsigned voter, unsigned candidate, const std::string& reason);
@@ -62,7 +63,8 @@ class LiveCluster {
   LiveCluster& heal(const std::string& id) { return fault(evidence::FaultEnded{id}); }
   LiveCluster& kill(unsigned node);
 
-  LiveCluster& operation(evidence::Operation::Phase phase, unsigned request);
+  LiveCluster& operation(evidence::Operation::Phase phase, unsigned request,
+                         node::OpKind op = node::OpKind::get);
 
   // All lines so far.
   const replay::Replay& replay() const { return replay_; }

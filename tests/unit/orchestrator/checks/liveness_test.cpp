@@ -90,6 +90,44 @@ TEST_F(LivenessTest, expects_no_commit_while_the_quorum_gets_a_snapshot) {
   EXPECT_LIVE(c);
 }
 
+TEST_F(LivenessTest, fails_if_a_leader_steps_down_although_a_quorum_answers) {
+  for (const std::string excuse : {"", "processes", "loss", "cut", "slow write"}) {
+    SCOPED_TRACE(excuse);
+    LiveCluster c("liveness", 3, default_profile(), 0,
+                  excuse == "processes" ? excuse : "simulated");
+    c.kill(3).pass(200).ask(1).lead(1).pass(500);
+    if (excuse == "loss") c.disturb("l", proxy::Loss{2});
+    if (excuse == "cut") c.split("s", {1}, {2}).pass(290).heal("s");
+    if (excuse == "slow write") c.append(2, 1);
+    c.pass(100).follow(1, "quorum_silent");
+    expect_stuck_if(excuse.empty(), c, "n1 stepped down in term 1, although n1 n2 were a quorum");
+  }
+}
+
+TEST_F(LivenessTest, fails_if_throughput_does_not_come_back) {
+  struct Case {
+    unsigned before_ms, after_ms, at_last_ms;
+    bool fails;
+  };
+  for (const Case one : {Case{1, 50, 50, true}, Case{1, 50, 1, false}, Case{50, 50, 50, false},
+                         Case{1, 10, 10, false}}) {
+    LiveCluster c("liveness", 3, default_profile(), 0, "simulated");
+    unsigned request = 0;
+    const auto write = [&](unsigned times, unsigned latency) {
+      for (unsigned i = 0; i < times; ++i) {
+        c.operation(Phase::invoke, ++request, node::OpKind::put).pass(latency);
+        c.operation(Phase::ok, request, node::OpKind::put).pass(100 - latency);
+      }
+    };
+    c.pass(200).ask(1).lead(1);
+    write(10, one.before_ms);
+    c.split("s", {1, 2}, {3}).pass(100).heal("s");
+    write(60, one.after_ms);
+    write(10, one.at_last_ms);
+    expect_stuck_if(one.fails, c.fault(evidence::Finishing{}), "Earlier, a write took 1.0 ms");
+  }
+}
+
 TEST_F(LivenessTest, fails_if_a_client_gets_no_answer) {
   LiveCluster c("liveness", 3);
   c.pass(200).ask(1).lead(1);

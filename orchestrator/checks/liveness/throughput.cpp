@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/liveness/throughput.h"
+
+#include <algorithm>
+
+#include "orchestrator/checks/liveness/waits.h"
+
+namespace checks {
+namespace {
+
+constexpr raft::Duration kThroughputPeriod{500'000};
+constexpr int kCollapseFactor = 20;
+// A client that searches the leader, or was refused, backs off for a part of this.
+constexpr raft::Duration kLeastSlowWrite{25'000};
+constexpr std::uint64_t kFewestEarlierWrites = 3;
+constexpr unsigned kFewestSlowPeriods = 3;
+
+}  // namespace
+
+void Throughput::on_fault(const evidence::FaultEvent& event) {
+  if (std::holds_alternative<evidence::Finishing>(event.detail)) finishing_ = event.at;
+}
+
+void Throughput::on_node(const evidence::NodeEvent& event) {
+  if (std::holds_alternative<evidence::ConfigChanged>(event.detail)) {
+    members_changed_ = std::max(members_changed_, event.at);
+  } else if (std::holds_alternative<evidence::RoleChanged>(event.detail) ||
+             std::holds_alternative<evidence::Transfer>(event.detail)) {
+    leader_changed_ = std::max(leader_changed_, event.at);
+  }
+}
+
+void Throughput::on_operation(const evidence::Operation& operation) {
+  using Phase = evidence::Operation::Phase;
+  if (operation.op == node::OpKind::get || is_scripted(operation.client)) return;
+  if (operation.phase == Phase::invoke) {
+    invoked_[operation.client] = operation.at;
+    return;
+  }
+  const auto invoked = invoked_.extract(operation.client);
+  if (!invoked) return;
+  const raft::Time began = invoked.mapped();
+  Period& period = periods_[began - began % kThroughputPeriod];
+  if (operation.phase == Phase::ok || operation.error == node::ClientError::expired) ++period.done;
+  period.latencies += operation.at - began;
+  period.busy += operation.at - std::max(began, last_end_);
+  period.last = operation.where;
+  last_end_ = operation.at;
+}
+
+// Other members may have been faster for good reasons: a sole voter asks nobody.
+std::optional<raft::Duration> Throughput::best_latency_before(raft::Time end) const {
+  std::optional<raft::Duration> best;
+  for (const auto& [began, period] : periods_) {
+    if (began < members_changed_ || began >= end || period.done < kFewestEarlierWrites) continue;
+    const raft::Duration mean = period.latencies / static_cast<std::int64_t>(period.done);
+    best = std::min(best.value_or(mean), mean);
+  }
+  return best;
+}
+
+std::optional<Throughput::Collapse> Throughput::collapse(raft::Time healed,
+                                                         raft::Duration recovery) const {
+  if (healed >= finishing_) return std::nullopt;
+  const raft::Time from = std::max({healed, leader_changed_, members_changed_}) + recovery;
+  const std::optional<raft::Duration> earlier = best_latency_before(from);
+  if (!earlier) return std::nullopt;
+  const raft::Duration slow = std::max(kLeastSlowWrite, kCollapseFactor * *earlier);
+  Collapse found{from, finishing_, 0, {}, *earlier, {}};
+  unsigned slow_periods = 0;
+  for (const auto& [began, period] : periods_) {
+    if (began < from || began + kThroughputPeriod > finishing_) continue;
+    const auto done = static_cast<std::int64_t>(std::max<std::uint64_t>(period.done, 1));
+    if (period.busy < slow * done) return std::nullopt;
+    ++slow_periods;
+    found.done += period.done;
+    found.busy += period.busy;
+    found.where = period.last;
+  }
+  return slow_periods >= kFewestSlowPeriods ? std::optional(found) : std::nullopt;
+}
+
+}  // namespace checks
