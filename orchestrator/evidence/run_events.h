@@ -148,6 +148,9 @@ struct Expectation {
   std::string observed;
   About about = About::time;
   std::int64_t span_us = 0;  // it judges this much time before it; 0: only the moment
+
+  // Before the finish, it says that a cluster of servers serves its first clients.
+  bool ends_forming() const { return number == 0 && met && about == About::scenario; }
 };
 // The last step is over.
 struct Finishing {

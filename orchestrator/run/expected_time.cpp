@@ -50,7 +50,7 @@ class TimeEstimate {
     return repeat.times == 0 ? of(*repeat.duration) : std::min(time, of(*repeat.duration));
   }
   double of_action(const scenario::BlockStep& block) const {
-    if (block.kind == scenario::BlockStep::Kind::serial) return of(block.steps);
+    if (block.is_in_order()) return of(block.steps);
     double longest = 0;
     double weighted = 0;
     double weights = 0;

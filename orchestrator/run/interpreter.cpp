@@ -62,6 +62,14 @@ Output Interpreter::start(raft::Time now) {
     context_.start(node);
     starting_[node] = now;
   }
+  context_.number_steps(scenario_.steps);
+  if (!scenario_.steps.empty() && scenario::runs_while_starting(scenario_.steps.front())) {
+    phase_ = Phase::striking;
+    early_steps_ = 1;
+    context_.mark("");
+    running_ = begin_steps(std::span(scenario_.steps).first(early_steps_));
+    advance();
+  }
   return context_.release_output();
 }
 
@@ -113,7 +121,8 @@ std::optional<raft::Time> Interpreter::wake_at() const {
 }
 
 raft::Duration Interpreter::time_to_form() const {
-  const bool is_forming = forming_limit_ && (phase_ == Phase::booting || phase_ == Phase::forming);
+  const bool is_forming = forming_limit_ && (phase_ == Phase::striking ||
+                                             phase_ == Phase::booting || phase_ == Phase::forming);
   return is_forming ? ready_timeout_ + *forming_limit_ : context_.formed.took;
 }
 
@@ -149,7 +158,15 @@ void Interpreter::on_ready(raft::NodeId node, const node::Ready& ready) {
   starting_.erase(node);
   context_.record(NodeReady{node, ready.incarnation, ready.pid});
   context_.on_ready(node);
-  if (phase_ != Phase::booting) context_.send(node, node::Go{});
+  was_ready_[node] = ready.incarnation;
+  if (going_) return context_.send(node, node::Go{});
+  const ClusterView& view = context_.view();
+  going_ = std::ranges::all_of(view.all(), [&](raft::NodeId each) {
+    return was_ready_.contains(each) && was_ready_.at(each) == view.at(each).incarnation;
+  });
+  for (const raft::NodeId each : view.all()) {
+    if (going_ && view.at(each).ready) context_.send(each, node::Go{});
+  }
 }
 
 void Interpreter::on_client_reply(raft::NodeId node, const node::ClientReply& reply) {
@@ -180,6 +197,11 @@ void Interpreter::note_late_answer(raft::NodeId node, const node::ClientReply& r
 }
 
 void Interpreter::on_node_exited(const cluster::NodeExited& event) {
+  const bool may_be_set_up_wrongly = forming_limit_ && was_ready_.empty() && event.incarnation > 1;
+  if (may_be_set_up_wrongly && !event.expected && event.disk == node::DiskExcuse::none) {
+    throw evidence::HarnessError(fmt::format("no node has ever been ready, and on {}, {}",
+                                             node::node_name(event.node), event.reason));
+  }
   context_.record(NodeExited{event.node, event.incarnation, event.expected, event.exit_code,
                              event.signal, event.reason, event.hung, event.disk});
   if (event.incarnation != context_.view().at(event.node).incarnation) return;
@@ -241,6 +263,8 @@ void Interpreter::check_invariants() {
 
 bool Interpreter::advance_phase() {
   switch (phase_) {
+    case Phase::striking:
+      return advance_strike();
     case Phase::booting:
       return advance_boot();
     case Phase::forming:
@@ -254,10 +278,30 @@ bool Interpreter::advance_phase() {
   return false;
 }
 
+bool Interpreter::advance_strike() {
+  if (!running_->advance(context_)) return false;
+  const Running over = std::move(running_);
+  if (over->outcome) conclude(*over->outcome);
+  if (phase_ == Phase::over) return false;
+  context_.faults().heal_all();
+  phase_ = Phase::booting;
+  return true;
+}
+
+// A node that a fault has ended waits for the first processes of the others. If those cannot start,
+// the kind is set up wrongly, which a second process would report as a crash.
 bool Interpreter::advance_boot() {
   if (!starting_.empty()) return false;
-  for (raft::NodeId node : context_.view().all())
-    context_.send(node, node::Go{});
+  for (const raft::NodeId node : context_.view().all()) {
+    if (context_.view().is_running(node) || context_.view().is_given_up(node)) continue;
+    context_.start(node);
+    starting_[node] = context_.now();
+  }
+  if (!starting_.empty()) return false;
+  if (!going_) {
+    conclude(impossible("all nodes start", "one has refused its damaged files"));
+    return false;
+  }
   if (forming_limit_) {
     phase_ = Phase::forming;
     running_ = begin_forming(started_at_, *forming_limit_, context_);
@@ -281,7 +325,7 @@ bool Interpreter::advance_forming() {
 }
 
 void Interpreter::begin_stepping() {
-  add_steps(scenario_.steps);
+  running_ = begin_steps(std::span(scenario_.steps).subspan(early_steps_));
   if (context_.workload()) context_.workload()->run(context_.now());
   phase_ = Phase::stepping;
   context_.mark("");

@@ -53,7 +53,8 @@ class Interpreter {
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
 
  private:
-  enum class Phase : std::uint8_t { booting, forming, stepping, finishing, over };
+  // A run with the step `while_starting` is `striking` first.
+  enum class Phase : std::uint8_t { striking, booting, forming, stepping, finishing, over };
 
   void on_node_message(const cluster::NodeMessage& event);
   void note_late_answer(raft::NodeId node, const node::ClientReply& reply, bool ended_operation);
@@ -65,6 +66,7 @@ class Interpreter {
   void advance();
   // These return false if they wait for an event.
   bool advance_phase();
+  bool advance_strike();
   bool advance_boot();
   bool advance_forming();
   bool advance_step();
@@ -85,6 +87,9 @@ class Interpreter {
   bool reports_causes_ = true;
   raft::Time served_at_{};  // when the history or an AnsweredLate last showed a served operation
   Phase phase_ = Phase::booting;
+  std::size_t early_steps_ = 0;                      // those before the cluster has formed
+  bool going_ = false;                               // the nodes have got their first `go`
+  std::map<raft::NodeId, std::uint32_t> was_ready_;  // the latest such incarnation
   bool open_ = false;
   std::optional<raft::Time> idle_since_;
   std::map<raft::NodeId, raft::Time> starting_;  // start times of the nodes that are not ready yet

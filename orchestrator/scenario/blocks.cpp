@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of the steps that contain steps.
+#include <algorithm>
+
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/values.h"
 
@@ -8,12 +10,24 @@ namespace {
 
 using std::chrono::hours;
 
-constexpr std::string_view kBlockWords[] = {"serial", "parallel", "choose", "race"};
+constexpr std::string_view kBlockWords[] = {"serial", "parallel", "choose", "race",
+                                            "while_starting"};
+
+// Clients and their requests need a cluster.
+bool needs_no_cluster(const Step* step) {
+  const auto& action = step->action;
+  return inner_steps(*step) != nullptr || std::holds_alternative<FaultStep>(action) ||
+         std::holds_alternative<HealStep>(action) || std::holds_alternative<RestartStep>(action) ||
+         std::holds_alternative<SleepStep>(action) || std::holds_alternative<MarkStep>(action);
+}
 
 void block_fields(Form& f, BlockStep& step) {
   const bool has_weights = step.kind == BlockStep::Kind::choose;
   f.required(kBlockWords[static_cast<std::size_t>(step.kind)],
              has_weights ? list<Step>(step.steps, "steps", step_value) : steps_value(step.steps));
+  if (step.kind != BlockStep::Kind::while_starting) return;
+  f.check(std::ranges::all_of(all_steps(step.steps), needs_no_cluster), {"while_starting"},
+          "'while_starting' takes only fault, heal, restart, sleep, mark and blocks of them");
 }
 
 void repeat_fields(Form& f, RepeatStep& step) {

@@ -182,6 +182,11 @@ Value scenario_value(Scenario& s) {
                  return workload_value(w, cluster);
                }));
     f.required("steps", steps_value(s.steps));
+    const auto is_misplaced = [&s](const Step* step) {
+      return runs_while_starting(*step) && step != s.steps.data();
+    };
+    f.check(std::ranges::none_of(all_steps(s.steps), is_misplaced), {"steps"},
+            "only the first step of a scenario can be 'while_starting'");
     f.optional("thresholds", as_criterion(thresholds_value(s.thresholds)));
     f.optional("finish", as_criterion(finish_value(s.finish)));
     f.optional("checks", as_criterion(checks_value(s.checks)));

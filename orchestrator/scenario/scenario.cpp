@@ -16,7 +16,7 @@ Duration least_sleep(const Step& step) {
   const std::vector<Step>* inner = inner_steps(step);
   if (inner == nullptr || inner->empty()) return {};
   const auto* block = std::get_if<BlockStep>(&step.action);
-  if (block != nullptr && block->kind != BlockStep::Kind::serial) {
+  if (block != nullptr && !block->is_in_order()) {
     std::vector<Duration> each;
     for (const Step& one : *inner)
       each.push_back(least_sleep(one));
@@ -125,6 +125,11 @@ std::vector<const Condition*> conditions_of(const Step& step) {
   const auto* repeat = std::get_if<RepeatStep>(&step.action);
   if (repeat != nullptr && repeat->until) all.push_back(&*repeat->until);
   return all;
+}
+
+bool runs_while_starting(const Step& step) {
+  const auto* block = std::get_if<BlockStep>(&step.action);
+  return block != nullptr && block->kind == BlockStep::Kind::while_starting;
 }
 
 Duration total_sleep(const std::vector<Step>& steps) {

@@ -337,9 +337,10 @@ struct RepeatStep {
 };
 
 struct BlockStep {
-  enum class Kind : std::uint8_t { serial, parallel, choose, race };
+  enum class Kind : std::uint8_t { serial, parallel, choose, race, while_starting };
   Kind kind = Kind::serial;
   std::vector<Step> steps;
+  bool is_in_order() const { return kind == Kind::serial || kind == Kind::while_starting; }
   bool operator==(const BlockStep&) const;
 };
 
@@ -384,6 +385,9 @@ std::vector<Step>* inner_steps(Step& step);
 std::vector<const Step*> all_steps(const std::vector<Step>& steps);
 // The conditions of the step itself: of its action, `when`, `only_if` and `unless`.
 std::vector<const Condition*> conditions_of(const Step& step);
+
+// Whether it is the block `while_starting`, which only the first step of a scenario can be.
+bool runs_while_starting(const Step& step);
 
 // The steps sleep at least so long in all, so the run lasts longer.
 Duration total_sleep(const std::vector<Step>& steps);

@@ -64,6 +64,9 @@ class AnswersCome final : public Check {
   void note(const Other&) {}
 
   void note_start_up(const evidence::FaultEvent& event) {
+    if (std::holds_alternative<evidence::RunStarted>(event.detail)) all_ready_ = event.at;
+    const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
+    if (outcome != nullptr && outcome->ends_forming()) first_step_ = event.at;
     if (first_step_) return;
     if (std::holds_alternative<evidence::NodeReady>(event.detail)) all_ready_ = event.at;
     if (std::holds_alternative<evidence::StepFired>(event.detail)) first_step_ = event.at;

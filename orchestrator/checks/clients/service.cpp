@@ -54,9 +54,12 @@ class ServiceMetFaults final : public Check {
                       !started.workload.empty();
     is_watched_ = started.workload == "watch";
   }
-  void note(const evidence::StepFired&, raft::Time) { has_stepped_ = true; }
   void note(const evidence::Expectation& expectation, raft::Time) {
-    if (!has_stepped_ && expectation.met) has_formed_ = true;
+    if (finishing_ || !expectation.ends_forming()) return;
+    has_formed_ = true;
+    // The forming has tested those of `while_starting`.
+    power_losses_.clear();
+    struck_at_a_call_ = false;
   }
   void note(const evidence::FaultStarted& fault, raft::Time at) {
     if (!first_fault_) first_fault_ = at;
@@ -161,7 +164,6 @@ class ServiceMetFaults final : public Check {
 
   bool judges_history_ = true;
   bool is_watched_ = false;  // a put then hides no earlier write
-  bool has_stepped_ = false;
   bool has_formed_ = false;
   bool converges_ = true;
   bool struck_at_a_call_ = false;  // a power loss may then test a write that is under way

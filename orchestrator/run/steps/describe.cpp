@@ -198,6 +198,7 @@ std::string words(const scenario::BlockStep& s) {
   const std::string steps = evidence::count(s.steps.size(), "step");
   if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
   if (s.kind == scenario::BlockStep::Kind::race) return steps + " in a race";
+  if (s.kind == scenario::BlockStep::Kind::while_starting) return steps + " while the nodes start";
   return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
 }
 

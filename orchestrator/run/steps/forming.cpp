@@ -138,15 +138,17 @@ class RunningForming final : public RunningStep {
     });
   }
 
-  std::string what_is_missing() const {
+  std::string what_is_missing(const RunContext& context) const {
     std::vector<std::string> parts;
     for (const auto& [text, nodes] : awaited_)
       parts.push_back(fmt::format("on {}, {}", describe(nodes), text));
     if (parts.empty()) parts.push_back(missing_answers());
     return fmt::format(
-        "{}. No fault was injected. `ready: {{serves_within: ...}}` in the kind's file gives the "
+        "{}. {}. `ready: {{serves_within: ...}}` in the kind's file gives the "
         "cluster more time",
-        fmt::join(parts, "; "));
+        fmt::join(parts, "; "),
+        context.latest_step != nullptr ? "Faults struck while the nodes started"
+                                       : "No fault was injected");
   }
 
   std::string missing_answers() const {
@@ -165,7 +167,7 @@ class RunningForming final : public RunningStep {
   void conclude(bool is_formed, RunContext& context) {
     const std::string text = "the cluster serves clients within " + scenario::duration_text(limit_);
     if (!is_formed) {
-      outcome = impossible(text, what_is_missing());
+      outcome = impossible(text, what_is_missing(context));
       return;
     }
     const std::vector<raft::NodeId> nodes = serving();

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -95,7 +96,7 @@ Running begin(const scenario::ClientsStep& step, int number, RunContext& context
 
 // Runs the steps one after the other, and records their outcomes, except for a failure: it ends
 // the sequence and becomes its outcome.
-Running begin_steps(const std::vector<scenario::Step>& steps);
+Running begin_steps(std::span<const scenario::Step> steps);
 // Ends when all have ended, or when one has failed.
 Running begin_together(std::vector<Running> steps);
 // A step that is over already.

@@ -151,7 +151,7 @@ class Turn final : public Chain {
 
 class Sequence final : public Chain {
  public:
-  explicit Sequence(const std::vector<scenario::Step>& steps) : steps_(steps) {}
+  explicit Sequence(std::span<const scenario::Step> steps) : steps_(steps) {}
 
  private:
   Running next(const Ended& last, RunContext&) override {
@@ -159,7 +159,7 @@ class Sequence final : public Chain {
     return std::make_unique<Turn>(steps_[next_++]);
   }
 
-  const std::vector<scenario::Step>& steps_;
+  std::span<const scenario::Step> steps_;
   std::size_t next_ = 0;
 };
 
@@ -373,7 +373,7 @@ void record_outcome(const StepResult& outcome, RunContext& context) {
                              outcome.span.count()});
 }
 
-Running begin_steps(const std::vector<scenario::Step>& steps) {
+Running begin_steps(std::span<const scenario::Step> steps) {
   return std::make_unique<Sequence>(steps);
 }
 
@@ -393,7 +393,7 @@ Running begin_with_nodes(const scenario::Target& target, int number, WithNodes::
 
 Running begin(const scenario::BlockStep& step, int number, RunContext& context) {
   using Kind = scenario::BlockStep::Kind;
-  if (step.kind == Kind::serial) return begin_steps(step.steps);
+  if (step.is_in_order()) return begin_steps(step.steps);
   if (step.kind == Kind::choose) return begin_choice(step.steps, number, context);
   std::vector<Running> all;
   for (const scenario::Step& one : step.steps)

@@ -47,6 +47,12 @@ void replace_appends_by_swaps(WorkloadSpec& workload) {
   if (std::exchange(workload.private_keys, false)) workload.keys = 1;
 }
 
+bool can_repeat_first_start(const NodeKind& kind) {
+  const auto bootstraps = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
+  return kind.server.initiate.empty() && kind.server.formed.empty() &&
+         std::ranges::none_of(kind.server.processes, bootstraps);
+}
+
 const std::vector<KindNeed>& kind_needs() {
   static const std::vector<KindNeed> all = {
       {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
@@ -54,6 +60,9 @@ const std::vector<KindNeed>& kind_needs() {
        "reports no roles",
        {"=old_leader", "shape=primaries", "leader", "terms", "role", "term_changed",
         "term_unchanged", "election_duration", "transfer"}},
+      {can_repeat_first_start,
+       "forms its cluster by commands that run only once",
+       {"while_starting"}},
       {[](const NodeKind& k) { return k.persists; },
        "persists nothing",
        {},

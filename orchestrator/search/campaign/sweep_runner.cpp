@@ -89,6 +89,10 @@ class Sweep {
 
   // Runs the scenario as it is. Returns its exit code.
   int find_points() {
+    if (scenario::runs_while_starting(scenario_.steps.at(0))) {
+      console_.warn("A sweep begins when the cluster has formed: remove the step while_starting.");
+      return kUsage;
+    }
     search::Trial plain;
     TrialSeries series;
     series.request = [this](std::uint64_t place) {

@@ -166,6 +166,11 @@ bool has_inherited_clock_fault(const Tree& tree) {
          std::ranges::any_of(tree.children, has_inherited_clock_fault);
 }
 
+bool is_inherited_early_strike(const Tree& step) {
+  const Tree* block = step.find("while_starting");
+  return block != nullptr && block->key_at.line == 0;
+}
+
 // Two uses of a motif must not share ids: in the third motif, `cut` becomes `cut_3`.
 void number_ids(Tree& steps, std::size_t number) {
   Words ids;
@@ -241,6 +246,7 @@ class Generator {
     ++motifs_;
     add(draw_steps(drawer_, grammar_.last));
     if (needs_true_clock_) std::erase_if(steps_.children, has_inherited_clock_fault);
+    if (needs_calm_start_) std::erase_if(steps_.children, is_inherited_early_strike);
     put(root, "steps", std::move(steps_));
     if (!root.find("time_limit")) {
       const Duration limit = std::chrono::ceil<std::chrono::minutes>(
@@ -299,6 +305,7 @@ class Generator {
   void fit_to_kind(Tree& root) {
     const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"));
     needs_true_clock_ = kind.needs_true_clock;
+    needs_calm_start_ = kind.needs_calm_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
     const std::string workload =
         choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);
@@ -383,6 +390,7 @@ class Generator {
   Duration slept_{};
   bool has_clients_ = false;
   bool needs_true_clock_ = false;
+  bool needs_calm_start_ = false;
   bool needs_every_node_ = false;  // for a quorum, so that no node may refuse its files
 };
 

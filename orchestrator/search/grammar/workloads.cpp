@@ -19,7 +19,9 @@ KindFeatures features_of(const std::string& kind) {
       .workloads = read->workloads,
       .names_data_files = !read->data_files.empty(),
       .tolerated_clocks = read->tolerated_clocks,
-      .needs_true_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty()};
+      .needs_true_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty(),
+      .needs_calm_start = !read->promises.survives_power_loss || !read->promises.survives_failover,
+      .changes_members = std::ranges::count(read->serves, "members") > 0};
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);
@@ -58,6 +60,7 @@ void change_workload(Tree& workload, const std::string& type, const Tree& change
 
 bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind) {
   if (motif.only_for == "data_files") return kind.names_data_files;
+  if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "processes") return !kind.processes.empty();
   for (const std::string& clock : kind.tolerated_clocks) {
     if (motif.only_for == "clock_" + clock) return true;

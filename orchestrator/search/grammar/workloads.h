@@ -16,6 +16,8 @@ struct KindFeatures {
   bool names_data_files = false;
   std::vector<std::string> tolerated_clocks{};
   bool needs_true_clock = false;  // it promises nothing about a wrong one
+  bool needs_calm_start = false;  // it does not promise to survive a power loss
+  bool changes_members = true;
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind);
