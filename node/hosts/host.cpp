@@ -106,7 +106,8 @@ void Host::on_control_message(Control& input) {
     going_ ? on_change(*change) : Host::on_change(*change);
   } else if (const auto* transfer = std::get_if<TransferLeadership>(&input.message)) {
     going_ ? on_transfer(*transfer) : Host::on_transfer(*transfer);
-  } else if (const auto* watch = std::get_if<Watch>(&input.message)) {
+  } else if (auto* watch = std::get_if<Watch>(&input.message)) {
+    reports_output_ = std::erase(watch->events, kPrinted) > 0;
     reports_at_once_ = watch->progress;
     evidence_.watch(watch->events);
   } else if (const auto* reset = std::get_if<ResetConnections>(&input.message)) {

@@ -157,7 +157,10 @@ std::string encode_one(const Watch& watch) {
 }
 
 std::string encode_one(const Logged& logged) {
-  return Writer("logged").field("event", logged.event).finish();
+  Writer writer("logged");
+  writer.field("event", logged.event);
+  if (!logged.text.empty()) writer.field("text", logged.text);
+  return writer.finish();
 }
 
 std::string encode_one(const Answer& answer) {
@@ -409,7 +412,7 @@ FromNode read_from_node(Reader& in) {
   if (type == "status") return read_status(in);
   if (type == "answer") return read_answer(in);
   if (type == "machine_changed") return MachineChanged{in.number("id")};
-  if (type == "logged") return Logged{in.text("event")};
+  if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");
   return {};
 }
@@ -463,13 +466,17 @@ std::optional<OpKind> op_kind_from(std::string_view name) {
 }
 
 const std::vector<std::string_view>& logged_events() {
-  static const std::vector<std::string_view> all = {
-      "persisted",       "timed_out",        "term_advanced",      "role_changed",
-      "vote_granted",    "vote_denied",      "entries_appended",   "log_truncated",
-      "append_rejected", "progress_changed", "config_changed",     "transfer",
-      "commit_advanced", "applied",          "read_served",        "snapshot_taken",
-      "restored",        "refused",          "snapshot_installed", "stalled",
-      "discarded"};
+  static const std::vector<std::string_view> all = {"persisted",          "timed_out",
+                                                    "term_advanced",      "role_changed",
+                                                    "vote_granted",       "vote_denied",
+                                                    "entries_appended",   "log_truncated",
+                                                    "append_rejected",    "progress_changed",
+                                                    "config_changed",     "transfer",
+                                                    "commit_advanced",    "applied",
+                                                    "read_served",        "snapshot_taken",
+                                                    "restored",           "refused",
+                                                    "snapshot_installed", "stalled",
+                                                    "discarded",          kPrinted};
   return all;
 }
 

@@ -225,8 +225,10 @@ struct Watch {
   bool progress = false;
   std::vector<std::string> events;  // of logged_events()
 };
+inline constexpr std::string_view kPrinted = "printed";
 struct Logged {
   std::string event;
+  std::string text{};  // of kPrinted
 };
 
 struct Go {};

@@ -144,7 +144,7 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     if (polled_roles_) status = &numbered.emplace(polled_roles_->numbered(*status));
     if (context_.view().on_status(*status)) context_.record(LeaderSeen{event.node, status->term});
   } else if (const auto* logged = std::get_if<node::Logged>(&event.message)) {
-    context_.view().on_logged(event.node, logged->event);
+    context_.view().events().on_logged(event.node, *logged);
   } else if (const auto* answer = std::get_if<node::Answer>(&event.message)) {
     if (running_) running_->on_answer(event.node, *answer, context_);
   } else if (const auto* changed = std::get_if<node::MachineChanged>(&event.message)) {

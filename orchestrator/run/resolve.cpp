@@ -34,6 +34,21 @@ Nodes old_leader(const ClusterView& view) {
   return {};
 }
 
+// By the latest reports. Of equally long logs, that with the lowest term comes first.
+Nodes chosen_by_log(scenario::Target::Kind kind, const ClusterView& view) {
+  using Kind = scenario::Target::Kind;
+  Nodes nodes = view.configuration().voters;
+  std::erase_if(nodes, [&](raft::NodeId node) { return !view.at(node).status; });
+  if (nodes.empty()) return {};
+  return {std::ranges::min(nodes, {}, [&](raft::NodeId node) {
+    const node::Status& status = *view.at(node).status;
+    const auto length = static_cast<std::int64_t>(status.log_index.value);
+    const auto term = static_cast<std::int64_t>(status.log_term.value_or(raft::Term{}).value);
+    if (kind == Kind::oldest_log) return std::pair(term, -length);
+    return std::pair(kind == Kind::longest_log ? -length : length, term);
+  })};
+}
+
 template <class Predicate>
 Nodes those_of(const Nodes& nodes, Predicate&& holds) {
   Nodes chosen;
@@ -86,6 +101,10 @@ Nodes resolve_unordered(const scenario::Target& target, const ClusterView& view,
       return view.connected();
     case scenario::Target::Kind::isolated:
       return those_of(view.all(), [&](raft::NodeId node) { return view.is_isolated(node); });
+    case scenario::Target::Kind::longest_log:
+    case scenario::Target::Kind::shortest_log:
+    case scenario::Target::Kind::oldest_log:
+      return chosen_by_log(target.kind, view);
     case scenario::Target::Kind::some:
       return those_of(view.configuration().members(),
                       [&](raft::NodeId) { return random.below(2) == 0; });

@@ -146,13 +146,6 @@ std::optional<raft::NodeId> ClusterView::first_candidate(raft::Term term) const 
   return found->second;
 }
 
-std::uint64_t ClusterView::events(const std::string& event, raft::NodeId node) const {
-  const auto found = events_.find(event);
-  if (found == events_.end()) return 0;
-  const auto of_node = found->second.find(node);
-  return of_node == found->second.end() ? 0 : of_node->second;
-}
-
 unsigned ClusterView::applied_by(raft::Index index) const {
   return static_cast<unsigned>(std::count_if(
       nodes_.begin(), nodes_.end(), [&](const NodeView& view) { return view.applied >= index; }));

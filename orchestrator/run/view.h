@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/protocol/protocol.h"
+#include "orchestrator/run/conditions/event_counts.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/rules.h"
 #include "proxy/sums.h"
@@ -58,7 +59,6 @@ class ClusterView {
   bool on_status(const node::Status& status);
   void on_acknowledged(raft::NodeId node, raft::Time now);
   void on_error_reply(node::ClientError error) { ++error_replies_[error]; }
-  void on_logged(raft::NodeId node, const std::string& event) { ++events_[event][node]; }
   // The proxy has seen the message of this watch.
   void on_seen(std::uint64_t watch) { seen_.insert(watch); }
   bool has_seen(std::uint64_t watch) const { return seen_.contains(watch); }
@@ -112,8 +112,8 @@ class ClusterView {
   raft::Term term() const { return term_; }
   // The highest commit index that any node has reported.
   raft::Index commit_index() const { return commit_index_; }
-  // How often these nodes have logged this event. Only counts what WatchLog asks for.
-  std::uint64_t events(const std::string& event, raft::NodeId node) const;
+  EventCounts& events() { return events_; }
+  const EventCounts& events() const { return events_; }
   // The number of nodes that have applied this index, including nodes that are down.
   unsigned applied_by(raft::Index index) const;
   // Counts a million at most.
@@ -135,7 +135,7 @@ class ClusterView {
   std::vector<raft::NodeId> outside_;                          // isolated by all of cut_ together
   raft::Term term_;
   raft::Index commit_index_;
-  std::map<std::string, std::map<raft::NodeId, std::uint64_t>> events_;
+  EventCounts events_;
   std::map<raft::Term, raft::NodeId> leaders_;
   std::map<raft::Term, raft::NodeId> candidates_;
   std::optional<std::string> two_leaders_;

@@ -259,6 +259,13 @@ void fields(Form& f, EventCondition& c) {
   f.required("event", map("event", [&c, &names](Form& inside) {
                inside.required("type", word(c.type, names));
                inside.optional("by", maybe<Target>(c.by, fixed_target));
+               inside.optional("nth", maybe<unsigned>(c.nth, [](unsigned& nth) {
+                                 return number(nth, 1, 1'000'000);
+                               }));
+               if (!inside.writing() || !c.text.empty()) inside.optional("text", text(c.text, 200));
+               if (!inside.writing() || c.is_new) inside.optional("new", flag(c.is_new));
+               inside.check(c.type == node::kPrinted || (c.text.empty() && !c.is_new),
+                            {"text", "new"}, "'text' and 'new' need 'type: printed'");
              }));
 }
 

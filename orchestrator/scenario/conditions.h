@@ -309,6 +309,10 @@ struct EventCondition {
   static constexpr std::string_view kWord = "event";
   std::string type{};  // of node::logged_events()
   std::optional<Target> by{};
+  std::optional<unsigned> nth{};  // of one node
+  // These two select among printed lines.
+  std::string text{};
+  bool is_new = false;  // no node has printed a line with its pattern
 
   Targets targets() const { return by ? Targets{&*by} : Targets{}; }
   friend bool operator==(const EventCondition&, const EventCondition&) = default;

@@ -143,6 +143,9 @@ bool is_one_node(const Target& target, unsigned) {
     case Target::Kind::leader_plus:
     case Target::Kind::follower:
     case Target::Kind::old_leader:
+    case Target::Kind::longest_log:
+    case Target::Kind::shortest_log:
+    case Target::Kind::oldest_log:
     case Target::Kind::one:
     case Target::Kind::remembered:
       return true;

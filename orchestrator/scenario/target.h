@@ -34,6 +34,9 @@ struct Target {
     down,
     connected,  // up and not isolated
     isolated,
+    longest_log,  // of the voters that run; each of these three is one node
+    shortest_log,
+    oldest_log,  // the longest of those whose last entry has the lowest term
     some,        // each member with a chance of one half
     list,        // [first, first+1]: the nodes of all parts
     difference,  // {of: A, except: B}: the nodes of parts[0] that are not in parts[1]

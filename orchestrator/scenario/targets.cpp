@@ -28,6 +28,9 @@ constexpr Name<Kind> kStateWords[] = {
     {"down", Kind::down},
     {"connected", Kind::connected},
     {"isolated", Kind::isolated},
+    {"longest_log", Kind::longest_log},
+    {"shortest_log", Kind::shortest_log},
+    {"oldest_log", Kind::oldest_log},
     {"some", Kind::some},
 };
 // More words that cannot be ids.

@@ -172,6 +172,12 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   // From the server's life
 
+  void on_server_printed(std::string_view text) override {
+    log_printed(text);
+    if (reports_output_ && !transcript_.is_full())
+      on_answer(Logged{std::string(kPrinted), std::string(text)});
+  }
+
   void on_server_open() override { driver_.start(commands_.driver()); }
   void on_node_ready() override { report_ready(); }
   void on_server_stopped() override { stop(); }

@@ -202,7 +202,7 @@ void ServerLife::await_process(NodeProcess& process, raft::Duration elapsed) {
 void ServerLife::log(const WatchedProcess::News& news) {
   commands_.site().print(output_.admit(news.log));
   for (const std::string& text : news.log_lines)
-    owner_.log_printed(text);
+    owner_.on_server_printed(text);
 }
 
 void ServerLife::read_setup() {

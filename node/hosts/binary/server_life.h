@@ -22,6 +22,7 @@ class ServerLife {
     virtual ~Owner() = default;
     virtual void log_printed(std::string_view text) = 0;
     // All processes take connections. The owner answers with on_driver_ready().
+    virtual void on_server_printed(std::string_view text) = 0;
     virtual void on_server_open() = 0;
     // The server has ended on purpose, and the node goes on without it.
     virtual void on_server_gone() = 0;

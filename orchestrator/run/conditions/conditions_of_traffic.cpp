@@ -73,12 +73,16 @@ ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts) {
 }
 
 std::string clause(const scenario::EventCondition& c, const BoundCondition& bound) {
-  return fmt::format("{} logs {}", c.by ? subject(*c.by, bound) : "a node", c.type);
+  std::string action = "logs " + c.type;
+  if (c.type == node::kPrinted) action = c.is_new ? "prints a new line" : "prints a line";
+  if (!c.text.empty()) action += fmt::format(" with {:?}", c.text);
+  if (c.nth > 1U) action += fmt::format(" {} times", *c.nth);
+  return fmt::format("{} {}", c.by ? subject(*c.by, bound) : "a node", action);
 }
 
 ConditionResult judge(const scenario::EventCondition& c, const Facts& facts) {
   for (const auto& [node, before] : facts.bound.events_before) {
-    if (facts.view.events(c.type, node) > before)
+    if (facts.view.events().of(c, node) >= before + c.nth.value_or(1))
       return {.met = true, .observed = "it was logged", .leader = node};
   }
   return {false, "it was not logged"};

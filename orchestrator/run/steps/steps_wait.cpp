@@ -35,9 +35,10 @@ BoundCondition bind_condition(const scenario::Condition& condition, int number,
     bound.since_fault = context.fault_kind(acknowledged->since);
   }
   if (const auto* event = std::get_if<scenario::EventCondition>(&condition)) {
-    const ClusterView& view = context.view();
+    ClusterView& view = context.view();
+    view.events().watch(*event);
     for (const raft::NodeId node : event->by ? bound.nodes.at(&*event->by) : view.all())
-      bound.events_before[node] = view.events(event->type, node);
+      bound.events_before[node] = view.events().of(*event, node);
   }
   if (const auto* message = std::get_if<scenario::MessageCondition>(&condition)) {
     bound.watch = watch_for(*message, bound, context);

@@ -79,7 +79,8 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.has_store(); },
        "keeps its log and its store to itself",
        {"entry", "vote", "last_index", "last_term", "log_entries", "state_bytes", "value.key",
-        "errors", "event"}},
+        "errors", "event", "=longest_log", "=shortest_log", "=oldest_log"}},
+      {[](const NodeKind& k) { return k.speaks.has_driver; }, "is no server", {"type=printed"}},
       {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
        "keeps its log and its store to itself",
        {"snapshot", "log_bytes", "snapshot_bytes"}},
@@ -168,9 +169,11 @@ const std::vector<KindNeed>& kind_needs() {
 bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
   if (above == "mix") return node.text != "0" && word == "mix." + node.key;
   if (node.key == "value_size" && node.text == "0") return false;
+  if (const YamlNode* type = node.find("type"); type && type->text == node::kPrinted) return false;
   if (word == node.key || word == above + '.' + node.key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
-  if (node.key == "name" || node.key == "key" || node.key == "value" || node.key == "file")
+  if (node.key == "name" || node.key == "key" || node.key == "value" || node.key == "file" ||
+      node.key == "text")
     return false;  // free text
   const std::string value = '=' + node.text.substr(0, node.text.find('+'));
   return word == value || word == node.key + value;

@@ -57,8 +57,10 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
   const std::size_t known = coverage.size();
-  for (const std::string& point : trial.points)
-    ++coverage[point];
+  for (const std::string& point : trial.points) {
+    if (coverage.size() < kMostPoints || !is_open_ended(point) || coverage.contains(point))
+      ++coverage[point];
+  }
   if (trial.verdict != TrialVerdict::pass) {
     const std::string signature = trial.signatures.empty() ? "" : trial.signatures.front();
     return &add_to_groups(groups, {trial.verdict,

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/line_pattern.h"
 #include "raft/random.h"
 
 namespace search {
@@ -122,10 +123,17 @@ const std::vector<std::string>& expected_points() {
   return all;
 }
 
+bool is_open_ended(std::string_view point) {
+  return point.starts_with("output: ") || point.starts_with("disk: ");
+}
+
 void Coverage::on_node(const evidence::NodeEvent& event) {
   now_ = std::max(now_, event.at);
   const auto& detail = event.detail;
   Node& node = grown_to(nodes_, event.node);
+  const auto* printed = std::get_if<evidence::Printed>(&detail);
+  if (printed && points_.size() < kMostPoints)
+    points_.insert("output: " + evidence::pattern_of_line(printed->text));
   if (std::holds_alternative<evidence::Started>(detail) ||
       std::holds_alternative<evidence::Stalled>(detail) || event.is_transcript())
     return;
@@ -206,6 +214,11 @@ void Coverage::on_fault(const evidence::FaultEvent& event) {
     if (node->incarnation > 1) ++activity_["restarts"];
   } else if (std::holds_alternative<evidence::NodeKilled>(event.detail)) {
     ++activity_["kills"];
+  } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
+    const node::DiskReport& met = disk->report;
+    if (met.file.empty() || points_.size() >= kMostPoints) return;
+    points_.insert(fmt::format("disk: {} {}, {}", squall::json_value(met.effect),
+                               squall::json_value(met.call), evidence::pattern_of_line(met.file)));
   }
 }
 

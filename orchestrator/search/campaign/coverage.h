@@ -7,6 +7,8 @@
 //   crash: before a truncation is durable               the moment of a kill
 //   messages: request_vote, then append_entries reply   neighbours on one link
 //   network: dropped by partition                       a branch of the proxy's rules
+//   output: became leader at term                       the pattern of a line that a node printed
+//   disk: halted sync, member wal                       a call that a fault of the disk met
 #pragma once
 
 #include <array>
@@ -22,12 +24,17 @@
 
 namespace search {
 
-inline constexpr std::array<std::string_view, 5> kFamilies = {"transition", "crash", "network",
-                                                              "situation", "messages"};
+inline constexpr std::array<std::string_view, 7> kFamilies = {
+    "transition", "crash", "network", "situation", "messages", "output", "disk"};
 
-// The points of the first three families that a correct cluster can reach. The other two families
-// are products, in which many combinations are impossible.
+// The points of the first three families that a correct cluster can reach. The others are
+// products, in which many combinations are impossible, or depend on the kind.
 const std::vector<std::string>& expected_points();
+
+// A program may print random words, and name its files so. Neither a run nor a campaign takes
+// further points of `output` and `disk` once it has so many points.
+inline constexpr std::size_t kMostPoints = 10'000;
+bool is_open_ended(std::string_view point);
 
 // How much happened in one run or in many, by name: faults, kills, restarts, partitions, elections
 // (candidacies), terms (with a leader), commits, operations, ended_under_faults and

@@ -106,7 +106,8 @@ std::string coverage_table(const search::Campaign& campaign) {
     const auto reached =
         std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
                       [&](const auto& point) { return point.first.starts_with(family); });
-    if (!reports_all && reached == 0) continue;  // a server reports no transition
+    // A server reports no transition, and squall's node prints nothing.
+    if (reached == 0 && (!reports_all || family == "output")) continue;
     std::vector<std::string> never;
     for (const std::string& point : campaign.never_reached()) {
       if (point.starts_with(family)) never.push_back(point.substr(family.size() + 2));

@@ -180,7 +180,7 @@ void number_ids(Tree& steps, std::size_t number) {
       ids.insert(tree.text);
   });
   static const Words kKeysOfWords = {"fault",     "type", "shape", "in_flight",
-                                     "direction", "name", "file"};
+                                     "direction", "name", "file",  "text"};
   walk(steps, [&](Tree& tree) {
     const std::string id = tree.text.substr(0, tree.text.find('+'));
     if (ids.contains(id) && !kKeysOfWords.contains(tree.key))

@@ -11,12 +11,11 @@ namespace evidence {
 namespace {
 
 // A node is asked to report events after it has started, and is not asked any more when it stops.
-// The output of a program cannot be watched.
+// The messages of a program cannot be watched.
 TEST(WatchedEvents, are_those_that_the_reader_knows) {
   std::vector<std::string_view> names = names_of_node_events();
   std::erase_if(names, [](std::string_view name) {
-    return name == "started" || name == "recovered" || name == "stopped" || name == "printed" ||
-           name == "sent";
+    return name == "started" || name == "recovered" || name == "stopped" || name == "sent";
   });
   EXPECT_THAT(node::logged_events(), testing::UnorderedElementsAreArray(names));
 }
