@@ -18,6 +18,12 @@ bool is_amount(const Tree& tree) {
   return scenario::is_amount_key(tree.key);
 }
 
+const Tree* body_of(const Tree& step) {
+  if (const Tree* loop = step.find("repeat")) return loop->find("steps");
+  const Tree* block = step.find("serial") ? step.find("serial") : step.find("parallel");
+  return block && is_list(*block) ? block : nullptr;
+}
+
 // 473 becomes 400.
 std::uint64_t first_digit_only(std::uint64_t number) {
   return number < 10 ? number : 10 * first_digit_only(number / 10);
@@ -74,6 +80,7 @@ void Shrinker::shrink() {
     run_passes();
   } catch (...) {
     failures_ = 0;
+    everywhere(&Shrinker::remove_defaults);  // it needs no run
     throw;
   }
   failures_ = 0;
@@ -235,13 +242,13 @@ bool Shrinker::remove_items(const Path& path) {
   return size() < before;
 }
 
-// Replaces a loop by one round of its steps.
+// Replaces a loop by one round of its steps, and a block by its steps in order.
 bool Shrinker::unroll(const Path& path) {
   bool changed = false;
   for (std::size_t i = at_path(tree_, path).children.size(); i-- > 0;) {
-    const Tree* loop = at_path(tree_, path).children[i].find("repeat");
-    if (!loop || !loop->find("steps")) continue;
-    const std::vector<Tree>& body = loop->find("steps")->children;
+    const Tree* inner = body_of(at_path(tree_, path).children[i]);
+    if (!inner) continue;
+    const std::vector<Tree>& body = inner->children;
     Tree candidate = without(path, i, 1);
     std::vector<Tree>& steps = at_path(candidate, path).children;
     steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(i), body.begin(), body.end());

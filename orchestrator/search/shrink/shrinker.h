@@ -62,6 +62,7 @@ class Shrinker {
   bool raise_number(const Path& path);
   bool aim_by_role(const Path& path);
   void await_a_leader();
+  void tie_to_events();
   void repeat_steps();
 
   void run_passes();

@@ -25,6 +25,7 @@ void Shrinker::raise_frequency() {
   failures_ = static_cast<unsigned>(find_all_(best_, kSample, 0).size());
   await_a_leader();
   everywhere(&Shrinker::aim_by_role);
+  tie_to_events();
   for (int round = 0; round < 2 && everywhere(&Shrinker::raise_number); ++round) {
   }
   repeat_steps();
@@ -52,6 +53,32 @@ void Shrinker::await_a_leader() {
     std::vector<Tree>& steps = entry(candidate, "steps").children;
     steps.insert(steps.begin() + static_cast<std::ptrdiff_t>(at), wait);
     if (keep_if_more_frequent(std::move(candidate))) ++at;
+  }
+}
+
+// A fault may have met its moment by luck. So it waits for an event, in place of the sleep before
+// it, and perhaps strikes the node that logs the event.
+void Shrinker::tie_to_events() {
+  for (std::size_t at = entry(tree_, "steps").children.size(); at-- > 0;) {
+    Tree untied = tree_;
+    std::vector<Tree>& steps = entry(untied, "steps").children;
+    if (!steps[at].find("fault") || steps[at].find("when")) continue;
+    if (at > 0 && steps[at - 1].find("sleep"))
+      steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(--at));
+    for (const char* event :
+         {"vote_granted", "entries_appended", "commit_advanced", "log_truncated", "config_changed",
+          "snapshot_taken", "snapshot_installed"}) {
+      Tree candidate = untied;
+      Tree& step = entry(candidate, "steps").children[at];
+      put(step, "when",
+          step_from(fmt::format("{{event: {{type: {}}}, timeout: 1s, may_fail: true}}", event)));
+      keep_if_more_frequent(candidate);
+      const char* aim = step.find("isolate") ? "isolate" : "target";
+      if (!step.find(aim)) continue;
+      put(entry(step, "when"), "as", scalar("actor"));
+      put(step, aim, scalar("actor"));
+      keep_if_more_frequent(std::move(candidate));
+    }
   }
 }
 

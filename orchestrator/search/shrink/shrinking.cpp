@@ -94,6 +94,7 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
   std::vector<std::string> comments;
   for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
     comments.push_back(story->comment_on(step));
+  if (story) comments.push_back(story->ending());
   std::string heading =
       fmt::format("Breaks the check {} at commit {}.", inquiry_.check(), inquiry_.options().commit);
   if (rate.runs > 0) heading += fmt::format("\nWith {} it {}.", seeds, search::rate_text(rate));

@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/writer.h"
+#include "orchestrator/text/printable.h"
 
 namespace search {
 namespace {
@@ -31,6 +32,22 @@ std::string whole_ms(Duration duration) {
   return fmt::format("{}ms", std::max<std::int64_t>(1, (duration.count() + 500) / 1000));
 }
 
+double in_seconds(Duration time) {
+  return std::chrono::duration<double>(time).count();
+}
+
+std::string victims_of(const evidence::FaultStarted& fault) {
+  if (!fault.rule || !fault.cut().empty())
+    return fault.targets.empty() ? "the network" : evidence::names_of_nodes(fault.targets);
+  const auto side = [](std::string word, const std::vector<proxy::Address>& ends) {
+    for (const proxy::Address end : ends)
+      word += ' ' + proxy::node_name(end);
+    return ends.empty() ? "" : word;
+  };
+  const std::string way = side(" from", fault.rule->match.src) + side(" to", fault.rule->match.dst);
+  return way.empty() ? "the network" : "messages" + way;
+}
+
 // Neighbouring messages of one link and type that share a fate.
 struct Span {
   evidence::MessageEvent::Fate fate;
@@ -51,7 +68,7 @@ struct Span {
 
 std::string as_comment(const std::string& text, const std::string& indent) {
   std::string lines;
-  std::istringstream paragraphs(text);
+  std::istringstream paragraphs(report::printable_lines(text));
   for (std::string paragraph; std::getline(paragraphs, paragraph);) {
     std::string line = indent + '#';
     std::istringstream words(paragraph);
@@ -71,7 +88,7 @@ scenario::Scenario with_numbered_steps(scenario::Scenario scenario) {
   return scenario;
 }
 
-Story::Story(const std::string& violation) {
+Story::Story(const std::string& violation, std::string finding) : finding_(std::move(finding)) {
   const std::size_t colon = violation.rfind(':');
   if (const auto file = evidence::file_from(violation.substr(0, colon))) {
     violation_ = {*file,
@@ -136,18 +153,29 @@ void Story::on_fault(const evidence::FaultEvent& event) {
     if (index) step_times_.resize(*index + 1, end_);
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     if (fault->rule && fault->cut().empty()) fault_of_step_[step_times_.size() - 1] = fault->id;
-    const std::string nodes =
-        fault->targets.empty() ? "the network" : evidence::names_of_nodes(fault->targets);
-    note(event.at, fmt::format("The {} fault hits {}", fault->fault, nodes));
-    fault_names_[fault->id] = fault->fault;
+    note_strike(*fault);
+    fault_names_[fault->id] = fmt::format("{} fault of {}", fault->fault, victims_of(*fault));
+  } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
+    if (disk->report.effect != node::DiskEffect::called &&
+        disk->report.effect != node::DiskEffect::delayed)
+      note(event.at, fmt::format("{}'s {}", evidence::name_of_node(disk->node), disk->report.text));
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
-    note(event.at, fmt::format("The {} fault ends", fault_names_[ended->id]));
+    note(event.at, fmt::format("The {} ends", fault_names_[ended->id]));
   } else if (const auto* outcome = std::get_if<evidence::Expectation>(&event.detail)) {
     if (!outcome->observed.empty())
       outcomes_.try_emplace(step_times_.size() - 1, outcome->observed);
   } else if (const auto* node = std::get_if<evidence::NodeReady>(&event.detail)) {
     if (node->incarnation > 1) note(event.at, evidence::name_of_node(node->node) + " is up again");
   }
+}
+
+void Story::note_strike(const evidence::FaultStarted& fault) {
+  std::vector<Strike>& of_step = strikes_[step_times_.size() - 1];
+  auto strike = std::ranges::find(of_step, fault.id, &Strike::id);
+  if (strike == of_step.end()) strike = of_step.insert(strike, {fault.id, fault.fault, end_, {}});
+  ++strike->times;
+  const std::string victims = victims_of(fault);
+  if (std::ranges::count(strike->hit, victims) == 0) strike->hit.push_back(victims);
 }
 
 void Story::on_network(const evidence::NetworkEvent& event) {
@@ -184,30 +212,47 @@ std::vector<Duration> Story::fork_times() const {
   return times;
 }
 
+// Of many, the last ones are the closest to the violation.
+std::multimap<Duration, std::string> Story::consequences_of(std::size_t step) const {
+  const Duration to = step + 1 < step_times_.size() ? step_times_[step + 1] : Duration::max();
+  std::multimap<Duration, std::string> chosen;
+  std::set<std::string_view> said;
+  for (auto it = std::reverse_iterator(sentences_.upper_bound(std::min(to, violation_time())));
+       it != sentences_.rend() && it->first > step_times_[step]; ++it) {
+    if (!said.insert(it->second).second) continue;
+    const bool is_too_many = said.size() > kSentencesPerStep;
+    chosen.emplace_hint(chosen.begin(), it->first, is_too_many ? ".." : it->second);
+    if (is_too_many) break;
+  }
+  return chosen;
+}
+
 std::string Story::comment_on(std::size_t step) const {
   if (step >= step_times_.size()) return "The failing run ends before this step.";
-  const Duration from = step_times_[step];
-  if (from > violation_time())
-    return "This step follows the first wrong line, and lets the check prove it.";
-  const Duration to = step + 1 < step_times_.size() ? step_times_[step + 1] : Duration::max();
+  std::multimap<Duration, std::string> events;
+  if (const auto struck = strikes_.find(step); struck != strikes_.end()) {
+    for (const Strike& strike : struck->second) {
+      const std::string times =
+          strike.times > 1 ? fmt::format(", {} times in all", strike.times) : "";
+      events.emplace(strike.at, fmt::format("The {} fault hits {}{}", strike.name,
+                                            fmt::join(strike.hit, ", then "), times));
+    }
+  }
+  events.merge(consequences_of(step));
   std::vector<std::string> sentences;
-  const auto end = sentences_.upper_bound(std::min(to, violation_time()));
-  for (auto it = sentences_.upper_bound(from); it != end; ++it) {
-    if (std::find(sentences.begin(), sentences.end(), it->second) == sentences.end())
-      sentences.push_back(it->second);
-  }
-  if (sentences.empty() && outcomes_.contains(step)) sentences.push_back(outcomes_.at(step));
-  if (sentences.size() > kSentencesPerStep) {
-    sentences.erase(sentences.begin() + 2, sentences.end() - (kSentencesPerStep - 2));
-    sentences.insert(sentences.begin() + 2, "..");
-  }
-  const auto seconds = [](Duration time) { return std::chrono::duration<double>(time).count(); };
-  if (violation_time() < to)
-    sentences.push_back(fmt::format("The violation follows at {:.3f} s{}{}",
-                                    seconds(violation_time()), violated_.empty() ? "" : ": ",
-                                    violated_));
-  if (sentences.empty()) sentences.emplace_back("Sets the timing for the next step");
-  return fmt::format("{:.3f} s: {}.", seconds(from), fmt::join(sentences, ". "));
+  for (const auto& [at, sentence] : events)
+    sentences.push_back(sentence);
+  if (step_times_[step] > violation_time())
+    sentences.emplace_back("This step follows the first wrong line, and lets the check prove it");
+  if (sentences.empty())
+    sentences.push_back(outcomes_.contains(step) ? outcomes_.at(step) : "Sets the timing");
+  return fmt::format("{:.3f} s: {}.", in_seconds(step_times_[step]), fmt::join(sentences, ". "));
+}
+
+std::string Story::ending() const {
+  return fmt::format("{}{}The violation is at {:.3f} s{}{}.", finding_,
+                     finding_.empty() ? "" : "\n", in_seconds(violation_time()),
+                     violated_.empty() ? "" : ": ", violated_);
 }
 
 std::vector<Tree> Story::named_messages(std::size_t step, bool exact) const {
@@ -255,6 +300,7 @@ std::string commented_yaml(const Tree& scenario, const std::string& heading,
     if (i < comments.size()) text += as_comment(comments[i], "  ");
     text += lines.substr(lines.find('\n') + 1);
   }
+  if (comments.size() > steps.size()) text += as_comment(comments.back(), "");
   return text;
 }
 

@@ -70,6 +70,29 @@ TEST(Story, names_the_messages_that_a_fault_affected) {
   EXPECT_NE(story.comment_on(0).find("wins term 1"), std::string::npos) << story.comment_on(0);
 }
 
+TEST(Story, names_each_fault_of_a_busy_step) {
+  Story story("");
+  observe(with_numbered_steps(after_an_election(R"({repeat: {times: 3, steps: [
+      {fault: partition, isolate: leader, duration: 500ms}, {sleep: 600ms},
+      {fault: power_loss, target: all, restart_after: 0ms}, {sleep: 600ms},
+      {fault: delay, dst: n2, latency: 5ms, duration: 500ms},
+      {fault: pause, target: leader, duration: 500ms}, {sleep: 600ms}]}})")),
+          story);
+  for (const char* words : {"partition fault hits n", "power_loss fault hits n1 n2 n3, 3 times",
+                            "delay fault hits messages to n2", "pause fault hits n"})
+    EXPECT_NE(story.comment_on(1).find(words), std::string::npos) << story.comment_on(1);
+}
+
+TEST(Story, ends_the_file_with_the_violated_operation) {
+  Story story("history.jsonl:4", "A server's text:\r\nsteps: \x01");
+  scenario::Scenario scenario = after_an_election("{put: {key: x, value: a}}, {get: {key: x}}");
+  scenario.workload.reset();
+  observe(with_numbered_steps(scenario), story);
+  const std::string file = commented_yaml(tree_of(scenario), "", {"", "", "", story.ending()});
+  EXPECT_TRUE(file.ends_with("answers clerk/2, a get of x, with \"a\".\n")) << file;
+  EXPECT_TRUE(scenario_of(scenario::parse_yaml(file, "").root) == scenario);
+}
+
 TEST(Fork, changes_the_future_and_not_the_past) {
   struct Times : evidence::Observer {
     void on_node(const evidence::NodeEvent& event) override {
