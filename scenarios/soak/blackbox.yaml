@@ -36,15 +36,16 @@ rules:
     one_of:
       - {weight: 3, value: {fault: reorder, percent: 20..60, latency: 0.1T..0.6T}}
       - {fault: delay, latency: 0.05T..0.3T, distribution: exponential}
+  _await_service:
+    - mark: begun
+    - repeat:
+        duration: 50T
+        until: {acknowledged: {by: all, since: begun, at_least: 20}}
+        required: true
+        steps: [{sleep: 0.2T}]
 
 motif_count: 2..4
-first:
-  - mark: begun
-  - repeat:
-      duration: 50T
-      until: {acknowledged: {by: all, since: begun, at_least: 20}}
-      required: true
-      steps: [{sleep: 0.2T}]
+first: [$_await_service]
 # The next motif waits for a cluster that is slow to come back. Its service is not required, since
 # a fault of this motif may still be in force.
 between:

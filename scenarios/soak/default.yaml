@@ -203,6 +203,14 @@ rules:
     messages:
       - one_of: [request_vote, request_vote_reply, pre_vote, pre_vote_reply, append_entries, append_entries_reply, heartbeat, heartbeat_reply,
                  install_snapshot, install_snapshot_reply, timeout_now, read_index, read_index_reply]
+  _exchange:
+    one_of:
+      - {weight: 2, value: {request: append_entries, reply: append_entries_reply, asker: old}}
+      - {request: install_snapshot, reply: install_snapshot_reply, asker: old}
+      - {request: request_vote, reply: request_vote_reply, asker: old+1}
+      - {request: pre_vote, reply: pre_vote_reply, asker: old+1}
+      - {request: read_index, reply: read_index_reply, asker: old+1}
+  _odd_log: {one_of: [longest_log, shortest_log, oldest_log]}
   # Hidden damage shows once the nodes that should not matter are gone: the leader is cut off, any
   # other node tries to lead, however backward, and the clients read everything.
   _expose:
@@ -217,6 +225,13 @@ motif_count: 3..6
 swarm: {one_of: [10, 30, 60]}
 
 first:
+  - one_of:
+      - {weight: 7, value: ~}
+      - while_starting:
+          - repeat:
+              times: 1..2
+              steps:
+                - {fault: power_loss, target: $node, with: {one_of: [{before: {nth: 1..7}}, {after: {nth: 1..7}}]}, model: {one_of: [linux, posix]}, restart_after: 0ms, timeout: 0.1T}
   - {one_of: [~, {weight: 4, value: {wait_for: {leader: stable, timeout: 10T}}}]}
 
 between:
@@ -283,6 +298,7 @@ motifs:
                 - {when: {event: {type: $event}, as: actor, timeout: 3T}, with: $_strike}
                 - serial: $provoke
             - {one_of: [$a_moment, $a_moment, $_ask_both_leaders]}
+      - {one_of: [~, ~, $_expose]}
 
   # Messages of any type wait while any event happens, and perhaps while a node restarts.
   held_across_an_event:
@@ -314,6 +330,38 @@ motifs:
       - {fault: {one_of: [kill, power_loss]}, target: $who, restart_after: 0ms}
       - sleep: 1ms..1T
       - heal: late
+
+  # A node asks, meets a fault, and asks again. Then the replies to its first requests arrive.
+  stale_reply_to_a_new_request:
+    weight: 5
+    let: {wait: false, with: [$_exchange, $_occasion], who: $asker}
+    steps:
+      - $find_leader
+      - {one_of: [~, {fault: kill, target: old+1, restart_after: 0ms}]}
+      - {fault: hold, id: late, dst: $asker, messages: [$reply], count: {one_of: [~, 1..4]}}
+      - parallel:
+          - wait_for: {message: {dst: $asker, messages: [$reply]}, timeout: 2T}
+          - {one_of: [~, {serial: $provoke}]}
+      - {one_of: [~, $_strike, {fault: kill, target: $asker, restart_after: 0ms}]}
+      - {one_of: [~, {sleep: 0.1T..2T}]}
+      - {fault: loss, percent: 100, dst: $asker, entries: some, duration: {one_of: [1ms, 2T]}}
+      - {when: {message: {src: $asker, messages: [$request]}, timeout: 3T}, heal: late}
+
+  # After any event, the node with the oddest log is one of a bare quorum, and tries to lead it.
+  bare_quorum_by_its_logs:
+    weight: 5
+    let: {wait: false, with: $_occasion}
+    steps:
+      - $find_leader
+      - serial: $provoke
+      - wait_for: {leader: one, is_not: old, timeout: 0.3T..1.5T}
+      - {mark: odd, nodes: $_odd_log}
+      - heal: all
+      - {fault: partition, isolate: {of: {one_of: [minority, longest_log, [odd+1, odd+3]]}, except: odd}, duration: 4T}
+      - {one_of: [~, {fault: power_loss, target: all, model: {one_of: [linux, posix]}, restart_after: 0ms}]}
+      - restart: all
+      - {one_of: [~, {only_if: {count: {of: odd, at_least: 1}}, elect: {node: odd, timeout: 1.2T}}]}
+      - race: [{clients: read_all}, {sleep: 2T}]
 
   # Only a bare majority has the newest entries when its followers meet a fault.
   commit_by_a_bare_majority:

@@ -3,11 +3,21 @@ grammar: servers
 description: The black-box faults, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
 extends: blackbox
 
-# Only one node's disk fails, because a server may never start from it again.
-let: {frail: {one_of: [n1, n2, n3]}}
+let:
+  # A server has fixed times of its own, such as those of its retries. Some end within an election
+  # timeout only if that is long.
+  T: {one_of: [300ms, 300ms, 600ms]}
+  # Only one node's disk fails, because a server may never start from it again.
+  frail: {one_of: [n1, n2, n3]}
 
 scenario:
-  cluster: {kind: etcd}
+  # A kind gets only those settings that its file lists.
+  cluster:
+    kind: etcd
+    snapshot_threshold: {one_of: [~, 10..50, 50..300]}
+    pre_vote: {one_of: [~, ~, ~, false]}
+  workload: {rate: {one_of: [30..100, 100..250]}}
+  finish: {timeout: 35T}
   promises: kind
 
 # A driver may need several round trips for a transaction or a lock.
@@ -17,7 +27,145 @@ workloads:
   locks: {keys: 2..4, ttl: 1s, request_timeout: 1.5T}
   watch: {keys: 1..3}
 
+rules:
+  _disk_point:
+    with:
+      one_of:
+        - {nth: {one_of: [1..8, 1..40]}}
+        - {call: {one_of: [write, sync]}, nth: 1..10}
+        - {call: {one_of: [create, rename, sync_folder]}, nth: 1..3}
+  _at_a_disk_call: {fault: power_loss, with: {one_of: [{before: $_disk_point}, {after: $_disk_point}]}, timeout: 2T}
+  _line:
+    one_of:
+      - {weight: 2, value: {type: printed, new: true, nth: 1..4}}
+      - {type: printed, nth: 1..12}
+  # Needs the variable `who`.
+  _strike:
+    one_of:
+      - {weight: 3, value: {fault: {one_of: [kill, power_loss, power_loss]}, target: $who, restart_after: $downtime}}
+      - {fault: pause, target: $who, duration: $a_while}
+      - {fault: partition, isolate: $who, direction: {one_of: [both, to, from]}, duration: $a_while}
+      - {fault: hold, with: {one_of: [{src: $who}, {dst: $who}]}, duration: $a_while}
+      - {fault: reset, target: $who}
+      - {fault: slow_disk, target: $who, calls: sync, latency: 0.2T..1T, duration: $a_while}
+  # A node's damage shows once it leads. So the other followers fall behind, and the leader is cut
+  # off. Needs the variable `who`.
+  _let_it_lead:
+    - $settle
+    - {mark: gone, nodes: leader}
+    - {fault: partition, isolate: {of: all, except: [gone, $who]}, duration: 0.4T}
+    - sleep: 0.4T
+    - {fault: partition, isolate: {of: gone, except: $who}, duration: 3T}
+    - sleep: 3T
+  _once: {key: asked, retry: false, may_fail: true, timeout: 1T}
+  _write_elsewhere:
+    - wait_for: {leader: one, is_not: old, timeout: 3T}
+    - put: {client: writer, key: asked, at: {of: all, except: old}, may_fail: true, timeout: 1T}
+
+first:
+  - one_of:
+      - {weight: 3, value: ~}
+      - while_starting: [{with: $_at_a_disk_call, target: $frail}]
+  - $_await_service
+
 motifs:
+  # One direction of a link waits while a node is away, and arrives just after a request to that
+  # node. If its peer has lagged before, it holds retries and late replies too.
+  held_across_an_absence:
+    only_for: clerks
+    weight: 14
+    let:
+      peer: {one_of: [old+1, old+2]}
+      with:
+        one_of:
+          - {weight: 4, value: {leave: {fault: pause, id: away, target: old}, return: {heal: {nodes: old}}}}
+          - {leave: {fault: partition, isolate: old, direction: from}, return: {heal: {nodes: old}}}
+          - {leave: {fault: kill, target: old}, return: {restart: all}}
+    steps:
+      - {mark: old, nodes: {one_of: [{weight: 5, value: leader}, one]}}
+      - {one_of: [~, {weight: 3, value: {fault: hold, src: old, dst: $peer, duration: 0.3T..1T}}]}
+      - get: {with: $_once, client: early, at: $peer, wait: false}
+      - sleep: 1ms..0.2T
+      - {fault: hold, id: late, with: {one_of: [{weight: 5, value: {src: $peer, dst: old}}, {src: old, dst: $peer}]}}
+      - sleep: 1T
+      - $leave
+      - {fault: hold, src: {of: all, except: [old, $peer]}, dst: old}
+      - $_write_elsewhere
+      - $return
+      - parallel:
+          - get: {with: $_once, client: reader, at: old}
+          - serial: [{sleep: 1ms..0.1T}, {heal: late}]
+      - heal: all
+
+  ask_the_deposed_leader_first:
+    only_for: clerks
+    weight: 2
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, isolate: old, duration: 4T}
+      - {one_of: [~, {fault: pause, target: old, duration: 2T}]}
+      - $_write_elsewhere
+      - get: {with: $_once, client: reader, at: old, timeout: 2T}
+
+  # The second request arrives while the first is not committed.
+  conflicting_requests:
+    only_for: clerks
+    weight: 3
+    steps:
+      - put: {with: $_once, client: writer, key: contested, value: free, at: leader}
+      - one_of:
+          - {fault: delay, latency: 0.01T..0.05T, duration: 1T}
+          - {fault: slow_disk, target: all, calls: sync, latency: 0.01T..0.05T, duration: 1T}
+      - parallel:
+          - cas: {with: $_once, client: writer, key: contested, from: free, at: leader}
+          - cas: {with: $_once, client: reader, key: contested, from: free, at: {one_of: [leader, one]}}
+
+  # Any line that a fault provokes, any fault, and a node that has to do with the line.
+  fault_at_a_line:
+    weight: 6
+    let: {who: {one_of: [actor, actor, actor, actor+1, old]}}
+    steps:
+      - {mark: old, nodes: $victim}
+      - {one_of: [~, {weight: 4, value: $depose}]}
+      - {when: {event: $_line, as: actor, timeout: 3T}, with: $_strike}
+      - sleep: $a_while
+
+  fault_within_a_recovery:
+    weight: 4
+    let: {who: $node}
+    steps:
+      - {fault: {one_of: [kill, power_loss]}, target: $who, restart_after: 0ms}
+      - one_of:
+          - {weight: 2, value: {with: $_at_a_disk_call, target: $who, restart_after: 0ms}}
+          - [{sleep: 1ms..0.3T}, $_strike]
+      - {one_of: [$settle, $_let_it_lead]}
+
+  # Many servers keep old entries only in memory. After their restart, the node needs a snapshot.
+  fault_while_catching_up:
+    weight: 4
+    let: {who: $node}
+    steps:
+      - {fault: partition, isolate: $who}
+      - sleep: 1T..3T
+      - {one_of: [~, [{fault: kill, target: {of: all, except: $who}, restart_after: 0ms}, $settle]]}
+      - heal: all
+      - one_of:
+          - {with: $_at_a_disk_call, target: $who, restart_after: 0ms}
+          - {when: {event: {type: printed, text: snap, nth: 1..4, by: $who}, timeout: 2T}, with: $_strike}
+      - {one_of: [$settle, $_let_it_lead]}
+
+  # Only the frail node leaves, so that the others stay a quorum without it.
+  fault_within_a_change_of_members:
+    only_for: members
+    weight: 2
+    let: {who: {one_of: [actor, actor+1]}}
+    steps:
+      - remove: {nodes: $frail, timeout: 10T}
+      - parallel:
+          - add: {nodes: $frail, timeout: 12T}
+          - {when: {event: $_line, as: actor, timeout: 12T}, with: $_strike}
+      - $settle
+
   broken_connections:
     weight: 2
     steps:
@@ -35,10 +183,11 @@ motifs:
 
   damaged_file:
     only_for: data_files
-    weight: 2
+    weight: 5
+    let: {who: $frail}
     steps:
       - {fault: corrupt_file, target: $frail, damage: {one_of: [flip_bit, flip_bit, zero_block, truncate]}, restart_after: 0ms}
-      - sleep: $a_while
+      - $_let_it_lead
 
   one_process:
     only_for: processes
@@ -52,7 +201,7 @@ motifs:
   # The date is set wrongly, and later right again. A lease must not notice either.
   date_is_set:
     only_for: clock_jump
-    weight: 2
+    weight: 7
     steps:
       - {fault: clock, target: {one_of: [leader, leader, follower, all]}, jump: {one_of: [-1h, -1m, 1m, 1h]}, duration: 4T..12T}
       - sleep: 2T..12T

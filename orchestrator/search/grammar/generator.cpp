@@ -312,7 +312,7 @@ class Generator {
     if (const Tree* changes = grammar_.workloads.find(workload))
       change_workload(entry(root, "workload"), workload, drawer_.draw(*changes));
     for (const Motif& motif : grammar_.motifs)
-      weights_.push_back(applies(motif, workload, kind) ? motif.weight : 0);
+      weights_.push_back(applies(motif, workload, kind, limits_.workloads) ? motif.weight : 0);
     if (std::ranges::max(weights_) == 0)
       throw GrammarError(
           {}, fmt::format("no motif applies to this kind with the workload {}", workload));

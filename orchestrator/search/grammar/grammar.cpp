@@ -74,7 +74,8 @@ Motif read_motif(const Tree& tree) {
   }
   if (const Tree* condition = tree.find("only_for")) {
     std::vector<std::string_view> words(kWorkloads.begin(), kWorkloads.end());
-    words.insert(words.end(), {"data_files", "processes", "members", "clock_jump", "clock_rate"});
+    words.insert(words.end(),
+                 {"data_files", "processes", "members", "clerks", "clock_jump", "clock_rate"});
     if (std::ranges::count(words, condition->text) == 0)
       throw GrammarError(condition->at, fmt::format("expected one of {}", fmt::join(words, ", ")));
     motif.only_for = condition->text;

@@ -58,7 +58,10 @@ void change_workload(Tree& workload, const std::string& type, const Tree& change
     entry(workload, change.key) = change;
 }
 
-bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind) {
+bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind,
+             const std::vector<std::string>& wanted) {
+  if (motif.only_for == "clerks")  // they use registers, beside any workload
+    return wanted.empty() || std::ranges::count(wanted, kWorkloads.front()) > 0;
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "processes") return !kind.processes.empty();

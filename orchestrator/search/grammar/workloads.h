@@ -28,6 +28,7 @@ std::string choose_workload(const Grammar& grammar, const Tree& settings, const 
                             const std::vector<std::string>& wanted, std::uint64_t turn);
 // Turns a workload of registers into one of this type.
 void change_workload(Tree& workload, const std::string& type, const Tree& changes);
-bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind);
+bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind,
+             const std::vector<std::string>& wanted);
 
 }  // namespace search
