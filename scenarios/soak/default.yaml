@@ -357,7 +357,7 @@ motifs:
       - wait_for: {leader: one, is_not: old, timeout: 0.3T..1.5T}
       - {mark: odd, nodes: $_odd_log}
       - heal: all
-      - {fault: partition, isolate: {of: {one_of: [minority, longest_log, [odd+1, odd+3]]}, except: odd}, duration: 4T}
+      - {fault: partition, isolate: {of: {one_of: [minority, longest_log, odd+1]}, except: odd}, duration: 4T}
       - {one_of: [~, {fault: power_loss, target: all, model: {one_of: [linux, posix]}, restart_after: 0ms}]}
       - restart: all
       - {one_of: [~, {only_if: {count: {of: odd, at_least: 1}}, elect: {node: odd, timeout: 1.2T}}]}

@@ -16,7 +16,8 @@ scenario:
     kind: etcd
     snapshot_threshold: {one_of: [~, 10..50, 50..300]}
     pre_vote: {one_of: [~, ~, ~, false]}
-  workload: {rate: {one_of: [30..100, 100..250]}}
+  # Operations take most of the processor time, so a low rate buys more faults.
+  workload: {rate: {one_of: [25..60, 25..60, 100..250]}}
   finish: {timeout: 35T}
   promises: kind
 
@@ -64,7 +65,7 @@ rules:
 
 first:
   - one_of:
-      - {weight: 3, value: ~}
+      - {weight: 2, value: ~}
       - while_starting: [{with: $_at_a_disk_call, target: $frail}]
   - $_await_service
 

@@ -80,7 +80,6 @@ const std::vector<KindNeed>& kind_needs() {
        "keeps its log and its store to itself",
        {"entry", "vote", "last_index", "last_term", "log_entries", "state_bytes", "value.key",
         "errors", "event", "=longest_log", "=shortest_log", "=oldest_log"}},
-      {[](const NodeKind& k) { return k.speaks.has_driver; }, "is no server", {"type=printed"}},
       {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
        "keeps its log and its store to itself",
        {"snapshot", "log_bytes", "snapshot_bytes"}},
@@ -169,6 +168,7 @@ const std::vector<KindNeed>& kind_needs() {
 bool is_word_at(std::string_view word, const YamlNode& node, const std::string& above) {
   if (above == "mix") return node.text != "0" && word == "mix." + node.key;
   if (node.key == "value_size" && node.text == "0") return false;
+  // The event of a server needs no store, and its reader refuses other kinds.
   if (const YamlNode* type = node.find("type"); type && type->text == node::kPrinted) return false;
   if (word == node.key || word == above + '.' + node.key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers

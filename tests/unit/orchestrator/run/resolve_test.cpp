@@ -53,6 +53,21 @@ TEST_F(ResolveTest, leader_targets_are_empty_without_a_leader) {
   EXPECT_FALSE(needs_leader({Kind::one, {}, 0, ""}));
 }
 
+TEST_F(ResolveTest, logs_choose_among_the_voters_that_have_reported) {
+  EXPECT_THAT(resolve(Kind::longest_log), IsEmpty());
+  node::Status status;
+  status.incarnation = 1;
+  for (const auto& [index, term] : {std::pair{9U, 3U}, {2U, 1U}, {7U, 1U}, {9U, 2U}}) {
+    ++status.node;
+    status.log_index = {index};
+    status.log_term = raft::Term{term};
+    view_.on_status(status);
+  }
+  EXPECT_THAT(resolve(Kind::longest_log), ElementsAre(NodeId{4}));
+  EXPECT_THAT(resolve(Kind::shortest_log), ElementsAre(NodeId{2}));
+  EXPECT_THAT(resolve(Kind::oldest_log), ElementsAre(NodeId{3}));
+}
+
 TEST_F(ResolveTest, leader_plus_wraps_around) {
   lead(4);
   EXPECT_THAT(resolve(Kind::leader), ElementsAre(NodeId{4}));
