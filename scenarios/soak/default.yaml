@@ -252,7 +252,7 @@ last:
         - restart: all
         - add: {nodes: all, timeout: 10T}
         - one_of:
-            - ~
+            - {weight: 3, value: ~}
             - {fault: kill, target: {one_of: [leader, minority]}}
             - {fault: pause, target: {one_of: [leader, minority]}}
             - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
@@ -345,7 +345,7 @@ motifs:
       - {one_of: [~, $_strike, {fault: kill, target: $asker, restart_after: 0ms}]}
       - {one_of: [~, {sleep: 0.1T..2T}]}
       - {fault: loss, percent: 100, dst: $asker, entries: some, duration: {one_of: [1ms, 2T]}}
-      - {when: {message: {src: $asker, messages: [$request]}, timeout: 3T}, heal: late}
+      - {only_if: {count: {of: old, at_least: 1}}, when: {message: {src: $asker, messages: [$request]}, timeout: 3T}, heal: late}
 
   # After any event, the node with the oddest log is one of a bare quorum, and tries to lead it.
   bare_quorum_by_its_logs:

@@ -10,8 +10,8 @@ namespace {
 
 constexpr raft::Duration kThroughputPeriod{500'000};
 constexpr int kCollapseFactor = 20;
-// A client that searches the leader, or was refused, backs off for a part of this.
-constexpr raft::Duration kLeastSlowWrite{25'000};
+// A client that was refused backs off for a part of this.
+constexpr raft::Duration kLeastSlowWrite{10'000};
 constexpr std::uint64_t kFewestEarlierWrites = 3;
 constexpr unsigned kFewestSlowPeriods = 3;
 
@@ -34,12 +34,13 @@ void Throughput::on_operation(const evidence::Operation& operation) {
   using Phase = evidence::Operation::Phase;
   if (operation.op == node::OpKind::get || is_scripted(operation.client)) return;
   if (operation.phase == Phase::invoke) {
-    invoked_[operation.client] = operation.at;
+    invoked_[operation.client] = {operation.at, operation.node};
     return;
   }
   const auto invoked = invoked_.extract(operation.client);
-  if (!invoked) return;
-  const raft::Time began = invoked.mapped();
+  // A client may search long for the leader among nodes that are no members.
+  if (!invoked || invoked.mapped().node != operation.node) return;
+  const raft::Time began = invoked.mapped().at;
   Period& period = periods_[began - began % kThroughputPeriod];
   if (operation.phase == Phase::ok || operation.error == node::ClientError::expired) ++period.done;
   period.latencies += operation.at - began;

@@ -33,6 +33,10 @@ class Throughput {
   std::optional<Collapse> collapse(raft::Time healed, raft::Duration recovery) const;
 
  private:
+  struct Invocation {
+    raft::Time at{};
+    raft::NodeId node;
+  };
   // The writes that were invoked in half a second.
   struct Period {
     std::uint64_t done = 0;
@@ -43,7 +47,7 @@ class Throughput {
 
   std::optional<raft::Duration> best_latency_before(raft::Time end) const;
 
-  std::map<std::string, raft::Time> invoked_;  // by client
+  std::map<std::string, Invocation> invoked_;  // by client
   std::map<raft::Time, Period> periods_;       // by their beginnings
   raft::Time last_end_{};
   raft::Time leader_changed_{};
