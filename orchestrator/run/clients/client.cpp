@@ -15,6 +15,13 @@ constexpr raft::Duration kLongestBackOff{80'000};
 
 using Phase = evidence::Operation::Phase;
 
+// A server whose election takes seconds would refuse each operation hundreds of times, which costs
+// more processor time than all its other work.
+raft::Duration longest_back_off(const ClientSettings& settings) {
+  if (settings.sessions) return kLongestBackOff;
+  return std::clamp(settings.request_timeout / 10, kLongestBackOff, 8 * kLongestBackOff);
+}
+
 }  // namespace
 
 Client::Client(const ClientSettings& settings)
@@ -95,7 +102,7 @@ void Client::back_off(raft::Time now) {
   redirects_ = 0;
   const auto half = static_cast<std::uint64_t>(back_off_.count() / 2);
   deadline_ = now + raft::Duration(static_cast<std::int64_t>(half + random_.below(half)));
-  back_off_ = std::min(2 * back_off_, kLongestBackOff);
+  back_off_ = std::min(2 * back_off_, longest_back_off(settings_));
 }
 
 void Client::on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,

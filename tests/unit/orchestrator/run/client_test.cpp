@@ -338,6 +338,18 @@ TEST_F(ClientTest, an_operation_is_info_if_no_node_answers) {
   EXPECT_EQ(attempts(), 10u);
 }
 
+TEST(PatientClient, does_not_flood_a_server_that_refuses_it) {
+  Client client({.name = "c1", .request_timeout = std::chrono::seconds(5), .sessions = false});
+  ClientOutput out;
+  raft::Time now{};
+  for (client.invoke({}, now, out); !client.idle(); client.on_wake(now, out)) {
+    client.on_reply({1}, {"c1", 1, ClientError::not_leader, {}, {}, {}}, now, out);
+    now = client.wake_at().value();
+  }
+  EXPECT_GT(out.requests.size(), 10U);
+  EXPECT_LT(out.requests.size(), 30U);
+}
+
 TEST_F(ClientTest, an_operation_fails_at_once_if_it_is_malformed) {
   invoke();
   reply(asked(), error(ClientError::malformed));
