@@ -15,7 +15,7 @@ scenario:
   cluster:
     kind: etcd
     snapshot_threshold: {one_of: [~, 10..50, 50..300]}
-    pre_vote: {one_of: [~, ~, ~, false]}
+    pre_vote: {one_of: [{weight: 5, value: ~}, false]}
   # Operations take most of the processor time, so a low rate buys more faults.
   workload: {rate: {one_of: [25..60, 25..60, 100..250]}}
   finish: {timeout: 35T}
@@ -79,15 +79,15 @@ motifs:
       peer: {one_of: [old+1, old+2]}
       with:
         one_of:
-          - {weight: 4, value: {leave: {fault: pause, id: away, target: old}, return: {heal: {nodes: old}}}}
+          - {weight: 4, value: {leave: {fault: pause, target: old}, return: {heal: {nodes: old}}}}
           - {leave: {fault: partition, isolate: old, direction: from}, return: {heal: {nodes: old}}}
           - {leave: {fault: kill, target: old}, return: {restart: all}}
     steps:
-      - {mark: old, nodes: {one_of: [{weight: 5, value: leader}, one]}}
-      - {one_of: [~, {weight: 3, value: {fault: hold, src: old, dst: $peer, duration: 0.3T..1T}}]}
+      - {mark: old, nodes: {one_of: [{weight: 7, value: leader}, one]}}
+      - {one_of: [~, {weight: 3, value: {fault: hold, src: old, dst: $peer, duration: 0.4T..1T}}]}
       - get: {with: $_once, client: early, at: $peer, wait: false}
       - sleep: 1ms..0.2T
-      - {fault: hold, id: late, with: {one_of: [{weight: 5, value: {src: $peer, dst: old}}, {src: old, dst: $peer}]}}
+      - {fault: hold, id: late, src: $peer, dst: old}
       - sleep: 1T
       - $leave
       - {fault: hold, src: {of: all, except: [old, $peer]}, dst: old}
