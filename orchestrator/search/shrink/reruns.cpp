@@ -74,7 +74,9 @@ std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario
       [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
       [&](const search::Trial& trial) {
         if (!inquiry_.fails_alike(trial) || trial.seconds == 0) return false;
-        story = std::make_unique<search::Story>(trial.where, trial.message);
+        // A drawing after the first line would not survive in a comment.
+        story = std::make_unique<search::Story>(trial.where,
+                                                trial.message.substr(0, trial.message.find('\n')));
         evidence::RunReader(trial.folder).read(*story);
         return false;
       });

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/meaning.h"
 
 namespace search {
@@ -128,13 +129,26 @@ void Shrinker::remove_faults(unsigned seeds) {
   }
 }
 
+// The election timeout stays even if the kind ignores it, because it sets the checks' patience.
+void Shrinker::remove_unused_settings() {
+  Tree candidate = tree_;
+  for (const std::string& key : scenario::ignored_settings(best_)) {
+    if (key != "election_timeout") drop(entry(candidate, "cluster"), key);
+  }
+  attempt(std::move(candidate), 1);
+}
+
 void Shrinker::run_passes() {
   if (begins_with_faults_) {
     everywhere(&Shrinker::remove_defaults);  // it needs no run
     keep_one_motif();
+    Tree idle = tree_;
+    drop(idle, "workload");
+    attempt(std::move(idle), 1);
     remove_faults(2);
-    remove_faults(4);
   }
+  remove_unused_settings();
+  if (begins_with_faults_) remove_faults(4);
   for (const unsigned seeds : {1U, 3U, 8U}) {
     for (bool changed = true; changed;) {
       seeds_ = seeds;

@@ -47,6 +47,39 @@ finish: {timeout: 33s}
   EXPECT_TRUE(scenario_of(shrinker.tree()) == shrinker.best());
 }
 
+TEST(Shrinker, ties_a_lucky_fault_to_its_event) {
+  const auto find_all = [](const scenario::Scenario& s, unsigned seeds, unsigned) {
+    const std::string text = scenario::write_scenario(s);
+    const auto has = [&text](const char* words) { return text.find(words) != std::string::npos; };
+    const bool is_lucky = has("sleep: 731ms") && has("fault: kill");
+    const bool is_tied = has("type: snapshot_taken") && has("target: actor");
+    return std::vector<std::uint64_t>(is_tied ? seeds : is_lucky ? 1 : 0, s.seed);
+  };
+  const char* lucky = "version: 1\nname: x\nsteps: [{sleep: 731ms}, {fault: kill, target: n2}]";
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(lucky, "").root),
+                    [&](const scenario::Scenario& s, unsigned) {
+                      return find_all(s, 1, 0).empty() ? std::nullopt : std::optional(s.seed);
+                    });
+  shrinker.prefer_frequent_failures(find_all);
+  shrinker.shrink();
+  ASSERT_EQ(shrinker.best().steps.size(), 1U);
+  EXPECT_EQ(find_all(shrinker.best(), 9, 0).size(), 9U);
+}
+
+TEST(Shrinker, drops_the_settings_that_the_kind_ignores_with_its_first_run) {
+  const char* text =
+      "version: 1\nname: x\ncluster: {kind: etcd, heartbeat_interval: 7ms}\nsteps: [{sleep: 1s}]";
+  int runs = 0;
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root),
+                    [&](const scenario::Scenario& s, unsigned) {
+                      if (++runs > 1) throw std::runtime_error("the time is up");
+                      return std::optional(s.seed);
+                    });
+  EXPECT_THROW(shrinker.shrink(), std::runtime_error);
+  EXPECT_EQ(shrinker.tree().find("cluster")->find("heartbeat_interval"), nullptr);
+  EXPECT_EQ(shrinker.tree().find("log_network"), nullptr);
+}
+
 TEST(Shrinker, removes_the_faults_first_if_runs_are_few) {
   std::string text = "version: 1\nname: many\nsteps:\n";
   for (int fault = 1; fault <= 9; ++fault)
