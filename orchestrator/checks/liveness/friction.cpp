@@ -6,6 +6,8 @@
 namespace checks {
 namespace {
 
+constexpr raft::Duration kConfirmationTime{1'000};
+
 bool needs_write(const evidence::NodeEvent& event) {
   const auto* vote = std::get_if<evidence::VoteGranted>(&event.detail);
   return (vote != nullptr && !vote->pre_vote) ||
@@ -22,6 +24,8 @@ void Friction::on_fault(const evidence::FaultEvent& event) {
     is_on_processes_ = run->cluster != "simulated";
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     if (fault->rule && fault->cut().empty()) faults_.try_emplace(fault->id, event.at);
+    // A clock that leaps ends a leadership before the node's confirmation of that fault arrives.
+    if (fault->machine) over_.push_back({event.at - kConfirmationTime, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     if (const auto began = faults_.extract(ended->id)) over_.push_back({began.mapped(), event.at});
   }
