@@ -101,6 +101,9 @@ class Ovsdb(ServerCase):
     def test_a_forwarded_write_takes_effect_twice(self):
         self.finds("linearizable", SERVERS / "ovsdb/write_twice.yaml", tries=2)
 
+    def test_a_joining_server_never_starts_again(self):
+        self.finds("no_crash", SERVERS / "ovsdb/power_loss_while_joining.yaml")
+
 
 if __name__ == "__main__":
     unittest.main()
