@@ -13,9 +13,23 @@ LAB = ROOT / "scenarios/lab"
 OWN_PERSISTER = """package raft
 import "sync"
 type Persister struct { mu sync.Mutex; raftstate, snapshot []byte }
-func (own *Persister) SaveState(state []byte) { own.raftstate = state }
+func (own *Persister) Keep(state []byte) { own.mu.Lock(); defer own.mu.Unlock(); own.Set(state) }
+func (own *Persister) Set(state []byte) { own.raftstate = state }
+func (rf *Raft) SaveAll(state []byte) { rf.persister.Keep(state) }
 func (own *Persister) ReadRaftState() []byte { return own.raftstate }
 func (own *Persister) ReadSnapshot() []byte { return nil }
+"""
+TESTER_WITH_HELPERS = """package raft
+import "testing"
+import (
+    crand "crypto/rand"
+    "strings"
+    "6.5840/absent"
+)
+const letters = 20
+func randstring() string { return strings.Repeat("x", letters) }
+type config struct{ t testing.T; n absent.Network }
+func (cfg *config) begin() { crand.Read(nil) }
 """
 
 
@@ -91,9 +105,19 @@ panic(err) } }
         self.run_lab(PASS, "persist1", "--simulate")
 
     def test_a_persister_that_the_student_has_changed_is_used(self):
-        changes = [("rf.persister.Save(state, rf.snapshot)", "rf.persister.SaveState(state)")]
+        changes = [("rf.persister.Save(state, rf.snapshot)", "rf.SaveAll(state)")]
         (lay_out(self.folder / "my 2023", 2023, changes) / "persister.go").write_text(OWN_PERSISTER)
         self.run_lab(PASS, "persist1", "--simulate", changes=changes, year=2023)
+
+    def test_a_solution_may_use_the_helpers_of_the_tester(self):
+        folder = lay_out(self.folder, 2023, [(LEADS, LEADS + "\t_ = randstring()\n")])
+        (folder / "config.go").write_text(TESTER_WITH_HELPERS)
+        self.squall(PASS, "run", "--kind", f"lab:{folder}", "--simulate", LAB / "basic_agree.yaml")
+
+    def test_a_missing_module_is_named_with_the_remedy(self):
+        (lay_out(self.folder / "my 2025") / "ids.go").write_text(
+            'package raft\nimport _ "example.invalid/ids"\n')
+        self.run_lab(USAGE, "count", says="example.invalid/ids.* `go mod download`")
 
     def test_a_compile_error_points_into_the_students_file(self):
         self.run_lab(USAGE, "count", changes=[(LEADS, "\trf.role = boss\n")],

@@ -26,5 +26,5 @@ fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 trap 'exit 130' INT TERM
-CGO_ENABLED=0 go build -buildvcs=false -o "$folder/prepare" ./prepare
+CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o "$folder/prepare" ./prepare
 "$folder/prepare" "$1"

@@ -31,12 +31,20 @@ func (p *Persister) squallAfterSave() {
 // The course's file has this helper, and solutions use it.
 const cloneFunction = "\nfunc clone(b []byte) []byte { return append([]byte{}, b...) }\n"
 
+func (s *solution) folderOfPersister() string {
+	if anyFile(s.files, func(file *sourceFile) bool { return file.imports("tester1") }) {
+		return filepath.Join(s.folder, "../tester1")
+	}
+	return s.folder
+}
+
 // addPersister prefers the student's persister.go, since some change it and depend on that.
 func (c *copier) addPersister(raftFolder string) {
 	own := c.solution.files
-	from, to, name := c.solution.folder, raftFolder+"/persister.go", own[0].syntax.Name.Name
-	if anyFile(own, func(file *sourceFile) bool { return file.imports("tester1") }) {
-		from, to, name = filepath.Join(from, "../tester1"), shimPersister, "tester"
+	from := c.solution.folderOfPersister()
+	to, name := raftFolder+"/persister.go", own[0].syntax.Name.Name
+	if from != c.solution.folder {
+		to, name = shimPersister, "tester"
 	}
 	if file := findPersister(from); file != nil {
 		c.files[to] = c.withOwnImports(withHooks(file))
@@ -63,21 +71,94 @@ func findPersister(folder string) *sourceFile {
 	return nil
 }
 
+// receiverOfPersister is empty unless this is a method of the Persister.
+func receiverOfPersister(method *ast.FuncDecl) string {
+	if method.Body == nil || method.Recv.NumFields() != 1 || len(method.Recv.List[0].Names) != 1 ||
+		!hasName(method.Recv.List[0].Type, "Persister") {
+		return ""
+	}
+	return method.Recv.List[0].Names[0].Name
+}
+
+// writersIn returns the methods that change the persister. Students add some, under any name.
+func writersIn(file *sourceFile) map[string]bool {
+	writers := map[string]bool{}
+	for known := -1; known < len(writers); {
+		known = len(writers)
+		for _, method := range file.functions() {
+			if receiver := receiverOfPersister(method); receiver != "" &&
+				(assignsTo(method.Body, receiver) || selects(method.Body, writers)) {
+				writers[method.Name.Name] = true
+			}
+		}
+	}
+	return writers
+}
+
+func assignsTo(body ast.Node, receiver string) bool {
+	return anyNode(body, func(node ast.Node) bool {
+		assignment, ok := node.(*ast.AssignStmt)
+		for i := 0; ok && i < len(assignment.Lhs); i++ {
+			if left := assignment.Lhs[i]; hasName(left, receiver) && hasName(left, "raftstate", "snapshot") {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+func selects(root ast.Node, names map[string]bool) bool {
+	return anyNode(root, func(node ast.Node) bool {
+		selector, ok := node.(*ast.SelectorExpr)
+		return ok && names[selector.Sel.Name]
+	})
+}
+
+// callsSave also looks into persister.go, where some students keep their Raft's persist().
+func (s *solution) callsSave() bool {
+	files, writers := s.files, map[string]bool{}
+	if file := findPersister(s.folderOfPersister()); file != nil {
+		files, writers = append([]*sourceFile{file}, files...), writersIn(file)
+	}
+	for _, file := range files {
+		for _, function := range file.functions() {
+			if receiverOfPersister(function) == "" &&
+				(anyNode(function, isSave) || selects(function, writers)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func isSave(node ast.Node) bool {
+	selector, ok := node.(*ast.SelectorExpr)
+	return ok && strings.HasPrefix(selector.Sel.Name, "Save")
+}
+
+// The hook takes the lock, so a method that runs under its caller's lock must not have one.
+func runsUnderLock(method *ast.FuncDecl, file *sourceFile) bool {
+	for _, caller := range file.functions() {
+		if receiverOfPersister(caller) != "" && hasName(caller.Body, method.Name.Name) {
+			return !hasName(method.Body, "Lock")
+		}
+	}
+	return false
+}
+
 // withHooks adds no line, and moves nothing before the first method.
 func withHooks(file *sourceFile) *sourceFile {
 	changed := *file
 	changed.text = nil
-	done := 0
-	for _, declaration := range file.syntax.Decls {
-		method, ok := declaration.(*ast.FuncDecl)
-		if !ok || !strings.HasPrefix(method.Name.Name, "Save") || method.Body == nil ||
-			method.Recv.NumFields() != 1 || len(method.Recv.List[0].Names) != 1 {
+	done, writers := 0, writersIn(file)
+	for _, method := range file.functions() {
+		receiver := receiverOfPersister(method)
+		if receiver == "" || !writers[method.Name.Name] || runsUnderLock(method, file) {
 			continue
 		}
 		body := file.offset(method.Body.Lbrace) + 1
 		changed.text = append(changed.text, file.text[done:body]...)
-		changed.text = append(changed.text,
-			"defer "+method.Recv.List[0].Names[0].Name+".squallAfterSave();"...)
+		changed.text = append(changed.text, "defer "+receiver+".squallAfterSave();"...)
 		done = body
 	}
 	changed.text = append(changed.text, file.text[done:]...)

@@ -5,7 +5,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"go/ast"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -108,17 +107,12 @@ func readSolution(root string) (*solution, error) {
 		}
 	}
 	s.detectEdition(tester)
-	s.persists = anyFile(s.files, func(file *sourceFile) bool { return anyNode(file.syntax, isSave) })
+	s.persists = s.callsSave()
 	snapshot := findFunction(s.files, "Snapshot", 2)
 	s.takesSnapshots = snapshot != nil && snapshot.Body != nil && len(snapshot.Body.List) > 0 &&
 		mentions(s.files, "SnapshotValid")
 	s.readModule()
 	return s, nil
-}
-
-func isSave(node ast.Node) bool {
-	selector, ok := node.(*ast.SelectorExpr)
-	return ok && strings.HasPrefix(selector.Sel.Name, "Save")
 }
 
 var goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)

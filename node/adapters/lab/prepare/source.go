@@ -44,7 +44,7 @@ func readPackage(folder string) ([]*sourceFile, error) {
 		files = append(files, file)
 	}
 	dropTestHelpers(files)
-	return files, err
+	return append(files, borrowedFromTester(files)...), err
 }
 
 // The compiler reports mistakes better, and the parser returns all that it has understood.
@@ -72,6 +72,15 @@ func (f *sourceFile) declares(name string) bool {
 	return f.syntax.Scope != nil && f.syntax.Scope.Lookup(name) != nil
 }
 
+func (f *sourceFile) functions() (functions []*ast.FuncDecl) {
+	for _, declaration := range f.syntax.Decls {
+		if function, ok := declaration.(*ast.FuncDecl); ok {
+			functions = append(functions, function)
+		}
+	}
+	return functions
+}
+
 func anyFile(files []*sourceFile, test func(*sourceFile) bool) bool {
 	for _, file := range files {
 		if test(file) {
@@ -92,9 +101,8 @@ func anyNode(root ast.Node, test func(ast.Node) bool) (found bool) {
 // findFunction returns the first function or method of this name with so many parameters.
 func findFunction(files []*sourceFile, name string, parameters int) *ast.FuncDecl {
 	for _, file := range files {
-		for _, declaration := range file.syntax.Decls {
-			function, ok := declaration.(*ast.FuncDecl)
-			if ok && function.Name.Name == name && function.Type.Params.NumFields() == parameters {
+		for _, function := range file.functions() {
+			if function.Name.Name == name && function.Type.Params.NumFields() == parameters {
 				return function
 			}
 		}
@@ -104,16 +112,18 @@ func findFunction(files []*sourceFile, name string, parameters int) *ast.FuncDec
 
 // mentions reports whether the code has one of these identifiers. Comments do not count.
 func mentions(files []*sourceFile, names ...string) bool {
-	return anyFile(files, func(file *sourceFile) bool {
-		return anyNode(file.syntax, func(node ast.Node) bool {
-			identifier, ok := node.(*ast.Ident)
-			for _, name := range names {
-				if ok && identifier.Name == name {
-					return true
-				}
+	return anyFile(files, func(file *sourceFile) bool { return hasName(file.syntax, names...) })
+}
+
+func hasName(root ast.Node, names ...string) bool {
+	return anyNode(root, func(node ast.Node) bool {
+		identifier, ok := node.(*ast.Ident)
+		for _, name := range names {
+			if ok && identifier.Name == name {
+				return true
 			}
-			return false
-		})
+		}
+		return false
 	})
 }
 

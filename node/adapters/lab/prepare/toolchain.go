@@ -89,7 +89,9 @@ func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (progr
 	}
 	defer os.RemoveAll(scratch)
 	if err := t.build(files, scratch, race); err != nil {
-		if s.language > t.version {
+		if strings.Contains(err.Error(), "GOPROXY=off") {
+			err = fmt.Errorf("%w\nsquall downloads nothing: run `go mod download` in your module first.", err)
+		} else if s.language > t.version {
 			err = fmt.Errorf("%w\nThis solution was written for Go 1.%d, and the go on PATH is 1.%d.",
 				err, s.language, t.version)
 		}
