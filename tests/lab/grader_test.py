@@ -18,12 +18,18 @@ func is(variant string) bool { return os.Getenv("VARIANT") == variant }
 type LowerArgs struct{ Term, hidden int }
 func (rf *Raft) Lower(args *LowerArgs, reply *Reply) {}
 
+func (rf *Raft) Stamp(sent *time.Time, reply *Reply) {
+    if way := time.Since(*sent); way <= 0 || way > 20*time.Millisecond { panic("two clocks") }
+    println("the peers have one clock")
+}
+
 func (rf *Raft) beforeMakeReturns() {
     var peer *labrpc.ClientEnd = rf.peers[(rf.me+1)%len(rf.peers)]
     if is("send_in_make") && rf.term > 0 { rf.applyCh <- entryMessage(0, nil) }
     if is("index_zero") && rf.base == 0 { go func() { rf.applyCh <- entryMessage(0, nil) }() }
     time.AfterFunc(100*time.Millisecond, func() {
         if is("by_value") { peer.Call("Raft.RequestVote", RequestVoteArgs{}, &RequestVoteReply{}) }
+        if now := time.Now(); is("stamps") { peer.Call("Raft.Stamp", &now, &Reply{}) }
         if is("other_service") { peer.Call("Peer.Lower", &LowerArgs{}, &Reply{}) }
         if is("warnings") { peer.Call("Raft.Lower", &LowerArgs{}, &Reply{Term: 1}); panic("ends") }
     })
@@ -152,6 +158,8 @@ class Grader(VariantCase):
                    "--seed", 1, "--repeat", 5, says="5 of 5 passed")
         run("clock", PASS, "initial_election")
         self.assertIn("the clock is real enough", self.lines("logs"))
+        run("stamps", PASS, "persist1")
+        self.assertIn("the peers have one clock", self.lines("logs"))
         run("replays", PASS, "snapshot_all_crash")
         run("old_snapshot", FAIL, "snapshot_all_crash", says="a snapshot has set the service back")
         run("index_zero", PASS, "basic_agree")

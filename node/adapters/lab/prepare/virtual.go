@@ -39,8 +39,9 @@ func init() {
 		squallState = squallState*10 + uint64(digit)
 	}
 	squallSeeded = true
-	// Solutions take the clock as a seed, some of them while their package starts.
-	faketime += int64(squallRandom() % 1e14)
+	// Solutions take the clock as a seed, some of them while their package starts. The first step
+	// then moves it on to the time of all nodes.
+	faketime += int64(squallRandom() % 1e9)
 }
 
 var squallLastNow int64

@@ -3,6 +3,7 @@
 package node
 
 import (
+	"math/rand"
 	"runtime"
 	"time"
 
@@ -57,11 +58,27 @@ var sleepExactly = time.Sleep
 // settle returns when all other goroutines wait.
 func settle() { sleepExactly(time.Nanosecond) }
 
+// In the lab all peers and clerks read one clock, and some solutions order their messages by it.
+func originAt(now time.Duration) time.Time {
+	const (
+		shared = 1257894010 // ten seconds after Go's virtual clock begins
+		// Nodes that start together must not take the same seed from the clock. No message is as fast.
+		mostAhead = 10 * time.Microsecond
+		// Beside real nodes, the clerks get the machine's uptime: too far to go for a ticker.
+		farthest = time.Hour
+	)
+	if now > farthest {
+		return time.Now().Add(-now)
+	}
+	return time.Unix(shared, rand.Int63n(int64(mostAhead)))
+}
+
 func (l *lockstep) step(step *wire.Message) {
 	now := time.Duration(step.Body.NowMicros) * time.Microsecond
 	if l.steps == 0 {
-		l.origin = time.Now().Add(-now)
+		l.origin = originAt(now)
 	}
+	wire.DrawForPeers()
 	l.steps++
 	sleepExactly(time.Until(l.origin.Add(now)) + time.Microsecond) // past the timers that are due
 	messages := step.Body.Messages

@@ -105,6 +105,14 @@ func enterOwnFolder() {
 // their timeouts differ even if it has no seed, or a constant one.
 func Reseed() { rand.Seed(seeds.Int63()) }
 
+// DrawForPeers takes numbers from math/rand, as the other peers do in the lab. Nodes that seed it
+// alike after Make, perhaps with the current second, would otherwise time out together for ever.
+func DrawForPeers() {
+	for seeds.Intn(2) == 0 {
+		rand.Int63()
+	}
+}
+
 // Fail ends the node. squall quotes its last line.
 func Fail(format string, parts ...interface{}) {
 	fmt.Fprintf(os.Stderr, "\n"+format+"\n", parts...)
