@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <fstream>
 #include <map>
 #include <regex>
-#include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -23,6 +23,7 @@ namespace {
 constexpr std::size_t kMostOperationsShown = 3;
 constexpr std::size_t kMomentsAtEnd = 5;
 constexpr std::size_t kMostMomentsOfNodes = 8;
+constexpr std::chrono::seconds kLongWait{2};
 constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
 constexpr std::array<std::string_view, 5> kChecksOfAnswers{
     "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
@@ -31,7 +32,7 @@ constexpr std::array<std::string_view, 5> kChecksOfAnswers{
 // it.
 constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
 // The lab's shim says these of an operation.
-constexpr std::string_view kStarted = ": Start returns ";
+constexpr std::string_view kStarted = ": Start returns index ";
 constexpr std::string_view kReturned = "the clerk's ";
 constexpr std::string_view kDelivered = ": applyCh delivers ";
 
@@ -48,6 +49,12 @@ struct ServiceEvidence final : evidence::Observer {
     raft::Time ended_at{};
     std::string summary;
     bool is_answered = false;
+  };
+
+  struct Progress {
+    raft::Index applied;
+    raft::Time applied_at{};
+    bool leads = false;  // by its last line
   };
 
   void on_fault(const evidence::FaultEvent& event) override {
@@ -68,20 +75,18 @@ struct ServiceEvidence final : evidence::Observer {
   }
 
   void on_node(const evidence::NodeEvent& event) override {
+    const std::string node = node::node_name(event.node);
+    Progress& progress = nodes[node];
     if (std::holds_alternative<evidence::Applied>(event.detail)) {
       const raft::Index index =
           std::get<evidence::Applied>(event.detail).entries.back().entry.index;
       if (index > last_index) last_commit_at = event.at;
       last_index = std::max(last_index, index);
+      progress = {index, event.at};
     }
-    if (event.role == raft::Role::leader) {
-      leading.insert(event.node);
-    } else {
-      leading.erase(event.node);
-    }
+    progress.leads = event.role == raft::Role::leader;
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr) return;
-    const std::string node = node::node_name(event.node);
     if (remark.empty() && printed->text.starts_with(kRemarkOnRaft))
       remark = fmt::format("on {}, {}", node, printed->text);
     note(printed->text, event.at, node + ": ", true);
@@ -108,7 +113,7 @@ struct ServiceEvidence final : evidence::Observer {
   std::map<std::uint32_t, std::string> names;  // by the line of the history
   std::map<std::string, Call> calls;
   std::map<std::string, std::vector<Moment>> moments;  // by operation
-  std::set<raft::NodeId> leading;                      // by their last lines
+  std::map<std::string, Progress> nodes;
   raft::Index last_index;
   raft::Time last_commit_at{};  // when a node first applied that index
   std::string remark;
@@ -226,21 +231,36 @@ std::string blame_for_answers(const checks::Result& result, const ServiceEvidenc
          "same entry at each index, in order. squall cannot look into snapshots.";
 }
 
+// `start` is "n1: Start returns index 7 ...". A follower that has the whole log owes nothing: its
+// service must notice that it no longer leads.
+bool is_still_owed(const std::string& start, raft::Time end, const ServiceEvidence& seen) {
+  const std::size_t words = start.find(kStarted);
+  const auto found = seen.nodes.find(start.substr(0, words));
+  if (found == seen.nodes.end()) return false;
+  const ServiceEvidence::Progress& node = found->second;
+  const raft::Index index{std::strtoull(&start[words + kStarted.size()], nullptr, 10)};
+  return node.applied < index && node.applied_at + kLongWait < end &&
+         (node.leads || node.applied < seen.last_index);
+}
+
 std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
-  bool is_owed = false;       // the index of its last Start
-  bool is_delivered = false;  // the same, and the clerk has done nothing since
+  std::string start;          // the last one, until its index is delivered
+  bool is_delivered = false;  // that index, and the clerk has done nothing since
   for (const Moment& moment : moments_of(name, seen)) {
-    if (moment.text.find(kStarted) != std::string::npos) is_owed = true;
+    if (moment.text.find(kStarted) != std::string::npos) start = moment.text;
     if (!moment.is_of_node) is_delivered = false;
     if (moment.text.find(kDelivered) == std::string::npos) continue;
-    is_owed = false;
+    start.clear();
     is_delivered = true;
   }
   if (is_delivered) return "Raft delivered its index, so the service left it unanswered.";
-  if (seen.last_commit_at > seen.calls.at(name).invoked_at + std::chrono::seconds(2))
+  if (std::ranges::none_of(seen.nodes, [](const auto& node) { return node.second.leads; }))
+    return "Raft had no leader in the end.";
+  const ServiceEvidence::Call& call = seen.calls.at(name);
+  if (seen.last_commit_at > call.invoked_at + kLongWait &&
+      !is_still_owed(start, call.ended_at, seen))
     return "Raft went on with other entries, so the service left it unanswered.";
-  if (seen.leading.empty()) return "Raft had no leader in the end.";
-  if (is_owed) {
+  if (!start.empty()) {
     return "Raft accepted it, and owes its index, unless the service has stopped reading applyCh "
            "or holds Raft up.";
   }

@@ -108,6 +108,19 @@ class Thorough(KvCase):
                            says="Raft broke its promise")
         self.assertNotIn("The service broke", said)
 
+    def test_a_leader_that_never_steps_down_is_not_blamed_on_the_service(self):
+        stays = [("if term <= rf.term {", "if term <= rf.term || rf.role == leader {"),
+                 ("if term < rf.term {", "if term != rf.term {")]
+        steps = ("put: {key: x}, {mark: old, nodes: [leader]}, "
+                 "{mark: rest, nodes: {of: all, except: old}}, "
+                 "{fault: partition, isolate: old, direction: to}, "
+                 "{fault: partition, isolate: old, direction: from}, "
+                 "put: {client: bob, key: x, at: old, wait: false, timeout: 60s}, sleep: 3s, "
+                 "put: {key: y, at: rest}, heal: all, "
+                 "wait_for: {operation: {client: bob, is: ok}, timeout: 3s}")
+        self.run_kv(FAIL, self.steps(steps, ""), "--simulate", of_raft=stays,
+                    says="Raft accepted it, and owes its index.* cuts both directions")
+
     def test_a_panic_of_a_clerk_fails_with_its_line(self):
         self.run_kv(FAIL, LAB / "kv_speed.yaml", "--simulate",
                     changes=[("\tck.number++\n", "\tck.servers[7] = nil\n")],

@@ -28,3 +28,7 @@ caveats:
   duplicate: The lab's network never copies an RPC of Raft, so the grader may not notice this bug.
   pause: The lab never pauses a server, so the grader may not notice this bug.
   slow: The lab never slows a server down, so the grader may not notice this bug.
+  one_way_partition: The lab always cuts both directions of a link, so the grader may not notice this bug.
+  election_safety: This is stricter than the grader of this lab, which looks at no terms.
+  state_machine_safety: This is stricter than the grader of this lab, which sees only what the clerks get.
+  convergence: This is stricter than the grader, which does not ask that all servers agree in the end.
