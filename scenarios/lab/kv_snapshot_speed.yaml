@@ -4,7 +4,7 @@
 version: 1
 name: kv snapshot speed
 tags: [lab, kv, snapshots]
-needs: [snapshot_threshold]
+needs: [snapshot_threshold, speed]
 include: parts/raft.yml
 cluster: {nodes: 3, snapshot_threshold: 14}
 steps:

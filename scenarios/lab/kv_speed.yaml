@@ -4,6 +4,7 @@
 version: 1
 name: kv speed
 tags: [lab, kv]
+needs: [speed]
 include: parts/raft.yml
 cluster: {nodes: 3}
 steps:

@@ -51,6 +51,7 @@ class Solutions(LabCase):
         for year in EDITIONS:
             scenario = "snapshot_init" if year > 2020 else "persist1"
             self.run_lab(PASS, scenario, "--simulate", year=year, says=f"of the edition[^,]*{year}")
+        self.run_lab(USAGE, "kv_speed", year=2020, says="'needs: speed' does not apply")
 
     def test_it_builds_once_repeats_its_runs_and_leaves_the_folder_alone(self):
         folder = lay_out(self.folder / "my 2025")

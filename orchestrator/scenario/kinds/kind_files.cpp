@@ -297,8 +297,8 @@ void kind_fields(Form& f, NodeKind& k) {
   f.optional("names_from", number(k.names_from, 0, 1));
   f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
           "only the nodes of a program can have other names");
-  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms", "elect",
-                                         "duplicates"};
+  std::vector<std::string_view> servable{"message_types", "log_indexes", "terms",
+                                         "elect",         "duplicates",  "slowly"};
   if (k.speaks.sends_packets) servable.clear();
   if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
   f.optional("serves", some_of(k.serves, servable));

@@ -241,15 +241,22 @@ bool reports_acceptance(const NodeKind& kind) {
   return kind.has_store() || (!kind.speaks.is_library() && lists(kind.evidence, "applied"));
 }
 
-// Any kind can have a time scale: squall measures it.
+// Empty if the kind meets the need. Any kind can have a time scale: squall measures it.
+std::string_view lack_for(std::string_view need, const NodeKind& kind) {
+  if (need == "time_scale") return "";
+  if (need == "speed")
+    return lists(kind.serves, "slowly") ? "may hold entries until its next heartbeat" : "";
+  if (need == "accepted")
+    return reports_acceptance(kind) ? "" : "does not say when it accepts a command";
+  return understands(kind, need) ? "" : "does not list it in its settings";
+}
+
 void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& reading) {
   for (const YamlNode& need : needs.children) {
-    const bool is_accepted = need.text == "accepted";
-    if (need.text == "time_scale") continue;
-    if (is_accepted ? reports_acceptance(kind) : understands(kind, need.text)) continue;
-    reading.fail(need.at, fmt::format("'needs: {}' {} {} {}", need.text, kNotForKind, kind.name,
-                                      is_accepted ? "does not say when it accepts a command"
-                                                  : "does not list it in its settings"));
+    const std::string_view lack = lack_for(need.text, kind);
+    if (lack.empty()) continue;
+    reading.fail(need.at,
+                 fmt::format("'needs: {}' {} {} {}", need.text, kNotForKind, kind.name, lack));
   }
 }
 

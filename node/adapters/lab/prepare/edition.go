@@ -27,7 +27,9 @@ func (s *solution) detectEdition(tester []*sourceFile) {
 		s.edition = "2023 or 2024"
 	case mentions(s.files, "CommandValid"):
 		s.edition, s.noBytes, s.tester = "2018 to 2020", nil, testerRules{ReadsDuringMake: true}
+		s.mayBeSlow = true
 	default:
 		s.edition, s.noBytes, s.tester = "2016 or 2017", nil, testerRules{ReadsDuringMake: true}
+		s.mayBeSlow = true
 	}
 }

@@ -65,6 +65,12 @@ func prepare(folder string, race bool) error {
 		keys["persists"] = false
 		note("This solution never calls the persister's Save, so squall restarts no node.")
 	}
+	if solution.mayBeSlow {
+		keys["serves"] = []string{"slowly", "message_types", "terms", "log_indexes"}
+		if solution.service != nil {
+			keys["serves"] = []string{"slowly", "message_types", "terms"}
+		}
+	}
 	if solution.service != nil {
 		// The clerks are always in lockstep, which a build for the race detector cannot be.
 		if built, err = tools.buildInCache(files, solution, false); err != nil {

@@ -26,6 +26,7 @@ type solution struct {
 	edition        string
 	tester         testerRules
 	noBytes        []byte // see node.Solution
+	mayBeSlow      bool   // the lab has no test of speed until 2020
 	persists       bool
 	takesSnapshots bool
 
