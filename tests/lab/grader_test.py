@@ -36,6 +36,7 @@ func (rf *Raft) beforeMakeReturns() {
     if is("term_goes_back") {
         time.AfterFunc(1500*time.Millisecond, func() { rf.mu.Lock(); rf.term = 0; rf.mu.Unlock() })
     }
+    for i := 0; is("makes_maps") && i < 9; i++ { calling = map[int]bool{0: false} }
     if is("clock") { go checkClock() }
 }
 
@@ -148,6 +149,10 @@ class VariantCase(LabCase):
     def run_variant(self, variant, exit_code, scenario, *more, says=""):
         self.judge(variant, exit_code, LAB / f"{scenario}.yaml", "--seed", 1, *more, says=says)
 
+    def log_of(self, variant):
+        self.run_variant(variant, PASS, "basic_agree")
+        return (self.folder / "runs/latest/nodes/n1.jsonl").read_text()
+
 
 class Grader(VariantCase):
     def test_the_verdicts_are_those_of_the_grader(self):
@@ -158,6 +163,8 @@ class Grader(VariantCase):
                    "--seed", 1, "--repeat", 5, says="5 of 5 passed")
         run("clock", PASS, "initial_election")
         self.assertIn("the clock is real enough", self.lines("logs"))
+        # Each map draws from the runtime's generator, as its caches do at unpredictable times.
+        self.assertTrue(self.log_of("plain") == self.log_of("makes_maps"))
         run("stamps", PASS, "persist1")
         self.assertIn("the peers have one clock", self.lines("logs"))
         run("replays", PASS, "snapshot_all_crash")
@@ -165,7 +172,8 @@ class Grader(VariantCase):
         run("index_zero", PASS, "basic_agree")
         run("index_zero", FAIL, "snapshot_init", says="a command with the index 0")
         run("send_in_make", FAIL, "persist1", says="Make has not returned")
-        run("serial_votes", FAIL, "many_elections", says="no connected node leads")
+        run("serial_votes", FAIL, "many_elections",
+            says="no connected node leads.* can be stricter than the grader")
         run("start_term", FAIL, "count", says="Start returned the term -1")
         run("start_index", FAIL, "snapshot_init", says="Start returned the index 1 .* index 10")
         run("snapshot_in_state", FAIL, "snapshot_basic", says="log_bytes")

@@ -32,3 +32,4 @@ caveats:
   election_safety: This is stricter than the grader of this lab, which looks at no terms.
   state_machine_safety: This is stricter than the grader of this lab, which sees only what the clerks get.
   convergence: This is stricter than the grader, which does not ask that all servers agree in the end.
+  no_livelock: This is stricter than the grader, which notices such a loop only if a clerk waits for it.

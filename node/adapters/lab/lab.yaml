@@ -49,3 +49,10 @@ caveats:
   convergence: >-
     This is stricter than the grader, which does not end each test with all servers connected and
     in agreement. Raft must be able to get there.
+  no_livelock: >-
+    This is stricter than the grader, which notices such a loop only if it prevents an agreement.
+  state_machine_safety: >-
+    This can be stricter than the grader, which has the same rule but other timings in each run.
+  expectations: >-
+    This can be stricter than the grader, which has other timings in each run. Add --repeat 20 to
+    `squall run` to see how often it fails.

@@ -51,7 +51,7 @@ func prepare(folder string, race bool) error {
 	environment := []string{"env", "GORACE=halt_on_error=1 atexit_sleep_ms=0", "GOTRACEBACK=single"}
 	inLockstep := func(words ...string) []string {
 		return append(append(environment[:3:3], "GOMAXPROCS=1", "GOGC=off", "GOMEMLIMIT=off",
-			"GODEBUG=asyncpreemptoff=1,adaptivestackstart=0"), words...)
+			"GODEBUG=asyncpreemptoff=1,adaptivestackstart=0,randseednop=0"), words...)
 	}
 	keys := map[string]interface{}{
 		"command":          append(environment[:3:3], built.inRealTime),

@@ -17,12 +17,19 @@ const virtualRuntime = `package runtime
 
 import "unsafe"
 
-var squallState uint64
+// The runtime also draws for its caches and profiles, as often as addresses and collections have it.
+// So timers and selects have a generator of their own, and each step renews the other one.
+var squallState, squallSchedule uint64
+
+func SquallBeginStep() { squallState = squallDraw(&squallSchedule) }
 
 //go:nosplit
-func squallRandom() uint64 {
-	squallState += 0x9e3779b97f4a7c15
-	x := (squallState ^ squallState>>30) * 0xbf58476d1ce4e5b9
+func squallRandom() uint64 { return squallDraw(&squallState) }
+
+//go:nosplit
+func squallDraw(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	x := (*state ^ *state>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return x ^ x>>31
 }
@@ -38,7 +45,7 @@ func init() {
 	for _, digit := range gogetenv("SQUALL_SEED") {
 		squallState = squallState*10 + uint64(digit)
 	}
-	squallSeeded = true
+	squallSeeded, squallSchedule = true, squallRandom()
 	// Solutions take the clock as a seed, some of them while their package starts. The first step
 	// then moves it on to the time of all nodes.
 	faketime += int64(squallRandom() % 1e9)
@@ -62,7 +69,7 @@ func SquallLate(wait int64) int64 {
 		squallIsExact = false
 		return wait
 	}
-	return wait + 50e3 + int64(squallRandom()%950e3)
+	return wait + 50e3 + int64(squallDraw(&squallSchedule)%950e3)
 }
 
 func SquallSleepExactly(wait int64) {
@@ -138,6 +145,10 @@ type patch struct{ file, anchor, addition string }
 var patchesOfAll = []patch{
 	// No other goroutine runs while one is in a system call, or has run for long.
 	{"runtime/proc.go", "func retake(now int64) uint32 {", "if faketime != 0 { return 0 };"},
+	// It would wake after a collection, at a moment of real time, and look like work for a step.
+	{"runtime/mgcscavenge.go", "func (s *scavengerState) wake() {", "if faketime != 0 { return };"},
+	{"runtime/select.go", "randn(uint32(norder + 1))",
+		"; j = uint32(squallDraw(&squallSchedule) % uint64(norder+1))"},
 	// With faketime, each write to stderr would begin with a binary header.
 	{"runtime/time_fake.go", "if !(fd == 1 || fd == 2)", " || true"},
 	// Each RPC has a goroutine, whose stack would be copied three times while it grows.

@@ -55,6 +55,8 @@ func newLockstep(p program, solution Solution) *lockstep {
 // A timer of package time fires late, as a real one does. The build for virtual time replaces this.
 var sleepExactly = time.Sleep
 
+var reseedRuntime = func() {}
+
 // settle returns when all other goroutines wait.
 func settle() { sleepExactly(time.Nanosecond) }
 
@@ -80,6 +82,10 @@ func (l *lockstep) step(step *wire.Message) {
 	}
 	wire.DrawForPeers()
 	l.steps++
+	if l.steps%stepsPerLookAtMemory == 0 {
+		l.collectGarbage() // first, so that its goroutines have ended when the step does
+	}
+	reseedRuntime()
 	sleepExactly(time.Until(l.origin.Add(now)) + time.Microsecond) // past the timers that are due
 	messages := step.Body.Messages
 	for i := range messages {
@@ -89,9 +95,6 @@ func (l *lockstep) step(step *wire.Message) {
 		settle()
 	}
 	l.program.finishStep(now, len(messages) > 0)
-	if l.steps%stepsPerLookAtMemory == 0 {
-		l.collectGarbage()
-	}
 
 	wait := l.untilNextTimer()
 	if wait < shortestStep {

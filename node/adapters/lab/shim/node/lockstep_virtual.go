@@ -11,5 +11,6 @@ import (
 
 func init() {
 	sleepExactly = func(wait time.Duration) { runtime.SquallSleepExactly(int64(wait)) }
+	reseedRuntime = runtime.SquallBeginStep
 	runtime.SquallOnGo = sometimesLate
 }
