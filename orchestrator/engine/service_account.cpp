@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -33,6 +34,7 @@ constexpr std::array<std::string_view, 5> kChecksOfAnswers{
 constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
 // The lab's shim says these of an operation.
 constexpr std::string_view kStarted = ": Start returns index ";
+constexpr std::string_view kCalls = "calls ";
 constexpr std::string_view kReturned = "the clerk's ";
 constexpr std::string_view kDelivered = ": applyCh delivers ";
 
@@ -98,7 +100,10 @@ struct ServiceEvidence final : evidence::Observer {
     for (std::string text; std::getline(lines, text);) {
       const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
       if (!line.is_object() || line.value("event", "") != "printed") continue;
-      note(line.value("text", ""), raft::Time(line.value("mono_us", std::int64_t{0})), "", false);
+      const std::string printed = line.value("text", "");
+      if (printed.starts_with(node::kNote))
+        notes_of_clerks.push_back(printed.substr(node::kNote.size()));
+      note(printed, raft::Time(line.value("mono_us", std::int64_t{0})), "", false);
     }
   }
 
@@ -117,6 +122,7 @@ struct ServiceEvidence final : evidence::Observer {
   raft::Index last_index;
   raft::Time last_commit_at{};  // when a node first applied that index
   std::string remark;
+  std::vector<std::string> notes_of_clerks;
 };
 
 template <std::size_t Size>
@@ -243,6 +249,20 @@ bool is_still_owed(const std::string& start, raft::Time end, const ServiceEviden
          (node.leads || node.applied < seen.last_index);
 }
 
+// Whether the clerk has made calls lately, and none of them to a node that leads.
+bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
+  const raft::Time since = seen.calls.at(name).ended_at - kLongWait;
+  std::size_t calls = 0;
+  for (const Moment& moment : moments_of(name, seen)) {
+    if (moment.at < since || !moment.text.starts_with(kCalls)) continue;
+    const auto node =
+        seen.nodes.find(moment.text.substr(kCalls.size(), moment.text.find(':') - kCalls.size()));
+    if (node != seen.nodes.end() && node->second.leads) return false;
+    ++calls;
+  }
+  return calls > 2 * seen.nodes.size();  // a slow clerk may still be on its round
+}
+
 std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
   std::string start;          // the last one, until its index is delivered
   bool is_delivered = false;  // that index, and the clerk has done nothing since
@@ -256,6 +276,8 @@ std::string why_unanswered(const std::string& name, const ServiceEvidence& seen)
   if (is_delivered) return "Raft delivered its index, so the service left it unanswered.";
   if (std::ranges::none_of(seen.nodes, [](const auto& node) { return node.second.leads; }))
     return "Raft had no leader in the end.";
+  if (misses_the_leader(name, seen))
+    return "Raft has a leader, but the clerk keeps calling other servers.";
   const ServiceEvidence::Call& call = seen.calls.at(name);
   if (seen.last_commit_at > call.invoked_at + kLongWait &&
       !is_still_owed(start, call.ended_at, seen))
@@ -306,6 +328,8 @@ std::string service_account_text(const std::filesystem::path& folder,
   std::string text = blame.empty() ? "" : report::indented(report::printable(blame), 2);
   for (const std::string& name : names)
     text += way_of(name, seen);
+  for (const std::string& note : seen.notes_of_clerks)
+    text += report::indented("Note on the clerk: " + report::printable(note), 2);
   return text;
 }
 

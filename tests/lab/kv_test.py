@@ -121,6 +121,11 @@ class Thorough(KvCase):
         self.run_kv(FAIL, self.steps(steps, ""), "--simulate", of_raft=stays,
                     says="Raft accepted it, and owes its index.* cuts both directions")
 
+    def test_a_clerk_that_stays_with_one_server_is_named_with_its_warnings(self):
+        stays = [("ck.leader + 1", "ck.leader"), ("var reply Reply", 'reply := Reply{Value: "x"}')]
+        self.run_kv(FAIL, self.steps("sleep: 5s, {clients: finish, timeout: 3s}"), "--simulate",
+                    changes=stays, says="keeps calling other servers.* already had values")
+
     def test_a_panic_of_a_clerk_fails_with_its_line(self):
         self.run_kv(FAIL, LAB / "kv_speed.yaml", "--simulate",
                     changes=[("\tck.number++\n", "\tck.servers[7] = nil\n")],
