@@ -192,7 +192,9 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
   const std::vector<std::string> names = shipped_kinds();
   std::string hint = did_you_mean(source, {names.begin(), names.end()});
   if (hint.empty()) hint = fmt::format("; use a YAML file or one of {}", fmt::join(names, ", "));
-  return Errors{{{}, {}, fmt::format("there is no kind '{}'{}", source, hint)}};
+  const bool has_controls = std::ranges::any_of(source, [](unsigned char c) { return c < ' '; });
+  const std::string name = has_controls ? fmt::format("{:?}", source) : "'" + source + "'";
+  return Errors{{{}, {}, fmt::format("there is no kind {}{}", name, hint)}};
 }
 
 // The path after the colon in `lab:PATH`, made absolute: seen from `beside`, or else from the
