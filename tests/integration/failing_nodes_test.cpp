@@ -103,13 +103,13 @@ TEST_P(FailingNodes, end_without_stopping_the_others) {
   }
 }
 
-TEST_P(FailingNodes, a_failing_disk_is_a_harness_error) {
-  const auto cluster = cluster_with_failing_node("disk_error");
+TEST_P(FailingNodes, a_failing_environment_is_a_harness_error) {
+  const auto cluster = cluster_with_failing_node("no_descriptors");
   try {
     driver_->until("an error", [] { return false; });
     FAIL();
   } catch (const evidence::HarnessError& error) {
-    EXPECT_THAT(error.what(), AllOf(HasSubstr("n1 (exit code 3): "), HasSubstr("cannot read wal")));
+    EXPECT_THAT(error.what(), AllOf(HasSubstr("n1 (exit code 3): "), HasSubstr("too many open")));
   }
   ASSERT_EQ(driver_->exits().size(), 2u);
   EXPECT_FALSE(driver_->exits().back().expected);
@@ -137,11 +137,19 @@ TEST_P(FailingNodes, fail_the_run_and_leave_its_evidence) {
   }
 }
 
-TEST_P(FailingNodes, leave_their_evidence_after_a_harness_error) {
+TEST_P(FailingNodes, are_blamed_for_a_file_error_only_if_their_files_are_simulated) {
   ::setenv(kVariable, "disk_error", 1);
   const commands::FinishedRun finished = run(kSteps);
+  EXPECT_EQ(finished.exit_code, GetParam() ? commands::kFail : commands::kHarnessError);
+  EXPECT_THAT(GetParam() ? read(finished.folder / "result.json") : finished.error,
+              HasSubstr("cannot read wal"));
+}
+
+TEST_P(FailingNodes, leave_their_evidence_after_a_harness_error) {
+  ::setenv(kVariable, "no_descriptors", 1);
+  const commands::FinishedRun finished = run(kSteps);
   EXPECT_EQ(finished.exit_code, commands::kHarnessError);
-  EXPECT_THAT(finished.error, HasSubstr("cannot read wal"));
+  EXPECT_THAT(finished.error, HasSubstr("too many open"));
   for (const char* file : {"faults.jsonl", "history.jsonl", "nodes/n1.jsonl", "nodes/n3.jsonl"})
     EXPECT_GT(fs::file_size(finished.folder / file), 0u) << file;
 }

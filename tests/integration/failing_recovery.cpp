@@ -28,6 +28,7 @@ Recovered wrapped_recover(Directory& directory, const Owner& owner) {
   if (kind == "logic_error") throw std::logic_error("injected logic error");
   if (kind == "corrupt_log") throw CorruptLog("wal", 7, "injected corruption");
   if (kind == "disk_error") throw DiskError("read", "wal", EIO);
+  if (kind == "no_descriptors") throw std::runtime_error("too many open files");
   if (kind == "segmentation_fault") std::raise(SIGSEGV);
   return recovered;
 }

@@ -14,7 +14,8 @@ bool mentions(std::string_view line, std::string_view text) {
   const auto alike = [](unsigned char a, unsigned char b) {
     return std::tolower(a) == std::tolower(b);
   };
-  return text.empty() || !std::ranges::search(line, text, alike).empty();
+  return text.empty() ||
+         std::search(line.begin(), line.end(), text.begin(), text.end(), alike) != line.end();
 }
 
 }  // namespace
