@@ -185,7 +185,8 @@ class Grader(VariantCase):
         run("impatient", PASS, "persist1", "--repeat", 3)
         self.judge("impatient", FAIL, "--seeds", 30, "--no-shrink", command="soak",
                    says="panic: read late")
-        self.judge("two_senders", FAIL, "--seeds", 300, "--no-shrink", command="soak",
+        # With more jobs, a later seed may fail too, and bring the note that the first one lacks.
+        self.judge("two_senders", FAIL, "--seeds", 300, "--no-shrink", "--jobs", 1, command="soak",
                    says="Note: .*goroutine.* grader may not notice")
 
     def test_a_package_of_a_newer_go_is_named(self):

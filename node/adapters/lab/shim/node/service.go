@@ -97,6 +97,9 @@ func (s *service) onSnapshot(term, index int, snapshot []byte) {
 
 // The testers accept an older snapshot, if the entries after it follow again.
 func (s *service) restore(loaded *store) {
+	if loaded.Index < s.store.Index { // the next entry may show the mistake much later
+		noteLateGoroutine()
+	}
 	s.store = loaded
 	if loaded.Index > s.highest {
 		s.highest = loaded.Index
