@@ -164,13 +164,14 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
 
 void add_race(CLI::App& command) {
   command.add_flag("--race")
-      ->description("with --kind lab:PATH: build with Go's race detector")
+      ->description("for a lab solution: build with Go's race detector")
       ->needs("--kind");
 }
 
 std::string with_race(const CLI::App& command, const std::string& kind) {
   if (command.count("--race") == 0) return kind;
-  if (!kind.starts_with("lab:")) throw CLI::ValidationError("--race", "it needs --kind lab:PATH");
+  if (!kind.starts_with("lab:") && !kind.starts_with("kvlab:"))
+    throw CLI::ValidationError("--race", "it needs --kind lab:PATH or kvlab:PATH");
   return kind + " --race";
 }
 

@@ -179,10 +179,10 @@ class Thorough(LabCase):
 
     def test_a_data_race_fails(self):
         unlocked = [("(int, bool) {\n\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n", "(int, bool) {\n")]
-        self.run_lab(FAIL, "re_election", "--race", changes=unlocked,
-                     says="data race, at /.*\\.go:\\d+ and /.*\\.go:\\d+")
-        self.run_lab(PASS, "persist1", "--race")
-        self.run_lab(HARNESS_ERROR, "persist1", "--race", "--simulate", says="without --simulate")
+        for cluster in ([], ["--simulate"]):
+            self.run_lab(FAIL, "re_election", "--race", *cluster, changes=unlocked,
+                         says="data race, at /.*\\.go:\\d+ and /.*\\.go:\\d+")
+            self.run_lab(PASS, "persist1", "--race", *cluster)
 
     def test_a_soak_finds_the_mistakes_of_the_lecture(self):
         subprocess.run([sys.executable, SOURCE.parent / "mistakes.py", "lock_held_during_rpc",

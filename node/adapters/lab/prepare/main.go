@@ -58,8 +58,7 @@ func prepare(folder string, race bool) error {
 		"lockstep_command": inLockstep(built.inVirtualTime),
 	}
 	if race {
-		keys["lockstep"] = false
-		note("The race detector needs real time: --race works only without --simulate.")
+		keys["lockstep"] = false // the simulator then runs it under the scheduler
 	}
 	if !solution.persists {
 		keys["persists"] = false
