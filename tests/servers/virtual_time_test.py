@@ -139,6 +139,17 @@ class Searches(ClockCase):
         shrunk = re.search(r"--simulate (\S+shrunk.yaml)", output)[1]
         self.squall(FAIL, "run", "--simulate", shrunk)
 
+    def test_a_server_that_refuses_a_smaller_cluster_is_still_shrunk(self):
+        server = (f"test {{nodes}} = 3 && mkdir once && exec /usr/bin/python3 -SB {TOY.parent}"
+                  "/server.py {name} {config}/../../ledger {peers:{address}}")
+        kind = self.kind(speaks="ip", time_scale=1, ready={"text": "the toy is up"},
+                         command=["sh", "-c", server], environment={"CONFIG": "{config}"},
+                         driver=["/usr/bin/python3", "-SB", str(TOY.parent / "driver.py")],
+                         evidence=["leader"])
+        scenario = self.scenario(kind, "sleep: 10ms, {fault: kill, target: n1}", "")
+        self.squall(FAIL, "shrink", "--simulate", "--confirm", 0, scenario,
+                    says="to 1 step, 1 fault, 3 nodes")
+
     def test_a_sweep_visits_each_disk_call_of_a_server(self):
         steps = "put: {key: k1, value: one}, put: {key: k1, value: two}"
         scenario = self.scenario("etcd", steps, "scaled_by: 1", "nodes: 1")

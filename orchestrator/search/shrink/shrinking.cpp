@@ -7,6 +7,7 @@
 
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/text/printable.h"
@@ -45,7 +46,7 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
     inquiry_.begin(Stage::commenting);
     inquiry_.print('\n' + report::printable_lines(save(file, shrinker, "other seeds", rate)) +
                    '\n');
-  } catch (const ShrinkInterrupted&) {
+  } catch (...) {
     evidence::write_file(file,
                          search::commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
     inquiry_.say("The smallest scenario so far is " + file.string());
@@ -110,13 +111,18 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
 
 search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
   const unsigned fewest = search::fewest_nodes_for(failing);
-  search::Shrinker shrinker(failing,
-                            [this, fewest](const scenario::Scenario& candidate,
-                                           unsigned seeds) -> std::optional<std::uint64_t> {
-                              throw_if_time_is_up();
-                              if (candidate.cluster.nodes < fewest) return std::nullopt;
-                              return reruns_.first_failing_seed(candidate, seeds);
-                            });
+  search::Shrinker shrinker(
+      failing,
+      [this, fewest](const scenario::Scenario& candidate,
+                     unsigned seeds) -> std::optional<std::uint64_t> {
+        throw_if_time_is_up();
+        if (candidate.cluster.nodes < fewest) return std::nullopt;
+        try {
+          return reruns_.first_failing_seed(candidate, seeds);
+        } catch (const evidence::HarnessError&) {
+          return std::nullopt;  // a server may refuse a setting, or to run alone
+        }
+      });
   // Only the simulator can afford many seeds for each candidate. And a scenario that is made to
   // miss an expectation more often may just have become unfair.
   if (reproduces(failing, reruns_.is_simulated()) && inquiry_.check() != "expectations") {
