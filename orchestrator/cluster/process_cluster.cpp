@@ -513,7 +513,7 @@ void ProcessCluster::supervise(bool steps_may_follow) {
     node.disk =
         std::make_unique<Supervisor>(SupervisorSettings{.folder = folder,
                                                         .seed = disk_seed(scenario_, node.id),
-                                                        .reports_calls = scenario_.log_disk,
+                                                        .reports_calls = needs.reports,
                                                         .sees_reads = needs.reads,
                                                         .serves_disk = needs.changes,
                                                         .serves_clock = node.has_own_clock,

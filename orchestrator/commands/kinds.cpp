@@ -40,6 +40,10 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("processes", scenario::process_names(kind));
   row("data_files", kind.data_files);
   row("options", kind.options);
+  std::vector<std::string> thresholds;
+  for (const auto& [name, values] : kind.thresholds)
+    thresholds.push_back(name);
+  row("thresholds", thresholds);
   row("serves", kind.serves);
   row("evidence", kind.evidence);
   if (!kind.persists) row("persists", {"nothing"});

@@ -122,6 +122,11 @@ void RunContext::order_disk(raft::NodeId node, const node::DiskOrder& order, boo
 
 void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& report) {
   using Effect = node::DiskEffect;
+  if (report.effect == Effect::called) {
+    const node::Logged call{std::string(scenario::EventCondition::kDiskCall), report.text};
+    const bool is_new = view_.events().on_logged(node, call);
+    if (!is_new && !scenario_.log_disk) return;
+  }
   if (report.effect == Effect::halted) view_.set_disk_halted(node, true);
   if (report.effect == Effect::failed || report.effect == Effect::full) view_.on_disk_error(node);
   const bool missed = node::is_miss(report.effect);

@@ -256,21 +256,25 @@ void fields(Form& f, ErrorsCondition& c) {
 }
 
 void fields(Form& f, EventCondition& c) {
-  const std::vector<std::string_view>& names = node::logged_events();
+  static const std::vector<std::string_view> names = [] {
+    std::vector<std::string_view> all = node::logged_events();
+    all.push_back(EventCondition::kDiskCall);
+    return all;
+  }();
   f.required(
-      "event", map("event", [&c, &names](Form& inside) {
+      "event", map("event", [&c](Form& inside) {
         inside.required("type", word(c.type, names));
         inside.optional("by", maybe<Target>(c.by, fixed_target));
         inside.optional(
             "nth", maybe<unsigned>(c.nth, [](unsigned& nth) { return number(nth, 1, 1'000'000); }));
         if (!inside.writing() || !c.text.empty()) inside.optional("text", text(c.text, 200));
         if (!inside.writing() || c.is_new) inside.optional("new", flag(c.is_new));
-        inside.check(c.type == node::kPrinted || (c.text.empty() && !c.is_new), {"text", "new"},
-                     "'text' and 'new' need 'type: printed'");
-        if (c.type != node::kPrinted || inside.reading() == nullptr) return;
+        inside.check(c.is_of_server() || (c.text.empty() && !c.is_new), {"text", "new"},
+                     "'text' and 'new' need 'type: printed' or 'type: disk_call'");
+        if (!c.is_of_server() || inside.reading() == nullptr) return;
         const NodeKind& kind = kind_of(inside.reading()->cluster.settings);
         inside.check(kind.speaks.has_driver, {"type"},
-                     fmt::format("'type: printed' {} {} is no server", kNotForKind, kind.name));
+                     fmt::format("'type: {}' {} {} is no server", c.type, kNotForKind, kind.name));
       }));
 }
 

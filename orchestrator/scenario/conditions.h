@@ -307,13 +307,15 @@ struct ErrorsCondition {
 // One of these nodes logs this event after the step has started.
 struct EventCondition {
   static constexpr std::string_view kWord = "event";
-  std::string type{};  // of node::logged_events()
+  static constexpr std::string_view kDiskCall = "disk_call";
+  std::string type{};  // of node::logged_events(), or kDiskCall
   std::optional<Target> by{};
   std::optional<unsigned> nth{};  // of one node
-  // These two select among printed lines.
+  // These two select among the events of a server.
   std::string text{};
-  bool is_new = false;  // no node has printed a line with its pattern
+  bool is_new = false;  // no node has had an event with the pattern of its text
 
+  bool is_of_server() const { return type == node::kPrinted || type == kDiskCall; }
   Targets targets() const { return by ? Targets{&*by} : Targets{}; }
   friend bool operator==(const EventCondition&, const EventCondition&) = default;
 };

@@ -65,8 +65,13 @@ Targets targets_of(const Condition& condition) {
 }
 
 DiskNeeds disk_needs_of(const Scenario& scenario) {
-  DiskNeeds needs{.changes = scenario.log_disk};
+  DiskNeeds needs{.changes = scenario.log_disk, .reports = scenario.log_disk};
   for (const Step* step : all_steps(scenario.steps)) {
+    for (const Condition* condition : conditions_of(*step)) {
+      const auto* event = std::get_if<EventCondition>(condition);
+      if (event != nullptr && event->type == EventCondition::kDiskCall)
+        needs.changes = needs.reports = true;
+    }
     const auto* fault = std::get_if<FaultStep>(&step->action);
     if (fault == nullptr) continue;
     if (const auto* kill = std::get_if<KillFault>(&fault->fault)) {

@@ -449,6 +449,7 @@ inline bool has_remote_clients(const Scenario& scenario) {
 struct DiskNeeds {
   bool changes = false;
   bool reads = false;
+  bool reports = false;  // of each change and sync
 };
 DiskNeeds disk_needs_of(const Scenario& scenario);
 

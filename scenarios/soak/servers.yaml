@@ -36,10 +36,11 @@ rules:
         - {call: {one_of: [write, sync]}, nth: 1..10}
         - {call: {one_of: [create, rename, sync_folder]}, nth: 1..3}
   _at_a_disk_call: {fault: power_loss, with: {one_of: [{before: $_disk_point}, {after: $_disk_point}]}, timeout: 2T}
-  _line:
+  _event:
     one_of:
-      - {weight: 2, value: {type: printed, new: true, nth: 1..4}}
+      - {weight: 3, value: {type: printed, new: true, nth: 1..4}}
       - {type: printed, nth: 1..12}
+      - {type: disk_call, with: {one_of: [{new: true}, {text: sync of, nth: 1..10}, {nth: 1..30}]}}
   # Needs the variable `who`.
   _strike:
     one_of:
@@ -121,14 +122,20 @@ motifs:
           - cas: {with: $_once, client: writer, key: contested, from: free, at: leader}
           - cas: {with: $_once, client: reader, key: contested, from: free, at: {one_of: [leader, one]}}
 
-  # Any line that a fault provokes, any fault, and a node that has to do with the line.
-  fault_at_a_line:
+  # Any event that a fault provokes, any fault, and a node that has to do with the event.
+  fault_at_an_event:
     weight: 6
     let: {who: {one_of: [actor, actor, actor, actor+1, old]}}
     steps:
       - {mark: old, nodes: $victim}
       - {one_of: [~, {weight: 4, value: $depose}]}
-      - {when: {event: $_line, as: actor, timeout: 3T}, with: $_strike}
+      - one_of:
+          - {weight: 4, value: {when: {event: $_event, as: actor, timeout: 3T}, with: $_strike}}
+          - {when: {leader: one, is_not: old, as: actor, timeout: 3T}, with: $_strike}
+          # Followers have little to say to each other, except in an election.
+          - - {mark: actor, nodes: {of: follower, except: old}}
+            - when: {message: {src: actor, dst: {of: followers, except: old}, after: 1..6}, timeout: 3T}
+              with: $_strike
       - sleep: $a_while
 
   fault_within_a_recovery:
@@ -164,7 +171,7 @@ motifs:
       - remove: {nodes: $frail, timeout: 10T}
       - parallel:
           - add: {nodes: $frail, timeout: 12T}
-          - {when: {event: $_line, as: actor, timeout: 12T}, with: $_strike}
+          - {when: {event: $_event, as: actor, timeout: 12T}, with: $_strike}
       - $settle
 
   broken_connections:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Faults that strike at a line of a server, or during the first start of the nodes."""
+"""Faults that strike at an event of a server, or during the first start of the nodes."""
 import json
 import unittest
 
@@ -28,6 +28,18 @@ class Strikes(ClockCase):
                  if "became candidate" in line["text"]]
         self.assertTrue(any(0 <= wait < 2000 for wait in waits), waits)
 
+    def test_any_fault_strikes_at_a_disk_call(self):
+        steps = ("{when: {event: {type: disk_call, text: .snap}, as: busy}, "
+                 "fault: partition, isolate: busy, duration: 200ms}, sleep: 300ms")
+        self.squall(PASS, "run", "--simulate",
+                    self.scenario("'etcd:--snapshot-count=30'", steps, "workload: {rate: 200}"))
+        calls = self.logged("faults.jsonl", "disk")
+        first = next(call for call in calls if call["file"].endswith(".snap"))
+        cut, = self.logged("faults.jsonl", "fault_started")
+        self.assertEqual(cut["targets"], [first["node"]])
+        self.assertIn(cut["mono_us"] - first["mono_us"], range(2000))
+        self.assertLess(len(calls), 50, "only the first call of each sort is evidence")
+
     def test_a_node_survives_the_loss_of_its_first_files(self):
         for cluster in ([], ["--simulate"]):
             self.squall(PASS, "run", *cluster,
@@ -49,6 +61,7 @@ class Strikes(ClockCase):
                 ("dqlite", EARLY, "run only once"),
                 ("etcd", "wait_for: {event: {type: applied}}", "keeps its log"),
                 ("squall-node", "wait_for: {event: {type: printed}}", "is no server"),
+                ("squall-node", "wait_for: {event: {type: disk_call}}", "is no server"),
                 ("squall-node", "wait_for: {event: {type: applied, text: x}}", "type: printed")]:
             with self.subTest(says):
                 self.squall(USAGE, "validate", self.scenario(kind, steps), says=says)

@@ -44,6 +44,10 @@ options:
   READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
 # Not snap/db: its pages have no checksums, and etcd does not promise to notice damage there.
 data_files: ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"]
+# They decide how far the database lags behind the log when a node ends.
+thresholds:
+  --backend-batch-limit: [10, 100]
+  --backend-batch-interval: [1s, 5s]
 evidence: [leader]
 serves: [members, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]

@@ -48,6 +48,9 @@ options:
   READS=local: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
   ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate]}}
 data_files: [squall.db]
+# By itself the server takes no snapshot in its first ten minutes. The driver can ask for them.
+environment: {COMPACT_SECONDS: 0}
+thresholds: {COMPACT_SECONDS: [2, 7]}
 evidence: [leader]
 settings: [election_timeout]
 ignores: [heartbeat_interval]

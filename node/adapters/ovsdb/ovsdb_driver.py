@@ -10,6 +10,7 @@ The argument is the folder of the server's control socket.
 """
 import asyncio
 import codecs
+import contextlib
 import itertools
 import json
 import os
@@ -25,6 +26,7 @@ from server_driver import (TROUBLE, UNKNOWN, Connection, Driver, Failure, Json, 
 LOCAL_READS = choice("READS", "fenced", "local") == "local"
 PLAIN_WRITES = choice("WRITES", "fenced", "plain") == "plain"
 PLAIN_ADDS = choice("ADDS", "fenced", "plain") == "plain"
+COMPACT_SECONDS = float(os.environ.get("COMPACT_SECONDS", 0))  # 0: never
 
 DATABASE = "squall"
 
@@ -122,6 +124,16 @@ class Ovsdb(Driver):
         self.database = Rpc(lambda: connect(self.address, 6641))
         self.control = Rpc(lambda: asyncio.open_unix_connection("control"))
         self.fence_names = (f"{self.name}.{number}" for number in itertools.count(time.time_ns()))
+        if COMPACT_SECONDS > 0:
+            spawn(self.keep_compacting())
+
+    async def keep_compacting(self) -> None:
+        """Only as a follower, as the server itself does."""
+        while True:
+            await asyncio.sleep(COMPACT_SECONDS)
+            with contextlib.suppress(*TROUBLE):
+                if (await self.status())["leader"] != self.name:
+                    await self.control.call("ovsdb-server/compact", DATABASE)
 
     async def transact(self, *operations: Json) -> list[Json]:
         results: list[Json] = await self.database.call("transact", DATABASE, *operations)

@@ -3,12 +3,15 @@ name: redis-sentinel
 description: Redis with a sentinel beside each database, unmodified; a failover loses writes
 speaks: ip
 package: [redis-server, redis-tools, python3-redis]
+environment: {REWRITE_FROM: 64mb}
+thresholds: {REWRITE_FROM: [1kb, 8kb]}
 files:
   # Both programs keep their state in their configuration, so that must be on the node's disk.
   setup.sh: |
     cat > redis.conf <<END
     protected-mode no
     appendonly yes
+    auto-aof-rewrite-min-size {REWRITE_FROM}
     save ""
     repl-diskless-sync-delay 0
     END

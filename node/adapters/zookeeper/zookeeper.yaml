@@ -4,6 +4,8 @@ name: zookeeper
 description: ZooKeeper, unmodified, with reads after `sync`
 speaks: ip
 package: [default-jre-headless, libzookeeper-java, python3-kazoo]
+environment: {SNAP_COUNT: 500}
+thresholds: {SNAP_COUNT: [20, 100]}
 files:
   # A follower gives up its leader after 800 ms. The small files and the frequent snapshots suit a
   # run of seconds. The bounds of a session's timeout allow any lease.
@@ -19,7 +21,7 @@ files:
     standaloneEnabled=false
     admin.enableServer=false
     preAllocSize=64
-    snapCount=500
+    snapCount={SNAP_COUNT}
     metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider
     {member_lines:server.{number}={address}:2888:3888}
   # The first group makes a short-lived JVM cheap. The second keeps the pauses between the tries

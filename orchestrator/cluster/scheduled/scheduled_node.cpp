@@ -54,7 +54,7 @@ std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario
       .folder = folder.node_state(node) / node::kWorkFolder,
       .alias = std::filesystem::path(kNodesInSandbox) / node::node_name(node) / node::kWorkFolder,
       .disk_seed = disk_seed(scenario, node),
-      .reports_calls = scenario.log_disk,
+      .reports_calls = scenario::disk_needs_of(scenario).reports,
       .sees_reads = scenario::disk_needs_of(scenario).reads,
       .sync_latency = DrawnLatencies(scenario.seed).sync});
 }

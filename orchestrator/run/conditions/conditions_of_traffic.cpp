@@ -75,6 +75,8 @@ ConditionResult judge(const scenario::ErrorsCondition& c, const Facts& facts) {
 std::string clause(const scenario::EventCondition& c, const BoundCondition& bound) {
   std::string action = "logs " + c.type;
   if (c.type == node::kPrinted) action = c.is_new ? "prints a new line" : "prints a line";
+  if (c.type == scenario::EventCondition::kDiskCall)
+    action = c.is_new ? "makes a new disk call" : "makes a disk call";
   if (!c.text.empty()) action += fmt::format(" with {:?}", c.text);
   if (c.nth > 1U) action += fmt::format(" {} times", *c.nth);
   return fmt::format("{} {}", c.by ? subject(*c.by, bound) : "a node", action);

@@ -20,7 +20,7 @@ bool mentions(std::string_view line, std::string_view text) {
 
 }  // namespace
 
-void EventCounts::on_logged(raft::NodeId node, const node::Logged& logged) {
+bool EventCounts::on_logged(raft::NodeId node, const node::Logged& logged) {
   const bool is_new =
       !logged.text.empty() && patterns_.insert(evidence::pattern_of_line(logged.text)).second;
   for (auto& [selector, by_node] : counts_) {
@@ -28,6 +28,7 @@ void EventCounts::on_logged(raft::NodeId node, const node::Logged& logged) {
     if (type == logged.event && (is_new || !must_be_new) && mentions(logged.text, text))
       ++by_node[node];
   }
+  return is_new;
 }
 
 std::uint64_t EventCounts::of(const scenario::EventCondition& condition, raft::NodeId node) const {

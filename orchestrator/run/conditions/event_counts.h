@@ -17,7 +17,8 @@ class EventCounts {
  public:
   // The events that fit this condition count from now on.
   void watch(const scenario::EventCondition& condition) { counts_[selector_of(condition)]; }
-  void on_logged(raft::NodeId node, const node::Logged& logged);
+  // Returns whether its text has a new pattern.
+  bool on_logged(raft::NodeId node, const node::Logged& logged);
   // Precondition: the condition is watched.
   std::uint64_t of(const scenario::EventCondition& condition, raft::NodeId node) const;
 
@@ -28,7 +29,7 @@ class EventCounts {
   }
 
   std::map<Selector, std::map<raft::NodeId, std::uint64_t>> counts_;
-  std::set<std::string> patterns_;  // of the lines so far
+  std::set<std::string> patterns_;  // of the texts so far
 };
 
 }  // namespace run

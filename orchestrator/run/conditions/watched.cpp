@@ -8,7 +8,9 @@ namespace run {
 namespace {
 
 void add(const scenario::Condition& condition, bool at_once, node::Watch& watch) {
-  if (const auto* event = std::get_if<scenario::EventCondition>(&condition)) {
+  // The supervisor of a disk reports its calls, and not the node.
+  if (const auto* event = std::get_if<scenario::EventCondition>(&condition);
+      event != nullptr && event->type != scenario::EventCondition::kDiskCall) {
     const bool is_known =
         std::find(watch.events.begin(), watch.events.end(), event->type) != watch.events.end();
     if (!is_known) watch.events.push_back(event->type);

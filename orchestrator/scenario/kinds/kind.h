@@ -39,6 +39,7 @@ struct NodeKind {
   Words command{};        // with placeholders
   Words packages{};
   Words options{};  // such as SYNC=always, for which the file has other keys
+  std::map<std::string, Words> thresholds{};  // see thresholds.h
   std::string messages{};
   Words settings{};
   Words ignores{};

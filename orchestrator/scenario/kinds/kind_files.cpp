@@ -11,6 +11,7 @@
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/suggest.h"
@@ -307,6 +308,10 @@ void kind_fields(Form& f, NodeKind& k) {
   evidence_fields(f, k);
 }
 
+std::string source_with(const std::string& source, const std::string& word) {
+  return source + (colon_after_kind(source, {}) == std::string::npos ? ':' : ' ') + word;
+}
+
 std::vector<std::string> kind_settings() {
   ClusterSpec any;
   Listing listing;
@@ -349,8 +354,10 @@ std::variant<NodeKind, Errors> find_kind(const std::string& source,
                                          const std::filesystem::path& beside) {
   const std::string expanded = with_home(source);
   const std::size_t colon = colon_after_kind(expanded, beside);
-  return colon == std::string::npos ? find_kind_file(expanded, beside)
-                                    : find_varied_kind(expanded, colon, beside);
+  auto found = colon == std::string::npos ? find_kind_file(expanded, beside)
+                                          : find_varied_kind(expanded, colon, beside);
+  if (auto* kind = std::get_if<NodeKind>(&found)) fill_thresholds(*kind);
+  return found;
 }
 
 bool runs_in_simulator(const NodeKind& kind) {

@@ -169,7 +169,8 @@ bool is_word_at(std::string_view word, const YamlNode& node, const std::string& 
   if (above == "mix") return node.text != "0" && word == "mix." + node.key;
   if (node.key == "value_size" && node.text == "0") return false;
   // The event of a server needs no store, and its reader refuses other kinds.
-  if (const YamlNode* type = node.find("type"); type && type->text == node::kPrinted) return false;
+  if (const YamlNode* type = node.find("type"); type && EventCondition{type->text}.is_of_server())
+    return false;
   if (word == node.key || word == above + '.' + node.key) return true;
   if (node.key == "reads_from" && node.text == "leader") return false;  // any node that answers
   if (node.key == "name" || node.key == "key" || node.key == "value" || node.key == "file" ||

@@ -27,6 +27,8 @@ std::vector<std::filesystem::path> extra_program_folders();
 // without a file is about `source` itself.
 std::variant<NodeKind, Errors> find_kind(const std::string& source,
                                          const std::filesystem::path& beside = {});
+// The source of a server with one more word after its colon.
+std::string source_with(const std::string& source, const std::string& word);
 // The keys of a kind file. Which of them there are depends on `k.speaks`.
 void kind_fields(Form& f, NodeKind& k);
 bool runs_in_simulator(const NodeKind& kind);

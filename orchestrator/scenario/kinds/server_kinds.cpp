@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/promise_keys.h"
 #include "orchestrator/scenario/kinds/replaced_keys.h"
+#include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/text_check.h"
@@ -123,6 +124,7 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("join", command_value(server.join));
   f.optional("left", text(server.left_text, kLongestServerWord));
   f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
+  threshold_field(f, kind);
   promise_fields(f, kind);
   f.optional("options", options_value(kind.options));
 }

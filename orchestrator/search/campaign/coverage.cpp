@@ -2,6 +2,7 @@
 #include "orchestrator/search/campaign/coverage.h"
 
 #include <algorithm>
+#include <bit>
 
 #include <fmt/format.h>
 
@@ -223,6 +224,13 @@ void Coverage::on_fault(const evidence::FaultEvent& event) {
 }
 
 void Coverage::on_network(const evidence::NetworkEvent& event) {
+  // The deliveries between servers are not logged. A snapshot or a flood shows in the totals.
+  const auto* link = std::get_if<evidence::LinkTotal>(&event.detail);
+  if (link && last_on_link_.empty() && link->outcomes.sent.messages > 0) {
+    const proxy::Count& sent = link->outcomes.sent;
+    points_.insert(fmt::format("packets: up to {} of up to {} bytes", std::bit_ceil(sent.messages),
+                               std::bit_ceil(sent.bytes / sent.messages)));
+  }
   const auto* message = std::get_if<evidence::MessageEvent>(&event.detail);
   if (!message) return;
   if (message->fate != evidence::MessageEvent::Fate::forwarded) {

@@ -8,7 +8,8 @@
 //   messages: request_vote, then append_entries reply   neighbours on one link
 //   network: dropped by partition                       a branch of the proxy's rules
 //   output: became leader at term                       the pattern of a line that a node printed
-//   disk: halted sync, member wal                       a call that a fault of the disk met
+//   disk: halted sync, member wal                       a call that the evidence has
+//   packets: up to 512 of up to 128 bytes               the traffic on one link between servers
 #pragma once
 
 #include <array>
@@ -24,8 +25,8 @@
 
 namespace search {
 
-inline constexpr std::array<std::string_view, 7> kFamilies = {
-    "transition", "crash", "network", "situation", "messages", "output", "disk"};
+inline constexpr std::array<std::string_view, 8> kFamilies = {
+    "transition", "crash", "network", "situation", "messages", "output", "disk", "packets"};
 
 // The points of the first three families that a correct cluster can reach. The others are
 // products, in which many combinations are impossible, or depend on the kind.

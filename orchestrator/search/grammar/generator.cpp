@@ -83,6 +83,11 @@ bool is_disk_fault(const std::string& fault) {
   return traits && traits->touches_disk();
 }
 
+bool awaits_a_disk_call(const Tree& tree) {
+  return (tree.key == "type" && tree.text == scenario::EventCondition::kDiskCall) ||
+         std::ranges::any_of(tree.children, awaits_a_disk_call);
+}
+
 bool damages_files(const std::string& fault) {
   const node::ProcessFault* row = node::process_fault(fault);
   return row != nullptr && row->end == node::ProcessEnd::damaged;
@@ -303,7 +308,11 @@ class Generator {
   }
 
   void fit_to_kind(Tree& root) {
-    const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"));
+    const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"), ~plan_.frame);
+    for (const std::string& word : kind.thresholds) {
+      std::string& source = entry(entry(root, "cluster"), "kind").text;
+      source = scenario::source_with(source, word);
+    }
     needs_true_clock_ = kind.needs_true_clock;
     needs_calm_start_ = kind.needs_calm_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
@@ -335,6 +344,7 @@ class Generator {
     if (std::ranges::any_of(faults, is_unwanted)) return false;
     if (needs_every_node_ && std::ranges::any_of(faults, damages_files)) return false;
     if (limits_.spares_disks && std::ranges::any_of(faults, is_disk_fault)) return false;
+    if (limits_.spares_disks && awaits_a_disk_call(steps)) return false;
     if (limits_.faults.empty()) return true;
     for (const std::string& allowed : limits_.faults)
       faults.erase(allowed);

@@ -7,21 +7,24 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/thresholds.h"
 
 namespace search {
 
-KindFeatures features_of(const std::string& kind) {
+KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
   if (kind.empty()) return {};
   const auto found = scenario::find_kind(kind);
   const auto* read = std::get_if<scenario::NodeKind>(&found);
   if (read == nullptr) return {};
+  raft::Random random(seed);
   KindFeatures features{
       .workloads = read->workloads,
       .names_data_files = !read->data_files.empty(),
       .tolerated_clocks = read->tolerated_clocks,
       .needs_true_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty(),
       .needs_calm_start = !read->promises.survives_power_loss || !read->promises.survives_failover,
-      .changes_members = std::ranges::count(read->serves, "members") > 0};
+      .changes_members = std::ranges::count(read->serves, "members") > 0,
+      .thresholds = scenario::draw_thresholds(*read, random)};
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);

@@ -18,9 +18,10 @@ struct KindFeatures {
   bool needs_true_clock = false;  // it promises nothing about a wrong one
   bool needs_calm_start = false;  // it does not promise to survive a power loss
   bool changes_members = true;
+  std::vector<std::string> thresholds{};  // drawn: words for after its colon
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
-KindFeatures features_of(const std::string& kind);
+KindFeatures features_of(const std::string& kind, std::uint64_t seed = 0);
 
 // One of kWorkloads that the grammar, the kind and the user all want. `settings` are those of the
 // scenario; if they state a type of workload, it stays. Throws GrammarError if none is left.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/meaning.h"
 
 namespace search {
@@ -138,6 +139,17 @@ void Shrinker::remove_unused_settings() {
   attempt(std::move(candidate), 1);
 }
 
+void Shrinker::remove_thresholds() {
+  const auto thresholds = scenario::kind_of(best_.cluster.settings).thresholds;  // best_ changes
+  for (const auto& [name, values] : thresholds) {
+    const scenario::NodeKind& kind = scenario::kind_of(best_.cluster.settings);
+    Tree candidate = tree_;
+    entry(entry(candidate, "cluster"), "kind").text =
+        scenario::source_without_threshold(kind, name);
+    attempt(std::move(candidate), 2);
+  }
+}
+
 void Shrinker::run_passes() {
   if (begins_with_faults_) {
     everywhere(&Shrinker::remove_defaults);  // it needs no run
@@ -148,6 +160,7 @@ void Shrinker::run_passes() {
     remove_faults(2);
   }
   remove_unused_settings();
+  remove_thresholds();
   if (begins_with_faults_) remove_faults(4);
   for (const unsigned seeds : {1U, 3U, 8U}) {
     for (bool changed = true; changed;) {

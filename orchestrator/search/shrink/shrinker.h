@@ -68,6 +68,7 @@ class Shrinker {
   void run_passes();
   void keep_one_motif();
   void remove_unused_settings();
+  void remove_thresholds();
   void remove_faults(unsigned seeds);
   void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
   static Tree& at_path(Tree& root, const Path& path);

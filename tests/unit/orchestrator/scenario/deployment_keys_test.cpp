@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of a server's kind for its processes, promises and options.
 #include <fstream>
+#include <set>
 
 #include <gmock/gmock.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/promise_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/thresholds.h"
 #include "tests/unit/node/temporary_folder.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -92,6 +94,37 @@ options:
     EXPECT_FALSE(kind(keys, other).promises.survives_failover) << other;
 }
 
+const std::string kThresholds = R"(command: [db, "{SNAP}"]
+ready: {port: 1}
+thresholds: {SNAP: [1, 10], --batch: [2]}
+environment: {SNAP: 100, OTHER: x}
+files: {conf: "{SNAP} ${SNAP} {OTHER}"})";
+
+TEST_F(DeploymentKeys, a_threshold_reaches_the_command_and_the_files) {
+  EXPECT_THAT(kind(kThresholds).command, ElementsAre("db", "100"));
+  const std::string source = source_with(source_with(path_, "SNAP=10"), "--batch=2");
+  const NodeKind low = std::get<NodeKind>(find_kind(source));
+  EXPECT_THAT(low.command, ElementsAre("db", "10", "--batch=2"));
+  EXPECT_EQ(low.server.files.at("conf"), "10 ${SNAP} {OTHER}");
+  EXPECT_EQ(source_without_threshold(low, "SNAP"), path_ + ":--batch=2");
+  EXPECT_EQ(source_without_threshold(low, "--batch"), path_ + ":SNAP=10");
+  EXPECT_EQ(source_without_threshold(kind(kThresholds, ":SNAP=1"), "SNAP"), path_);
+}
+
+TEST_F(DeploymentKeys, a_threshold_that_the_user_sets_is_not_drawn) {
+  const auto drawn = [this](const std::string& after) {
+    const NodeKind read = kind(kThresholds, after);
+    raft::Random random(1);
+    std::set<NodeKind::Words> all;
+    for (int draw = 0; draw < 100; ++draw)
+      all.insert(draw_thresholds(read, random));
+    return all;
+  };
+  EXPECT_EQ(drawn("").size(), 6U);
+  EXPECT_THAT(drawn(":SNAP=7"), ElementsAre(IsEmpty(), ElementsAre("--batch=2")));
+  EXPECT_THAT(drawn(":SNAP=7 --batch 5"), ElementsAre(IsEmpty()));
+}
+
 TEST_F(DeploymentKeys, a_missing_program_of_any_process_names_all_packages) {
   const NodeKind two = kind(R"(package: [a, b]
 processes:
@@ -114,6 +147,11 @@ TEST_F(DeploymentKeys, each_mistake_gets_one_error_that_names_it) {
       {kOne + "workloads: [lock]", "did you mean 'locks'"},
       {kOne + "promises: {survives: [kill]}", "power_loss, failover"},
       {kOne + "data_files: [\"{state}/wal\"]", "within {state}"},
+      {kOne + "thresholds: [--batch]", "a map from flags or variables"},
+      {kOne + "thresholds: {batch: [1]}", "a flag such as"},
+      {kOne + "thresholds: {BATCH: [1]}", "usual value under 'environment'"},
+      {kOne + "thresholds: {--batch: []}", "a list of values"},
+      {kOne + "thresholds: {--batch: [1 MB]}", "without spaces"},
       {kOne + "options: {fast: {}}", "NAME=VALUE"},
       {kOne + "options: {A=1: {speaks: log}}", "cannot replace 'speaks'"},
       {kOne + "options: {A=1: {promisses: {}}}", "with the option A=1"},

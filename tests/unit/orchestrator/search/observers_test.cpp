@@ -32,6 +32,17 @@ scenario::Scenario after_an_election(const std::string& steps) {
   return scenario_of(scenario::parse_yaml(start + steps + "]", "").root).value();
 }
 
+TEST(Coverage, tells_links_between_servers_apart_by_their_traffic) {
+  Coverage coverage;
+  for (const proxy::Count sent : {proxy::Count{300, 30'000}, {400, 44'000}, {300, 300'000}, {}}) {
+    evidence::NetworkEvent event;
+    event.detail.emplace<evidence::LinkTotal>().outcomes.sent = sent;
+    coverage.on_network(event);
+  }
+  EXPECT_EQ(coverage.points(), (std::set<std::string>{"packets: up to 512 of up to 128 bytes",
+                                                      "packets: up to 512 of up to 1024 bytes"}));
+}
+
 TEST(Coverage, has_the_points_of_a_fault_only_with_that_fault) {
   Coverage calm;
   Coverage rough;

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// The flags and variables of a server that a soak may change, each with the values to try. A choice
+// is a word after the colon of the kind, so a scenario needs no other key for it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "orchestrator/scenario/form.h"
+#include "raft/random.h"
+
+namespace scenario {
+
+// Precondition: the kind's `environment` has been read.
+void threshold_field(Form& f, NodeKind& kind);
+// Replaces {NAME} in the files and in the commands of the processes by the value of that variable.
+void fill_thresholds(NodeKind& kind);
+
+// Words NAME=VALUE for about half of the thresholds that the kind's source does not set already.
+NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random);
+// The source of a kind without the word that gives this threshold one of its listed values.
+std::string source_without_threshold(const NodeKind& kind, const std::string& name);
+
+}  // namespace scenario
