@@ -157,6 +157,11 @@ class Forming(SharedStore):
         self.run_steps(UNKNOWN, "'refuse' if restarted else 'serve'", "{fault: kill, target: n2}",
                        "workload: {}\nfinish: {timeout: 700ms}", says="n2 answered no final read")
 
+    def test_the_finish_waits_for_only_one_of_two_lost_nodes(self):
+        self.run_steps(UNKNOWN, "'refuse' if restarted else 'serve'",
+                       "{fault: kill, target: [n2, n3]}", "workload: {}\nfinish: {timeout: 700ms}",
+                       says="n2 answered no final read")
+
     def test_a_slow_start_extends_the_limits_after_a_restart(self):
         steps = ("{fault: kill, target: all}, restart: all, get: {key: x, timeout: 700ms}, "
                  "{fault: kill, target: all}")

@@ -131,10 +131,16 @@ bool FinalReads::is_left_out(raft::NodeId node) const {
          (reader_.is_silent(node) && !owing_.contains(node));
 }
 
+bool FinalReads::has_lost_a_node(const RunContext& context) const {
+  return std::ranges::any_of(gone_,
+                             [&](raft::NodeId node) { return !context.view().is_given_up(node); });
+}
+
 void FinalReads::read(RunContext& context) {
   const bool can_answer = !sees_store_ && !context.view().is_given_up(node_) && !is_left_out(node_);
   if (can_answer) reader_.prefer(node_);
-  insists_ = can_answer && owing_.contains(node_);
+  // While one node used up the time to recover, the others had it too.
+  insists_ = can_answer && owing_.contains(node_) && !has_lost_a_node(context);
   Conduct conduct;
   if (insists_) conduct.only = {node_};
   reader_.invoke(reads_[key_], context, std::move(conduct));

@@ -33,6 +33,7 @@ class FinalReads {
   bool renews_the_probe(RunContext& context);
   void next_node();
   bool is_left_out(raft::NodeId node) const;
+  bool has_lost_a_node(const RunContext& context) const;
   void read(RunContext& context);
   void record_gaps(RunContext& context) const;
 
