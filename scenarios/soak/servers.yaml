@@ -68,6 +68,8 @@ first:
   - one_of:
       - {weight: 2, value: ~}
       - while_starting: [{with: $_at_a_disk_call, target: $frail}]
+      # Most calls change nothing that lasts. A sync makes one stage of the start durable.
+      - while_starting: [{fault: power_loss, target: $frail, after: {call: {one_of: [sync, sync_folder]}, nth: 1..5}, timeout: 2T}]
   - $_await_service
 
 motifs:
