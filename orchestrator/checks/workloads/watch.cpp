@@ -323,6 +323,11 @@ class WatchDecision {
     return earlier != nullptr && earlier->ok() && earlier->precedes(write);
   }
 
+  // When a client knew that the write had taken effect.
+  static raft::Time written_by(const Call& write, const Arrival* elsewhere) {
+    return write.ok() || elsewhere == nullptr ? write.ended.at : elsewhere->call->ended.at;
+  }
+
   std::string evidence_of(const Call& write, const Arrival* elsewhere) const {
     if (elsewhere != nullptr) return shown(*elsewhere);
     return fmt::format(
@@ -343,10 +348,12 @@ class WatchDecision {
                     evidence_of(write, elsewhere), after.call->client,
                     next == 0 ? watcher.floor() : received.in_order[next - 1].event->revision,
                     after.event->revision, between(*before, *after.call));
-    const Tone tone =
-        add_breach(kMissingEvent, account,
-                   {after.call, before, elsewhere ? elsewhere->call : nullptr, &write});
-    draw(watcher, *after.call, tone, label_of_gap(write, elsewhere));
+    add_breach(kMissingEvent, account,
+               {after.call, before, elsewhere ? elsewhere->call : nullptr, &write});
+    // After an allowed loss, a new write may get a revision that the watcher passed long ago.
+    Breach& gap = breaches_[kMissingEvent].back();
+    gap.allow_after(record_.excuse_before(written_by(write, elsewhere)));
+    draw(watcher, *after.call, gap.tone(), label_of_gap(write, elsewhere));
   }
 
   // Nothing later has arrived either. Returns whether the watcher has waited for long enough.
@@ -354,7 +361,7 @@ class WatchDecision {
     const raft::Duration patience =
         std::max<raft::Duration>(10 * record_.election_timeout, std::chrono::seconds(1));
     const Call& last = *watcher.answers.back();
-    const raft::Time written = write.ok() ? write.ended.at : elsewhere->call->ended.at;
+    const raft::Time written = written_by(write, elsewhere);
     const raft::Time since = std::max(written, record_.calm_since(last.ended.at));
     // A long time without an answer counts only in part, since no stream may have been open.
     raft::Duration waited{};

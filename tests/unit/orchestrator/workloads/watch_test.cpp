@@ -148,6 +148,19 @@ TEST(WatchCheck, measures_only_what_the_promised_delivery_allows) {
   }
 }
 
+TEST(WatchCheck, a_revision_may_be_used_again_after_an_allowed_loss) {
+  for (const bool survives : {false, true}) {
+    WatchRun run({.survives_power_loss = survives});
+    run.get({{1, "a"}, {2, "b"}, {3, "c"}});
+    run.wait(100);
+    run.power_loss();
+    run.begin_write("d");
+    run.answer("c1");
+    run.get({{1, "a"}, {2, "d"}}, 1, "c3");
+    EXPECT_THAT(run.verdict(), StartsWith(survives ? "Watchers disagree: " : "pass"));
+  }
+}
+
 TEST(WatchCheck, measures_what_follows_an_allowed_loss) {
   for (const bool is_early : {false, true}) {
     WatchRun run({.survives_power_loss = false});
