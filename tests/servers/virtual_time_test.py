@@ -180,6 +180,7 @@ class KnownBugs(ClockCase):
              "nats/power_loss": "fail no_stale_read.* an acknowledged write is never lost",
              "nats/stale_direct_read": "fail no_stale_read.* Stale read",
              "nats/stale_leader_read": "fail no_stale_read.* Stale read",
+             "ovsdb/full_disk": "fail no_crash.* error reading record",
              "ovsdb/power_loss_while_joining": "fail no_crash.* does not belong to cluster",
              "ovsdb/stale_leader_read": "fail no_stale_read.* Stale read",
              "ovsdb/write_twice": "fail linearizable"}
