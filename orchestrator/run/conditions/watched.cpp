@@ -8,7 +8,7 @@ namespace run {
 namespace {
 
 void add(const scenario::Condition& condition, bool at_once, node::Watch& watch) {
-  // The supervisor of a disk reports its calls, and not the node.
+  // Disk calls come from the supervisor, so the node need not report them.
   if (const auto* event = std::get_if<scenario::EventCondition>(&condition);
       event != nullptr && event->type != scenario::EventCondition::kDiskCall) {
     const bool is_known =

@@ -139,7 +139,7 @@ bool FinalReads::has_lost_a_node(const RunContext& context) const {
 void FinalReads::read(RunContext& context) {
   const bool can_answer = !sees_store_ && !context.view().is_given_up(node_) && !is_left_out(node_);
   if (can_answer) reader_.prefer(node_);
-  // While one node used up the time to recover, the others had it too.
+  // The wait for a lost node has given the other nodes their time to recover.
   insists_ = can_answer && owing_.contains(node_) && !has_lost_a_node(context);
   Conduct conduct;
   if (insists_) conduct.only = {node_};
