@@ -189,6 +189,28 @@ TEST_F(FlowsAloneTest, ProbesAnIdleConnectionSoThatARestartedPeerResetsIt) {
   EXPECT_TRUE(repeated_after(1s).empty());
 }
 
+TEST_F(FlowsAloneTest, TakesNoAcknowledgementFromAProbeThatTheKernelDiscards) {
+  connect();
+  const std::string data = send(kOwn, kPeer, kAck, "abc");
+  EXPECT_TRUE(receive(kPeer - 1, kOwn + 3, kAck));
+  EXPECT_EQ(repeated_after(200ms), Flows::Added{data});
+}
+
+TEST_F(FlowsAloneTest, PassesOnAResetWhoseNumberTheKernelWouldRefuse) {
+  connect();
+  receive(kPeer, kOwn, kAck, "wxyz");
+  receive(kPeer, 0, Segment::kRst);
+  EXPECT_EQ(resets(), (Resets{{1, kPeer + 4}}));
+}
+
+TEST_F(FlowsAloneTest, ALateRefusalOfAnEarlierSynLeavesTheConnectionOpen) {
+  connect();
+  const std::string data = send(kOwn, kPeer, kAck, "abc");
+  receive(0, kOwn, Segment::kRst | kAck);
+  EXPECT_EQ(resets(), Resets{});
+  EXPECT_EQ(repeated_after(200ms), Flows::Added{data});
+}
+
 TEST_F(FlowsTest, ForgetsAConnectionThatWasRefusedOrClosed) {
   send(kOwn - 1, 0, kSyn);
   receive(0, kOwn, Segment::kRst | kAck);
