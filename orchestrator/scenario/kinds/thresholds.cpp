@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 
 #include <algorithm>
+#include <locale>
 
 #include <fmt/format.h>
 
@@ -57,6 +58,17 @@ bool is_set_in(const std::string& source, const std::string& name) {
   });
 }
 
+// Many servers read --batch-limit from DB_BATCH_LIMIT too, and etcd refuses to get both.
+bool has_variable_for(const NodeKind& kind, const std::string& flag) {
+  if (!flag.starts_with("--")) return false;
+  std::string ending;
+  for (const char letter : flag.substr(1))
+    ending += letter == '-' ? '_' : std::toupper(letter, std::locale::classic());
+  return std::ranges::any_of(kind.server.environment, [&ending](const auto& variable) {
+    return variable.first.ends_with(ending);
+  });
+}
+
 }  // namespace
 
 void threshold_field(Form& f, NodeKind& kind) {
@@ -88,7 +100,7 @@ NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random) {
   NodeKind::Words words;
   for (const auto& [name, values] : kind.thresholds) {
     const std::uint64_t choice = random.below(2 * values.size());
-    if (choice < values.size() && !is_set_in(kind.source, name))
+    if (choice < values.size() && !is_set_in(kind.source, name) && !has_variable_for(kind, name))
       words.push_back(name + '=' + values[choice]);
   }
   return words;

@@ -123,6 +123,7 @@ TEST_F(DeploymentKeys, a_threshold_that_the_user_sets_is_not_drawn) {
   EXPECT_EQ(drawn("").size(), 6U);
   EXPECT_THAT(drawn(":SNAP=7"), ElementsAre(IsEmpty(), ElementsAre("--batch=2")));
   EXPECT_THAT(drawn(":SNAP=7 --batch 5"), ElementsAre(IsEmpty()));
+  EXPECT_THAT(drawn(":SNAP=7 DB_BATCH=5"), ElementsAre(IsEmpty()));
 }
 
 TEST_F(DeploymentKeys, a_missing_program_of_any_process_names_all_packages) {
