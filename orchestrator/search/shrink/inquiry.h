@@ -15,6 +15,7 @@ namespace commands {
 enum class Stage : std::uint8_t {
   measuring = 10,
   choosing_cluster = 20,
+  searching_slowly = 45,  // the rest of the search makes the failure more frequent
   searching = 60,
   measuring_result = 70,
   commenting = 75,

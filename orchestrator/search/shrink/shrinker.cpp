@@ -209,7 +209,7 @@ bool Shrinker::attempt(Tree candidate, unsigned seeds) {
   if (*valid == best_) {
     seed = best_.seed;
   } else if (seeds > 0 && failures_ > 0) {
-    const std::vector<std::uint64_t> failing = find_all_(*valid, kSample, failures_);
+    const std::vector<std::uint64_t> failing = find_all_(*valid, sample_.seeds, failures_);
     if (failing.size() >= failures_) seed = failing.front();
   } else if (seeds > 0) {
     seed = find_(*valid, seeds);

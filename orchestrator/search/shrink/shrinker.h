@@ -39,6 +39,9 @@ class Shrinker {
   void shrink();
   // The same, but it only removes steps.
   void remove_steps();
+  // For runs that take seconds, after shrink(): makes the scenario fail with more seeds, as far as
+  // a small sample can tell.
+  void raise_frequency_in_few_runs(FindFailures find_all);
   // Extends the scenario by one second, because real processes fail later than simulated ones.
   void add_time();
   // Keeps `candidate` if it is valid and fails within `seeds` runs.
@@ -52,9 +55,12 @@ class Shrinker {
   using Path = std::vector<std::size_t>;  // from the root, the index of a child on each level
   using Pass = bool (Shrinker::*)(const Path&);
 
-  // The seeds that judge how often a scenario fails, and how many of them are enough.
-  static constexpr unsigned kSample = 24;
-  static constexpr unsigned kOften = 17;
+  // The seeds that judge how often a scenario fails.
+  struct Sample {
+    unsigned seeds = 24;
+    unsigned often = 17;  // so many failures are enough
+    unsigned clear_gain = 3;
+  };
 
   // shrinker_frequency.cpp
   void raise_frequency();
@@ -62,8 +68,8 @@ class Shrinker {
   bool raise_number(const Path& path);
   bool aim_by_role(const Path& path);
   void await_a_leader();
-  void tie_to_events();
-  void repeat_steps();
+  void tie_to_events(std::initializer_list<const char*> events);
+  void repeat_steps(std::initializer_list<const char*> rounds, const char* pause);
 
   void run_passes();
   void keep_one_motif();
@@ -89,7 +95,8 @@ class Shrinker {
       motifs_;  // the places of the steps that had a name, until one is removed
   bool begins_with_faults_ = false;
   unsigned seeds_ = 1;
-  unsigned failures_ = 0;  // of kSample, which a candidate must reach; 0: one of seeds_ is enough
+  Sample sample_;
+  unsigned failures_ = 0;  // of sample_, which a candidate must reach; 0: one of seeds_ is enough
 };
 
 }  // namespace search

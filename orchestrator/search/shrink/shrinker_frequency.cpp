@@ -9,8 +9,6 @@
 namespace search {
 namespace {
 
-constexpr unsigned kClearGain = 3;  // of Shrinker::kSample
-
 Tree step_from(const std::string& text) {
   return scenario::parse_yaml(text, "").root;
 }
@@ -22,23 +20,41 @@ bool is_node_name(const std::string& text) {
 }  // namespace
 
 void Shrinker::raise_frequency() {
-  failures_ = static_cast<unsigned>(find_all_(best_, kSample, 0).size());
+  failures_ = static_cast<unsigned>(find_all_(best_, sample_.seeds, 0).size());
   await_a_leader();
   everywhere(&Shrinker::aim_by_role);
-  tie_to_events();
+  tie_to_events({"vote_granted", "entries_appended", "commit_advanced", "log_truncated",
+                 "config_changed", "snapshot_taken", "snapshot_installed"});
   for (int round = 0; round < 2 && everywhere(&Shrinker::raise_number); ++round) {
   }
-  repeat_steps();
+  repeat_steps({"4", "16", "64"}, "{sleep: 300ms}");
   // A rare failure is not worth a whole sample for each later candidate.
-  failures_ = failures_ < kSample / 4 ? 0 : std::min(failures_, kOften);
+  failures_ = failures_ < sample_.seeds / 4 ? 0 : std::min(failures_, sample_.often);
+}
+
+// The time may end at any candidate, so the changes that help most often come first.
+void Shrinker::raise_frequency_in_few_runs(FindFailures find_all) {
+  find_all_ = std::move(find_all);
+  sample_ = {.seeds = 6, .often = 5, .clear_gain = 2};
+  try {
+    failures_ = static_cast<unsigned>(find_all_(best_, sample_.seeds, 0).size());
+    everywhere(&Shrinker::aim_by_role);
+    repeat_steps({"4"}, "{wait_for: {leader: stable, may_fail: true}}");
+    tie_to_events({"disk_call", "printed"});
+    everywhere(&Shrinker::raise_number);
+  } catch (...) {
+    failures_ = 0;
+    throw;
+  }
+  failures_ = 0;
 }
 
 bool Shrinker::keep_if_more_frequent(Tree candidate) {
-  if (failures_ >= kOften) return false;
+  if (failures_ >= sample_.often) return false;
   std::optional<scenario::Scenario> valid = scenario_of(candidate);
   if (!valid) return false;
-  const unsigned least = failures_ + kClearGain;
-  const std::vector<std::uint64_t> failing = find_all_(*valid, kSample, least);
+  const unsigned least = failures_ + sample_.clear_gain;
+  const std::vector<std::uint64_t> failing = find_all_(*valid, sample_.seeds, least);
   if (failing.size() < least) return false;
   failures_ = static_cast<unsigned>(failing.size());
   keep(std::move(candidate), *std::move(valid), failing.front());
@@ -58,16 +74,14 @@ void Shrinker::await_a_leader() {
 
 // A fault may have met its moment by luck. So it waits for an event, in place of the sleep before
 // it, and perhaps strikes the node that logs the event.
-void Shrinker::tie_to_events() {
+void Shrinker::tie_to_events(std::initializer_list<const char*> events) {
   for (std::size_t at = entry(tree_, "steps").children.size(); at-- > 0;) {
     Tree untied = tree_;
     std::vector<Tree>& steps = entry(untied, "steps").children;
     if (!steps[at].find("fault") || steps[at].find("when")) continue;
     if (at > 0 && steps[at - 1].find("sleep"))
       steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(--at));
-    for (const char* event :
-         {"vote_granted", "entries_appended", "commit_advanced", "log_truncated", "config_changed",
-          "snapshot_taken", "snapshot_installed"}) {
+    for (const char* event : events) {
       Tree candidate = untied;
       Tree& step = entry(candidate, "steps").children[at];
       put(step, "when",
@@ -116,12 +130,12 @@ bool Shrinker::raise_number(const Path& path) {
 }
 
 // A race that no step controls gets more chances.
-void Shrinker::repeat_steps() {
+void Shrinker::repeat_steps(std::initializer_list<const char*> rounds, const char* pause) {
   const Tree once = tree_;
-  for (const char* times : {"4", "16", "64"}) {
+  for (const char* times : rounds) {
     Tree loop = step_from(fmt::format("{{repeat: {{times: {}}}}}", times));
     Tree& body = entry(entry(loop, "repeat"), "steps") = *once.find("steps");
-    for (const char* step : {"{heal: all}", "{restart: all}", "{sleep: 300ms}"})
+    for (const char* step : {"{heal: all}", "{restart: all}", pause})
       body.children.push_back(step_from(step));
     Tree candidate = once;
     entry(candidate, "steps").children = {std::move(loop)};

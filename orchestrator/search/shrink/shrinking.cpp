@@ -36,8 +36,7 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
   const unsigned faults_before = search::fault_steps(shrinker.tree());
   search::Rate rate;
   try {
-    inquiry_.begin(Stage::searching);
-    const bool complete = within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
+    const bool complete = search_with(shrinker);
     inquiry_.say(fmt::format(
         "Shrunk from {}\nto {}, in {} runs.{}", before, size_of_scenario(shrinker), inquiry_.runs(),
         complete ? "" : "\nThe time was up first: --shrink-for gives it more."));
@@ -123,17 +122,36 @@ search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) cons
           return std::nullopt;  // a server may refuse a setting, or to run alone
         }
       });
-  // Only the simulator can afford many seeds for each candidate. And a scenario that is made to
-  // miss an expectation more often may just have become unfair.
-  if (reproduces(failing, reruns_.is_simulated()) && inquiry_.check() != "expectations") {
-    shrinker.prefer_frequent_failures(
-        [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
-          throw_if_time_is_up();
-          return reruns_.failing_seeds(candidate, seeds, least);
-        });
-  }
+  // Only the simulator can afford many seeds for each candidate.
+  if (reproduces(failing, reruns_.is_simulated()) && may_raise_frequency())
+    shrinker.prefer_frequent_failures(finder_of_failing_seeds());
   if (scenario::has_scheduled_kind(failing) && reruns_.is_simulated()) shrinker.begin_with_faults();
   return shrinker;
+}
+
+// The search of a server seldom ends in time, so the frequency gets a time of its own.
+bool Shrinking::search_with(search::Shrinker& shrinker) {
+  const scenario::Duration time = time_for(shrinker.best());
+  const bool has_second_part = reruns_.is_simulated() && may_raise_frequency() &&
+                               scenario::has_scheduled_kind(shrinker.best());
+  inquiry_.begin(has_second_part ? Stage::searching_slowly : Stage::searching);
+  const bool is_complete = within(time, [&] { shrinker.shrink(); });
+  if (has_second_part) {
+    inquiry_.begin(Stage::searching);
+    within(time / 3, [&] { shrinker.raise_frequency_in_few_runs(finder_of_failing_seeds()); });
+  }
+  return is_complete;
+}
+
+search::FindFailures Shrinking::finder_of_failing_seeds() const {
+  return [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
+    throw_if_time_is_up();
+    try {
+      return reruns_.failing_seeds(candidate, seeds, least);
+    } catch (const evidence::HarnessError&) {
+      return std::vector<std::uint64_t>{};
+    }
+  };
 }
 
 // On processes, each run of a stretched scenario takes longer by its factor. Under the scheduler,

@@ -30,6 +30,11 @@ class Shrinking {
 
  private:
   search::Shrinker shrinker_for(const scenario::Scenario& failing) const;
+  // Returns false if the time was up before the scenario was as small as possible.
+  bool search_with(search::Shrinker& shrinker);
+  search::FindFailures finder_of_failing_seeds() const;
+  // A scenario that is made to miss an expectation more often may just have become unfair.
+  bool may_raise_frequency() const { return inquiry_.check() != "expectations"; }
   scenario::Duration time_for(const scenario::Scenario& scenario) const;
   void throw_if_time_is_up() const;
 

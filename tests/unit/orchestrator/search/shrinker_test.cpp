@@ -66,6 +66,39 @@ TEST(Shrinker, ties_a_lucky_fault_to_its_event) {
   EXPECT_EQ(find_all(shrinker.best(), 9, 0).size(), 9U);
 }
 
+TEST(Shrinker, frees_the_failure_of_a_server_from_its_seed_in_few_runs) {
+  const char* lucky =
+      "version: 1\nname: x\ncluster: {kind: etcd}\nsteps: [{sleep: 7ms}, {fault: kill, target: "
+      "n2}]";
+  for (const char* cure : {"target: leader", "times: 4", "type: disk_call", "sleep: 21ms"}) {
+    unsigned runs = 0;
+    const auto is_cured = [cure](const scenario::Scenario& s) {
+      return scenario::write_scenario(s).find(cure) != std::string::npos;
+    };
+    Shrinker shrinker(*scenario_of(scenario::parse_yaml(lucky, "").root), nullptr);
+    shrinker.raise_frequency_in_few_runs(
+        [&](const scenario::Scenario& s, unsigned seeds, unsigned) {
+          runs += seeds;
+          return std::vector<std::uint64_t>(is_cured(s) ? seeds : 1, s.seed);
+        });
+    EXPECT_TRUE(is_cured(shrinker.best())) << cure;
+    EXPECT_LE(runs, 80U) << cure;
+  }
+}
+
+TEST(Shrinker, keeps_only_the_thresholds_that_the_failure_needs) {
+  const char* text =
+      "version: 1\nname: x\nsteps: [{sleep: 1s}]\n"
+      "cluster: {kind: 'etcd:--backend-batch-interval=1s --backend-batch-limit=10'}";
+  Shrinker shrinker(
+      *scenario_of(scenario::parse_yaml(text, "").root), [](const scenario::Scenario& s, unsigned) {
+        const bool fails = scenario::write_scenario(s).find("limit=10") != std::string::npos;
+        return fails ? std::optional(s.seed) : std::nullopt;
+      });
+  shrinker.shrink();
+  EXPECT_EQ(text_at(*shrinker.tree().find("cluster"), "kind"), "etcd:--backend-batch-limit=10");
+}
+
 TEST(Shrinker, drops_the_settings_that_the_kind_ignores_with_its_first_run) {
   const char* text =
       "version: 1\nname: x\ncluster: {kind: etcd, heartbeat_interval: 7ms}\nsteps: [{sleep: 1s}]";
