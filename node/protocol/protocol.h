@@ -196,9 +196,10 @@ struct Answer {
 struct ResetConnections {
   std::uint16_t port = 0;  // at either end; 0: all
 };
-// Starts the server of a node that the cluster has added. A node that has a server ignores it.
+// Starts the server of a node that the cluster has added. A server that still runs may not know of
+// its earlier removal, so the node joins when that server has left.
 struct Join {
-  std::vector<raft::NodeId> members;  // including the node
+  std::vector<raft::NodeId> members;  // including the node; empty withdraws the request
 };
 
 // Of one process of a server. If faults overlap, the later state in this list counts.

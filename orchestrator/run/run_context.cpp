@@ -135,10 +135,20 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
 
 // The new process learns of its machine's faults before it gets any other message, and of the
 // events to report before its timers start.
+void RunContext::ask_to_join(raft::NodeId node, const node::Join& join) {
+  joins_[node] = join;
+  if (view_.at(node).ready) send(node, join);
+}
+
+void RunContext::withdraw_join(raft::NodeId node) {
+  if (joins_.erase(node) > 0 && view_.at(node).ready) send(node, node::Join{});
+}
+
 void RunContext::on_ready(raft::NodeId node) {
   view_.on_ready(node);
   faults_.on_ready(node);
   if (watch_) send(node, *watch_);
+  if (const auto join = joins_.find(node); join != joins_.end()) send(node, join->second);
 }
 
 void RunContext::on_exited(raft::NodeId node) {

@@ -99,6 +99,9 @@ class RunContext {
   void order_disk(raft::NodeId node, const node::DiskOrder& order, bool may_not_match = false);
   void write_back() { out_.actions.emplace_back(WriteBack{}); }
   void on_disk_report(raft::NodeId node, const node::DiskReport& report);
+  // Later processes of the node get the request too, since it may be down now.
+  void ask_to_join(raft::NodeId node, const node::Join& join);
+  void withdraw_join(raft::NodeId node);
   void on_ready(raft::NodeId node);
   void on_exited(raft::NodeId node);
 
@@ -170,6 +173,7 @@ class RunContext {
   std::map<raft::NodeId, raft::Duration>
       restart_after_;                              // its exit; of nodes that are about to exit
   std::map<raft::NodeId, raft::Time> restart_at_;  // of nodes that are down
+  std::map<raft::NodeId, node::Join> joins_;
   std::set<raft::NodeId> disk_may_not_match_;
   Faults faults_{*this};
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles

@@ -52,7 +52,8 @@ void ServerLife::begin() {
 }
 
 void ServerLife::join(const std::vector<raft::NodeId>& members) {
-  if (phase_ != Phase::idle) return;
+  if (phase_ != Phase::idle) members_to_join_ = members;
+  if (phase_ != Phase::idle || members.empty()) return;
   folder_.empty_work();
   commands_.site().sync(folder_.work());
   const Standing standing{Standing::Stage::joining, members};
@@ -238,6 +239,7 @@ void ServerLife::on_process_end(const NodeProcess& process, const NodeProcess::E
     other.drop();
   owner_.on_server_gone();
   become_ready(has_left ? Phase::idle : Phase::between_joins);
+  if (has_left) join(std::exchange(members_to_join_, {}));
 }
 
 // The node ends as the first process that crashed, or else as the last one.

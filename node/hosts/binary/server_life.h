@@ -104,6 +104,7 @@ class ServerLife {
   bool has_joined_ = false;  // it was added to a running cluster
   bool is_joining_ = false;
   bool has_called_peers_ = false;
+  std::vector<raft::NodeId> members_to_join_;  // once the running server has left
 };
 
 }  // namespace node

@@ -159,6 +159,8 @@ class RunningMembers final : public LeaderRequest {
     std::erase_if(removed_, [&](raft::NodeId node) {
       return step_.replacing && std::binary_search(nodes.begin(), nodes.end(), node);
     });
+    for (const raft::NodeId node : removed_)
+      context.withdraw_join(node);
   }
 
   node::ToNode request(std::uint64_t id) const override {
@@ -174,7 +176,7 @@ class RunningMembers final : public LeaderRequest {
       if (!contains(removed_, member)) members.insert(member);
     }
     for (const raft::NodeId node : added)
-      context.send(node, node::Join{{members.begin(), members.end()}});
+      context.ask_to_join(node, node::Join{{members.begin(), members.end()}});
   }
 
   // A majority of the new voters must store the change.
