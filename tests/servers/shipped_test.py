@@ -104,6 +104,9 @@ class Ovsdb(ServerCase):
     def test_a_joining_server_never_starts_again(self):
         self.finds("no_crash", SERVERS / "ovsdb/power_loss_while_joining.yaml")
 
+    def test_a_joining_server_crashes_in_a_compaction(self):
+        self.finds("no_crash", SERVERS / "ovsdb/compaction_while_joining.yaml")
+
     def test_a_follower_never_starts_after_a_full_disk(self):
         self.finds("no_crash", SERVERS / "ovsdb/full_disk.yaml")
 

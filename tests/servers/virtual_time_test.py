@@ -124,6 +124,19 @@ class EtcdTwice(ClockCase):
         self.assertGreater(self.evidence("a")[0].count(b'"event":"ok"'), 30)
 
 
+class EtcdRejoins(ClockCase):
+    def test_a_node_that_missed_its_removal_joins_anew_and_can_leave_again(self):
+        for fault in ("kill, target", "partition, isolate"):
+            with self.subTest(fault):
+                steps = (f"put: {{key: k1}}, {{fault: {fault}: n3}}, "
+                         "remove: {nodes: n3, timeout: 20s}, add: {nodes: n3, timeout: 20s}, "
+                         "heal: all, restart: all, get: {key: k1, at: n3, timeout: 20s}, "
+                         "remove: {nodes: n3, timeout: 20s}, sleep: 4s")
+                self.squall(PASS, "run", "--simulate", self.scenario("etcd", steps, "scaled_by: 1"))
+                log = (self.folder / "runs/latest/nodes/n3.jsonl").read_text()
+                self.assertNotIn("before it had joined", log)
+
+
 class Searches(ClockCase):
     def test_a_spinning_server_is_named(self):
         kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
@@ -171,7 +184,8 @@ class Searches(ClockCase):
 
 class KnownBugs(ClockCase):
     # What the account says of each, so that another failure does not pass for it.
-    SIGNS = {"dqlite/write_twice": "fail linearizable",
+    SIGNS = {"dqlite/damaged_segment": "fail no_stale_read.* with no value",
+             "dqlite/write_twice": "fail linearizable",
              "etcd/lease_after_clock_jump": "fail locks.* Lease never ends",
              "etcd/stale_read_after_pause": "fail no_stale_read.* Stale read",
              "nats/diverged_replica": "fail set.* lost on some nodes",
@@ -180,6 +194,7 @@ class KnownBugs(ClockCase):
              "nats/power_loss": "fail no_stale_read.* an acknowledged write is never lost",
              "nats/stale_direct_read": "fail no_stale_read.* Stale read",
              "nats/stale_leader_read": "fail no_stale_read.* Stale read",
+             "ovsdb/compaction_while_joining": "fail no_crash.* signal 11.* compacting",
              "ovsdb/full_disk": "fail no_crash.* error reading record",
              "ovsdb/power_loss_while_joining": "fail no_crash.* does not belong to cluster",
              "ovsdb/stale_leader_read": "fail no_stale_read.* Stale read",

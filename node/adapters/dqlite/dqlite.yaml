@@ -24,3 +24,7 @@ data_files: ["*/0*-0*", "*/open-*", "*/snapshot-*"]
 evidence: [leader]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 20  # dqlite-demo has no flag for its election timeout of 3 to 6 s
+caveats:
+  corrupt_file: >-
+    dqlite sets a damaged segment aside and starts without its entries. dqlite.h says that this
+    auto-recovery may lose data, and dqlite-demo cannot turn it off.
