@@ -1,5 +1,6 @@
 # The leader sleeps for longer than a lease lasts. When it wakes up, each lease that it knows is overdue.
-# It must not revoke those that its successor has renewed.
+# It must not revoke those that its successor has renewed. etcd 3.4.23 sometimes does:
+# see servers/etcd/lease_after_stalled_disk.yaml.
 # Fails with the plant: outdated_token
 version: 1
 name: blackbox locks paused leader

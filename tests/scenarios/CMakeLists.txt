@@ -41,8 +41,10 @@ foreach(file ${files})
   endif()
 endforeach()
 foreach(suite ${long_suites})
-  scenario_test(scenario.processes.${suite} all PROCESSES
-    COMMAND run ${CMAKE_SOURCE_DIR}/scenarios/${suite} --jobs 4)
+  file(GLOB_RECURSE paths ${CMAKE_SOURCE_DIR}/scenarios/${suite}/*.yaml)
+  # Debian 12's etcd sometimes fails it, and rightly so. tests/servers runs it on the toy server.
+  list(FILTER paths EXCLUDE REGEX "/locks_paused_leader\\.yaml$")
+  scenario_test(scenario.processes.${suite} all PROCESSES COMMAND run ${paths} --jobs 4)
 endforeach()
 
 foreach(name deaf_candidate leader_wakes_and_steps_down)
@@ -76,4 +78,6 @@ if(NOT SQUALL_SANITIZE)
   scenario_test(soak.c_interface all COMMAND soak --simulate --kind squall-raft --seeds 1000)
   set_tests_properties(soak.classics soak.same_in_memory soak.long
     PROPERTIES LABELS all TIMEOUT 1800)
+  # It builds every mutant, one at a time. If it started last, the other core would wait for it.
+  set_tests_properties(soak.same_in_memory PROPERTIES COST 2000)
 endif()

@@ -187,6 +187,7 @@ class KnownBugs(ClockCase):
     SIGNS = {"dqlite/damaged_segment": "fail no_stale_read.* with no value",
              "dqlite/write_twice": "fail linearizable",
              "etcd/lease_after_clock_jump": "fail locks.* Lease never ends",
+             "etcd/lease_after_stalled_disk": "fail locks.* Lease ends early",
              "etcd/stale_read_after_pause": "fail no_stale_read.* Stale read",
              "nats/diverged_replica": "fail set.* lost on some nodes",
              "nats/double_swap": "fail linearizable",
