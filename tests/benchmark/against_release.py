@@ -46,8 +46,8 @@ def main(release: Path) -> None:
                  for _ in range(REPETITIONS)]
         old, new = (statistics.median(column) for column in zip(*pairs))
         ratios = sorted(ours / theirs for theirs, ours in pairs)
-        print(f"| {name} | {old:,.0f} | {new:,.0f} | {new / old:.1f} "
-              f"({ratios[0]:.1f} to {ratios[-1]:.1f}) |")
+        print(f"| {name} | {old:,.0f} | {new:,.0f} | {new / old:.2f} "
+              f"({ratios[0]:.2f} to {ratios[-1]:.2f}) |")
 
 
 if __name__ == "__main__":

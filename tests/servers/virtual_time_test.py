@@ -196,6 +196,7 @@ class KnownBugs(ClockCase):
              "nats/stale_direct_read": "fail no_stale_read.* Stale read",
              "nats/stale_leader_read": "fail no_stale_read.* Stale read",
              "ovsdb/compaction_while_joining": "fail no_crash.* signal 11.* compacting",
+             "ovsdb/flipped_bit": "fail no_stale_read.* got a damaged file",
              "ovsdb/full_disk": "fail no_crash.* error reading record",
              "ovsdb/power_loss_while_joining": "fail no_crash.* does not belong to cluster",
              "ovsdb/stale_leader_read": "fail no_stale_read.* Stale read",

@@ -68,8 +68,8 @@ TEST(Shrinker, ties_a_lucky_fault_to_its_event) {
 
 TEST(Shrinker, frees_the_failure_of_a_server_from_its_seed_in_few_runs) {
   const char* lucky =
-      "version: 1\nname: x\ncluster: {kind: etcd}\nsteps: [{sleep: 7ms}, {fault: kill, target: "
-      "n2}]";
+      "version: 1\nname: x\nscaled_by: 1\ncluster: {kind: etcd}\n"
+      "steps: [{sleep: 7ms}, {fault: kill, target: n2}]";
   for (const char* cure : {"target: leader", "times: 4", "type: disk_call", "sleep: 21ms"}) {
     unsigned runs = 0;
     const auto is_cured = [cure](const scenario::Scenario& s) {
