@@ -55,3 +55,7 @@ evidence: [leader]
 settings: [election_timeout]
 ignores: [heartbeat_interval]
 time_scale: 4  # the server adds up to a second to each election timeout
+caveats:
+  corrupt_file: >-
+    A server rolls its file back to the last good record, as ovsdb(7) says. It then votes without
+    the entries that it has lost.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# ovsdb 3.1.0 takes a record with a wrong checksum for the end of its log, wherever it is. The server
-# warns, forgets the later entries, and votes as if it had never acknowledged them.
+# ovsdb takes a record with a wrong checksum for the end of its log, as ovsdb(7) says. The server
+# forgets the later entries, and votes as if it had never acknowledged them.
 version: 1
 name: ovsdb flipped bit
 description: One flipped bit on one follower loses acknowledged writes.
