@@ -26,6 +26,15 @@ const Tree* body_of(const Tree& step) {
   return block && is_list(*block) ? block : nullptr;
 }
 
+// Without a workload such a loop waits for all its time, and then no fixed system could pass.
+bool awaits_the_workload(const Tree& step) {
+  const Tree* loop = step.find("repeat");
+  const Tree* until = loop ? loop->find("until") : nullptr;
+  return until && until->find("acknowledged") &&
+         std::ranges::all_of(body_of(step)->children,
+                             [](const Tree& inner) { return inner.find("sleep") != nullptr; });
+}
+
 // 473 becomes 400.
 std::uint64_t first_digit_only(std::uint64_t number) {
   return number < 10 ? number : 10 * first_digit_only(number / 10);
@@ -203,6 +212,8 @@ void Shrinker::add_time() {
 }
 
 bool Shrinker::attempt(Tree candidate, unsigned seeds) {
+  if (tree_.find("workload") && !candidate.find("workload"))
+    std::erase_if(entry(candidate, "steps").children, awaits_the_workload);
   std::optional<scenario::Scenario> valid = scenario_of(candidate);
   if (!valid) return false;
   std::optional<std::uint64_t> seed;

@@ -86,6 +86,28 @@ TEST(Shrinker, frees_the_failure_of_a_server_from_its_seed_in_few_runs) {
   }
 }
 
+TEST(Shrinker, never_waits_for_a_workload_that_it_has_removed) {
+  const char* text = R"(version: 1
+name: x
+workload: {clients: 2}
+steps:
+  - mark: begun
+  - repeat:
+      duration: 9s
+      steps: [{sleep: 1s}]
+      until: {acknowledged: {by: all, since: begun, at_least: 1}}
+  - {fault: kill, target: n1})";
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root),
+                    [](const scenario::Scenario& s, unsigned) {
+                      const std::string tried = scenario::write_scenario(s);
+                      EXPECT_TRUE(s.workload || tried.find("until") == std::string::npos) << tried;
+                      return std::optional(s.seed);
+                    });
+  shrinker.begin_with_faults();
+  shrinker.shrink();
+  EXPECT_FALSE(shrinker.best().workload);
+}
+
 TEST(Shrinker, keeps_only_the_thresholds_that_the_failure_needs) {
   const char* text =
       "version: 1\nname: x\nsteps: [{sleep: 1s}]\n"
