@@ -39,6 +39,8 @@ class Claims(Case):
         published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/results.md")))
         tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/shipped*_test.py"))
         tested = set(re.findall(r'SERVERS / "(.*?)"', tests))
+        simulated = text_of("tests/servers/virtual_time_test.py")
+        tested |= set(re.findall(r'"(\w+/\w+\.yaml)": "fail', simulated))
         known_bugs = {str(path.relative_to(servers)) for path in servers.glob("*/*.yaml")
                       if "known_bug" in path.read_text()}
         self.assertTrue(known_bugs)

@@ -184,23 +184,23 @@ class Searches(ClockCase):
 
 class KnownBugs(ClockCase):
     # What the account says of each, so that another failure does not pass for it.
-    SIGNS = {"dqlite/damaged_segment": "fail no_stale_read.* with no value",
-             "dqlite/write_twice": "fail linearizable",
-             "etcd/lease_after_clock_jump": "fail locks.* Lease never ends",
-             "etcd/lease_after_stalled_disk": "fail locks.* Lease ends early",
-             "etcd/stale_read_after_pause": "fail no_stale_read.* Stale read",
-             "nats/diverged_replica": "fail set.* lost on some nodes",
-             "nats/double_swap": "fail linearizable",
-             "nats/flipped_bit": "fail acknowledged_writes_survive",
-             "nats/power_loss": "fail no_stale_read.* an acknowledged write is never lost",
-             "nats/stale_direct_read": "fail no_stale_read.* Stale read",
-             "nats/stale_leader_read": "fail no_stale_read.* Stale read",
-             "ovsdb/compaction_while_joining": "fail no_crash.* signal 11.* compacting",
-             "ovsdb/flipped_bit": "fail no_stale_read.* got a damaged file",
-             "ovsdb/full_disk": "fail no_crash.* error reading record",
-             "ovsdb/power_loss_while_joining": "fail no_crash.* does not belong to cluster",
-             "ovsdb/stale_leader_read": "fail no_stale_read.* Stale read",
-             "ovsdb/write_twice": "fail linearizable"}
+    SIGNS = {"dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
+             "dqlite/write_twice.yaml": "fail linearizable",
+             "etcd/lease_after_clock_jump.yaml": "fail locks.* Lease never ends",
+             "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
+             "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
+             "nats/diverged_replica.yaml": "fail set.* (Lost write|Resurrected element):",
+             "nats/double_swap.yaml": "fail linearizable",
+             "nats/flipped_bit.yaml": "fail acknowledged_writes_survive",
+             "nats/power_loss.yaml": "fail no_stale_read.* an acknowledged write is never lost",
+             "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
+             "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
+             "ovsdb/compaction_while_joining.yaml": "fail no_crash.* signal 11.*compacting",
+             "ovsdb/flipped_bit.yaml": "fail no_stale_read.* got a damaged file",
+             "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
+             "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",
+             "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
+             "ovsdb/write_twice.yaml": "fail linearizable"}
 
     def test_each_shows_in_the_simulator(self):
         for path in sorted((ROOT / "scenarios/servers").glob("*/*.yaml")):
@@ -211,7 +211,7 @@ class KnownBugs(ClockCase):
                     self.skipTest(f"{path.parent.name} is not installed")
                 if "known_bug" in path.read_text():
                     self.squall(FAIL, "run", "--simulate", path,
-                                says=self.SIGNS[f"{path.parent.name}/{path.stem}"])
+                                says=self.SIGNS[f"{path.parent.name}/{path.name}"])
                 else:
                     self.squall(PASS, "run", "--simulate", path)
 

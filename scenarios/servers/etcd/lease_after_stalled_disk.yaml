@@ -7,11 +7,12 @@ description: A deposed leader revokes leases that its successor has renewed.
 tags: [etcd, known_bug, locks, disk]
 scaled_by: 1
 cluster: {kind: etcd, nodes: 3, election_timeout: {min: 300ms, max: 600ms}}
-workload: {type: locks, clients: 24, rate: 100, keys: 24, ttl: 2s, request_timeout: 300ms}
+# Few holders renew their lease, so there are many.
+workload: {type: locks, clients: 300, rate: 250, keys: 150, ttl: 2s, reads_from: any, request_timeout: 200ms}
 steps:
   - repeat:
       times: 3
       steps:
-        - sleep: 2s
-        - {fault: slow_disk, target: leader, calls: sync, duration: 2500ms}
-        - sleep: 3s
+        - sleep: 1s
+        - {fault: slow_disk, target: leader, calls: sync, duration: 2200ms}
+        - sleep: 2500ms
