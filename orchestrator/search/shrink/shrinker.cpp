@@ -230,6 +230,7 @@ bool Shrinker::attempt(Tree candidate, unsigned seeds) {
 }
 
 void Shrinker::keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed) {
+  if (begins_with_faults_ && valid != best_) earlier_.push_back(tree_);
   tree_ = std::move(candidate);
   put(tree_, "seed", scalar(std::to_string(seed)));
   best_ = std::move(valid);

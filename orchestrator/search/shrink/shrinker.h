@@ -67,6 +67,7 @@ class Shrinker {
   bool keep_if_more_frequent(Tree candidate);
   bool raise_number(const Path& path);
   bool aim_by_role(const Path& path);
+  void take_back_lucky_changes();
   void await_a_leader();
   void tie_to_events(std::initializer_list<const char*> events);
   void repeat_steps(std::initializer_list<const char*> rounds, const char* pause);
@@ -89,6 +90,7 @@ class Shrinker {
 
   Tree tree_;
   scenario::Scenario best_;
+  std::vector<Tree> earlier_;  // the best ones before it, oldest first; only if runs take seconds
   FindFailure find_;
   FindFailures find_all_;
   std::vector<std::size_t>

@@ -2,6 +2,7 @@
 // The part of Shrinker that frees a scenario from its seed. It climbs: a change stays if clearly
 // more seeds fail with it. No change adds a fault that the scenario did not have.
 #include <set>
+#include <utility>
 
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/search/shrink/shrinker.h"
@@ -38,6 +39,7 @@ void Shrinker::raise_frequency_in_few_runs(FindFailures find_all) {
   sample_ = {.seeds = 6, .often = 5, .clear_gain = 2};
   try {
     failures_ = static_cast<unsigned>(find_all_(best_, sample_.seeds, 0).size());
+    take_back_lucky_changes();
     everywhere(&Shrinker::aim_by_role);
     repeat_steps({"4"}, "{wait_for: {leader: stable, may_fail: true}}");
     tie_to_events({"disk_call", "printed"});
@@ -47,6 +49,28 @@ void Shrinker::raise_frequency_in_few_runs(FindFailures find_all) {
     throw;
   }
   failures_ = 0;
+}
+
+// One lucky seed may have removed a step that the other seeds need. This bisects the earlier
+// scenarios for the last one that fails with most seeds, at the price of one fault at most.
+void Shrinker::take_back_lucky_changes() {
+  const unsigned most = sample_.seeds / 2 + 1;
+  if (failures_ >= most) return;
+  std::vector<Tree> earlier = std::exchange(earlier_, {});
+  std::erase_if(earlier,
+                [this](const Tree& one) { return fault_steps(one) > fault_steps(tree_) + 1; });
+  for (std::size_t first = 0, end = earlier.size(); first < end;) {
+    const std::size_t middle = (first + end) / 2;
+    scenario::Scenario valid = scenario_of(earlier[middle]).value();
+    const std::vector<std::uint64_t> failing = find_all_(valid, sample_.seeds, most);
+    if (failing.size() < most) {
+      end = middle;
+      continue;
+    }
+    failures_ = static_cast<unsigned>(failing.size());
+    keep(earlier[middle], std::move(valid), failing.front());
+    first = middle + 1;
+  }
 }
 
 bool Shrinker::keep_if_more_frequent(Tree candidate) {

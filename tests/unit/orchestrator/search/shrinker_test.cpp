@@ -108,6 +108,25 @@ steps:
   EXPECT_FALSE(shrinker.best().workload);
 }
 
+TEST(Shrinker, brings_back_a_step_that_only_a_lucky_seed_can_spare) {
+  const auto has = [](const scenario::Scenario& s, const char* words) {
+    return scenario::write_scenario(s).find(words) != std::string::npos;
+  };
+  const char* text =
+      "version: 1\nname: x\nsteps: [{sleep: 7ms}, {fault: kill, target: n2}, {sleep: 9ms}]";
+  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root),
+                    [&](const scenario::Scenario& s, unsigned) {
+                      return has(s, "fault: kill") ? std::optional(s.seed) : std::nullopt;
+                    });
+  shrinker.begin_with_faults();
+  shrinker.shrink();
+  ASSERT_EQ(shrinker.best().steps.size(), 1U);
+  shrinker.raise_frequency_in_few_runs([&](const scenario::Scenario& s, unsigned seeds, unsigned) {
+    return std::vector<std::uint64_t>(has(s, "sleep: 7ms") ? seeds : 1, s.seed);
+  });
+  EXPECT_TRUE(has(shrinker.best(), "sleep: 7ms"));
+}
+
 TEST(Shrinker, keeps_only_the_thresholds_that_the_failure_needs) {
   const char* text =
       "version: 1\nname: x\nsteps: [{sleep: 1s}]\n"
