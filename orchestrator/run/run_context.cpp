@@ -133,8 +133,6 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
   record(evidence::DiskEvent{node, report, missed && disk_may_not_match_.contains(node)});
 }
 
-// The new process learns of its machine's faults before it gets any other message, and of the
-// events to report before its timers start.
 void RunContext::ask_to_join(raft::NodeId node, const node::Join& join) {
   joins_[node] = join;
   if (view_.at(node).ready) send(node, join);
@@ -144,6 +142,8 @@ void RunContext::withdraw_join(raft::NodeId node) {
   if (joins_.erase(node) > 0 && view_.at(node).ready) send(node, node::Join{});
 }
 
+// The new process learns of its machine's faults before it gets any other message, and of the
+// events to report before its timers start.
 void RunContext::on_ready(raft::NodeId node) {
   view_.on_ready(node);
   faults_.on_ready(node);

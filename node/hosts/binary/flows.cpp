@@ -119,8 +119,8 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   Flow& flow = found->second;
   // For the kernel the handshake is over, and repeat() answers this SYN again.
   if (is_alone_ && segment.flags == Segment::kSyn && segment.end == flow.expected) return false;
-  // The kernel discards the next two. If the flow believed them, it would repeat nothing more, and
-  // the kernel would wait for ever.
+  // The kernel discards a reset with an inexact number, and a segment from before its window. If
+  // the flow believed one of them, it would stop repeating, and the kernel would wait for ever.
   if (is_alone_ && flow.is_open && segment.has(Segment::kRst) && segment.seq != flow.expected) {
     const bool refuses_old_syn = segment.seq == 0;
     if (!refuses_old_syn) reset_own_end(found->first, flow, now, added);

@@ -26,7 +26,7 @@ const Tree* body_of(const Tree& step) {
   return block && is_list(*block) ? block : nullptr;
 }
 
-// Without a workload such a loop waits for all its time, and then no fixed system could pass.
+// Without a workload such a loop always times out, even on a correct system.
 bool awaits_the_workload(const Tree& step) {
   const Tree* loop = step.find("repeat");
   const Tree* until = loop ? loop->find("until") : nullptr;

@@ -33,7 +33,6 @@ void Shrinker::raise_frequency() {
   failures_ = failures_ < sample_.seeds / 4 ? 0 : std::min(failures_, sample_.often);
 }
 
-// The time may end at any candidate, so the changes that help most often come first.
 void Shrinker::raise_frequency_in_few_runs(FindFailures find_all) {
   find_all_ = std::move(find_all);
   sample_ = {.seeds = 6, .often = 5, .clear_gain = 2};

@@ -129,7 +129,7 @@ search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) cons
   return shrinker;
 }
 
-// The search of a server seldom ends in time, so the frequency gets a time of its own.
+// Shrinking a server's failure may use up its time, so raising the frequency has its own limit.
 bool Shrinking::search_with(search::Shrinker& shrinker) {
   const scenario::Duration time = time_for(shrinker.best());
   const bool has_second_part = reruns_.is_simulated() && may_raise_frequency() &&

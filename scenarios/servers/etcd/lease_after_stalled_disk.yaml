@@ -7,7 +7,7 @@ description: A deposed leader revokes leases that its successor has renewed.
 tags: [etcd, known_bug, locks, disk]
 scaled_by: 1
 cluster: {kind: etcd, nodes: 3, election_timeout: {min: 300ms, max: 600ms}}
-# Few holders renew their lease, so there are many.
+# Few holders renew their lease, so the scenario needs many clients.
 workload: {type: locks, clients: 300, rate: 250, keys: 150, ttl: 2s, reads_from: any, request_timeout: 200ms}
 steps:
   - repeat:
