@@ -396,14 +396,17 @@ motifs:
     steps:
       - heal: all
       - restart: all
-      - add: {nodes: [n1, n2], timeout: 5T}
       - race:
-          - sleep: 5T
+          - sleep: 10T
           - serial:
-              - remove: {nodes: n3, timeout: 10T, may_fail: false}
-              - wait_for: {converged: true, timeout: 10T, may_fail: false}
+              - add: {nodes: [n1, n2], timeout: 20T, may_fail: false}
+              - remove: {nodes: n3, timeout: 20T, may_fail: false}
+              - wait_for: {converged: true, timeout: 20T, may_fail: false}
               - {fault: wipe, target: n3, restart_after: 0ms}
-      - add: {nodes: n3, as: {one_of: [voter, learner]}, with: $asked}
+      # While it catches up, n3 passes through old configurations, in which it must not be elected.
+      - add: {nodes: n3, as: learner, timeout: 50T}
+      - wait_for: {converged: true, timeout: 50T}
+      - one_of: [~, {promote: {nodes: n3, with: $asked}}]
 
   settings_change:
     steps:

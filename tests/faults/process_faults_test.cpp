@@ -120,6 +120,43 @@ TEST(Wipe, of_a_removed_node_excuses_nothing) {
   EXPECT_EQ(run.result.verdict, checks::Verdict::fail) << run.problems();
 }
 
+Simulation wipe_a_former_sole_voter(const std::string& then) {
+  return Simulation(R"(
+cluster: {nodes: 3, max_append_entries: 1, max_in_flight_bytes: 1}
+steps:
+  - elect: n3
+  - remove: [n1, n2]
+  - submit: 30
+  - add: [n1, n2]
+  - remove: n3
+  - wait_for: {converged: true}
+  - {fault: wipe, target: n3, restart_after: 0ms}
+  - {fault: delay, dst: n3, latency: 10ms}
+  - add: {nodes: n3, as: learner}
+)" + then);
+}
+
+TEST(Wipe, that_revives_an_old_configuration_accuses_nobody) {
+  const Simulation run = wipe_a_former_sole_voter(R"(
+  - wait_for: {last_index: {of: n3, at_least: 10}}
+  - {fault: partition, isolate: n3}
+  - wait_for: {role: leader, of: n3}
+)");
+  EXPECT_EQ(run.result.verdict, checks::Verdict::unknown) << run.problems();
+  EXPECT_THAT(run.problems(),
+              testing::HasSubstr("unknown leader_completeness: The scenario wiped n3"));
+}
+
+TEST(Wipe, of_a_node_that_has_caught_up_excuses_nothing) {
+  const Simulation run = wipe_a_former_sole_voter(R"(
+  - wait_for: {converged: true}
+  - promote: n3
+  - transfer: n3
+  - expect: {leader: none}
+)");
+  EXPECT_EQ(run.result.verdict, checks::Verdict::fail) << run.problems();
+}
+
 raft::Time time_of(const Simulation& run, std::string_view name) {
   const auto found = std::ranges::find(run.faults, name, &evidence::FaultEvent::name);
   return found == run.faults.end() ? raft::Time::max() : found->at;
