@@ -10,7 +10,6 @@
 import argparse
 import json
 import os
-import re
 import statistics
 import subprocess
 import sys
@@ -19,6 +18,7 @@ import tempfile
 sys.dont_write_bytecode = True
 from driver.build import Build
 from driver.mutant import ROOT, GalleryError, all_mutants, select
+from driver.trial import check_names
 
 LAB_CATCHES = "efhikmnsty"  # the classics that fail a test of the MIT 6.5840 Raft lab
 
@@ -109,7 +109,7 @@ def main():
     options, rest = parser.parse_known_args()
     options.soak = rest
     if options.without:
-        names = re.findall(r'"(\w+)"', (ROOT / "orchestrator/scenario/check_names.cpp").read_text())
+        names = check_names()
         rest += ["--checks", ",".join(n for n in names if n not in options.without.split(","))]
     measure, columns = TABLES[options.table]
     programs = ("squall", "squall-node") if options.confirm else ("squall",)

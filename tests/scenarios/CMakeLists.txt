@@ -71,12 +71,17 @@ squall_script_test(ci ci_test WorkflowWithEtcd all RUN_SERIAL ON)
 if(NOT SQUALL_SANITIZE)
   add_test(NAME soak.classics CONFIGURATIONS all COMMAND
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py find classics --build ${CMAKE_BINARY_DIR})
+  add_test(NAME soak.shrinks_figure_8 CONFIGURATIONS all COMMAND
+    ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py shrink old_term_committed_by_counting
+    --without conformance --build ${CMAKE_BINARY_DIR})
   add_test(NAME soak.same_in_memory CONFIGURATIONS all COMMAND
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py same --seeds 6 --build ${CMAKE_BINARY_DIR})
   add_test(NAME soak.long CONFIGURATIONS all COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
     $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long --simulate --jobs 1 --for 1m --seed 1001)
+  # Some states need a long history, such as many changes of members before a wipe.
+  scenario_test(soak.long_seeds all COMMAND soak --simulate --length 60s --seeds 30 --no-shrink)
   scenario_test(soak.c_interface all COMMAND soak --simulate --kind squall-raft --seeds 1000)
-  set_tests_properties(soak.classics soak.same_in_memory soak.long
+  set_tests_properties(soak.classics soak.shrinks_figure_8 soak.same_in_memory soak.long
     PROPERTIES LABELS all TIMEOUT 1800)
   # It builds every mutant, one at a time. If it started last, the other core would wait for it.
   set_tests_properties(soak.same_in_memory PROPERTIES COST 2000)
