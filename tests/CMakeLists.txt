@@ -28,6 +28,12 @@ function(compile_test name optimized)
   endif()
 endfunction()
 
+# These run, on many random inputs, code that other tests cover too. Under the address sanitizer
+# they belong to the tier `suite`.
+set(repetitive_cases Writer.random* Writer.generated* *RandomRuns*/1 *RandomRuns*/2 *RandomRuns*/3
+  *every_valid_scenario* Generator.* LongLogTest.* Fuzz.* Forgetting.*random* ShippedGrammars.*
+  *shipped_ones*)
+
 # Adds one GoogleTest program:
 #   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] [SLOW filter]
 #     LIBRARIES ... SOURCES ...)
@@ -60,7 +66,15 @@ function(squall_test name)
     return()
   endif()
   set(discovery DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
-  gtest_discover_tests(${name} TEST_FILTER "*-${arg_SLOW}" ${discovery} LABELS ${arg_LABEL})
+  if(SQUALL_SANITIZE MATCHES "address" AND arg_LABEL STREQUAL "quick")
+    # Such a program needs half a second to start, which is longer than most of its cases take.
+    list(JOIN repetitive_cases ":" repetitive)
+    string(APPEND arg_SLOW ":${repetitive}")
+    add_test(NAME ${name} COMMAND ${name} "--gtest_filter=*-${arg_SLOW}" --gtest_brief=1)
+    set_tests_properties(${name} PROPERTIES ${properties} LABELS quick COST 1000)
+  else()
+    gtest_discover_tests(${name} TEST_FILTER "*-${arg_SLOW}" ${discovery} LABELS ${arg_LABEL})
+  endif()
   if(arg_SLOW)
     gtest_discover_tests(${name} TEST_FILTER "${arg_SLOW}" ${discovery} LABELS suite)
   endif()

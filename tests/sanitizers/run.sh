@@ -7,10 +7,7 @@ build=$2
 tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 "$@"; }
 "$(dirname "$0")/build.sh" "$1" "$build"
 if [ "$1" = asan ]; then
-  # These slow tests run, on many random inputs, code that other tests cover too.
-  repetitive='^Writer\..*(random|generated)|RandomRuns.*/[1-9]|every_valid_scenario|^Generator\.'
-  repetitive="$repetitive|^LongLogTest|^Fuzz\.|^Forgetting.*random|^ShippedGrammars|shipped_ones"
-  tests -L quick -E "$repetitive"
+  tests -L quick
   tests -L suite \
     -R '^scenario\.(processes|simulated\.(guide|production))|^soak\.(default|processes)'
 else
