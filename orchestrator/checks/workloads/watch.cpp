@@ -119,7 +119,10 @@ class WatchDecision {
     for (const Call& call : record_.calls) {
       if (call.op == node::OpKind::watch) keys_[call.key].watchers.try_emplace(call.client);
       if (call.op == node::OpKind::watch && call.ok()) answers.push_back(&call);
-      if (call.op != node::OpKind::put) continue;
+    }
+    // Steps may use other keys as registers, whose values need not be unique.
+    for (const Call& call : record_.calls) {
+      if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
       if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
     }

@@ -76,6 +76,18 @@ TEST(WatchCheck, needs_an_unanswered_write_only_if_another_watcher_got_it) {
               AllOf(StartsWith("Missing event: "), HasSubstr("c2 went from revision 3 to 5")));
 }
 
+TEST(WatchCheck, needs_unique_values_only_on_watched_keys) {
+  for (const std::string key : {"w1", "other"}) {
+    WatchRun run;
+    for (int round = 0; round < 2; ++round) {
+      run.invoke("c1", OpKind::put, key, {.value = "same"});
+      run.answer("c1");
+    }
+    run.get({{1, "a"}, {3, "c"}});
+    EXPECT_THAT(run.verdict(), HasSubstr(key == "w1" ? "for the second time" : "Missing event: "));
+  }
+}
+
 TEST(WatchCheck, finds_watchers_that_disagree) {
   for (const node::WatchEvent& other : Events{{2, "a"}, {1, "b"}}) {
     WatchRun run;
