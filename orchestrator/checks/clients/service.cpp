@@ -34,7 +34,8 @@ class ServiceMetFaults final : public Check {
         is_cas || event.op == node::OpKind::acquire || (is_ok && event.op == node::OpKind::txn);
     const Answer answer{event.at, is_read || returns_state,
                         is_ok && !is_read && (!is_cas || event.swapped),
-                        event.op == node::OpKind::put && !is_watched_};
+                        event.op == node::OpKind::put};
+    if (event.op == node::OpKind::watch) watched_.insert(event.key);
     if (answer.observes) last_observed_ = event.at;
     if (answer.writes && !first_written_) first_written_ = event.at;
     if (!run().offers(evidence::offer::kApplied)) answers_[event.key].push_back(answer);
@@ -52,7 +53,6 @@ class ServiceMetFaults final : public Check {
   void note(const evidence::RunStarted& started, raft::Time) {
     judges_history_ = !started.checks || std::ranges::count(*started.checks, "linearizable") > 0 ||
                       !started.workload.empty();
-    is_watched_ = started.workload == "watch";
   }
   void note(const evidence::Expectation& expectation, raft::Time) {
     if (finishing_ || !expectation.ends_forming()) return;
@@ -131,19 +131,19 @@ class ServiceMetFaults final : public Check {
     if (!first_written_ || *first_written_ > power_losses_.back())
       return "no write was acknowledged before a power loss, so none could be lost";
     for (const raft::Time loss : power_losses_) {
-      const auto shows_it = [loss](const auto& of_key) { return would_show(of_key.second, loss); };
+      const auto shows_it = [&](const auto& of_key) { return would_show(of_key.first, loss); };
       if (std::ranges::any_of(answers_, shows_it)) return {};
     }
     return "no read was answered after a power loss for a key that still had its write from "
            "before it, so a lost write would not have shown";
   }
 
-  static bool would_show(const std::vector<Answer>& answers, raft::Time loss) {
+  bool would_show(const std::string& key, raft::Time loss) const {
     bool was_written = false;
-    for (const Answer& answer : answers) {
+    for (const Answer& answer : answers_.at(key)) {
       if (answer.at <= loss) {
         was_written = was_written || answer.writes;
-      } else if (answer.observes || answer.overwrites) {
+      } else if (answer.observes || (answer.overwrites && !watched_.contains(key))) {
         return was_written && answer.observes;
       }
     }
@@ -163,7 +163,7 @@ class ServiceMetFaults final : public Check {
   }
 
   bool judges_history_ = true;
-  bool is_watched_ = false;  // a put then hides no earlier write
+  std::set<std::string> watched_;  // keys on which a put hides no earlier write
   bool has_formed_ = false;
   bool converges_ = true;
   bool struck_at_a_call_ = false;  // a power loss may then test a write that is under way

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/clients/from_clients.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
 namespace checks::workloads {
@@ -85,6 +86,28 @@ TEST(WatchCheck, needs_unique_values_only_on_watched_keys) {
     }
     run.get({{1, "a"}, {3, "c"}});
     EXPECT_THAT(run.verdict(), HasSubstr(key == "w1" ? "for the second time" : "Missing event: "));
+  }
+}
+
+TEST(WatchCheck, a_put_hides_a_power_loss_unless_its_key_is_watched) {
+  for (const bool is_watched : {true, false}) {
+    WatchRun run;
+    std::get<evidence::RunStarted>(std::get<0>(run.events.front()).detail).kind = "etcd";
+    run.power_loss();
+    run.begin_write("d");
+    run.answer("c1");
+    run.invoke("c2", OpKind::watch, is_watched ? "w1" : "w2", {.stream = 1, .wait_ms = 100});
+    run.answer("c2");
+    run.invoke("c2", OpKind::get, "w1");
+    run.answer("c2");
+    run.happen(evidence::Finishing{});
+    replay::Replay replay;
+    replay.on_fault(std::get<0>(run.events.front()));
+    const auto check = from_clients::service_met_faults();
+    check->attach(replay);
+    run.tell(*check);
+    const std::string gap = check->finish("service", {}).message;
+    EXPECT_EQ(gap.find("still had its write") == std::string::npos, is_watched) << gap;
   }
 }
 

@@ -70,12 +70,12 @@ class WrittenRun {
     call.op = op;
     call.key = key;
     call.error.reset();
-    add(call, Phase::invoke, op == OpKind::put ? fields.value : node::text_of(op, fields));
+    add(call, Phase::invoke, node::is_of_register(op) ? fields.value : node::text_of(op, fields));
   }
   void answer(const std::string& client, const node::ReplyFields& fields = {}, unsigned node = 1) {
     evidence::Operation& call = open_.at(client);
     call.node = raft::NodeId{node};
-    add(call, Phase::ok, call.op == OpKind::put ? "" : node::text_of(call.op, fields));
+    add(call, Phase::ok, node::is_of_register(call.op) ? "" : node::text_of(call.op, fields));
   }
   void refuse(const std::string& client) {
     open_.at(client).error = node::ClientError::mismatch;
