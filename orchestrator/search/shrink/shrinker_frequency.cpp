@@ -161,7 +161,12 @@ void Shrinker::repeat_steps(std::initializer_list<const char*> rounds, const cha
     for (const char* step : {"{heal: all}", "{restart: all}", pause})
       body.children.push_back(step_from(step));
     Tree candidate = once;
-    entry(candidate, "steps").children = {std::move(loop)};
+    entry(candidate, "steps").children.clear();
+    if (body.children.front().find("while_starting")) {  // the nodes start only once
+      entry(candidate, "steps").children.push_back(body.children.front());
+      body.children.erase(body.children.begin());
+    }
+    entry(candidate, "steps").children.push_back(std::move(loop));
     keep_if_more_frequent(std::move(candidate));
   }
 }

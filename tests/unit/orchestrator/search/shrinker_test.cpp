@@ -86,6 +86,23 @@ TEST(Shrinker, frees_the_failure_of_a_server_from_its_seed_in_few_runs) {
   }
 }
 
+TEST(Shrinker, repeats_the_steps_after_a_strike_at_the_start) {
+  const char* lucky = R"(version: 1
+name: x
+steps:
+  - while_starting: [{fault: kill, target: n1, restart_after: 0ms}]
+  - {fault: kill, target: n2})";
+  const auto repeats = [](const scenario::Scenario& s) {
+    return scenario::write_scenario(s).find("times: 4") != std::string::npos;
+  };
+  Shrinker shrinker(scenario_of(scenario::parse_yaml(lucky, "").root).value(), nullptr);
+  shrinker.raise_frequency_in_few_runs([&](const scenario::Scenario& s, unsigned seeds, unsigned) {
+    return std::vector<std::uint64_t>(repeats(s) ? seeds : 1, s.seed);
+  });
+  EXPECT_TRUE(repeats(shrinker.best()));
+  EXPECT_TRUE(scenario::runs_while_starting(shrinker.best().steps.at(0)));
+}
+
 TEST(Shrinker, never_waits_for_a_workload_that_it_has_removed) {
   const char* text = R"(version: 1
 name: x
