@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "orchestrator/replay/surroundings.h"
@@ -21,14 +22,32 @@ bool is_counted_on(raft::NodeId node, const Surroundings& now) {
          });
 }
 
+// The configuration that was committed at a wipe.
+struct Forgotten {
+  raft::Index index;
+  std::set<raft::NodeId> kept_by;  // these refuse their votes to a node that lacks it
+};
+
+Forgotten forgotten_by(raft::NodeId wiped, const Surroundings& now) {
+  Forgotten forgotten{now.committed()->index, {}};
+  for (const auto& [node, server] : now.servers()) {
+    if (node != wiped && server.uses.index == forgotten.index &&
+        server.uses.configuration == now.committed()->configuration)
+      forgotten.kept_by.insert(node);
+  }
+  return forgotten;
+}
+
 // A wiped node that catches up passes through old configurations, and has forgotten that it helped
-// to replace them. So one of them can elect a leader again. `forgotten` has, for each wiped node,
-// the index of the configuration that was committed at its wipe.
+// to replace them. So one of them can elect a leader again.
 std::optional<raft::NodeId> reviver_of(const Uses& leader,
-                                       const std::map<raft::NodeId, raft::Index>& forgotten) {
-  for (const auto& [node, committed] : forgotten) {
-    if (leader.index < committed && std::ranges::count(leader.configuration.members(), node) > 0)
-      return node;
+                                       const std::map<raft::NodeId, Forgotten>& forgotten) {
+  for (const auto& [node, newer] : forgotten) {
+    std::vector<raft::NodeId> unaware = leader.configuration.members();
+    if (leader.index >= newer.index || std::ranges::count(unaware, node) == 0) continue;
+    for (const raft::NodeId keeper : newer.kept_by)
+      std::erase(unaware, keeper);
+    if (evidence::is_quorum(leader.configuration, unaware)) return node;
   }
   return std::nullopt;
 }
@@ -37,8 +56,13 @@ std::optional<raft::NodeId> reviver_of(const Uses& leader,
 
 std::optional<raft::NodeId> first_amnesiac(const Course& course) {
   std::vector<raft::NodeId> wiped;
-  std::map<raft::NodeId, raft::Index> forgotten;
+  std::map<raft::NodeId, Forgotten> forgotten;
   for (Surroundings now(course); now.next() != nullptr; now.step()) {
+    if (const auto* uses = std::get_if<Uses>(&now.next()->detail)) {
+      for (auto& [node, newer] : forgotten) {
+        if (uses->index < newer.index) newer.kept_by.erase(uses->node);
+      }
+    }
     const auto* role = std::get_if<Leads>(&now.next()->detail);
     if (role && role->leads && now.servers().contains(role->node)) {
       if (const auto node = reviver_of(now.servers().at(role->node).uses, forgotten)) return node;
@@ -52,7 +76,7 @@ std::optional<raft::NodeId> first_amnesiac(const Course& course) {
         evidence::is_quorum(now.configurations().front().configuration, wiped)) {
       return killed->node;
     }
-    forgotten[killed->node] = now.committed()->index;
+    forgotten[killed->node] = forgotten_by(killed->node, now);
   }
   return std::nullopt;
 }

@@ -4,7 +4,8 @@
 // implementation can prevent that, so it proves no bug.
 //
 // A wipe is harmless if the cluster no longer counts on the node: its removal is committed, every
-// node that may lead knows of it, and the wiped nodes cannot form a cluster of their own.
+// node that may lead knows of it, and the wiped nodes cannot form a cluster of their own. Nor
+// may an old configuration of the node elect a leader later.
 #pragma once
 
 #include <optional>

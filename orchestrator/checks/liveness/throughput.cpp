@@ -15,6 +15,11 @@ constexpr raft::Duration kLeastSlowWrite{10'000};
 constexpr std::uint64_t kFewestEarlierWrites = 3;
 constexpr unsigned kFewestSlowPeriods = 3;
 
+// Without a joint configuration, voters are added one at a time.
+bool may_follow_a_sole_voter(const evidence::Configuration& members) {
+  return members.voters.size() <= 2 || members.old_voters.size() == 1;
+}
+
 }  // namespace
 
 void Throughput::on_fault(const evidence::FaultEvent& event) {
@@ -22,7 +27,9 @@ void Throughput::on_fault(const evidence::FaultEvent& event) {
 }
 
 void Throughput::on_node(const evidence::NodeEvent& event) {
-  if (std::holds_alternative<evidence::ConfigChanged>(event.detail)) {
+  if (const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail)) {
+    if (may_follow_a_sole_voter(changed->configuration))
+      sole_voter_until_ = std::max(sole_voter_until_, event.at);
     members_changed_ = std::max(members_changed_, event.at);
   } else if (std::holds_alternative<evidence::RoleChanged>(event.detail) ||
              std::holds_alternative<evidence::Transfer>(event.detail)) {
@@ -49,11 +56,11 @@ void Throughput::on_operation(const evidence::Operation& operation) {
   last_end_ = operation.at;
 }
 
-// Other members may have been faster for good reasons: a sole voter asks nobody.
+// A sole voter is faster for a good reason: it asks nobody.
 std::optional<raft::Duration> Throughput::best_latency_before(raft::Time end) const {
   std::optional<raft::Duration> best;
   for (const auto& [began, period] : periods_) {
-    if (began < members_changed_ || began >= end || period.done < kFewestEarlierWrites) continue;
+    if (began < sole_voter_until_ || began >= end || period.done < kFewestEarlierWrites) continue;
     const raft::Duration mean = period.latencies / static_cast<std::int64_t>(period.done);
     best = std::min(best.value_or(mean), mean);
   }

@@ -52,6 +52,7 @@ class Throughput {
   raft::Time last_end_{};
   raft::Time leader_changed_{};
   raft::Time members_changed_{};
+  raft::Time sole_voter_until_{};
   raft::Time finishing_{};
 };
 

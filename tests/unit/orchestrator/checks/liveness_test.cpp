@@ -108,9 +108,11 @@ TEST_F(LivenessTest, fails_if_throughput_does_not_come_back) {
   struct Case {
     unsigned before_ms, after_ms, at_last_ms;
     bool fails;
+    Nodes old_voters{};  // if the members change after the fault
   };
-  for (const Case one : {Case{1, 50, 50, true}, Case{1, 50, 1, false}, Case{50, 50, 50, false},
-                         Case{1, 10, 10, false}}) {
+  for (const Case& one :
+       {Case{1, 50, 50, true}, Case{1, 50, 1, false}, Case{50, 50, 50, false},
+        Case{1, 10, 10, false}, Case{1, 50, 50, true, {1, 2}}, Case{1, 50, 50, false, {1}}}) {
     LiveCluster c("liveness", 3, default_profile(), 0, "simulated");
     unsigned request = 0;
     const auto write = [&](unsigned times, unsigned latency) {
@@ -122,6 +124,7 @@ TEST_F(LivenessTest, fails_if_throughput_does_not_come_back) {
     c.pass(200).ask(1).lead(1);
     write(10, one.before_ms);
     c.split("s", {1, 2}, {3}).pass(100).heal("s");
+    if (!one.old_voters.empty()) c.use(1, 1, voters({1, 2, 3}, one.old_voters));
     write(60, one.after_ms);
     write(10, one.at_last_ms);
     expect_stuck_if(one.fails, c.fault(evidence::Finishing{}), "Earlier, a write took 1.0 ms");
