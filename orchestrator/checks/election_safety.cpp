@@ -198,6 +198,7 @@ class ElectionSafety final : public Check {
     const auto vote = votes_.find({counted.term, counted.voter});
     const bool granted = vote != votes_.end() && vote->second.candidate == leader.node;
     if (granted && vote->second.durable <= leader.at) return;
+    if (came_from_a_new_disk(counted, leader)) return;
     std::vector<evidence::Where> lines{leader.where};
     if (vote != votes_.end()) lines.push_back(vote->second.where);
     const std::string instead =
@@ -209,6 +210,14 @@ class ElectionSafety final : public Check {
                          granted ? kDurableVote : kMajority, node::node_name(leader.node),
                          counted.term.value, node::node_name(counted.voter), instead),
              std::move(lines), {{counted.voter, leader.at}});
+  }
+
+  bool came_from_a_new_disk(const Counted& counted, const Leader& leader) const {
+    return std::ranges::any_of(later_votes_, [&](const auto& later) {
+      const auto& [term, voter, disk] = later.first;
+      return term == counted.term && voter == counted.voter &&
+             later.second.candidate == leader.node && later.second.durable <= leader.at;
+    });
   }
 
   std::size_t terms_seen() const {

@@ -64,6 +64,15 @@ TEST_F(ElectionSafetyTest, passes_if_a_node_votes_again_after_a_restart_lost_its
   EXPECT_EQ(run_.check("election_safety").verdict, Verdict::pass);
 }
 
+TEST_F(ElectionSafetyTest, lets_a_leader_count_the_vote_of_a_new_disk) {
+  run_.node(3).enter_term(5).vote("n3").persist();
+  run_.fault("node_killed", R"("node":"n3","inc":2,"how":"wiped")");
+  run_.node(3).forget_term(0).start().enter_term(5).vote("n2").persist();
+  run_.node(2).enter_term(5).vote("n2").persist().lead({"n2", "n3"});
+  const CheckResult result = run_.check("election_safety");
+  EXPECT_EQ(result.verdict, Verdict::pass) << result.message;
+}
+
 TEST_F(ElectionSafetyTest, allows_one_more_vote_in_a_term_with_a_new_disk) {
   run_.node(3).enter_term(5).vote("n2").persist();
   run_.fault("node_killed", R"("node":"n3","inc":2,"how":"wiped")");
