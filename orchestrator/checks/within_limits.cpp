@@ -129,6 +129,7 @@ class WithinLimits final : public Check {
     server = {};
     server.process = {event.node, event.incarnation};
     server.settings = started;
+    if (started.wiped) ++new_disks_;
     if (interval_ == raft::Time{}) interval_ = started.heartbeat_interval;
     interval_ = std::min(interval_, started.heartbeat_interval);
     if (!started.compaction) return;
@@ -220,14 +221,16 @@ class WithinLimits final : public Check {
     return messages * (kMessageBytes + kMemberBytes * servers_.size());
   }
 
-  // After a rejection the leader sends the entries again that the follower lacks.
+  // After a rejection the leader sends the entries again that the follower lacks. A new disk needs
+  // all of them.
   void judge_appends() {
+    const std::uint64_t refills = new_disks_ * entries_;
     const std::uint64_t again = rejections_ * std::min(entries_, kEntriesPerRetry);
     const std::uint64_t retries =
         rejections_ *
         settings_.messages_per_retry(std::min(entries_, kEntriesPerRetry), largest_command_);
-    judge("append_entries", others() * (heartbeats() + entries_ + retries + reads()),
-          (others() * entries_ + again) * largest_command_);
+    judge("append_entries", others() * (heartbeats() + entries_ + retries + reads()) + refills,
+          (others() * entries_ + again + refills) * largest_command_);
   }
   // Any request of a leader serves as a heartbeat.
   void judge_heartbeats() {
@@ -309,6 +312,7 @@ class WithinLimits final : public Check {
   std::uint64_t entries_ = 0;
   std::uint64_t elections_ = 0;
   std::uint64_t rejections_ = 0;
+  std::uint64_t new_disks_ = 0;
   std::uint64_t largest_command_ = kMessageBytes;
   std::uint64_t reads_ = 0;   // each attempt of a client counts
   std::uint64_t copies_ = 0;  // that the network made of requests that may be reads

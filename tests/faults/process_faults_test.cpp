@@ -120,6 +120,24 @@ TEST(Wipe, of_a_removed_node_excuses_nothing) {
   EXPECT_EQ(run.result.verdict, checks::Verdict::fail) << run.problems();
 }
 
+TEST(Wipe, explains_that_the_whole_log_is_sent_again) {
+  const Simulation run(R"(
+cluster: {nodes: 3, max_append_bytes: 1}
+steps:
+  - elect: n1
+  - submit: 600
+  - repeat:
+      times: 20
+      steps:
+        - remove: n3
+        - wait_for: {converged: true}
+        - {fault: wipe, target: n3, restart_after: 0ms}
+        - add: {nodes: n3, as: learner}
+        - wait_for: {converged: true}
+)");
+  EXPECT_EQ(run.problems(), "");
+}
+
 Simulation wipe_a_former_sole_voter(const std::string& then) {
   return Simulation(R"(
 cluster: {nodes: 3, max_append_entries: 1, max_in_flight_bytes: 1}
