@@ -89,6 +89,7 @@ rules:
   downtime: {one_of: [0ms, 0ms..0.2T, 0.5T..4T]}
   a_moment: {one_of: [~, {sleep: 1ms..0.1T}, {sleep: 0.1T..1T}]}
   find_leader: {wait_for: {leader: one, as: old, timeout: 4T}}
+  _has_old: {count: {of: old, at_least: 1}}
   next_leader: {leader: one, is_not: old, as: new, timeout: 4T}
   # Messages take long enough for a fault to fall between a request and its reply.
   slow_links: {one_of: [~, {fault: delay, latency: 0.03T..0.12T, jitter: {one_of: [~, 0.03T]}, duration: 4T..10T}]}
@@ -209,7 +210,7 @@ rules:
       - {request: install_snapshot, reply: install_snapshot_reply, asker: old}
       - {request: request_vote, reply: request_vote_reply, asker: old+1}
       - {request: pre_vote, reply: pre_vote_reply, asker: old+1}
-      - {request: read_index, reply: read_index_reply, asker: old+1}
+      - {weight: 3, value: {request: read_index, reply: read_index_reply, asker: old+1}}
   _odd_log: {one_of: [longest_log, shortest_log, oldest_log]}
   # Hidden damage shows once the nodes that should not matter are gone: the leader is cut off, any
   # other node tries to lead, however backward, and the clients read everything.
@@ -250,6 +251,7 @@ last:
       value:
         - heal: all
         - restart: all
+        - wait_for: {leader: stable, timeout: 10T}  # a deposed one would see nothing to add
         - add: {nodes: all, timeout: 10T}
         - one_of:
             - {weight: 3, value: ~}
@@ -263,6 +265,18 @@ last:
         - set: {rate: 10}
         - sleep: 13T
         - sleep: 2600ms
+    # The quorum depends on a follower that takes long to catch up. A large state slows down all
+    # that follows it, so this is no motif.
+    - - heal: all
+      - restart: all
+      - wait_for: {leader: stable, as: last, timeout: 4T}
+      - {fault: partition, isolate: last+1, duration: 0.4T}
+      - start: {target: last, count: 10}
+      - race: [{agree: {nodes: 1, value_size: 40000}}, {sleep: 0.1T}]
+      - start: {target: last, count: 5}
+      - sleep: 0.4T
+      - {fault: partition, isolate: {one_of: [last+2, {of: minority, except: [last, last+1]}]}}
+      - sleep: 2T
     # A bare quorum: only its nodes are mended, and whatever the others began stays unfinished.
     - weight: 2
       value:
@@ -332,20 +346,31 @@ motifs:
       - heal: late
 
   # A node asks, meets a fault, and asks again. Then the replies to its first requests arrive.
+  # Clients give it a reason to ask, and make the first answer out of date.
   stale_reply_to_a_new_request:
-    weight: 5
-    let: {wait: false, with: [$_exchange, $_occasion], who: $asker}
+    weight: 7
+    let:
+      wait: false
+      with: [$_exchange, $_occasion]
+      who: $asker
+      # If both requests follow a restart, whatever counts from the start of a process repeats.
+      reboot: {one_of: [[], [{fault: kill, target: $asker, restart_after: 0ms}, {sleep: 0.3T}]]}
     steps:
       - $find_leader
-      - {one_of: [~, {fault: kill, target: old+1, restart_after: 0ms}]}
+      - $reboot
       - {fault: hold, id: late, dst: $asker, messages: [$reply], count: {one_of: [~, 1..4]}}
       - parallel:
           - wait_for: {message: {dst: $asker, messages: [$reply]}, timeout: 2T}
+          - {only_if: $_has_old, get: {client: reader, key: y, at: $asker, timeout: 0.1T, may_fail: true}}
           - {one_of: [~, {serial: $provoke}]}
-      - {one_of: [~, $_strike, {fault: kill, target: $asker, restart_after: 0ms}]}
-      - {one_of: [~, {sleep: 0.1T..2T}]}
-      - {fault: loss, percent: 100, dst: $asker, entries: some, duration: {one_of: [1ms, 2T]}}
-      - {only_if: {count: {of: old, at_least: 1}}, when: {message: {src: $asker, messages: [$request]}, timeout: 3T}, heal: late}
+      - {fault: loss, percent: 100, dst: $asker, entries: some, duration: {one_of: [1ms, 2T, 3T, 4T]}}
+      - {only_if: $_has_old, put: {client: writer, key: y, at: old, timeout: 0.1T, may_fail: true}}
+      - {one_of: [~, ~, $_strike]}
+      - $reboot
+      - {one_of: [~, ~, {sleep: 0.1T..2T}]}
+      - parallel:
+          - {only_if: $_has_old, when: {message: {src: $asker, messages: [$request]}, timeout: 3T}, heal: late}
+          - {only_if: $_has_old, get: {client: reader, key: y, at: $asker, timeout: 1T, may_fail: true}}
 
   # After any event, the node with the oddest log is one of a bare quorum, and tries to lead it.
   bare_quorum_by_its_logs:
@@ -377,6 +402,22 @@ motifs:
       - heal: {nodes: behind}
       - race: [{clients: read_all}, {sleep: 2T}]
 
+  # A quorum of the new members need not meet one of the old, and the leader is cut off midway.
+  split_within_a_change:
+    weight: 3
+    steps:
+      - $find_leader
+      - {fault: delay, latency: 0.03T..0.1T, duration: 2T}
+      - start: {target: old, count: 1..3}
+      - sleep: 1ms..0.1T
+      - only_if: {count: {of: {of: old, except: n3}, at_least: 1}}  # see new_disk
+        remove: {nodes: {of: all, except: {one_of: [old, [old, old+1]]}}, wait: false, timeout: 1T}
+      - {one_of: [~, {sleep: 1ms..0.3T}]}
+      - {fault: partition, isolate: old, direction: {one_of: [from, both]}, duration: 3T}
+      - $_ask_both_leaders
+      - sleep: 2T
+      - add: {nodes: all, timeout: 3T}
+
   # The clocks are as far apart as the settings allow.
   clocks_apart:
     weight: 3
@@ -399,7 +440,8 @@ motifs:
       - race:
           - sleep: 10T
           - serial:
-              - add: {nodes: [n1, n2], timeout: 20T, may_fail: false}
+              # A node that missed its own removal would still count on n3.
+              - add: {nodes: all, timeout: 20T, may_fail: false}
               - remove: {nodes: n3, timeout: 20T, may_fail: false}
               - wait_for: {converged: true, timeout: 20T, may_fail: false}
               - {fault: wipe, target: n3, restart_after: 0ms}
@@ -531,21 +573,27 @@ motifs:
     let: {voter: $node}
 
   # Two timers fire at once. The requests of the second candidate arrive when the voters have voted,
-  # have heard the winner, and perhaps have restarted.
+  # and perhaps have heard the winner or restarted. Then clients ask both candidates.
   rival_candidates:
-    weight: 2
+    weight: 4
     let: {voters: {of: all, except: [old+1, old+2]}}
     steps:
+      - heal: all
+      - restart: all
       - $find_leader
-      - {fault: loss, percent: 100, entries: some, duration: 1.6T}
-      - {fault: partition, links: [[old+1, old+2]], duration: 3T}
-      - {fault: delay, src: old+2, messages: [request_vote], latency: 0.2T..0.4T, duration: 2T}
+      - {fault: partition, links: [[old+1, old+2], [old+2, old+1]], duration: 3T}
+      - {fault: delay, src: old+2, messages: [request_vote], latency: 0.2T..0.3T, duration: 2T}
       - {fault: freeze_timers, target: [old+1, old+2], duration: 1.1T}
       - {fault: freeze_timers, target: $voters, duration: 3T}
       - {fault: kill, target: old, restart_after: 0ms}
-      - wait_for: $next_leader
-      - {one_of: [~, {fault: kill, target: $voters, restart_after: 0ms}]}
-      - sleep: 2T
+      - sleep: 1T
+      - {fault: loss, percent: 100, with: {one_of: [{entries: some}, {messages: [append_entries]}]}, duration: 0.5T}
+      - {fault: slow_disk, target: $voters, calls: sync, latency: 0.03T, duration: 0.2T}
+      - wait_for: {leader: one, timeout: 0.3T}
+      - {one_of: [~, {weight: 4, value: {fault: power_loss, target: $voters, restart_after: 0ms}}]}
+      - sleep: 0.4T
+      - {only_if: $_has_old, put: {client: writer, key: y, at: old+1, timeout: 0.5T, may_fail: true}}
+      - {only_if: $_has_old, get: {client: reader, key: y, at: old+2, timeout: 0.5T, may_fail: true}}
 
   # A candidate reaches one voter, and hears each of its replies twice.
   repeated_votes_in_a_minority:

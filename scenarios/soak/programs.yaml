@@ -33,6 +33,7 @@ motifs:
   commit_by_a_bare_majority: {weight: 0}
   stale_reply_to_a_new_request: {weight: 0}
   bare_quorum_by_its_logs: {weight: 0}
+  split_within_a_change: {weight: 0}
   clocks_apart: {weight: 0}
   new_disk: {weight: 0}
   settings_change: {weight: 0}
