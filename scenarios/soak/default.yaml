@@ -259,24 +259,23 @@ last:
             - {fault: pause, target: {one_of: [leader, minority]}}
             - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
             - {fault: partition, shape: bridge}
+            # The quorum depends on a follower that takes long to catch up. A large state slows down all
+            # that follows it, so this is no motif.
+            - weight: 3
+              value:
+                - wait_for: {leader: stable, as: last, timeout: 4T}
+                - {fault: partition, isolate: last+1, duration: 0.4T}
+                - start: {target: last, count: 10}
+                - race: [{agree: {nodes: 1, value_size: 40000}}, {sleep: 0.1T}]
+                - start: {target: last, count: 5}
+                - sleep: 0.4T
+                - {fault: partition, isolate: {one_of: [last+2, {of: minority, except: [last, last+1]}]}}
             - {fault: slow_disk, target: {one_of: [leader, leader, minority]}}
             - weight: 3
               value: {only_if: {count: {of: followers, at_least: 2}}, fault: corrupt_file, target: one, part: body, damage: {one_of: [flip_bit, flip_bit, zero_block]}, restart_after: 0ms}
         - set: {rate: 10}
         - sleep: 13T
         - sleep: 2600ms
-    # The quorum depends on a follower that takes long to catch up. A large state slows down all
-    # that follows it, so this is no motif.
-    - - heal: all
-      - restart: all
-      - wait_for: {leader: stable, as: last, timeout: 4T}
-      - {fault: partition, isolate: last+1, duration: 0.4T}
-      - start: {target: last, count: 10}
-      - race: [{agree: {nodes: 1, value_size: 40000}}, {sleep: 0.1T}]
-      - start: {target: last, count: 5}
-      - sleep: 0.4T
-      - {fault: partition, isolate: {one_of: [last+2, {of: minority, except: [last, last+1]}]}}
-      - sleep: 2T
     # A bare quorum: only its nodes are mended, and whatever the others began stays unfinished.
     - weight: 2
       value:
