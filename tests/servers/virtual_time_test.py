@@ -191,6 +191,7 @@ class KnownBugs(ClockCase):
              "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
              "nats/diverged_replica.yaml": "fail set.* (Lost write|Resurrected element):",
              "nats/double_swap.yaml": "fail linearizable",
+             "nats/failed_write.yaml": "fail watch.* Watchers disagree",
              "nats/flipped_bit.yaml": "fail acknowledged_writes_survive",
              "nats/power_loss.yaml": "fail no_stale_read.* an acknowledged write is never lost",
              "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
