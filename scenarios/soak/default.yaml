@@ -260,7 +260,7 @@ last:
             - {fault: partition, isolate: {one_of: [leader, minority]}, direction: {one_of: [both, to, from]}}
             - {fault: partition, shape: bridge}
             # The quorum depends on a follower that takes long to catch up. A large state slows down all
-            # that follows it, so this is no motif.
+            # that follows it, so this comes only at the end.
             - weight: 3
               value:
                 - wait_for: {leader: stable, as: last, timeout: 4T}
@@ -352,7 +352,7 @@ motifs:
       wait: false
       with: [$_exchange, $_occasion]
       who: $asker
-      # If both requests follow a restart, whatever counts from the start of a process repeats.
+      # If both requests follow a restart, they may get the same id.
       reboot: {one_of: [[], [{fault: kill, target: $asker, restart_after: 0ms}, {sleep: 0.3T}]]}
     steps:
       - $find_leader
@@ -401,7 +401,7 @@ motifs:
       - heal: {nodes: behind}
       - race: [{clients: read_all}, {sleep: 2T}]
 
-  # A quorum of the new members need not meet one of the old, and the leader is cut off midway.
+  # Most voters are removed at once, and the leader is cut off during that change.
   split_within_a_change:
     weight: 3
     steps:
@@ -409,7 +409,7 @@ motifs:
       - {fault: delay, latency: 0.03T..0.1T, duration: 2T}
       - start: {target: old, count: 1..3}
       - sleep: 1ms..0.1T
-      - only_if: {count: {of: {of: old, except: n3}, at_least: 1}}  # see new_disk
+      - only_if: {count: {of: {of: old, except: n3}, at_least: 1}}  # new_disk wipes n3, so it must not be a sole voter
         remove: {nodes: {of: all, except: {one_of: [old, [old, old+1]]}}, wait: false, timeout: 1T}
       - {one_of: [~, {sleep: 1ms..0.3T}]}
       - {fault: partition, isolate: old, direction: {one_of: [from, both]}, duration: 3T}
