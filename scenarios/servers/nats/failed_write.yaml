@@ -6,8 +6,9 @@ name: nats failed write
 description: After one failed write of the leader, watchers get different values for one revision.
 tags: [nats, known_bug, workload, watch, disk]
 cluster: {kind: nats, nodes: 3}
-workload: {type: watch, clients: 6, rate: 100, keys: 2}
+# NATS chooses the replica that serves a watcher. Few watchers may all miss the one that differs.
+workload: {type: watch, clients: 48, rate: 400, keys: 2}
 steps:
   - sleep: 100ms
   - {fault: disk_error, target: leader, calls: write, file: "jetstream/*/streams/*/msgs/*.blk", nth: 1, duration: 200ms}
-  - sleep: 1s
+  - sleep: 600ms
