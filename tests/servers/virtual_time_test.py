@@ -201,6 +201,7 @@ class KnownBugs(ClockCase):
              "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
              "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",
              "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
+             "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
              "ovsdb/write_twice.yaml": "fail linearizable"}
 
     def test_each_shows_in_the_simulator(self):
