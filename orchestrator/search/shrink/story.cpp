@@ -156,9 +156,7 @@ void Story::on_fault(const evidence::FaultEvent& event) {
     note_strike(*fault);
     fault_names_[fault->id] = fmt::format("{} fault of {}", fault->fault, victims_of(*fault));
   } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
-    if (disk->report.effect != node::DiskEffect::called &&
-        disk->report.effect != node::DiskEffect::delayed)
-      note(event.at, fmt::format("{}'s {}", evidence::name_of_node(disk->node), disk->report.text));
+    note_disk(event.at, *disk);
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     note(event.at, fmt::format("The {} ends", fault_names_[ended->id]));
   } else if (const auto* outcome = std::get_if<evidence::Expectation>(&event.detail)) {
@@ -166,6 +164,19 @@ void Story::on_fault(const evidence::FaultEvent& event) {
       outcomes_.try_emplace(step_times_.size() - 1, outcome->observed);
   } else if (const auto* node = std::get_if<evidence::NodeReady>(&event.detail)) {
     if (node->incarnation > 1) note(event.at, evidence::name_of_node(node->node) + " is up again");
+  }
+}
+
+void Story::note_disk(raft::Time at, const evidence::DiskEvent& disk) {
+  const node::DiskEffect effect = disk.report.effect;
+  if (effect == node::DiskEffect::called || effect == node::DiskEffect::delayed) return;
+  std::string sentence =
+      fmt::format("{}'s {}", evidence::name_of_node(disk.node), disk.report.text);
+  // A step can change a disk in no time. By its time alone, that would end the step before.
+  if (!step_times_.empty() && at - began_ == step_times_.back()) {
+    immediate_effects_[step_times_.size() - 1].push_back(std::move(sentence));
+  } else {
+    note(at, std::move(sentence));
   }
 }
 
@@ -237,6 +248,11 @@ std::string Story::comment_on(std::size_t step) const {
       events.emplace(strike.at, fmt::format("The {} fault hits {}{}", strike.name,
                                             fmt::join(strike.hit, ", then "), times));
     }
+  }
+  if (const auto effects = immediate_effects_.find(step); effects != immediate_effects_.end()) {
+    const Duration at = events.empty() ? step_times_[step] : events.begin()->first;
+    for (std::size_t i = 0; i < effects->second.size() && i <= kSentencesPerStep; ++i)
+      events.emplace(at, i < kSentencesPerStep ? effects->second[i] : "..");
   }
   events.merge(consequences_of(step));
   std::vector<std::string> sentences;

@@ -66,12 +66,14 @@ class Story : public evidence::Observer {
 
   void note_line(evidence::Where where, raft::Time at);
   void note(raft::Time at, std::string sentence);
+  void note_disk(raft::Time at, const evidence::DiskEvent& disk);
   void note_strike(const evidence::FaultStarted& fault);
   std::multimap<Duration, std::string> consequences_of(std::size_t step) const;
 
   evidence::Where violation_;
   std::string finding_;
-  std::map<std::size_t, std::vector<Strike>> strikes_;  // by step
+  std::map<std::size_t, std::vector<Strike>> strikes_;                 // by step
+  std::map<std::size_t, std::vector<std::string>> immediate_effects_;  // on disks, by step
   std::string violated_;  // the operation or event of that line, in words
   std::optional<Duration> violation_time_;
   raft::Time began_{};

@@ -94,6 +94,15 @@ TEST(Story, names_each_fault_of_a_busy_step) {
     EXPECT_NE(story.comment_on(1).find(words), std::string::npos) << story.comment_on(1);
 }
 
+TEST(Story, tells_damage_at_the_step_that_does_it) {
+  Story story("");
+  observe(with_numbered_steps(after_an_election(
+              "{sleep: 1s}, {fault: corrupt_file, target: n2, damage: flip_bit}, {sleep: 1ms}")),
+          story);
+  EXPECT_EQ(story.comment_on(1).find("flipped"), std::string::npos) << story.comment_on(1);
+  EXPECT_NE(story.comment_on(2).find("flipped"), std::string::npos) << story.comment_on(2);
+}
+
 TEST(Story, ends_the_file_with_the_violated_operation) {
   Story story("history.jsonl:4", "A server's text:\r\nsteps: \x01");
   scenario::Scenario scenario = after_an_election("{put: {key: x, value: a}}, {get: {key: x}}");
