@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/built_from.h"
+#include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/options.h"
 #include "orchestrator/engine/kind_build.h"
@@ -158,6 +159,9 @@ int parse_and_run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
+  // The last lines are printed after the handlers have gone, and with them their time limit.
+  report::standard_output().hurry_when(cluster::Interrupts::has_come);
+  report::standard_error().hurry_when(cluster::Interrupts::has_come);
   std::set_new_handler([] { throw command_line::OutOfMemory(); });
   if (report::is_on_github_actions()) report::guard_workflow();
   proxy::diagnostics::begin("squall");

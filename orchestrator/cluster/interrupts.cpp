@@ -32,6 +32,7 @@ struct Shared {
   std::atomic<std::int64_t> first_at{0};  // milliseconds
   std::atomic<int> untaken{0};            // `first` until read() returned it
   std::atomic<int> event{-1};             // an eventfd
+  std::atomic<bool> has_come{false};
   std::atomic<bool> has_folder{false};
   std::array<char, PATH_MAX> folder{};
   std::atomic<bool> has_file{false};
@@ -127,6 +128,7 @@ void on_signal(int signal) {
   } else if (shared.first != 0) {
     if (now_ms() >= shared.first_at + kSameRequestMs) end_at_once(signal);
   } else {
+    shared.has_come = true;
     shared.first_at = now_ms();
     shared.first = shared.untaken = signal;
     const std::uint64_t one = 1;
@@ -182,6 +184,10 @@ std::optional<int> Interrupts::read() {
   [[maybe_unused]] const ssize_t size = ::read(shared.event, &count, sizeof count);
   const int signal = shared.untaken.exchange(0);
   return signal == 0 ? std::nullopt : std::optional(signal);
+}
+
+bool Interrupts::has_come() {
+  return shared.has_come;
 }
 
 RemovedAtOnce::RemovedAtOnce(const std::filesystem::path& folder) {

@@ -28,6 +28,8 @@ class Interrupts {
   int fd() const;
   // The signal that came, if one did. Each is returned once.
   std::optional<int> read();
+  // Whether this process has got a signal. It stays true when the last object has gone.
+  static bool has_come();
 };
 
 // A folder without subfolders that the immediate end removes. At most one at a time.

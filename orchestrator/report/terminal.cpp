@@ -56,11 +56,14 @@ void Stream::flush() {
 }
 
 void Stream::write_kept(bool wait) {
+  constexpr int kHurriedWaitMs = 300;
   std::size_t written = 0;
   while (error_ == 0 && written < kept_.size()) {
     pollfd ready{descriptor_, POLLOUT, 0};
-    const int count = ::poll(&ready, 1, wait ? -1 : 0);
+    const int patience = is_hurried_() ? kHurriedWaitMs : -1;
+    const int count = ::poll(&ready, 1, wait ? patience : 0);
     if (count < 0 && errno == EINTR) continue;
+    if (count == 0 && wait) error_ = EPIPE;
     if (count == 0) break;
     const std::size_t size = std::min(kPiece, kept_.size() - written);
     const ssize_t n = ::write(descriptor_, kept_.data() + written, size);

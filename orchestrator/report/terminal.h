@@ -25,6 +25,8 @@ class Stream {
   void print_workflow_command(std::string_view lines);
   // Waits until the reader has taken everything, or has gone.
   void flush();
+  // While `is_hurried` returns true, a reader that takes nothing for a moment counts as gone.
+  void hurry_when(bool (*is_hurried)()) { is_hurried_ = is_hurried; }
 
   // The errno of the first write that failed, or 0. Everything printed after it is dropped.
   int error() const { return error_; }
@@ -35,6 +37,7 @@ class Stream {
 
   int descriptor_;
   int error_ = 0;
+  bool (*is_hurried_)() = [] { return false; };
   std::string kept_;
   std::optional<WorkflowGuard> guard_;
 };

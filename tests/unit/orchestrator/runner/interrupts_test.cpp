@@ -186,13 +186,29 @@ TEST_F(ProgramTest, writes_a_result_when_it_is_stopped_in_an_endless_repeat) {
   }
 }
 
-TEST_F(ProgramTest, finishes_a_run_that_nobody_reads) {
-  std::array<int, 2> ends{};
-  ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK), 0);
+std::array<int, 2> full_pipe() {
+  std::array<int, 2> ends{-1, -1};
+  EXPECT_EQ(::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK), 0);
   const std::string full(1 << 12, 'x');
   while (::write(ends[1], full.data(), full.size()) > 0) {
   }
   ::fcntl(ends[1], F_SETFL, 0);  // blocking, as a shell's pipe
+  return ends;
+}
+
+TEST_F(ProgramTest, obeys_a_signal_in_a_run_that_nobody_reads) {
+  const std::array<int, 2> ends = full_pipe();
+  Child child = squall(scenario("unread", kEndless), ends[1]);
+  const fs::path run = run_folder("unread");
+  child.signal(SIGTERM);
+  EXPECT_EQ(child.wait(), 128 + SIGTERM);
+  EXPECT_THAT(text_of(run / "result.json"), HasSubstr("\"verdict\":"));
+  ::close(ends[0]);
+  ::close(ends[1]);
+}
+
+TEST_F(ProgramTest, finishes_a_run_that_nobody_reads) {
+  const std::array<int, 2> ends = full_pipe();
   Child child = squall(scenario("unread", kShort), ends[1]);
   await(run_folder("unread") / "result.json");
   child.signal(SIGTERM);
