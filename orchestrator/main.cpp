@@ -159,7 +159,7 @@ int parse_and_run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // `squall run | head` finishes the run
-  // The last lines are printed after the handlers have gone, and with them their time limit.
+  // The time limit of Interrupts ends before the last lines are printed, so these need their own.
   report::standard_output().hurry_when(cluster::Interrupts::has_come);
   report::standard_error().hurry_when(cluster::Interrupts::has_come);
   std::set_new_handler([] { throw command_line::OutOfMemory(); });

@@ -172,7 +172,7 @@ void Story::note_disk(raft::Time at, const evidence::DiskEvent& disk) {
   if (effect == node::DiskEffect::called || effect == node::DiskEffect::delayed) return;
   std::string sentence =
       fmt::format("{}'s {}", evidence::name_of_node(disk.node), disk.report.text);
-  // A step can change a disk in no time. By its time alone, that would end the step before.
+  // note() would assign an effect at the very start of a step to the previous step.
   if (!step_times_.empty() && at - began_ == step_times_.back()) {
     immediate_effects_[step_times_.size() - 1].push_back(std::move(sentence));
   } else {
