@@ -96,6 +96,8 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
                                  ending.doubt, violation_->message);
   } else if (violation_) {
     result.verdict = Verdict::fail;
+    result.broken = std::move(violation_->broken);
+    if (result.broken.front().rule.empty()) result.broken.front().rule = result.name;
     result.message = std::move(violation_->message);
     result.lines = std::move(violation_->lines);
     result.involved = std::move(violation_->involved);
@@ -113,11 +115,17 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
 
 void Check::violated(std::string message, std::vector<evidence::Where> lines,
                      std::vector<Involved> involved) {
+  violated({}, std::move(message), std::move(lines), std::move(involved));
+}
+
+void Check::violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
+                     std::vector<Involved> involved) {
   if (violation_) return;
   lines.erase(
       std::remove_if(lines.begin(), lines.end(), [](evidence::Where w) { return w.line == 0; }),
       lines.end());
-  violation_ = Violation{std::move(message), std::move(lines), std::move(involved)};
+  violation_ =
+      Violation{{std::move(rule)}, std::move(message), std::move(lines), std::move(involved)};
 }
 
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,

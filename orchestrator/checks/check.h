@@ -49,6 +49,8 @@ class Check : public evidence::Observer {
   // line number 0 is ignored. `involved` names other nodes whose logs the report shows around that
   // time. For example, if n1 counted a vote that n3 never gave, no line of n3 proves it, but n3's
   // log helps the reader.
+  void violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
+                std::vector<Involved> involved = {});
   void violated(std::string message, std::vector<evidence::Where> lines,
                 std::vector<Involved> involved = {});
 
@@ -67,6 +69,7 @@ class Check : public evidence::Observer {
 
  private:
   struct Violation {
+    std::vector<BrokenRule> broken;
     std::string message;
     std::vector<evidence::Where> lines;
     std::vector<Involved> involved;

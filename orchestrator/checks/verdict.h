@@ -34,6 +34,22 @@ struct Amount {
   std::string detail{};  // "between 4.1 s and 6.0 s"
 };
 
+// What identifies a failure, whatever its message says.
+struct BrokenRule {
+  std::string rule;      // a stable id, such as "set.lost_write"
+  std::string detail{};  // tells bugs with the same rule apart: a crash's panic and top frame
+  friend bool operator==(const BrokenRule&, const BrokenRule&) = default;
+};
+
+// Violations of one rule that do not fail the run, and the excuse that explains them.
+struct Excused {
+  std::string rule;
+  std::string excuse;      // a stable id, such as "power_loss"
+  std::string fault{};     // "the power loss of n2"; empty if the excuse needs no fault
+  evidence::Where line{};  // of that fault
+  std::uint64_t count = 0;
+};
+
 struct CheckResult {
   std::string name;
   Verdict verdict = Verdict::unknown;
@@ -42,6 +58,8 @@ struct CheckResult {
   std::vector<evidence::Where> lines;  // fail: the lines that prove it, the first wrong one first
   std::vector<Involved> involved{};    // fail: other nodes whose logs help to understand it
   std::vector<Amount> documented{};
+  std::vector<BrokenRule> broken{};  // fail: never empty; `message` is about the first one
+  std::vector<Excused> excused{};
 };
 
 // `fail` if a check failed; otherwise `unknown` if a check is unknown or none passed.
