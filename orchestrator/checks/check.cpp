@@ -9,6 +9,7 @@
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/disk/faults_of_disks.h"
+#include "orchestrator/checks/ruling.h"
 #include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/scenario/check_names.h"
 
@@ -88,29 +89,19 @@ constexpr Maker kMandatory[] = {
 }  // namespace
 
 CheckResult Check::finish(std::string name, const Ending& ending) {
-  const Conclusion end = conclude(ending);
-  CheckResult result{std::move(name), Verdict::pass, end.saw, {}, {}, {}, end.documented};
-  if (violation_ && !ending.doubt.empty()) {
-    result.verdict = Verdict::unknown;
-    result.message = fmt::format("{}. Because of that it is unknown whether this happened: {}",
-                                 ending.doubt, violation_->message);
-  } else if (violation_) {
-    result.verdict = Verdict::fail;
-    result.broken = std::move(violation_->broken);
-    if (result.broken.front().rule.empty()) result.broken.front().rule = result.name;
-    result.message = std::move(violation_->message);
-    result.lines = std::move(violation_->lines);
-    result.involved = std::move(violation_->involved);
-  } else if (!end.applies) {
-    result.verdict = Verdict::not_applicable;
-  } else if (!end.unknown.empty()) {
-    result.verdict = Verdict::unknown;
-    result.message = end.unknown;
-  } else if (end.saw.empty()) {
-    result.verdict = Verdict::unknown;
-    result.message = "saw nothing to judge";
-  }
-  return result;
+  Findings findings = conclude(ending);
+  findings.violations.insert(findings.violations.begin(),
+                             std::make_move_iterator(violations_.begin()),
+                             std::make_move_iterator(violations_.end()));
+  for (Violation& violation : findings.violations)
+    if (violation.broken.rule.empty()) violation.broken.rule = name;
+  return rule_on(std::move(name), findings, run(), ending);
+}
+
+void Check::report(Violation violation) {
+  std::erase_if(violation.lines, [](evidence::Where where) { return where.line == 0; });
+  failed_ = failed_ || ends_the_run(violation, run());
+  violations_.push_back(std::move(violation));
 }
 
 void Check::violated(std::string message, std::vector<evidence::Where> lines,
@@ -120,12 +111,8 @@ void Check::violated(std::string message, std::vector<evidence::Where> lines,
 
 void Check::violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
                      std::vector<Involved> involved) {
-  if (violation_) return;
-  lines.erase(
-      std::remove_if(lines.begin(), lines.end(), [](evidence::Where w) { return w.line == 0; }),
-      lines.end());
-  violation_ =
-      Violation{{std::move(rule)}, std::move(message), std::move(lines), std::move(involved)};
+  if (failed_) return;
+  report({std::move(rule), std::move(message), std::move(lines), run().now(), std::move(involved)});
 }
 
 squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::string>& names,

@@ -7,13 +7,10 @@
 
 #include "orchestrator/checks/check.h"
 #include "orchestrator/checks/consistency/comparison.h"
-#include "orchestrator/checks/disk/faults_of_disks.h"
 #include "orchestrator/checks/disk/files.h"
-#include "orchestrator/checks/disks_before.h"
 #include "orchestrator/checks/run_facts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
-#include "orchestrator/replay/amnesia.h"
 #include "orchestrator/scenario/check_names.h"
 
 namespace checks {
@@ -22,7 +19,7 @@ namespace checks {
 class Judge::Impl final : public evidence::Observer {
  public:
   Impl(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
-      : folder_(folder), reader_(folder), replay_(remembered) {
+      : reader_(folder), replay_(remembered) {
     if (depth == Depth::files) mandatory_.push_back({"files", files(folder)});
   }
 
@@ -43,14 +40,12 @@ class Judge::Impl final : public evidence::Observer {
 
   void on_fault(const evidence::FaultEvent& event) override {
     facts_.on_fault(event);
-    note_wipe(event);
     if (event.where.line == 1) choose_comparisons();
     replay_.on_fault(event);
     if (checks_.empty()) choose_checks();
     notify_checks(&evidence::Observer::on_fault, event);
   }
   void on_operation(const evidence::Operation& event) override {
-    if (!failed_before_wipe_) history_before_wipe_ = event.where.line;
     replay_.on_operation(event);
     notify_checks(&evidence::Observer::on_operation, event);
   }
@@ -88,13 +83,8 @@ class Judge::Impl final : public evidence::Observer {
       if (c.relies_on && !reader_.records(*c.relies_on)) {
         return CheckResult{c.name, Verdict::not_applicable, {}, {}, {}};
       }
-      CheckResult result = excuse_amnesia(
-          c.check->finish(c.name, {unsound.empty(), c.rests_on_absence ? unsound : contradiction}));
-      doubt_failure(result, replay_.disks());
-      if (result.verdict == Verdict::fail && !c.rests_on_absence)
-        name_disk_causes(result,
-                         folder_.empty() ? replay_.disks() : disks_before(folder_, result.lines));
-      return result;
+      return c.check->finish(c.name,
+                             {unsound.empty(), c.rests_on_absence ? unsound : contradiction});
     };
     Result result;
     for (const NamedCheck& c : checks_)
@@ -134,50 +124,6 @@ class Judge::Impl final : public evidence::Observer {
     } else {
       unknown_check_ = fmt::format("there is no check for the workload '{}'", started->workload);
     }
-  }
-
-  void note_wipe(const evidence::FaultEvent& event) {
-    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
-    if (!killed || failed_before_wipe_) return;
-    if (killed->how != node::ProcessEnd::wiped && killed->how != node::ProcessEnd::damaged) return;
-    failed_before_wipe_.emplace();
-    for (const NamedCheck& c : checks_) {
-      if (c.check->failed()) failed_before_wipe_->push_back(c.name);
-    }
-  }
-
-  // The checks of workloads conclude only at the end. The order of a list may come from a later
-  // read than those that the check of transactions cites.
-  bool shows_before_wipe(const CheckResult& result) const {
-    const auto& started = facts_.started();
-    if (!started || result.name != started->workload || result.name == "transactions") return false;
-    return !result.lines.empty() && std::ranges::all_of(result.lines, [&](evidence::Where line) {
-      return line.file == evidence::Where::kHistory && line.line <= history_before_wipe_;
-    });
-  }
-
-  // A violation proves no bug if a member has lost its disk before (replay/amnesia.h), or data on
-  // it in a way that it cannot notice.
-  CheckResult excuse_amnesia(CheckResult result) const {
-    if (result.verdict != Verdict::fail || !failed_before_wipe_ ||
-        std::ranges::count(*failed_before_wipe_, result.name) > 0 || shows_before_wipe(result)) {
-      return result;
-    }
-    const auto node = replay::first_amnesiac(replay_.course());
-    const std::size_t members = replay_.members().size();
-    const std::string damage = replay_.disks().fatal_damage(
-        members == 0 && facts_.started() ? facts_.started()->nodes : members);
-    if (!node && damage.empty()) return result;
-    result.verdict = Verdict::unknown;
-    if (!node) {
-      result.message = fmt::format("{}. This followed: {}", damage, result.message);
-      return result;
-    }
-    result.message = fmt::format(
-        "The scenario wiped {} while the cluster counted on its disk, and Raft promises nothing "
-        "then. This followed: {}",
-        node::node_name(*node), result.message);
-    return result;
   }
 
   // Evidence that names no kind of node was written by another tool, which may log less.
@@ -222,7 +168,6 @@ class Judge::Impl final : public evidence::Observer {
     if (mandatory.verdict != Verdict::not_applicable) result.checks.push_back(std::move(mandatory));
   }
 
-  std::filesystem::path folder_;  // empty: the logs are in memory
   evidence::RunReader reader_;
   RunFacts facts_;
   replay::Replay replay_;
@@ -231,9 +176,6 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<std::unique_ptr<Comparison>> of_harness_;
   std::vector<std::unique_ptr<Comparison>> of_nodes_;
   std::vector<std::string> failed_;
-  std::optional<std::vector<std::string>>
-      failed_before_wipe_;                 // nullopt: no node was wiped or damaged
-  std::uint32_t history_before_wipe_ = 0;  // its last line
   std::string unknown_check_;
   evidence::Observer* guest_ = nullptr;
 };

@@ -12,7 +12,8 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
-#include "orchestrator/checks/excuses.h"
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/clients/weaker_registers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/check.h"
 #include "orchestrator/linearizability/picture.h"
@@ -54,12 +55,12 @@ class Linearizable final : public Check {
   // The order of the lines in the history is the order in real time: the orchestrator writes an
   // invocation before it sends the request, and an answer when it arrives.
   void on_operation(const evidence::Operation& event) override {
-    if (!node::is_of_register(event.op) || excuses_.is_wait_for_probe(event)) return;
-    const node::Promises& promises = excuses_.promises();
-    // A write that takes effect twice fits no order. values.cpp still judges the reads.
-    if (!promises.writes_once || (!promises.fresh_reads && event.op == node::OpKind::get)) return;
+    if (!node::is_of_register(event.op)) return;
+    const bool reads_probe =
+        event.op == node::OpKind::get && event.client == "final" && event.key == "probe";
+    if (reads_probe && !model().fresh_probe) return;
     ++now_;
-    if (excuses_.allows_losses()) times_.push_back(event.at);
+    if (!sees_store()) moments_.push_back({event.at, event.node});
     Place& place = places_[run().requests().latest()];
     if (event.phase == evidence::Operation::Phase::invoke) return invoked(event, place);
     if (!std::exchange(place.open, false)) return;
@@ -76,20 +77,22 @@ class Linearizable final : public Check {
       operation->answer_line = event.where.line;
       return;
     }
+    if (failed && operation->mutates() && !model().writes_once) {  // it may have taken effect
+      operation->ret = now_;
+      operation->answer_line = event.where.line;
+      return;
+    }
     // Other failed operations, and reads without an answer, do not restrict the order.
     if (failed || !operation->mutates()) void_calls_.push_back(operation->call);
     if (2 * void_calls_.size() > history_.operations.size()) remove_void();
   }
 
-  void on_fault(const evidence::FaultEvent& event) override { excuses_.on_fault(event); }
-
   void on_node(const evidence::NodeEvent& event) override {
-    if (excuses_.allows_losses()) excuses_.on_node(event);
     if (std::holds_alternative<evidence::Applied>(event.detail)) read_log();
   }
 
   void settle(const replay::Horizon& horizon) override {
-    if (!run().offers(evidence::offer::kStore)) return;
+    if (!sees_store()) return;
     remove_void();
     const std::size_t before = history_.operations.size();
     linearizability::settle(history_, horizon.index.value);
@@ -98,7 +101,6 @@ class Linearizable final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     remove_void();
-    forget_what_is_excused();
     std::erase_if(history_.operations, [](const linearizability::Operation& operation) {
       return !operation.completed() && !operation.mutates();
     });
@@ -110,31 +112,17 @@ class Linearizable final : public Check {
     options.configurations = kConfigurations;
     options.log_is_complete = ending.whole && run().offers(evidence::offer::kStore) &&
                               run().committed().last_index() > raft::Index{};
-    const HistoryResult result = linearizability::check(history_, options);
-
-    Conclusion conclusion =
-        having_seen(saw(result), ending.whole ? "" : "the evidence is incomplete");
-    for (const KeyResult& key : result.keys) {
-      if (key.verdict == KeyVerdict::unknown) {
-        conclusion.unknown = fmt::format("{}: {}", history_.keys[key.key], key.rule);
-      }
+    // Of two keys, the one that is found first may be the one that a wipe explains.
+    options.every_key = std::ranges::any_of(run().incidents().outages(), [](const auto& outage) {
+      return outage.how == node::ProcessEnd::wiped || outage.how == node::ProcessEnd::damaged;
+    });
+    Conclusion conclusion = having_seen({}, ending.whole ? "" : "the evidence is incomplete");
+    if (sees_store() || (model().fresh_reads && model().writes_once && model().keeps_writes)) {
+      conclusion.saw = saw(judge(options, conclusion));
+      if (!failed() && conclusion.unknown.empty()) conclusion.unknown = doubt_by_copies(options);
+    } else {
+      judge_by_weaker_model(options, conclusion);
     }
-    for (const KeyResult& key : result.keys) {
-      if (key.verdict != KeyVerdict::not_linearizable) continue;
-      // A missing line may be the write of the value that a client saw.
-      if (!ending.whole) {
-        conclusion.unknown = fmt::format(
-            "the evidence is incomplete; judged by the lines that exist, {} is not linearizable: "
-            "{}",
-            history_.keys[key.key], key.rule);
-      } else {
-        not_linearizable(key);
-      }
-    }
-    for (const KeyResult& key : result.keys) {
-      if (key.log_order_flaw && ending.whole) no_witness(key);
-    }
-    if (!failed() && conclusion.unknown.empty()) conclusion.unknown = doubt_by_copies(options);
     return conclusion;
   }
 
@@ -152,19 +140,57 @@ class Linearizable final : public Check {
     linearizability::Timestamp call = 0;
   };
 
-  // Once the kind may lose writes, any older value may return at any time.
-  void forget_what_is_excused() {
-    if (!excuses_.first()) return;
-    const raft::Time until = excuses_.strict_until(run().course().settings().longest_timeout);
-    const auto last = static_cast<linearizability::Timestamp>(
-        std::lower_bound(times_.begin(), times_.end(), until) - times_.begin());
-    std::erase_if(history_.operations, [last](const auto& one) { return one.call > last; });
-    std::erase_if(copies_, [last](const auto& pair) { return pair.second > last; });
-    for (linearizability::Operation& operation : history_.operations) {
-      if (operation.ret <= last) continue;
-      operation.ret = linearizability::kNever;
-      operation.outcome = linearizability::Operation{}.outcome;
+  bool sees_store() const { return run().offers(evidence::offer::kStore); }
+  const Write& moment(linearizability::Timestamp timestamp) const {
+    return moments_.at(static_cast<std::size_t>(timestamp - 1));
+  }
+
+  HistoryResult judge(const linearizability::CheckOptions& options, Conclusion& conclusion) {
+    HistoryResult result = linearizability::check(history_, options);
+    for (const KeyResult& key : result.keys) {
+      if (key.verdict == KeyVerdict::unknown)
+        conclusion.unknown = fmt::format("{}: {}", history_.keys[key.key], key.rule);
+      if (key.verdict == KeyVerdict::not_linearizable) not_linearizable(key);
     }
+    for (const KeyResult& key : result.keys)
+      if (key.log_order_flaw && !failed()) no_witness(key);
+    return result;
+  }
+
+  void judge_by_weaker_model(const linearizability::CheckOptions& options, Conclusion& conclusion) {
+    std::vector<from_clients::Circumstances> circumstances;
+    for (const linearizability::Operation& operation : history_.operations) {
+      const bool has_ended = operation.ret != linearizability::kNever;
+      const Write& last = moment(has_ended ? operation.ret : operation.call);
+      circumstances.push_back({{moment(operation.call).began, last.node},
+                               has_ended ? last.began : raft::Time::max(),
+                               has_ended && operation.outcome != Outcome::ok &&
+                                   operation.outcome != Outcome::cas_failed});
+    }
+    const std::vector<Epoch> epochs = epochs_of(run().incidents());
+    std::size_t judged = 0;
+    std::set<std::uint32_t> unjudged;
+    for (const Epoch& epoch : epochs) {
+      auto [operations, keys] = reduce(history_, circumstances, epoch, model());
+      unjudged.insert(keys.begin(), keys.end());
+      judged += operations.size();
+      history_.operations.swap(operations);
+      judge(options, conclusion);
+      history_.operations.swap(operations);
+    }
+    conclusion.saw = fmt::format("{} of {}", evidence::grouped(judged),
+                                 evidence::count(history_.operations.size(), "operation"));
+    if (!model().fresh_reads) conclusion.saw += "; reads may be stale";
+    if (!model().writes_once) conclusion.saw += "; each write by its last effect";
+    if (!epochs.back().is_whole_run()) {
+      conclusion.saw +=
+          fmt::format("; in {} between permitted losses", evidence::count(epochs.size(), "period"));
+    }
+    if (!unjudged.empty()) {
+      conclusion.saw += fmt::format("; not all of {} with values that are not unique",
+                                    evidence::count(unjudged.size(), "key"));
+    }
+    conclusion.applies = judged > 0;
   }
 
   // Sorted by call, so that this finds the operation unless it was settled.
@@ -294,46 +320,51 @@ class Linearizable final : public Check {
       text += fmt::format("{}{} by {}", separator, keys, name);
       separator = ", ";
     }
-    if (!excuses_.promises().fresh_reads) text += "; without the reads, which may be stale";
-    if (const auto excuse = excuses_.first())
-      text += fmt::format("; until {}, after which writes may be lost", excuse->what);
     return text;
   }
 
   // The last answer comes first: without it the other operations are linearizable.
-  std::vector<evidence::Where> lines_of(const std::vector<OpIndex>& operations) const {
-    std::vector<evidence::Where> lines;
-    const OpIndex* last = nullptr;
+  void report_order(std::string_view rule, const std::string& account,
+                    const std::vector<OpIndex>& operations) {
+    Violation violation{
+        .broken = {std::string(rule)},
+        .account = fmt::format("{} {}.\n\n{}", kLinearizableRule, account,
+                               linearizability::draw(history_, operations, kPictureColumns)),
+        .seen = run().now(),
+        // A missing line may be the write of the value that a client saw.
+        .needs_whole_evidence = true};
+    const linearizability::Operation* last = nullptr;
     for (const OpIndex& place : operations) {
-      lines.push_back({evidence::Where::kHistory, history_.operations[place].line});
-      if (!history_.operations[place].completed()) continue;
-      if (!last || history_.operations[*last].ret < history_.operations[place].ret) last = &place;
+      const linearizability::Operation& operation = history_.operations[place];
+      violation.lines.push_back({evidence::Where::kHistory, operation.line});
+      if (operation.completed() && (!last || last->ret < operation.ret)) last = &operation;
     }
-    if (last) {
-      const std::uint32_t answer = history_.operations[*last].answer_line;
-      lines.insert(lines.begin(), {evidence::Where::kHistory, answer});
+    if (last)
+      violation.lines.insert(violation.lines.begin(),
+                             {evidence::Where::kHistory, last->answer_line});
+    if (last && !sees_store()) {
+      violation.seen = moment(last->ret).began;
+      violation.nodes = {{moment(last->ret).node, violation.seen}};
     }
-    return lines;
+    report(std::move(violation));
   }
 
   void not_linearizable(const KeyResult& key) {
-    violated(fmt::format("{} The operations on {} violate this: {}.\n\n{}", kLinearizableRule,
-                         history_.keys[key.key], key.rule,
-                         linearizability::draw(history_, key.counterexample, kPictureColumns)),
-             lines_of(key.counterexample));
+    report_order(rules::kNotLinearizable,
+                 fmt::format("The operations on {} violate this: {}",
+                             evidence::in_quotes(history_.keys[key.key]), key.rule),
+                 key.counterexample);
   }
 
   void no_witness(const KeyResult& key) {
-    violated(fmt::format(
-                 "{} The clients' answers for {} are linearizable, but the log has the "
-                 "operations in an order that is not: {}.\n\n{}",
-                 kLinearizableRule, history_.keys[key.key], key.log_order_flaw->rule,
-                 linearizability::draw(history_, key.log_order_flaw->operations, kPictureColumns)),
-             lines_of(key.log_order_flaw->operations));
+    report_order(rules::kWrongLogOrder,
+                 fmt::format("The clients' answers for {} are linearizable, but the log has the "
+                             "operations in an order that is not: {}",
+                             evidence::in_quotes(history_.keys[key.key]), key.log_order_flaw->rule),
+                 key.log_order_flaw->operations);
   }
 
-  Excuses excuses_;
-  std::vector<raft::Time> times_;  // of the timestamps from 1, if the kind may lose writes
+  std::vector<Write> moments_;  // of the timestamps from 1, unless squall sees the store
   linearizability::History history_;
   std::vector<linearizability::Timestamp> void_calls_;  // of operations that restrict nothing
   std::uint64_t settled_ = 0;  // operations that are not in history_ any more

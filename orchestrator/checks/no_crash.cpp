@@ -47,7 +47,7 @@ class NoCrash final : public Check {
     ++ends_;
     if (exited.expected && is_orderly(exited)) return;
     if (exited.reason.ends_with(node::kEndedInLivelock)) return;  // no_livelock reports it
-    if (run().disks().excuses(exited.node, exited.disk)) {
+    if (run().disks().reason_to_stop(exited.node, exited.disk, event.at)) {
       ++by_disks_;
       return;
     }

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/disk/faults_of_disks.h"
+#include "orchestrator/checks/policy/policy.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/wire/utf8.h"

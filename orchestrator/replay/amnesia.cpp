@@ -24,14 +24,15 @@ bool is_counted_on(raft::NodeId node, const Surroundings& now) {
 
 // The configuration that was committed at a wipe.
 struct Forgotten {
+  Wipe wipe;
   raft::Index index;
   std::set<raft::NodeId> kept_by;  // these refuse their votes to a node that lacks it
 };
 
-Forgotten forgotten_by(raft::NodeId wiped, const Surroundings& now) {
-  Forgotten forgotten{now.committed()->index, {}};
+Forgotten forgotten_by(const Wipe& wipe, const Surroundings& now) {
+  Forgotten forgotten{wipe, now.committed()->index, {}};
   for (const auto& [node, server] : now.servers()) {
-    if (node != wiped && server.uses.index == forgotten.index &&
+    if (node != wipe.node && server.uses.index == forgotten.index &&
         server.uses.configuration == now.committed()->configuration)
       forgotten.kept_by.insert(node);
   }
@@ -40,21 +41,21 @@ Forgotten forgotten_by(raft::NodeId wiped, const Surroundings& now) {
 
 // A wiped node that catches up passes through old configurations, and has forgotten that it helped
 // to replace them. So one of them can elect a leader again.
-std::optional<raft::NodeId> reviver_of(const Uses& leader,
-                                       const std::map<raft::NodeId, Forgotten>& forgotten) {
+std::optional<Wipe> reviver_of(const Uses& leader,
+                               const std::map<raft::NodeId, Forgotten>& forgotten) {
   for (const auto& [node, newer] : forgotten) {
     std::vector<raft::NodeId> unaware = leader.configuration.members();
     if (leader.index >= newer.index || std::ranges::count(unaware, node) == 0) continue;
     for (const raft::NodeId keeper : newer.kept_by)
       std::erase(unaware, keeper);
-    if (evidence::is_quorum(leader.configuration, unaware)) return node;
+    if (evidence::is_quorum(leader.configuration, unaware)) return newer.wipe;
   }
   return std::nullopt;
 }
 
 }  // namespace
 
-std::optional<raft::NodeId> first_amnesiac(const Course& course) {
+std::optional<Wipe> first_amnesiac(const Course& course) {
   std::vector<raft::NodeId> wiped;
   std::map<raft::NodeId, Forgotten> forgotten;
   for (Surroundings now(course); now.next() != nullptr; now.step()) {
@@ -65,18 +66,19 @@ std::optional<raft::NodeId> first_amnesiac(const Course& course) {
     }
     const auto* role = std::get_if<Leads>(&now.next()->detail);
     if (role && role->leads && now.servers().contains(role->node)) {
-      if (const auto node = reviver_of(now.servers().at(role->node).uses, forgotten)) return node;
+      if (const auto wipe = reviver_of(now.servers().at(role->node).uses, forgotten)) return wipe;
     }
     const auto* fault = std::get_if<const evidence::FaultEvent*>(&now.next()->detail);
     const auto* killed = fault ? std::get_if<evidence::NodeKilled>(&(*fault)->detail) : nullptr;
     if (!killed || killed->how != node::ProcessEnd::wiped) continue;
     if (std::ranges::count(wiped, killed->node) == 0) wiped.push_back(killed->node);
+    const Wipe wipe{killed->node, (*fault)->at, (*fault)->where};
     // Without the nodes' logs the members are unknown. A wiped node uses the first configuration.
     if (!now.committed() || is_counted_on(killed->node, now) ||
         evidence::is_quorum(now.configurations().front().configuration, wiped)) {
-      return killed->node;
+      return wipe;
     }
-    forgotten[killed->node] = forgotten_by(killed->node, now);
+    forgotten[killed->node] = forgotten_by(wipe, now);
   }
   return std::nullopt;
 }

@@ -14,7 +14,13 @@
 
 namespace replay {
 
-// The first node whose wipe was not harmless.
-std::optional<raft::NodeId> first_amnesiac(const Course& course);
+struct Wipe {
+  raft::NodeId node;
+  raft::Time at{};
+  evidence::Where where;
+};
+
+// The first wipe that was not harmless.
+std::optional<Wipe> first_amnesiac(const Course& course);
 
 }  // namespace replay

@@ -1,28 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/replay/disk_history.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/replay/incidents.h"
 
 namespace replay {
 
 void DiskHistory::on_fault(const evidence::FaultEvent& event) {
   note_difference(event);
   if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
-    on_report(*disk, event.where);
+    on_report(*disk, event);
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     const auto* failing =
         fault->machine ? std::get_if<node::FailingDisk>(&*fault->machine) : nullptr;
-    was_filled_ = was_filled_ || (failing != nullptr && failing->claims_no_room());
+    if (failing != nullptr && failing->claims_no_room())
+      filled_at_ = std::min(filled_at_, event.at);
   } else if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail)) {
-    if (excuses(exited->node, exited->disk)) disks_[exited->node].stopped = true;
+    if (excuses(*exited, event.at)) disks_[exited->node].stopped = true;
   } else if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail)) {
     if (disks_.contains(started->node)) disks_[started->node].stopped = false;
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
-    if (!disks_.contains(killed->node)) return;
-    ++disks_[killed->node].round;
-    if (killed->how == node::ProcessEnd::wiped) disks_[killed->node].damaged = false;
+    Disk& hit = disks_[killed->node];
+    ++hit.round;
+    hit.killed_at = event.at;
+    if (killed->how != node::ProcessEnd::wiped) return;
+    hit.damage.reset();
+    wipes_.emplace_back(killed->node, event.at);
   }
 }
 
@@ -33,36 +40,49 @@ void DiskHistory::note_difference(const evidence::FaultEvent& event) {
   if (difference_) return;
   if (const auto* report = std::get_if<evidence::DiskEvent>(&event.detail)) {
     const node::DiskEffect effect = report->report.effect;
-    if (effect == node::DiskEffect::differed) difference_ = {report->sentence(), event.where};
+    if (effect == node::DiskEffect::differed)
+      difference_ = {report->sentence(), event.where, event.at};
     if (effect != node::DiskEffect::refused) return;
     Disk& disk = disks_[report->node];
     disk.refusals.try_emplace(report->report.text,
-                              Refusal{{report->sentence(), event.where}, event.at, disk.round});
+                              Refusal{{report->sentence(), event.where, event.at}, disk.round});
   }
   const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
-  if (exited == nullptr || exited->expected || excuses(exited->node, exited->disk)) return;
+  if (exited == nullptr || exited->expected || excuses(*exited, event.at)) return;
   const Disk& disk = of(exited->node);
   for (const auto& [text, refusal] : disk.refusals) {
-    if (refusal.round == disk.round && event.at - refusal.at < kSoon) difference_ = refusal.effect;
+    if (refusal.round == disk.round && event.at - refusal.effect.at < kSoon)
+      difference_ = refusal.effect;
   }
 }
 
-void DiskHistory::on_report(const evidence::DiskEvent& event, evidence::Where where) {
+void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::FaultEvent& event) {
   using node::DiskEffect;
-  const DiskEffect effect = event.report.effect;
-  Disk& disk = disks_[event.node];
+  const DiskEffect effect = report.report.effect;
+  Disk& disk = disks_[report.node];
   const bool failed = effect == DiskEffect::failed || effect == DiskEffect::full;
-  const bool damaged = effect == DiskEffect::damaged || effect == DiskEffect::torn;
   const bool lost = effect == DiskEffect::lost;
-  disk.disturbed = disk.disturbed || failed || effect == DiskEffect::delayed;
-  disk.damaged = disk.damaged || damaged;
-  was_filled_ = was_filled_ || effect == DiskEffect::full;
-  disk.has_stale_loss = disk.has_stale_loss || (lost && event.report.call == node::DiskCall::sync);
-  if (effect == DiskEffect::torn && torn_.empty()) torn_ = event.sentence();
+  Harm harm{{report.sentence(), event.where, event.at}, report.node, effect};
+  // These come with the end of the process, which is logged before its effects.
+  if (lost || harm.is_damage()) harm.at = std::min(harm.at, disk.killed_at);
+  if ((failed || effect == DiskEffect::delayed) &&
+      (disk.disturbances.empty() || disk.disturbed_in != disk.round)) {
+    disk.disturbances.push_back(harm);
+    disk.disturbed_in = disk.round;
+  }
+  if (harm.is_damage() && !disk.damage) disk.damage = harm;
+  if (lost && report.report.call == node::DiskCall::sync && !disk.stale_loss)
+    disk.stale_loss = harm;
+  if (effect == DiskEffect::full) filled_at_ = std::min(filled_at_, event.at);
   // A power loss reports the loss of data first, and that says the most.
-  if (!failed && !damaged && !(lost && (!disk.harm || disk.harmed_in != disk.round))) return;
-  disk.harm = {event.sentence(), where};
+  if (!failed && !harm.is_damage() && !(lost && disk.harmed_in != disk.round)) return;
   disk.harmed_in = disk.round;
+  harms_.push_back(std::move(harm));
+}
+
+bool DiskHistory::Harm::is_before(raft::Time time) const {
+  const bool is_logged_late = effect != node::DiskEffect::lost && !is_damage();
+  return at - (is_logged_late ? Incidents::kLogDelay : raft::Duration{}) <= time;
 }
 
 const DiskHistory::Disk& DiskHistory::of(raft::NodeId node) const {
@@ -71,29 +91,49 @@ const DiskHistory::Disk& DiskHistory::of(raft::NodeId node) const {
   return found == disks_.end() ? kUnharmed : found->second;
 }
 
-bool DiskHistory::excuses(raft::NodeId node, node::DiskExcuse excuse) const {
+std::optional<DiskHistory::Effect> DiskHistory::reason_to_stop(raft::NodeId node,
+                                                               node::DiskExcuse excuse,
+                                                               raft::Time by) const {
   const Disk& disk = of(node);
-  if (excuse == node::DiskExcuse::error) return disk.disturbed;
-  return excuse == node::DiskExcuse::damage && (disk.damaged || disk.has_stale_loss);
+  std::optional<Effect> latest;
+  const auto consider = [&](const Effect& effect) {
+    if (effect.at <= by) latest = effect;
+  };
+  if (excuse == node::DiskExcuse::error) std::ranges::for_each(disk.disturbances, consider);
+  if (excuse != node::DiskExcuse::damage) return latest;
+  for (const Harm& harm : harms_)
+    if (harm.node == node && harm.is_damage() && !was_wiped(harm, by)) consider(harm);
+  if (!latest && disk.stale_loss) consider(*disk.stale_loss);
+  return latest;
 }
 
-std::string DiskHistory::fatal_damage(std::size_t members) const {
-  if (!torn_.empty()) return torn_ + ", and no log can distinguish that from a torn tail";
-  std::vector<raft::NodeId> damaged;
-  for (const auto& [node, disk] : disks_) {
-    if (disk.damaged) damaged.push_back(node);
-  }
-  if (damaged.empty() || 2 * damaged.size() <= members) return {};
-  return fmt::format("The files of a majority were damaged, {}, and Raft promises nothing then",
-                     evidence::names_of_nodes(damaged));
+bool DiskHistory::was_wiped(const Harm& harm, raft::Time by) const {
+  return std::ranges::any_of(wipes_, [&](const auto& wipe) {
+    return wipe.first == harm.node && harm.at < wipe.second && wipe.second <= by;
+  });
 }
 
-std::vector<std::pair<raft::NodeId, DiskHistory::Effect>> DiskHistory::last_harms() const {
-  std::vector<std::pair<raft::NodeId, Effect>> all;
-  for (const auto& [node, disk] : disks_) {
-    if (disk.harm) all.emplace_back(node, *disk.harm);
+std::optional<DiskHistory::Effect> DiskHistory::fatal_damage(std::size_t members,
+                                                             raft::Time by) const {
+  std::map<raft::NodeId, const Harm*> damaged;
+  for (const Harm& harm : harms_) {
+    if (!harm.is_damage() || !harm.is_before(by)) continue;
+    if (harm.effect == node::DiskEffect::torn) {
+      return Effect{harm.sentence + ", and no log can distinguish that from a torn tail",
+                    harm.where, harm.at};
+    }
+    damaged[harm.node] = &harm;
+    std::erase_if(damaged, [&](const auto& one) { return was_wiped(*one.second, harm.at); });
+    if (2 * damaged.size() <= members) continue;
+    std::vector<raft::NodeId> nodes;
+    for (const auto& [node, latest] : damaged)
+      nodes.push_back(node);
+    return Effect{
+        fmt::format("The files of a majority were damaged, {}, and Raft promises nothing then",
+                    evidence::names_of_nodes(nodes)),
+        harm.where, harm.at};
   }
-  return all;
+  return std::nullopt;
 }
 
 }  // namespace replay

@@ -15,50 +15,66 @@ class DiskHistory {
   struct Effect {
     std::string sentence;
     evidence::Where where;
+    raft::Time at{};
+  };
+  // Lost or damaged data, or a call that failed.
+  struct Harm : Effect {
+    raft::NodeId node;
+    node::DiskEffect effect{};
+
+    bool is_damage() const {
+      return effect == node::DiskEffect::damaged || effect == node::DiskEffect::torn;
+    }
+    bool is_before(raft::Time time) const;
   };
 
   void on_fault(const evidence::FaultEvent& event);
 
-  // Whether a fault has given the node this reason to stop.
-  bool excuses(raft::NodeId node, node::DiskExcuse excuse) const;
+  // The fault that had given the node this reason to stop by that time.
+  std::optional<Effect> reason_to_stop(raft::NodeId node, node::DiskExcuse excuse,
+                                       raft::Time by) const;
   // The node's last process has ended on a failing disk or on damaged files.
   bool is_stopped(raft::NodeId node) const { return of(node).stopped; }
-  bool is_damaged(raft::NodeId node) const { return of(node).damaged; }
+  bool is_damaged(raft::NodeId node) const { return of(node).damage.has_value(); }
 
-  // Why no Raft could have been expected to survive the damage so far; empty if it could.
-  std::string fatal_damage(std::size_t members) const;
+  // Why no Raft could have been expected to survive the damage until then; nullopt if it could.
+  std::optional<Effect> fatal_damage(std::size_t members, raft::Time by) const;
   // The first behaviour of the supervisor that Linux does not have, and that may explain a failure.
   const std::optional<Effect>& difference() const { return difference_; }
   // Whether a fault explains why a node finds its disk full.
-  bool was_filled() const { return was_filled_; }
-  // The latest harm to each node's disk, in the order of the nodes.
-  std::vector<std::pair<raft::NodeId, Effect>> last_harms() const;
+  bool was_filled_by(raft::Time time) const { return filled_at_ <= time; }
+  const std::vector<Harm>& harms() const { return harms_; }  // in the order of their lines
 
  private:
   struct Refusal {
     Effect effect;
-    raft::Time at{};
     std::uint64_t round = 0;
   };
   struct Disk {
-    bool disturbed = false;  // a call has failed or waited
-    bool damaged = false;
-    bool has_stale_loss = false;
+    std::vector<Effect> disturbances;  // for each process, its first call that failed or waited
+    std::uint64_t disturbed_in = 0;    // the round of the last of these
+    std::optional<Effect> damage;
+    std::optional<Effect> stale_loss;
     bool stopped = false;
-    std::optional<Effect> harm;
-    std::uint64_t harmed_in = 0;              // the round of `harm`
-    std::uint64_t round = 0;                  // counts the ends of its processes
-    std::map<std::string, Refusal> refusals;  // the first with each text
+    std::optional<std::uint64_t> harmed_in;    // the round of its latest harm
+    std::uint64_t round = 0;                   // counts the ends of its processes
+    raft::Time killed_at = raft::Time::max();  // the latest time
+    std::map<std::string, Refusal> refusals;   // the first with each text
   };
 
-  void on_report(const evidence::DiskEvent& event, evidence::Where where);
+  bool excuses(const evidence::NodeExited& exited, raft::Time at) const {
+    return reason_to_stop(exited.node, exited.disk, at).has_value();
+  }
+  void on_report(const evidence::DiskEvent& report, const evidence::FaultEvent& event);
+  bool was_wiped(const Harm& harm, raft::Time by) const;
   void note_difference(const evidence::FaultEvent& event);
   const Disk& of(raft::NodeId node) const;
 
   std::map<raft::NodeId, Disk> disks_;
-  std::string torn_;  // the first damage that looks like an incomplete write
+  std::vector<Harm> harms_;
+  std::vector<std::pair<raft::NodeId, raft::Time>> wipes_;
   std::optional<Effect> difference_;
-  bool was_filled_ = false;
+  raft::Time filled_at_ = raft::Time::max();
 };
 
 }  // namespace replay

@@ -72,6 +72,16 @@ std::string Lateness::worst_stall_at(raft::Time time, raft::Duration span) const
   return fmt::format("{} ran {} ms too late", worst->process, unexplained(*worst).count() / 1000);
 }
 
+raft::Duration Lateness::time_lost(raft::Time time, raft::Duration span) const {
+  std::map<std::string_view, raft::Duration> by_process;
+  raft::Duration most{};
+  for (const Stall& stall : stalls_) {
+    if (stall.at - stall.late > time || stall.at < time - span) continue;
+    most = std::max(most, by_process[stall.process] += unexplained(stall));
+  }
+  return most;
+}
+
 // A machine that is a little late again and again misses a limit on a thousand operations.
 std::string Lateness::short_stalls(raft::Time from, raft::Time to) const {
   raft::Duration total{};

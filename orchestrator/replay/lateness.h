@@ -30,6 +30,8 @@ class Lateness {
   // too late". Empty if there is no stall that matters. `span` extends the time backwards; within
   // it, shorter stalls add up.
   std::string worst_stall_at(raft::Time time, raft::Duration span = {}) const;
+  // The most time that any one process lost in that span.
+  raft::Duration time_lost(raft::Time time, raft::Duration span) const;
 
  private:
   struct Stall {

@@ -21,11 +21,14 @@ void Replay::on_node(const evidence::NodeEvent& event) {
   if (const auto* applied = std::get_if<evidence::Applied>(&event.detail)) {
     committed_.on_applied(event, *applied);
   }
+  incidents_.on_node(event);
   lateness_.on_node(event);
+  now_ = std::max(now_, event.at);
 }
 
 void Replay::on_operation(const evidence::Operation& operation) {
   requests_.on_operation(operation);
+  now_ = std::max(now_, operation.at);
 }
 
 void Replay::on_fault(const evidence::FaultEvent& event) {
@@ -33,9 +36,11 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
     offers_ = started->offers();
   }
   course_.on_fault(event);
+  incidents_.on_fault(event);
   lateness_.on_fault(event);
   disks_.on_fault(event);
   end_.on_fault(event);
+  now_ = std::max(now_, event.at);
 }
 
 void Replay::on_network(const evidence::NetworkEvent& event) {

@@ -22,6 +22,7 @@
 #include "orchestrator/replay/course.h"
 #include "orchestrator/replay/disk_history.h"
 #include "orchestrator/replay/horizon.h"
+#include "orchestrator/replay/incidents.h"
 #include "orchestrator/replay/lateness.h"
 #include "orchestrator/replay/log_tree.h"
 #include "orchestrator/replay/node_configuration.h"
@@ -69,9 +70,12 @@ class Replay final : public evidence::Observer {
   // Whether the nodes' kinds offer all of this evidence (evidence::offer).
   bool offers(unsigned bits) const { return (offers_ & bits) == bits; }
   const Course& course() const { return course_; }
+  const Incidents& incidents() const { return incidents_; }
   const Lateness& lateness() const { return lateness_; }
   const DiskHistory& disks() const { return disks_; }
   const RunEnd& end() const { return end_; }
+  // The latest time of any event so far.
+  raft::Time now() const { return now_; }
 
   // The events so far were passed from all files up to the same time. Returns a later horizon if
   // there is enough to forget.
@@ -94,9 +98,11 @@ class Replay final : public evidence::Observer {
   CommittedSequence committed_{requests_};
   CommittedConfiguration configuration_;
   Course course_;
+  Incidents incidents_;
   Lateness lateness_;
   DiskHistory disks_;
   RunEnd end_;
+  raft::Time now_{};
   const std::size_t remembered_;
   std::deque<Moment> moments_;  // since the last horizon
   std::uint64_t look_at_ =

@@ -76,8 +76,8 @@ std::string Excerpts::text_of_events(const Section& section) {
     if constexpr (std::is_same_v<Event, NodeEvent>) node.on_event(event);
     if constexpr (std::is_same_v<Event, evidence::Operation>) {
       const bool is_outcome = event.phase != evidence::Operation::Phase::invoke;
-      if (mark && is_outcome && event.node != raft::NodeId{})
-        involved_.emplace(event.node, event.at);
+      // Of several answers of a node, the last one completes the proof.
+      if (mark && is_outcome && event.node != raft::NodeId{}) involved_[event.node] = event.at;
     }
     return true;
   });
@@ -116,9 +116,11 @@ std::string Excerpts::text_for(const checks::CheckResult& result) {
     }
     out += text_of(section);
   }
-  for (const checks::Involved& involved : result.involved)
-    involved_.emplace(involved.node, involved.at);
-  for (const auto& [node, at] : involved_) {
+  // The check's own choice comes first, since the console has room for few.
+  std::vector<checks::Involved> nodes = result.involved;
+  for (const auto& [node, at] : involved_)
+    nodes.push_back({node, at});
+  for (const auto& [node, at] : nodes) {
     if (!files.insert(evidence::file_of(node)).second) continue;
     const Where centre = last_line_until(folder_, node, at);
     if (centre.line > 0) out += text_of(Section{centre, {}});

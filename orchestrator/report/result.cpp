@@ -21,6 +21,30 @@ namespace {
 using checks::CheckResult;
 using checks::Verdict;
 
+void add_broken(proxy::JsonLine& line, const std::vector<checks::BrokenRule>& broken) {
+  if (broken.empty()) return;
+  line.field("rule", broken.front().rule);
+  if (!broken.front().detail.empty()) line.field("detail", broken.front().detail);
+  line.begin_array("rules");
+  for (const checks::BrokenRule& one : broken)
+    line.element(one.rule);
+  line.end_array();
+}
+
+void add_excused(proxy::JsonLine& line, const std::vector<checks::Excused>& excused) {
+  if (excused.empty()) return;
+  line.begin_array("excused");
+  for (const checks::Excused& one : excused) {
+    line.begin_object().field("rule", one.rule).field("excuse", one.excuse);
+    line.field("count", one.count);
+    if (!one.fault.empty()) line.field("fault", one.fault);
+    if (one.line.line != 0)
+      line.field("file", evidence::file_name(one.line.file)).field("line", one.line.line);
+    line.end_object();
+  }
+  line.end_array();
+}
+
 void add_check(proxy::JsonLine& line, const CheckResult& check) {
   line.begin_object()
       .field("name", check.name)
@@ -35,7 +59,9 @@ void add_check(proxy::JsonLine& line, const CheckResult& check) {
         .end_object();
   }
   line.end_array();
+  add_broken(line, check.broken);
   add_documented(line, check.documented);
+  add_excused(line, check.excused);
   line.end_object();
 }
 

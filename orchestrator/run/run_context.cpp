@@ -32,6 +32,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario),
                       scenario::has_clerks(scenario));
   }
+  if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   if (!scenario::knows_leader(scenario)) {
     guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
     view_.set_suspects(view_.all());
@@ -55,6 +56,7 @@ void RunContext::send(raft::NodeId node, node::ToNode message) {
 void RunContext::append(ClientOutput out) {
   for (const evidence::Operation& event : out.history) {
     clerks_.on_history(event);
+    if (known_writes_) known_writes_->on_history(event);
     measurements_.on_history(event);
     if (workload_) workload_->on_history(event);
   }

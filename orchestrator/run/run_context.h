@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "orchestrator/run/clients/clerks.h"
+#include "orchestrator/run/clients/known_writes.h"
 #include "orchestrator/run/clients/submissions.h"
 #include "orchestrator/run/clients/workload.h"
 #include "orchestrator/run/conditions/measurements.h"
@@ -50,6 +51,8 @@ class RunContext {
   const Measurements& measurements() const { return measurements_; }
   // Null if the scenario has no workload.
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
+  // Null unless the reads of the kinds may be stale.
+  const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
   raft::Time now() const { return now_; }
   void set_now(raft::Time now) { now_ = now; }
 
@@ -162,6 +165,7 @@ class RunContext {
   raft::Random random_;
   Submissions submissions_;
   std::optional<Workload> workload_;
+  std::optional<KnownWrites> known_writes_;
   Remembered remembered_;
   Clerks clerks_{scenario_};
   Measurements measurements_{scenario_};

@@ -180,7 +180,7 @@ class Servers(Case):
     def test_a_crash_after_a_refused_call_is_unknown(self):
         steps = "put: {key: wake, value: a}, sleep: 10s, " + self.OUTAGE % ""
         self.squall(UNKNOWN, "run", self.alone("needs_io_uring", steps),
-                    says="io_uring_setup failed with ENOSYS.* This followed: No crash")
+                    says="io_uring_setup failed with ENOSYS.* That may explain this: No crash")
 
     @needs_mounts
     def test_a_full_disk_of_the_machine_is_a_harness_error(self):

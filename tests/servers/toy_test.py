@@ -3,22 +3,19 @@
 toy/prove.py shows the same with the default soak and many seeds."""
 import concurrent.futures
 import json
+import random
 import re
 import subprocess
+import sys
 
 from kit import ROOT, SQUALL, Case, needs_namespaces
-from toy.cases import PLANTS, WEAKNESSES, Run, kind, soak
+
+sys.path.insert(0, str(ROOT / "tests/servers/toy"))
+import matrix  # noqa: E402
+from cases import PLANTS, Run, kind, soak  # noqa: E402
 
 WORKLOADS = ["set", "transactions", "locks", "watch"]
-FAILOVER = {"fault": "partition", "isolate": "leader", "duration": "600ms"}
-POWER_LOSS = {"fault": "power_loss", "target": "all", "loses": "all", "restart_after": "0ms"}
 ATTEMPTS = 12
-
-
-def served(mark, operations):
-    until = {"acknowledged": {"by": "all", "since": mark, "at_least": operations}}
-    return [{"mark": mark}, {"repeat": {"duration": "60s", "required": True, "until": until,
-                                        "steps": [{"sleep": "20ms"}]}}]
 
 
 class Toy(Case):
@@ -29,21 +26,21 @@ class Toy(Case):
             with self.subTest(case):
                 future.result()
 
-    def runs(self, workload, plant=None, promise=None):
-        """Yields runs with one fault, each with a new seed."""
-        name = f"{workload}.{plant}.{promise}"
-        fault = POWER_LOSS if plant in ("lost_at_power_loss", "set_never_written") else FAILOVER
+    def runs(self, workload, plant=None):
+        """Yields runs with one failover, each with a new seed."""
+        name = f"{workload}.{plant}"
         load = {"clients": 12, "rate": 300, "keys": 3, "reads_from": "any",
                 "request_timeout": "300ms", "give_up_after": "900ms"}
         scenario = self.write(f"{name}.yaml", json.dumps({
             "version": 1, "name": "toy", "cluster": {"nodes": 3}, "promises": "kind",
-            "workload": load if workload == "register" else {"type": workload, **load},
-            "steps": [*served("begun", 80), fault, {"sleep": "600ms"}, *served("healed", 80)]}))
-        return self.runs_of(scenario, name, plant, promise)
+            "workload": {"type": workload, **load},
+            "steps": [*matrix.served("begun", 80), *matrix.FAULTS["partition"],
+                      *matrix.served("healed", 80)]}))
+        return self.runs_of(scenario, name, plant)
 
-    def runs_of(self, scenario, name, plant=None, promise=None):
+    def runs_of(self, scenario, name, plant=None):
         for seed in range(1, ATTEMPTS + 1):
-            done = subprocess.run([SQUALL, "run", scenario, "--kind", kind(plant, promise),
+            done = subprocess.run([SQUALL, "run", scenario, "--kind", kind(plant),
                                    "--seed", str(seed), "--out", name], cwd=self.folder, text=True,
                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             self.assertIn(done.returncode, range(3), done.stdout)
@@ -88,16 +85,29 @@ class Plants(Toy):
 
 @needs_namespaces
 class WeakerPromises(Toy):
-    def check(self, weakness, is_allowed):
-        plant = weakness.allowed if is_allowed else weakness.forbidden
-        runs = self.runs(weakness.workload, plant, weakness.promise)
-        if is_allowed:
-            return self.passes(runs, lambda run: run.amounts(weakness))
-        self.fails(runs, plant)
+    SAMPLE = 10
 
-    def test_documented_behaviour_is_measured_and_hides_no_other_bug(self):
-        self.side_by_side(self.check, [(weakness, is_allowed) for weakness in WEAKNESSES
-                                       for is_allowed in (True, False)], 4)
+    def check(self, cell):
+        self.assertEqual(matrix.objection_to(cell, SQUALL, self.folder), "")
+
+    def test_a_sample_of_the_matrix(self):
+        cells = [cell for cell in matrix.cells() if cell.promise and cell.expected()]
+        allowed = [cell for cell in cells if cell.expected() == "pass"]
+        draw = random.Random(1)
+        sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
+        self.side_by_side(self.check, [(cell,) for cell in dict.fromkeys(sample)], 2)
+
+    def test_a_server_that_takes_every_liberty_passes(self):
+        for promise in ("weak", "weakest"):
+            runs = soak(SQUALL, self.folder / promise, kind("liberties", promise), "--simulate",
+                        "--seeds", self.SAMPLE // 5, "--keep", "always")
+            self.assertEqual({run.verdict for run in runs}, {"pass"},
+                             [run.messages() for run in runs])
+            self.assertTrue(any(run.amounts() for run in runs))
+
+
+class MoreWeakerPromises(WeakerPromises):
+    SAMPLE = 60
 
 
 @needs_namespaces

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/from_clients.h"
 
 namespace checks::from_clients {
@@ -106,9 +107,11 @@ class AnswersCome final : public Check {
         "Availability (section 2): a cluster works as long as a majority of its servers can "
         "communicate. For {:.1f} s no operation succeeded, although all nodes ran without a fault.",
         std::chrono::duration<double>(waited).count());
-    const std::string late = run().lateness().worst_stall_at(last.at);
-    if (!late.empty()) return cannot_tell(fmt::format("{} But {}.", message, late));
-    violated(message, {last.where});
+    report({.broken = {std::string(rules::kUnavailable)},
+            .account = message,
+            .lines = {last.where},
+            .seen = last.at,
+            .late = Timing{last.at}});
     return {};
   }
 

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// A value that a client reads names the writes that made it, since written values are unique:
-// "c1.4c2.7 " is the put c1.4 and the append c2.7. A value that several operations wrote, or none,
-// is left to the check `linearizable`.
+// The checks of registers that judge each read by the writes that its value names. A value that
+// several operations wrote is left to the check `linearizable`.
+#include <algorithm>
 #include <map>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/clients/node_ends.h"
-#include "orchestrator/checks/excuses.h"
+#include "orchestrator/checks/clients/written_values.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
@@ -20,11 +21,6 @@ constexpr std::string_view kFinalReader = "final";
 
 class ByValues : public Check {
  public:
-  void on_fault(const evidence::FaultEvent& event) override { excuses_.on_fault(event); }
-  void on_node(const evidence::NodeEvent& event) final {
-    if (excuses_.allows_losses()) excuses_.on_node(event);
-  }
-
   void on_operation(const evidence::Operation& event) final {
     using Phase = evidence::Operation::Phase;
     if (!node::is_of_register(event.op) || !applies()) return;
@@ -33,16 +29,17 @@ class ByValues : public Check {
     if (event.op == node::OpKind::get) {
       if (event.phase == Phase::invoke) open_[event.client] = key.newest;
       if (event.phase == Phase::ok)
-        on_read(event, writes_in(key, event.value), open_[event.client]);
+        on_read(event, key.values.parts_of(event.value), open_[event.client]);
     } else if (event.phase == Phase::invoke) {
       invoked(key, event);
-    } else if (Write* write = open_[event.client]; write != nullptr && event.phase != Phase::info) {
+    } else if (ValueWrite* write = open_[event.client]) {
+      write->node = event.node;
+      if (event.phase == Phase::info) return;
       write->where = event.where;
       write->failed =
           event.phase == Phase::fail || (event.op == node::OpKind::cas && !event.swapped);
       if (write->failed) return;
       write->acknowledged = now_;
-      write->node = event.node;
       write->answered_at = event.at;
       if (key.newest == nullptr || key.newest->invoked < write->invoked) key.newest = write;
     }
@@ -51,81 +48,96 @@ class ByValues : public Check {
  protected:
   static constexpr std::uint64_t kNever = UINT64_MAX;
   // Times count the lines of the history.
-  struct Write {
+  struct ValueWrite {
     std::string name;
+    std::string shown{};  // its value
     std::uint64_t invoked = 0;
-    std::uint64_t acknowledged = kNever;
-    bool appends = false;
+    std::uint64_t acknowledged = 0;
     bool failed = false;
     raft::NodeId node{};
     evidence::Where where{};
     raft::Time invoked_at{};
     raft::Time answered_at{};
+
+    Write as_write() const { return {invoked_at, node}; }
   };
-  using Writes = std::vector<const Write*>;
+  using Parts = WrittenValues<ValueWrite>::Parts;
 
   virtual bool applies() const { return true; }
-  // `writes` made the value, the last one first. Of the writes that were acknowledged before the
-  // read began, `newest` began last.
-  virtual void on_read(const evidence::Operation& read, const Writes& writes,
-                       const Write* newest) = 0;
+  // Of the writes that were acknowledged before the read began, `newest` began last.
+  virtual void on_read(const evidence::Operation& read, const Parts& parts,
+                       const ValueWrite* newest) = 0;
 
   Conclusion judged_reads() const {
     if (reads_ == 0) return {{}, {}, false};
     return having_seen(fmt::format("{} judged by value", evidence::count(reads_, "read")));
   }
   std::uint64_t writes() const { return writes_; }
-  // Whether each value of the key names its writes.
-  bool has_unique_values(const std::string& key) const { return !keys_.at(key).ambiguous; }
+  // The finish repeats such a read until the node has caught up, or its time is over.
+  bool is_repeated(const evidence::Operation& read) const {
+    return read.client == kFinalReader &&
+           !(read.key == "probe" ? model().fresh_probe : model().fresh_reads);
+  }
 
-  Excuses excuses_;
+  // "n2 answered the read c1/7 of "k1" with "c3.4""
+  static std::string answer_of(const evidence::Operation& read) {
+    return fmt::format("{} answered the read {} of {} with {}", node::node_name(read.node),
+                       evidence::request_name(read.client, read.request),
+                       evidence::in_quotes(read.key),
+                       read.value.empty() ? "no value" : evidence::in_quotes(read.value));
+  }
+  static Violation wrong_answer(const Rule& rule, const evidence::Operation& read,
+                                std::string account, std::vector<evidence::Where> more = {}) {
+    more.insert(more.begin(), read.where);
+    return {.broken = {std::string(rule.id)},
+            .account = std::move(account),
+            .lines = std::move(more),
+            .seen = read.at,
+            .nodes = {{read.node, read.at}},
+            .counted = rule.counted,
+            .subject_at = read.at};
+  }
+
+  // Reports each write once that the value has twice, or although it had failed.
+  void judge_extra_effects(const Rule& rule, std::string_view statement,
+                           const evidence::Operation& read, const Parts& parts) {
+    std::set<const ValueWrite*> seen;
+    for (const ValueWrite* write : parts.writes) {
+      if ((seen.insert(write).second && !write->failed) || !repeated_.insert(write).second)
+        continue;
+      report(
+          wrong_answer(rule, read,
+                       fmt::format("{} {}, which has the write {}{}.", statement, answer_of(read),
+                                   write->name, write->failed ? " that had failed" : " twice"),
+                       {write->where}));
+    }
+  }
+
   std::uint64_t reads_ = 0;
 
  private:
   struct Key {
-    std::map<std::string, Write, std::less<>> by_value{{"", Write{"no write", 0, 0}}};
-    std::set<std::size_t> appended_sizes;
-    Write* newest = nullptr;
-    bool ambiguous = false;
+    WrittenValues<ValueWrite> values{{"no write"}};
+    ValueWrite* newest = nullptr;
   };
 
   void invoked(Key& key, const evidence::Operation& event) {
     ++writes_;
-    const bool appends = event.op == node::OpKind::append;
-    const auto [place, is_new] = key.by_value.try_emplace(
-        event.value,
-        Write{evidence::request_name(event.client, event.request), now_, kNever, appends});
-    key.ambiguous = key.ambiguous || !is_new;
-    if (appends) key.appended_sizes.insert(event.value.size());
-    place->second.where = event.where;
-    place->second.invoked_at = event.at;
-    open_[event.client] = &place->second;
-  }
-
-  // Stops where not exactly one write fits.
-  static Writes writes_in(const Key& key, std::string_view value) {
-    Writes writes;
-    while (!key.ambiguous && (writes.empty() || writes.back()->appends)) {
-      std::vector<std::pair<const Write*, std::size_t>> fitting;
-      const auto look = [&](std::size_t size, bool appends) {
-        const auto found = key.by_value.find(value.substr(value.size() - size));
-        if (found != key.by_value.end() && found->second.appends == appends)
-          fitting.emplace_back(&found->second, size);
-      };
-      look(value.size(), false);
-      for (const std::size_t size : key.appended_sizes)
-        if (size <= value.size()) look(size, true);
-      if (fitting.size() != 1) break;
-      writes.push_back(fitting[0].first);
-      value.remove_suffix(fitting[0].second);
-    }
-    return writes;
+    open_[event.client] =
+        &key.values.add(event.value, event.op == node::OpKind::append,
+                        {.name = evidence::request_name(event.client, event.request),
+                         .shown = evidence::in_quotes(event.value),
+                         .invoked = now_,
+                         .acknowledged = kNever,
+                         .where = event.where,
+                         .invoked_at = event.at});
   }
 
   std::uint64_t now_ = 0;
   std::uint64_t writes_ = 0;
   std::map<std::string, Key> keys_;
-  std::map<std::string, Write*> open_;  // by client: its write, or `newest` for its read
+  std::map<std::string, ValueWrite*> open_;  // by client: its write, or `newest` for its read
+  std::set<const ValueWrite*> repeated_;
 };
 
 // A read misses a write. At the end of the run the write is lost. An earlier miss ends the run
@@ -136,13 +148,15 @@ class NothingMissed final : public ByValues {
   explicit NothingMissed(bool at_the_end) : at_the_end_(at_the_end) {}
 
   void on_fault(const evidence::FaultEvent& event) override {
-    ByValues::on_fault(event);
     ends_.on_fault(event);
     if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
       has_registers_ = started->workload.empty();
   }
 
  private:
+  static constexpr Rule kLost{rules::kLostWrite, {}, "final reads missed an acknowledged write"};
+  static constexpr Rule kStale{rules::kStaleRead, {}, "reads were stale"};
+  static constexpr Rule kMissed{rules::kStaleRead, {}, "reads missed an acknowledged write"};
   static constexpr const char* kLostWrite =
       "Lost write (section 5.3): an acknowledged write is never lost.";
   static constexpr const char* kStaleOrLost =
@@ -150,79 +164,83 @@ class NothingMissed final : public ByValues {
 
   // The last line of the history that shows a write.
   struct Sighting {
-    const Write* write = nullptr;
+    const ValueWrite* write = nullptr;
     raft::Time at{};
     evidence::Where where{};
   };
-
-  struct Miss {
-    raft::Time at{};
-    std::string message;
-    std::vector<evidence::Where> lines;
+  // The repeated reads of one key on one node.
+  struct Wait {
+    raft::Time since{};
+    std::optional<Violation> miss{};  // of the last one
   };
 
-  void on_read(const evidence::Operation& read, const Writes& writes,
-               const Write* newest) override {
-    if (writes.empty() || excuses_.is_wait_for_probe(read)) return;
-    const bool is_judged = (read.client == kFinalReader) == at_the_end_;
-    if (is_judged) ++reads_;
-    if (newest == nullptr) return;
-    const Write& seen = *writes.front();
-    if (&seen == newest && !ends_.empty()) sightings_[read.key] = {newest, read.at, read.where};
+  const Rule& rule() const {
+    if (at_the_end_) return kLost;
+    return model().fresh_reads ? kMissed : kStale;
+  }
+
+  void on_read(const evidence::Operation& read, const Parts& parts,
+               const ValueWrite* newest) override {
+    if (parts.writes.empty()) return;
+    std::optional<Violation> miss = newest ? miss_of(read, parts, *newest) : std::nullopt;
+    if ((read.client == kFinalReader) != at_the_end_) return;
+    if (!is_repeated(read)) {
+      ++reads_;
+      if (miss) report(*std::move(miss));
+      return;
+    }
+    const auto [wait, is_first] = waits_.try_emplace({read.key, read.node}, Wait{read.at});
+    reads_ += is_first ? 1U : 0U;
+    if (miss && !is_first)
+      miss->late = Timing{wait->second.since, (read.at - wait->second.since) / 2};
+    // The finish itself says so if a node never shows the probe.
+    if (read.key != "probe") wait->second.miss = std::move(miss);
+  }
+
+  std::optional<Violation> miss_of(const evidence::Operation& read, const Parts& parts,
+                                   const ValueWrite& newest) {
+    const ValueWrite& seen = *parts.writes.front();
+    if (&seen == &newest && !ends_.empty()) sightings_[read.key] = {&newest, read.at, read.where};
     if (!missing_.empty()) {
-      for (const Write* write : writes)
+      for (const ValueWrite* write : parts.writes)
         missing_.erase(write->name);
     }
-    if (seen.acknowledged <= newest->invoked) on_miss(read, seen, *newest, is_judged);
-  }
+    if (seen.acknowledged > newest.invoked) return std::nullopt;
 
-  void on_miss(const evidence::Operation& read, const Write& seen, const Write& missed,
-               bool is_judged) {
     Sighting last = sightings_[read.key];
-    if (last.write != &missed) last = {&missed, missed.answered_at, missed.where};
-    const auto cause = ends_.cause_in({missed.invoked_at, last.at, read.at});
+    if (last.write != &newest) last = {&newest, newest.answered_at, newest.where};
+    const auto cause = ends_.cause_in({newest.invoked_at, last.at, read.at});
     const bool follows_loss = cause && cause->hit_most_disks;
-    const bool is_strict = excuses_.promises().fresh_reads && !excuses_.allows_losses();
-    if (follows_loss && is_strict) missing_.insert(missed.name);
-    if (!is_judged) return;
-    ++misses_;
-    if (first_miss_ || (!at_the_end_ && !excuses_.promises().fresh_reads)) return;
-    std::string message =
-        fmt::format("{} {} acknowledged the write {} to {}. Later {} answered the read {} with {}.",
-                    at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
-                    node::node_name(missed.node), missed.name, read.key, node::node_name(read.node),
-                    evidence::request_name(read.client, read.request),
-                    seen.invoked == 0 ? "no value" : "the older value of " + seen.name);
-    std::vector<evidence::Where> lines{read.where, missed.where, seen.where};
+    if (follows_loss && model().fresh_reads && model().keeps_writes && !is_repeated(read))
+      missing_.insert(newest.name);
+    Violation miss =
+        wrong_answer(rule(), read,
+                     fmt::format("{} {} acknowledged the write {} of {} to {}. Later {}{}.",
+                                 at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
+                                 node::node_name(newest.node), newest.name, newest.shown,
+                                 evidence::in_quotes(read.key), answer_of(read),
+                                 seen.invoked == 0 ? "" : ", the older value of " + seen.name),
+                     {newest.where, seen.where});
+    miss.missing = newest.as_write();
     if (cause) {
-      message += fmt::format(" Between the two, {}.", cause->sentence);
-      if (last.where != missed.where) lines.push_back(last.where);
-      lines.push_back(cause->where);
+      miss.account += fmt::format(" Between the two, {}.", cause->sentence);
+      if (last.where != newest.where) miss.lines.push_back(last.where);
+      miss.lines.push_back(cause->where);
     }
-    // The excuse for a loss may be noticed only later.
-    if (!excuses_.allows_losses()) violated(message, lines);
-    first_miss_ = {read.at, std::move(message), std::move(lines)};
-  }
-
-  void judge_by_promises(Conclusion& conclusion) {
-    const raft::Time until = excuses_.strict_until(run().course().settings().longest_timeout);
-    if (first_miss_ && first_miss_->at < until)
-      return violated(first_miss_->message, first_miss_->lines);
-    // With another workload, the only register is the probe.
-    if (reads_ == 0 || !has_registers_) return;
-    if (!at_the_end_ && !excuses_.promises().fresh_reads) {
-      conclusion.documented.push_back({"reads were stale", misses_, reads_});
-    } else if (const auto excuse = excuses_.first()) {
-      const char* what = at_the_end_ ? "final reads missed an acknowledged write"
-                                     : "reads missed an acknowledged write";
-      conclusion.documented.push_back({what, misses_, reads_, "after " + excuse->what});
-    }
+    return miss;
   }
 
   // Later writes may hide a loss from the final reads.
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion = judged_reads();
-    judge_by_promises(conclusion);
+    // Without its end, the finish may not have waited for long enough.
+    for (auto& [place, wait] : waits_)
+      if (wait.miss && run().end().converged()) report(*std::move(wait.miss));
+    const bool may_be_stale = !at_the_end_ && !model().fresh_reads;
+    // With another workload, the only register is the probe.
+    const bool shows_zero =
+        has_registers_ && (may_be_stale || !epochs_of(run().incidents()).back().is_whole_run());
+    conclusion.tallies = {{rule(), reads_, shows_zero}};
     if (at_the_end_ && !missing_.empty()) {
       conclusion.unknown = fmt::format(
           "a read missed the write {} after most disks were hit by a fault, and no later read "
@@ -234,123 +252,147 @@ class NothingMissed final : public ByValues {
 
   bool at_the_end_;
   bool has_registers_ = true;
-  std::uint64_t misses_ = 0;
-  std::optional<Miss> first_miss_;
   NodeEnds ends_;
+  std::map<std::pair<std::string, raft::NodeId>, Wait> waits_;
   std::map<std::string, Sighting> sightings_;  // by key
   std::set<std::string> missing_;              // names of writes that were missed after a loss
 };
 
 class OnceInValues final : public ByValues {
-  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
-    if (!writes.empty()) ++reads_;
-    std::set<const Write*> seen;
-    for (const Write* write : writes) {
-      if (seen.insert(write).second && !write->failed) continue;
-      violated(
-          fmt::format(
-              "Exactly once (section 8): a command takes effect at most once, and a "
-              "failed one never. {} answered a read of {} with a value that has the write {}{}.",
-              node::node_name(read.node), read.key, write->name,
-              write->failed ? ", which had failed" : " twice"),
-          {read.where, write->where});
-    }
+  void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
+    if (!parts.writes.empty()) ++reads_;
+    judge_extra_effects(
+        {rules::kExtraEffect, {}, {}},
+        "Exactly once (section 8): a command takes effect at most once, and a failed one never.",
+        read, parts);
   }
   Conclusion conclude(const Ending&) override { return judged_reads(); }
 };
 
-// The check `linearizable` leaves out what weaker promises allow. No promise allows a value that
-// nobody wrote.
+// Under a weaker model, the check `linearizable` leaves out some reads. No model allows a value
+// that nobody wrote.
 class OnlyWrittenValues final : public ByValues {
-  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
-    if (!has_unique_values(read.key)) return;
-    ++reads_;
-    const std::string answer =
-        fmt::format("{} answered the read {} of {}", node::node_name(read.node),
-                    evidence::request_name(read.client, read.request), read.key);
-    if (writes.empty()) {
-      return violated(fmt::format("Unwritten value: {} with '{}', which no client had written.",
-                                  answer, read.value.substr(0, 40)),
-                      {read.where});
-    }
-    std::set<const Write*> seen;
-    for (const Write* write : writes) {
-      if (!seen.insert(write).second || write->failed) on_extra_effect(answer, read, *write);
-    }
-  }
+  static constexpr Rule kRepeated{
+      rules::kRepeatedWrite, {}, "writes took effect twice, or although they had failed"};
 
-  void on_extra_effect(const std::string& answer, const evidence::Operation& read,
-                       const Write& write) {
-    repeated_.insert(&write);
-    if (!excuses_.promises().writes_once) return;
-    violated(fmt::format("Repeated write: a write takes effect at most once, and a failed one "
-                         "never. {} with a value that has the write {}{}.",
-                         answer, write.name, write.failed ? ", which had failed" : " twice"),
-             {read.where, write.where});
+  void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
+    if (parts.is_garbage || !parts.writes.empty()) ++reads_;
+    if (parts.is_garbage) {
+      Violation garbage = wrong_answer(
+          {rules::kUnwrittenValue, {}, {}}, read,
+          fmt::format("Unwritten value: {}, which no client's writes make.", answer_of(read)));
+      garbage.needs_whole_evidence = true;
+      return report(std::move(garbage));
+    }
+    judge_extra_effects(
+        kRepeated, "Repeated write: a write takes effect at most once, and a failed one never.",
+        read, parts);
   }
 
   bool applies() const override {
-    const node::Promises& promises = excuses_.promises();
-    return !promises.fresh_reads || !promises.writes_once || excuses_.allows_losses();
+    return !model().fresh_reads || !model().writes_once || !model().keeps_writes;
   }
 
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion = judged_reads();
-    if (!repeated_.empty() && !failed()) {
-      conclusion.documented.push_back(
-          {"writes took effect twice, or although they had failed", repeated_.size(), writes()});
-    }
+    conclusion.tallies = {{kRepeated, writes()}};
     return conclusion;
   }
-
-  std::set<const Write*> repeated_;
 };
 
 class SameEverywhere final : public ByValues {
   static constexpr const char* kRule =
       "Convergence: after the faults, the cluster takes writes and all nodes give the same "
       "answers.";
+  static constexpr Rule kDiffer{rules::kAnswersDiffer, {}, "final reads differed between nodes"};
 
-  void on_read(const evidence::Operation& read, const Writes& writes, const Write*) override {
+  struct Answer {
+    evidence::Operation read;
+    const ValueWrite* write = nullptr;  // the last one in its value
+    raft::Time since{};                 // the node's first answer for this key
+  };
+
+  void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
     if (read.client != kFinalReader) return;
     ++reads_;
     answering_.insert(read.node);
-    const evidence::Operation before = std::exchange(last_, read);
-    // The check `acknowledged_writes_survive` judges or counts the differences then.
-    if (!excuses_.promises().fresh_reads || excuses_.first() || excuses_.is_wait_for_probe(read))
-      return;
+    Answer answer{read, parts.writes.empty() ? nullptr : parts.writes.front(), read.at};
+    if (!is_repeated(read)) {
+      if (last_.read.key == read.key) compare(last_, answer);
+      last_ = std::move(answer);
+    } else if (read.key != "probe") {
+      const auto [place, is_first] = repeated_reads_[read.key].try_emplace(read.node, answer);
+      answer.since = place->second.since;
+      place->second = std::move(answer);
+    }
+  }
+
+  void compare(const Answer& before, const Answer& after) {
     // A write without an answer may take effect between two reads.
-    if (before.key != read.key || before.value == read.value || writes.empty() ||
-        writes[0]->acknowledged == kNever)
+    if (before.read.value == after.read.value || after.write == nullptr ||
+        after.write->acknowledged == kNever) {
       return;
-    violated(fmt::format("{} For {}, {} answered '{}' and {} answered '{}'.", kRule, read.key,
-                         node::node_name(before.node), before.value.substr(0, 40),
-                         node::node_name(read.node), read.value.substr(0, 40)),
-             {read.where, before.where});
+    }
+    Violation violation = wrong_answer(
+        kDiffer, after.read,
+        fmt::format("{} But {}, and {}.", kRule, answer_of(before.read), answer_of(after.read)),
+        {before.read.where});
+    // One of the nodes lacks the later write.
+    violation.missing = after.write->as_write();
+    if (before.write != nullptr)
+      violation.missing = std::max(*violation.missing, before.write->as_write());
+    if (after.since < after.read.at)
+      violation.late = Timing{after.since, (after.read.at - after.since) / 2};
+    report(std::move(violation));
+  }
+
+  // Only where the finish has waited: one stale answer shows nothing.
+  void compare_repeated_reads() {
+    for (const auto& [key, by_node] : repeated_reads_) {
+      std::vector<const Answer*> answers;
+      for (const auto& [node, answer] : by_node)
+        if (answer.since < answer.read.at) answers.push_back(&answer);
+      std::ranges::sort(answers, {}, [](const Answer* one) { return one->read.where; });
+      for (std::size_t i = 1; i < answers.size(); ++i)
+        compare(*answers[i - 1], *answers[i]);
+    }
   }
 
   Conclusion conclude(const Ending&) override {
     const replay::RunEnd& end = run().end();
     if (end.convergence_not_wanted()) return {{}, {}, false};
+    Conclusion conclusion;
+    conclusion.tallies = {{kDiffer, reads_}};
     if (end.converged()) {
-      return having_seen(fmt::format("{}, answered by {}", evidence::count(reads_, "final read"),
-                                     evidence::count(answering_.size(), "node")));
+      compare_repeated_reads();
+      conclusion.saw = fmt::format("{}, answered by {}", evidence::count(reads_, "final read"),
+                                   evidence::count(answering_.size(), "node"));
+    } else if (!end.not_converged()) {
+      conclusion.unknown = "the run ended before the nodes converged";
+    } else {
+      conclusion.unknown = judge_lack_of_service(end);
     }
-    if (!end.not_converged()) return cannot_tell("the run ended before the nodes converged");
-    if (end.not_converged()->damaged) return cannot_tell(end.not_converged()->observed);
-    const std::string message = fmt::format("{} But {}.", kRule, end.not_converged()->observed);
-    if (end.not_converged()->catching_up) {
-      return cannot_tell(
-          message + " The nodes did answer late: `finish: {timeout: ...}` gives them more time.");
-    }
-    const std::string late = run().lateness().worst_stall_at(end.at());
-    if (!late.empty())
-      return cannot_tell(fmt::format("{} The reason may be that {}.", message, late));
-    violated(message, {end.where()});
+    return conclusion;
+  }
+
+  // Returns why it proves nothing, or reports it.
+  std::string judge_lack_of_service(const replay::RunEnd& end) {
+    const evidence::NotConverged& outcome = *end.not_converged();
+    if (outcome.damaged) return outcome.observed;
+    const std::string message = fmt::format("{} But {}.", kRule, outcome.observed);
+    if (outcome.catching_up)
+      return message + " The nodes did answer late: `finish: {timeout: ...}` gives them more time.";
+    report({.broken = {std::string(rules::kNoService)},
+            .account = message,
+            .lines = {end.where()},
+            .seen = end.at(),
+            .late = Timing{end.at()},
+            .server_said = outcome.observed});
     return {};
   }
 
-  evidence::Operation last_;
+  Answer last_;
+  std::map<std::string, std::map<raft::NodeId, Answer>> repeated_reads_;  // the last ones, by key
   std::set<raft::NodeId> answering_;
 };
 

@@ -2,8 +2,6 @@
 #include "orchestrator/checks/disk/faults_of_disks.h"
 
 #include <algorithm>
-#include <array>
-#include <cctype>
 #include <map>
 
 #include <fmt/format.h>
@@ -32,7 +30,6 @@ class DiskFaultsTookEffect final : public Check {
   void on_fault(const evidence::FaultEvent& event) override {
     if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
       nodes_ = run->nodes;
-      may_sync_late_ = !run->promises.survives_power_loss || !run->promises.survives_failover;
     } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
       if (node::changes_disk(killed->how)) blows_[killed->node].push_back({event.at});
     } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
@@ -95,7 +92,8 @@ class DiskFaultsTookEffect final : public Check {
       const bool must_have_data =
           (2 * strike.size() > nodes_ && first_write_ <= at) || (has_had_time && !has_met_data());
       if (miss->report.effect == DiskEffect::idle && !must_have_data) return nullptr;
-      const bool must_have_lost = !may_sync_late_ && strike.size() == nodes_ && first_write_ <= at;
+      const bool must_have_lost =
+          model().keeps_writes && strike.size() == nodes_ && first_write_ <= at;
       if (miss->report.effect == DiskEffect::unsynced && !must_have_lost) return nullptr;
       if (first == nullptr) first = &*miss;
     }
@@ -140,59 +138,14 @@ class DiskFaultsTookEffect final : public Check {
   std::vector<Strike> strikes_;
   std::map<raft::NodeId, std::vector<Blow>> blows_;
   std::size_t nodes_ = 0;
-  bool may_sync_late_ = false;                  // the loss that clients see is then no failure
   raft::Time first_write_ = raft::Time::max();  // that was acknowledged
   std::string missed_;
 };
-
-bool names_node(std::string_view text, raft::NodeId node) {
-  const std::string name = node::node_name(node);
-  for (auto at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
-    const std::size_t end = at + name.size();
-    if (end == text.size() || std::isdigit(static_cast<unsigned char>(text[end])) == 0) return true;
-  }
-  return false;
-}
 
 }  // namespace
 
 std::unique_ptr<Check> disk_faults_took_effect() {
   return std::make_unique<DiskFaultsTookEffect>();
-}
-
-bool tells_of_a_full_disk(std::string_view text) {
-  const auto has = [text](std::string_view words) {
-    const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
-    return std::search(text.begin(), text.end(), words.begin(), words.end(), same) != text.end();
-  };
-  return std::ranges::any_of(
-      std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
-                 "errno=28", "os error 28", "disk is full", "disk full"},
-      has);
-}
-
-void doubt_failure(CheckResult& result, const replay::DiskHistory& disks) {
-  if (result.verdict != Verdict::fail) return;
-  const bool was_full = !disks.was_filled() && tells_of_a_full_disk(result.message);
-  const auto& difference = disks.difference();
-  if (!difference && !was_full) return;
-  result.verdict = Verdict::unknown;
-  result.message = fmt::format(
-      "{}. This followed: {}",
-      difference ? difference->sentence : "The machine's own disk was full", result.message);
-}
-
-void name_disk_causes(CheckResult& failure, const replay::DiskHistory& disks) {
-  constexpr std::size_t kMostCauses = 2;
-  auto harms = disks.last_harms();
-  const auto is_named = [&](const auto& harm) { return names_node(failure.message, harm.first); };
-  if (std::ranges::any_of(harms, is_named)) std::erase_if(harms, std::not_fn(is_named));
-  if (harms.size() > kMostCauses) harms.resize(kMostCauses);
-  if (!harms.empty() && !failure.message.ends_with('.')) failure.message += '.';
-  for (const auto& [node, harm] : harms) {
-    failure.message += fmt::format(" {}.", harm.sentence);
-    failure.lines.push_back(harm.where);
-  }
 }
 
 }  // namespace checks

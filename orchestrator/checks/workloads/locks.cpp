@@ -4,29 +4,40 @@
 // A server starts a lease at some time between the call and its answer. So a lease surely lasts
 // until its ttl has passed since the call, and it must end some time after the answer.
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::workloads {
 namespace {
 
 constexpr Rule kTokenGoesBack{
+    rules::kTokenGoesBack,
     "Token goes back: each grant of a lock has a higher token than all before it.",
     "grants with an old or repeated token"};
 constexpr Rule kOutdatedToken{
+    rules::kOutdatedToken,
     "Outdated token: a write is refused once its lock has been granted to another owner.",
     "fenced writes accepted with an outdated token"};
 constexpr Rule kEndsEarly{
+    rules::kLeaseEndsEarly,
     "Lease ends early: a lock has one holder until it is released or its time is over.",
     "leases ended early"};
 constexpr Rule kNeverEnds{
+    rules::kLeaseNeverEnds,
     "Lease never ends: a lock that nobody renews becomes free when its time is over.",
     "locks held long after their lease"};
+constexpr Rule kReleaseIgnored{rules::kReleaseIgnored,
+                               "Release ignored: a lock is free once its holder has released it.",
+                               "releases without an effect"};
 
 // A server may look for ended leases by a timer of its own. That of etcd fires twice a second.
 constexpr raft::Duration kExpiryTimer = std::chrono::milliseconds(500);
@@ -39,14 +50,14 @@ struct Grant {
   const Call* release = nullptr;    // the first one, whatever its outcome
   raft::Duration ttl{};
   std::vector<const Call*> uses{};  // renewals and fenced writes
-  Tone tone = Tone::good;
+  std::vector<std::size_t> violations{};
 
   std::int64_t token() const { return acquire->reply.token; }
   raft::Time lasts_until() const { return last_kept->began.at + ttl; }
+  raft::Time surely_until() const { return lasts_until() - ttl / kRoundingParts; }
   // The lease cannot have been over when `call` had its answer.
   bool outlasts(const Call& call) const {
-    return call.ended.at < lasts_until() - ttl / kRoundingParts &&
-           (release == nullptr || call.precedes(*release));
+    return call.ended.at < surely_until() && (release == nullptr || call.precedes(*release));
   }
 };
 
@@ -59,12 +70,12 @@ struct OneLock {
 
 class LockDecision {
  public:
-  explicit LockDecision(const Record& record) : record_(record) {}
+  LockDecision(const Record& record, const Model& model) : record_(record), model_(model) {}
 
-  Findings decide() {
+  Analysis decide() {
     collect();
-    findings_.picture.title = "Locks and their holders, with tokens";
-    findings_.picture.legend = {{Tone::good, "surely held; a fenced write or a renewal"},
+    analysis_.picture.title = "Locks and their holders, with tokens";
+    analysis_.picture.legend = {{Tone::good, "surely held; a fenced write or a renewal"},
                                 {Tone::plain, "refused"},
                                 {Tone::open, "outcome unknown"},
                                 {Tone::documented, "as documented"},
@@ -72,16 +83,18 @@ class LockDecision {
     for (auto& [key, lock] : locks_) {
       judge_tokens(lock);
       judge_leases(lock);
-      judge_end(key, lock);
+      judge_end(lock);
+      judge_releases(lock);
       draw_holders(key, lock);
       draw_uses(key, lock);
     }
-    findings_.weigh(record_, kTokenGoesBack, grants_, std::move(old_tokens_));
-    findings_.weigh(record_, kOutdatedToken, fenced_writes_, std::move(outdated_));
-    findings_.weigh(record_, kEndsEarly, grants_, std::move(early_));
-    findings_.weigh(record_, kNeverEnds, locks_.size(), std::move(endless_));
+    findings_.tallies = {{kTokenGoesBack, grants_},
+                         {kOutdatedToken, fenced_writes_},
+                         {kEndsEarly, grants_},
+                         {kNeverEnds, locks_.size()},
+                         {kReleaseIgnored, releases_}};
     conclude();
-    return std::move(findings_);
+    return std::move(analysis_);
   }
 
  private:
@@ -134,41 +147,45 @@ class LockDecision {
   std::string shown(const Grant& grant) const {
     const Call& call = *grant.acquire;
     return fmt::format("{} granted {} with the token {} to {} at {}", node::node_name(call.node),
-                       call.key, grant.token(), call.name(), record_.clock(call.ended.at, 3));
+                       evidence::in_quotes(call.key), grant.token(), call.name(),
+                       record_.clock(call.ended.at));
   }
 
   // The first of `proof` is the wrong answer.
-  Breach breach_of(std::string account, std::initializer_list<const Call*> proof) const {
-    Breach breach{(*proof.begin())->ended.at, {}, std::move(account), {}};
-    for (const Call* call : proof) {
-      breach.seen = std::max(breach.seen, call->ended.at);
-      if (std::ranges::count(breach.lines, call->ended.where()) == 0)
-        breach.lines.push_back(call->ended.where());
-    }
-    breach.allow_after(record_.excuse_before(breach.seen));
-    return breach;
+  Violation& add_violation(const Rule& rule, std::string account,
+                           std::initializer_list<const Call*> proof) {
+    Violation& violation = analysis_.add(rule, std::move(account), proof);
+    for (const Call* call : proof)
+      violation.subject_at = std::min(violation.subject_at, call->ended.at);
+    wrong_calls_[*proof.begin()].push_back(analysis_.latest());
+    return violation;
   }
 
   // ---- Tokens ----
 
+  // Of the grants that contradict a later one, the latest is cited. An old one may have been lost.
   void judge_tokens(OneLock& lock) {
     const std::vector<Grant*>& by_answer = lock.by_answer;
-    std::map<std::int64_t, const Grant*> by_token;
-    for (const Grant* grant : by_answer)
-      by_token.try_emplace(grant->token(), grant);
+    std::map<std::int64_t, const Grant*> by_token;  // the latest one so far
+    std::vector<const Grant*> peaks;  // of those answered: each has a higher token than all later
     auto next = by_answer.begin();
-    const Grant* highest = nullptr;  // of those that were answered
     for (Grant& grant : lock.grants) {
       for (; next != by_answer.end() && (*next)->acquire->precedes(*grant.acquire); ++next) {
-        if (highest == nullptr || (*next)->token() > highest->token()) highest = *next;
+        while (!peaks.empty() && peaks.back()->token() <= (*next)->token())
+          peaks.pop_back();
+        peaks.push_back(*next);
       }
-      const bool goes_back = highest != nullptr && highest->token() >= grant.token();
-      const Grant& earlier = goes_back ? *highest : *by_token.at(grant.token());
-      if (&earlier != &grant) {
-        old_tokens_.push_back(
-            breach_of(fmt::format("{}, and then {}", shown(earlier), shown(grant)),
-                      {grant.acquire, earlier.acquire}));
-        grant.tone = std::max(grant.tone, old_tokens_.back().tone());
+      const auto lower = std::ranges::partition_point(
+          peaks, [&grant](const Grant* peak) { return peak->token() >= grant.token(); });
+      const Grant* earlier = std::exchange(by_token[grant.token()], &grant);
+      if (lower != peaks.begin() && (earlier == nullptr || earlier < *(lower - 1)))
+        earlier = *(lower - 1);
+      if (earlier != nullptr) {
+        Violation& violation = add_violation(
+            kTokenGoesBack, fmt::format("{}, and then {}", shown(*earlier), shown(grant)),
+            {grant.acquire, earlier->acquire});
+        violation.seen = std::max(violation.seen, earlier->acquire->ended.at);
+        violation.missing = earlier->acquire->as_write();
       }
       judge_fenced_writes(grant, by_answer);
     }
@@ -180,21 +197,27 @@ class LockDecision {
       return grant.acquire->precedes(*other->acquire) ||
              (other->token() > grant.token() && !other->acquire->precedes(*grant.acquire));
     };
-    const auto since =
-        std::ranges::lower_bound(by_answer, grant.acquire->began.line, {},
-                                 [](const Grant* one) { return one->acquire->ended.line; });
-    const auto later = std::find_if(since, by_answer.end(), is_later);
+    const auto answered_from = [&by_answer](const Call& call) {
+      return std::make_reverse_iterator(
+          std::ranges::lower_bound(by_answer, call.began.line, {},
+                                   [](const Grant* one) { return one->acquire->ended.line; }));
+    };
     for (const Call* write : grant.uses) {
       if (write->op != node::OpKind::fenced_write) continue;
-      const bool is_outdated = later != by_answer.end() && (*later)->acquire->precedes(*write);
-      tried_outdated_ += is_outdated && (write->ok() || write->refused) ? 1U : 0U;
-      if (!is_outdated || !write->ok()) continue;
-      outdated_.push_back(breach_of(
+      const auto none = answered_from(*grant.acquire);
+      const auto found = std::find_if(answered_from(*write), none, is_later);
+      if (found == none) continue;
+      tried_outdated_ += write->ok() || write->refused ? 1U : 0U;
+      if (!write->ok()) continue;
+      const Grant& later = **found;
+      const std::string account =
           fmt::format("{}, but {} accepted the write {} with the token {}, which began at {}",
-                      shown(**later), node::node_name(write->node), write->name(), grant.token(),
-                      record_.clock(write->began.at, 3)),
-          {write, (*later)->acquire, grant.acquire}));
-      wrong_calls_[write] = outdated_.back().tone();
+                      shown(later), node::node_name(write->node), write->name(), grant.token(),
+                      record_.clock(write->began.at));
+      // A server that has forgotten the old grant may give its token to a new owner.
+      const Grant& forgotten = later.token() <= grant.token() ? grant : later;
+      add_violation(kOutdatedToken, account, {write, later.acquire, grant.acquire}).missing =
+          forgotten.acquire->as_write();
     }
   }
 
@@ -207,42 +230,51 @@ class LockDecision {
       const bool is_left =
           grant.release == nullptr || grant.release->began.at > grant.lasts_until();
       if (is_left && place + 1 != by_answer.end()) ++ran_out_;
-      if (is_hastened(grant)) continue;
       const Call* proof = first_refusal(grant);
       std::string how =
           proof == nullptr ? ""
                            : fmt::format("{} refused its {} {} at {}", node::node_name(proof->node),
                                          evidence::words(node::name_of(proof->op)), proof->name(),
-                                         record_.clock(proof->ended.at, 3));
+                                         record_.clock(proof->ended.at));
+      const Grant* rival = nullptr;
       for (auto other = place + 1; other != by_answer.end(); ++other) {
         const Call& acquire = *(*other)->acquire;
         if (!grant.outlasts(acquire) || (proof && proof->ended.line < acquire.ended.line)) break;
         // Its answer may have been slow, and its lease over before this one began.
         if (!(*other)->outlasts(*grant.acquire)) continue;
         proof = &acquire;
+        rival = *other;
         how = shown(**other);
       }
-      if (proof == nullptr) continue;
-      early_.push_back(
-          breach_of(fmt::format("{}. The lease of {} ms from the call {} lasted until {}, but {}",
-                                shown(grant), grant.ttl.count() / 1000, grant.last_kept->name(),
-                                record_.clock(grant.lasts_until(), 3), how),
-                    {proof, grant.acquire, grant.last_kept}));
-      grant.tone = std::max(grant.tone, early_.back().tone());
-      wrong_calls_[proof] = early_.back().tone();
+      if (proof != nullptr) report_early_end(grant, *proof, rival, how);
     }
   }
 
-  bool is_hastened(const Grant& grant) const {
-    return std::ranges::any_of(record_.spells, [&](const Spell& spell) {
-      return spell.hastens_time && spell.from <= grant.lasts_until() &&
-             spell.to >= grant.acquire->began.at;
-    });
+  // `proof` is the grant to `rival`, or a refusal if that is null.
+  void report_early_end(Grant& grant, const Call& proof, const Grant* rival,
+                        const std::string& how) {
+    const Call& kept = *grant.last_kept;
+    Violation& violation = add_violation(
+        kEndsEarly,
+        fmt::format("{}. The lease of {} ms from the call {} lasted until {}, but {}", shown(grant),
+                    grant.ttl.count() / 1000, kept.name(), record_.clock(grant.lasts_until()), how),
+        {&proof, grant.acquire, &kept});
+    grant.violations.push_back(analysis_.latest());
+    violation.early = {kept.began.at, grant.surely_until() - proof.ended.at};
+    violation.missing = (proof.precedes(kept) ? *grant.acquire : kept).as_write();
+    if (rival == nullptr) return;
+    // A renewal that still succeeds shows that the rival's grant is gone, not this one.
+    violation.missing = std::min(kept.as_write(), proof.as_write());
+    if (grant.acquire->precedes(proof)) return;
+    // The rival may have been the first, and then its lease is the one that ended early.
+    violation.early = {
+        std::min(kept.began.at, proof.began.at),
+        std::min(violation.early->margin, rival->surely_until() - grant.acquire->ended.at)};
   }
 
   const Call* first_refusal(const Grant& grant) const {
     // A repeated write may be refused although it took effect.
-    const bool writes_once = record_.promises().writes_once;
+    const bool writes_once = model_.writes_once;
     for (const Call* use : grant.uses) {
       const bool counts = use->refused && (writes_once || use->op == node::OpKind::renew);
       if (counts && grant.outlasts(*use)) return use;
@@ -250,42 +282,105 @@ class LockDecision {
     return nullptr;
   }
 
-  // ---- Leases that never end ----
+  // ---- Locks that stay held ----
 
   // A new leader may give each lease its whole time again, so only an undisturbed time counts. The
   // limit allows for one election that nobody noticed.
-  void judge_end(const std::string& key, const OneLock& lock) {
-    const raft::Duration limit = 2 * lock.longest_ttl + 4 * record_.election_timeout + kExpiryTimer;
-    const std::vector<raft::Time> pauses =
-        ends_of_pauses(std::max(lock.longest_ttl / 2, record_.election_timeout));
-    const std::string earlier_doubt = doubt_;
-    const Call* taken = nullptr;  // the last call that may have granted or renewed the lock
+  raft::Duration limit_of(const OneLock& lock) const {
+    return 2 * lock.longest_ttl + 4 * record_.incidents.election_timeout() + kExpiryTimer;
+  }
+  std::vector<raft::Time> ends_of_pauses(const OneLock& lock) const {
+    return ends_of_pauses(std::max(lock.longest_ttl / 2, record_.incidents.election_timeout()));
+  }
+  raft::Time undisturbed_since(const Call& answer, const std::vector<raft::Time>& pauses) const {
+    return std::max(record_.incidents.calm_since(answer.ended.at),
+                    *(std::ranges::upper_bound(pauses, answer.ended.at) - 1));
+  }
+  static bool is_refused_acquire(const Call& call) {
+    return call.refused && call.op == node::OpKind::acquire;
+  }
+
+  // Cites the longest wait, which a stall is least likely to explain.
+  void judge_end(const OneLock& lock) {
+    struct Wait {
+      const Call* refusal = nullptr;
+      const Call* taken = nullptr;  // the last call that may have granted or renewed the lock
+      raft::Duration length{};
+    };
+    const std::vector<raft::Time> pauses = ends_of_pauses(lock);
+    Wait longest{.length = limit_of(lock)};
+    const Call* taken = nullptr;
     for (const Call* call : lock.calls) {
       if (!call->failed()) taken = call;
-      if (!call->refused || call->op != node::OpKind::acquire) continue;
-      const auto pause = std::ranges::upper_bound(pauses, call->ended.at);
-      const raft::Time since = std::max({record_.calm_since(call->ended.at), *(pause - 1),
-                                         taken == nullptr ? raft::Time{} : taken->ended.at});
-      if (call->began.at - since <= limit || is_taken_during(lock, *call)) continue;
-      const std::string account = fmt::format(
-          "{} was still refused to {} at {}. Nothing had granted or renewed it since {}, its lease "
-          "was {} ms, and the cluster had answered without a disturbance since {}",
-          key, call->name(), record_.clock(call->began.at, 3),
-          record_.clock(taken == nullptr ? record_.excuses.start() : taken->ended.at, 3),
-          lock.longest_ttl.count() / 1000, record_.clock(since, 3));
-      const raft::Duration stalls = record_.allowance_for_stalls(since, call->began.at);
-      const bool may_be_late = call->began.at - since <= limit + stalls;
-      if (may_be_late || !record_.promises().writes_once) {
-        doubt_ = fmt::format("{}. The reason may be that {}.", account,
-                             may_be_late ? "the machine stalled" : "a refused acquire took effect");
+      if (!is_refused_acquire(*call)) continue;
+      const raft::Time taken_at = taken == nullptr ? raft::Time{} : taken->ended.at;
+      if (call->began.at - taken_at <= longest.length) continue;
+      const raft::Duration length =
+          call->began.at - std::max(undisturbed_since(*call, pauses), taken_at);
+      if (length > longest.length && !is_taken_during(lock, *call)) longest = {call, taken, length};
+    }
+    if (longest.refusal == nullptr) return;
+    const Call& refusal = *longest.refusal;
+    const raft::Time since = refusal.began.at - longest.length;
+    const std::string account = fmt::format(
+        "{} was still refused to {} at {}. Nothing had granted or renewed it since {}, its lease "
+        "was {} ms, and the cluster had answered without a disturbance since {}",
+        evidence::in_quotes(refusal.key), refusal.name(), record_.clock(refusal.began.at),
+        record_.clock(longest.taken ? longest.taken->ended.at : record_.incidents.start()),
+        lock.longest_ttl.count() / 1000, record_.clock(since));
+    add_violation(kNeverEnds, account, {&refusal, longest.taken ? longest.taken : &refusal}).late =
+        Timing{since, longest.length - limit_of(lock)};
+    endless_keys_.insert(refusal.key);
+  }
+
+  // A recipe may block a lock for a moment while it refuses it. So a release counts as ignored only
+  // if the lock is still refused half a lease later, and nobody else can have taken it.
+  void judge_releases(const OneLock& lock) {
+    if (!model_.writes_once) return;  // a refused acquire may hold the lock
+    const std::vector<raft::Time> pauses = ends_of_pauses(lock);
+    auto granted = lock.by_answer.begin();
+    const Grant* holder = nullptr;
+    std::optional<raft::Time> unanswered;  // the end of the last such acquire
+    for (const Call* call : lock.calls) {
+      if (call->op != node::OpKind::acquire) continue;
+      if (call->ok()) {
+        holder = *granted++;
+        if (holder->release == nullptr || !holder->release->ok()) holder = nullptr;
+        releases_ += holder != nullptr ? 1U : 0U;
+      } else if (!call->failed()) {
+        unanswered = call->ended.at;
+      }
+      if (holder == nullptr || !is_refused_acquire(*call)) continue;
+      const Call& release = *holder->release;
+      const raft::Duration excess = call->began.at - release.ended.at - holder->ttl / 2;
+      if (excess <= raft::Duration{}) continue;
+      const raft::Time calm = undisturbed_since(*call, pauses);
+      const bool may_be_taken =
+          unanswered && release.began.at - std::max(calm, *unanswered) <= limit_of(lock);
+      if (calm > holder->acquire->began.at || may_be_taken || is_taken_during(lock, *call) ||
+          has_rival(lock, *holder)) {
         continue;
       }
-      doubt_ = earlier_doubt;
-      endless_.push_back(breach_of(account, {call, taken == nullptr ? call : taken}));
-      wrong_calls_[call] = endless_.back().tone();
-      endless_keys_.insert(key);
-      return;
+      Violation& violation = add_violation(
+          kReleaseIgnored,
+          fmt::format(
+              "{}, and confirmed its release {} at {}. But the lock was still refused to {} "
+              "at {}, and nobody else can have held it",
+              shown(*holder), release.name(), record_.clock(release.ended.at), call->name(),
+              record_.clock(call->began.at)),
+          {call, &release, holder->acquire});
+      violation.late = Timing{release.ended.at, excess};
+      violation.missing = release.as_write();
+      holder = nullptr;
     }
+  }
+
+  // Another grant whose call overlaps this one's may be the later of the two.
+  static bool has_rival(const OneLock& lock, const Grant& grant) {
+    return std::ranges::any_of(lock.grants, [&grant](const Grant& other) {
+      return &other != &grant && !other.acquire->precedes(*grant.acquire) &&
+             !grant.acquire->precedes(*other.acquire);
+    });
   }
 
   // The answers that came after no answer had come for longer than `pause`, and the first one.
@@ -325,18 +420,18 @@ class LockDecision {
       findings_.unknown = fmt::format(
           "the finish did not get {}, but the cluster did not answer undisturbed for long enough "
           "to tell whether its lease would end",
-          key);
+          evidence::in_quotes(key));
     }
-    if (!doubt_.empty()) findings_.unknown = doubt_;
   }
 
   // ---- The picture ----
 
-  void add_shape(std::size_t lane, const Call& call, raft::Time to, Tone tone, std::string label) {
+  void add_shape(std::size_t lane, const Call& call, raft::Time to, Tone tone, std::string label,
+                 std::vector<std::size_t> violations = {}) {
     if (const auto wrong = wrong_calls_.find(&call); wrong != wrong_calls_.end())
-      tone = std::max(tone, wrong->second);
-    findings_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), tone,
-                                        call.ended.line, std::move(label)});
+      violations.insert(violations.end(), wrong->second.begin(), wrong->second.end());
+    analysis_.picture.shapes.push_back({lane, call.ended.at, std::max(call.ended.at, to), tone,
+                                        call.ended.line, std::move(label), std::move(violations)});
   }
 
   // A lock needs a second lane only if it had two holders.
@@ -348,17 +443,17 @@ class LockDecision {
       auto lane =
           std::ranges::find_if(lanes, [&](const auto& one) { return one.second <= call.ended.at; });
       if (lane == lanes.end())
-        lane = lanes.insert(lane, {findings_.picture.add_lane(key + " held"), {}});
+        lane = lanes.insert(lane, {analysis_.picture.add_lane(key + " held"), {}});
       lane->second = grant->lasts_until();
       if (grant->release != nullptr)
         lane->second = std::min(lane->second, grant->release->began.at);
-      add_shape(lane->first, call, lane->second, grant->tone,
-                fmt::format("{}, token {}", call.client, grant->token()));
+      add_shape(lane->first, call, lane->second, Tone::good,
+                fmt::format("{}, token {}", call.client, grant->token()), grant->violations);
     }
   }
 
   void draw_uses(const std::string& key, const OneLock& lock) {
-    const std::size_t lane = findings_.picture.add_lane(key + " uses");
+    const std::size_t lane = analysis_.picture.add_lane(key + " uses");
     for (const Grant& grant : lock.grants) {
       for (const Call* use : grant.uses) {
         if (!use->ok() && !use->refused) continue;
@@ -378,23 +473,24 @@ class LockDecision {
   }
 
   const Record& record_;
+  const Model& model_;
   std::map<std::string, OneLock> locks_;
-  std::vector<raft::Time> answers_;  // of all locks, sorted
-  std::vector<Breach> old_tokens_, outdated_, early_, endless_;
-  std::map<const Call*, Tone> wrong_calls_;
+  std::vector<raft::Time> answers_;                              // of all locks, sorted
+  std::map<const Call*, std::vector<std::size_t>> wrong_calls_;  // with their violations
   std::set<std::string> endless_keys_;
   std::uint64_t grants_ = 0;
   std::uint64_t ran_out_ = 0;
   std::uint64_t fenced_writes_ = 0;
   std::uint64_t tried_outdated_ = 0;
-  std::string doubt_;  // why a lease that did not end proves nothing
-  Findings findings_;
+  std::uint64_t releases_ = 0;
+  Analysis analysis_;
+  Findings& findings_ = analysis_.findings;
 };
 
 }  // namespace
 
-Findings decide_locks(const Record& record) {
-  return LockDecision(record).decide();
+Analysis decide_locks(const Record& record, const Model& model) {
+  return LockDecision(record, model).decide();
 }
 
 }  // namespace checks::workloads

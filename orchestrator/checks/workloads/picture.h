@@ -29,6 +29,7 @@ struct Picture {
     Tone tone = Tone::plain;
     std::uint32_t line = 0;  // of the history
     std::string label{};
+    std::vector<std::size_t> violations{};  // that it shows; the ruling on them decides its tone
   };
   struct Arrow {
     std::size_t from = 0;  // into `shapes`

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the checks of the workloads know of a run: the clients' calls, the faults, and the promises.
+// What the checks of the workloads know of a run: the clients' calls and the incidents.
 // The checks decide at the end, so the order between the files of the run does not matter.
 #pragma once
 
@@ -10,9 +10,10 @@
 #include <vector>
 
 #include "node/protocol/requests.h"
-#include "orchestrator/checks/excuses.h"
+#include "orchestrator/checks/violation.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/history/models/transactions.h"
+#include "orchestrator/replay/incidents.h"
 
 namespace checks::workloads {
 
@@ -52,6 +53,7 @@ struct Call {
   }
   // The client of the finish made it.
   bool is_final() const { return client == "final"; }
+  Write as_write() const { return {began.at, node}; }
   std::string name() const;  // "c1/7"
 };
 
@@ -66,57 +68,24 @@ class Numbering {
   std::vector<std::string> texts_;
 };
 
-// A time with a fault in force, with a node down, or the moment of an election.
-struct Spell {
-  raft::Time from{};
-  raft::Time to = raft::Time::max();
-  std::string fault{};        // "kill of n2"; empty if the spell is no fault
-  bool disturbs = true;       // a correct cluster may be late with anything
-  bool hastens_time = false;  // a correct node's timers fire early
-};
-
-struct Stall {
-  raft::Time until{};
-  evidence::Stalled how;
-};
-
 struct Record {
   std::string workload;
   std::vector<Call> calls;  // in the order of their beginnings
   Numbering keys;
   Numbering elements;
   std::string unreadable;  // the first request or reply that makes no sense; empty if there is none
-  std::vector<Spell> spells;
-  raft::Duration election_timeout{};  // the longest one
+  replay::Incidents incidents;
   bool converged = false;
-  Excuses excuses;
-  std::map<std::uint32_t, std::vector<Stall>> stalls;  // by the file of the late process
 
-  const node::Promises& promises() const { return excuses.promises(); }
-  // "4.1 s", since the beginning of the run.
-  std::string clock(raft::Time at, int digits = 1) const;
-  // The beginning of the time without a disturbance that ends at `at`.
-  raft::Time calm_since(raft::Time at) const;
-  // How much longer a correct system may have needed in this span, because the machine stalled. A
-  // server logs no stalls, so this is twice the time that the latest of squall's processes lost.
-  raft::Duration allowance_for_stalls(raft::Time from, raft::Time to) const;
-  // The first event that allows a loss of acknowledged writes, if it can explain what a client saw
-  // at `seen`. Else null.
-  const Excuses::Excuse* excuse_before(raft::Time seen) const;
-  // The same for the loss of one write. Null also if the write began when all such events were long
-  // over, and nothing has disturbed the cluster since.
-  const Excuses::Excuse* excuse_for_loss(raft::Time written, raft::Time missed) const;
+  // "4.120 s", since the beginning of the run.
+  std::string clock(raft::Time at) const { return incidents.clock(at, 3); }
 };
-
-// The earliest time at which a client can have seen an effect of the event.
-raft::Time earliest_effect(const Excuses::Excuse& excuse);
 
 class Recorder final : public evidence::Observer {
  public:
   void on_operation(const evidence::Operation& event) override;
   void on_fault(const evidence::FaultEvent& event) override;
   void on_node(const evidence::NodeEvent& event) override;
-  void on_network(const evidence::NetworkEvent& event) override;
 
   const Record& record() const { return record_; }
 
@@ -126,15 +95,9 @@ class Recorder final : public evidence::Observer {
   void note_unreadable(const Call& call, std::string_view part, std::string_view problem);
   std::vector<linearizability::Transaction::Step> numbered(const std::vector<node::TxnStep>& steps,
                                                            bool answered);
-  template <class Event>
-  void note_stall(const Event& event);
-  void begin_fault(const evidence::FaultStarted& fault, raft::Time at);
-  void begin_spell(const std::string& name, Spell spell);
-  void end_spell(const std::string& name, raft::Time at);
 
   Record record_;
-  std::map<std::string, std::size_t> open_calls_;   // by client
-  std::map<std::string, std::size_t> open_spells_;  // by the name of the fault or the node
+  std::map<std::string, std::size_t> open_calls_;  // by client
 };
 
 }  // namespace checks::workloads

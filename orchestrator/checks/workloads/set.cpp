@@ -8,7 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/set_fates.h"
 
@@ -36,67 +37,70 @@ struct SetRule {
   const char* lane = nullptr;
 };
 constexpr std::array<SetRule, kSetHarms> kSetRules = {{
-    {{"Lost write: an acknowledged write is never lost.", "acknowledged writes lost"}, "lost"},
-    {{"Lost write: an element that a read has returned stays in the set.",
+    {{rules::kLostElement, "Lost write: an acknowledged write is never lost.",
+      "acknowledged writes lost"},
+     "lost"},
+    {{rules::kLostElement, "Lost write: an element that a read has returned stays in the set.",
       "unacknowledged elements read and then lost"},
      "read, then lost"},
-    {{"Lost write: in the end every node has every acknowledged write.",
+    {{rules::kElementLostOnNode, "Lost write: in the end every node has every acknowledged write.",
       "elements lost on some nodes"},
      "lost on some nodes"},
-    {{"Never written: a read returns only elements that a client has added.",
+    {{rules::kUnwrittenElement,
+      "Never written: a read returns only elements that a client has added.",
       "elements never written"},
      "never written"},
-    {{"Duplicated element: an add takes effect at most once.", "elements duplicated"},
+    {{rules::kDuplicatedElement, "Duplicated element: an add takes effect at most once.",
+      "elements duplicated"},
      "duplicated"},
-    {{"Resurrected element: an add that has failed for certain has no effect.",
+    {{rules::kFailedAddTookEffect,
+      "Resurrected element: an add that has failed for certain has no effect.",
       "failed adds took effect"},
      "failed, but read"},
-    {{"Resurrected element: an element does not leave the set and come back.",
+    {{rules::kResurrectedElement,
+      "Resurrected element: an element does not leave the set and come back.",
       "elements resurrected"},
      "resurrected"},
-    {{"Stale read or lost write: a read sees every acknowledged write.",
+    {{rules::kStaleSetRead, "Stale read or lost write: a read sees every acknowledged write.",
       "elements missing from the last reads, without a final read"},
      "missing at last"},
-    {{"Stale read: a read sees every write that was acknowledged before it.",
+    {{rules::kStaleSetRead, "Stale read: a read sees every write that was acknowledged before it.",
       "elements missed by a stale read"},
      "stale"},
 }};
 
 class SetDecision {
  public:
-  explicit SetDecision(const Record& record) : record_(record) {}
+  SetDecision(const Record& record, const Model& model) : record_(record), model_(model) {}
 
-  Findings decide() {
+  Analysis decide() {
     build_history();
-    if (!findings_.unknown.empty()) return std::move(findings_);
+    if (!findings_.unknown.empty()) return std::move(analysis_);
     fates_ = linearizability::fates_of(history_);
     for (const ElementFate& fate : fates_)
       judge(fate);
     draw();
-    if (record_.excuses.allows_losses() && settled_ > 0 && breaches_[kLost].empty()) {
-      findings_.documented.push_back({std::string(kSetRules[kLost].rule.counted), 0, settled_});
-    }
     for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
       const std::uint64_t of = harm == kLost                 ? settled_
                                : harm == kLostUnacknowledged ? seen_unacknowledged_
                                : harm == kOfFailedAdd        ? failed_
                                                              : known_;
-      findings_.weigh(record_, kSetRules[harm].rule, of, std::move(breaches_[harm]));
+      findings_.tallies.push_back({kSetRules[harm].rule, of, harm == kLost});
     }
     conclude();
-    return std::move(findings_);
+    return std::move(analysis_);
   }
 
  private:
   void build_history() {
     Numbering keys;
     std::set<std::pair<std::uint32_t, std::uint32_t>> added;
-    std::map<std::pair<std::uint32_t, raft::NodeId>, std::size_t> final_reads;
     for (const Call& call : record_.calls) {
       const bool reads = call.op == node::OpKind::read_set;
       if (reads ? !call.ok() : call.op != node::OpKind::add) continue;
       const SetOperation operation = operation_of(call, keys.number_of(call.key));
-      if (reads && call.is_final()) final_reads[{operation.key, call.node}] = calls_.size();
+      if (reads && call.is_final())
+        final_reads_[{operation.key, call.node}].push_back(calls_.size());
       if (!reads && !added.emplace(operation.key, operation.element).second)
         findings_.unknown = fmt::format("{} adds an element for the second time", call.name());
       reads_ += reads ? 1U : 0U;
@@ -105,9 +109,9 @@ class SetDecision {
     }
     history_.keys = keys.texts();
     // Where reads may be stale, only a finish that has waited for all nodes has final reads.
-    if (!record_.promises().fresh_set_reads && !record_.converged) return;
-    for (const auto& [place, index] : final_reads)
-      history_.operations[index].is_final = true;
+    if (!model_.fresh_set_reads && !record_.converged) return;
+    for (const auto& [place, reads] : final_reads_)
+      history_.operations[reads.back()].is_final = true;
   }
 
   static SetOperation operation_of(const Call& call, std::uint32_t key) {
@@ -139,43 +143,54 @@ class SetDecision {
   std::string shown(const SetOperation* read) const {
     const Call& call = call_of(read);
     return fmt::format("the read {} on {} at {}", call.name(), node::node_name(call.node),
-                       record_.clock(call.ended.at, 3));
+                       record_.clock(call.ended.at));
   }
   std::string element_of(const ElementFate& fate) const {
     return fmt::format("{} in {}", evidence::in_quotes(record_.elements.texts()[fate.element]),
-                       history_.keys[fate.key]);
+                       evidence::in_quotes(history_.keys[fate.key]));
   }
   std::string how_known(const ElementFate& fate) const {
     if (fate.add == nullptr || !fate.add->completed)
       return fmt::format("{} was in {}", element_of(fate), shown(fate.first_with));
     const Call& add = call_of(fate.add);
     return fmt::format("{} acknowledged {} at {}", node::node_name(add.node), element_of(fate),
-                       record_.clock(add.ended.at, 3));
+                       record_.clock(add.ended.at));
   }
 
   // The first of `proof` is the wrong read.
-  Breach& add_breach(SetHarm harm, const ElementFate& fate, std::string account,
-                     std::initializer_list<const SetOperation*> proof) {
+  Violation& add_violation(SetHarm harm, const ElementFate& fate, std::string account,
+                           const std::array<const SetOperation*, 4>& proof) {
+    const auto call = [&](std::size_t i) { return proof.at(i) ? &call_of(proof.at(i)) : nullptr; };
     const bool is_acknowledged = fate.add != nullptr && fate.add->completed;
-    const Call& subject = call_of(is_acknowledged ? fate.add : fate.first_with);
-    Breach breach{subject.ended.at, call_of(*proof.begin()).ended.at, std::move(account), {}};
-    for (const SetOperation* operation : proof) {
-      if (operation == nullptr) continue;
-      const evidence::Where where = call_of(operation).ended.where();
-      if (std::ranges::count(breach.lines, where) == 0) breach.lines.push_back(where);
-    }
-    harmed_[harm].push_back(&fate);
-    return breaches_[harm].emplace_back(std::move(breach));
+    Violation& violation = analysis_.add(kSetRules[harm].rule, std::move(account),
+                                         {call(0), call(1), call(2), call(3)});
+    violation.subject_at = call_of(is_acknowledged ? fate.add : fate.first_with).ended.at;
+    harmed_[harm].emplace_back(&fate, analysis_.latest());
+    return violation;
   }
-  void allow_loss(Breach& breach, const ElementFate& fate) const {
-    breach.allow_after(record_.excuse_for_loss(call_of(fate.add).began.at, breach.seen));
+  Violation& add_miss(SetHarm harm, const ElementFate& fate, std::string account,
+                      const std::array<const SetOperation*, 4>& proof) {
+    Violation& violation = add_violation(harm, fate, std::move(account), proof);
+    violation.missing = call_of(fate.add).as_write();
+    return violation;
+  }
+
+  // Where reads may be stale, the finish repeats them until they agree or its time is up. Returns
+  // that wait, if the node of `last` lacked the element in two of its reads.
+  std::optional<Timing> wait_for(const ElementFate& fate, const SetOperation* last) const {
+    const std::vector<std::size_t>& reads = final_reads_.at({fate.key, call_of(last).node});
+    if (model_.fresh_set_reads || reads.size() < 2 ||
+        history_.operations[reads[reads.size() - 2]].call <= fate.known->ret) {
+      return std::nullopt;
+    }
+    return wait_between(*calls_[reads.front()], call_of(last));
   }
 
   void judge(const ElementFate& fate) {
     known_ += fate.known != nullptr ? 1U : 0U;
     if (fate.add == nullptr || (fate.first_with && fate.first_with->ret < fate.add->call)) {
-      add_breach(kNeverAdded, fate, how_known(fate) + ", but no client had added it",
-                 {fate.first_with});
+      add_violation(kNeverAdded, fate, how_known(fate) + ", but no client had added it",
+                    {fate.first_with});
       return;
     }
     count(fate);
@@ -196,69 +211,65 @@ class SetDecision {
   }
 
   void judge_copies(const ElementFate& fate) {
-    const bool may_repeat = !record_.promises().writes_once;
     if (fate.twice != nullptr) {
       const std::string account =
           fmt::format("{} was several times in {}", element_of(fate), shown(fate.twice));
-      add_breach(kDuplicated, fate, account, {fate.twice, fate.add}).allowed = may_repeat;
+      add_violation(kDuplicated, fate, account, {fate.twice, fate.add});
     }
     if (fate.add->failed && fate.first_with != nullptr) {
       const std::string account =
           fmt::format("{}, although its add {} failed", how_known(fate), call_of(fate.add).name());
-      add_breach(kOfFailedAdd, fate, account, {fate.first_with, fate.add}).allowed = may_repeat;
+      add_violation(kOfFailedAdd, fate, account, {fate.first_with, fate.add});
     }
   }
 
   void judge_loss(const ElementFate& fate) {
-    const bool is_fresh = record_.promises().fresh_set_reads;
     const auto lacks = [&](const SetOperation* read, std::string_view more) {
       return fmt::format("{}, but {} lacks it{}", how_known(fate), shown(read), more);
     };
+    const std::optional<Timing> wait =
+        fate.final_without == nullptr ? std::nullopt : wait_for(fate, fate.final_without);
     if (fate.final_without != nullptr && fate.final_with == nullptr) {
       // A read that may be stale does not show since when the element is lost.
-      const SetOperation* first = is_fresh && fate.gone ? fate.gone : fate.final_without;
-      allow_loss(add_breach(fate.add->completed ? kLost : kLostUnacknowledged, fate,
-                            lacks(first, ", and no final read has it"),
-                            {first, fate.known, fate.last_with, fate.final_without}),
-                 fate);
-    } else if (fate.was_skipped) {
-      const std::string more =
-          fmt::format(" and has later ones, while {} has it", shown(fate.final_with));
-      allow_loss(add_breach(kLostOnNode, fate, lacks(fate.final_without, more),
-                            {fate.final_without, fate.known, fate.final_with}),
-                 fate);
+      const SetOperation* first =
+          model_.fresh_set_reads && fate.gone ? fate.gone : fate.final_without;
+      add_miss(fate.add->completed ? kLost : kLostUnacknowledged, fate,
+               lacks(first, ", and no final read has it"),
+               {first, fate.known, fate.last_with, fate.final_without})
+          .late = wait;
+    } else if (fate.was_skipped || wait) {
+      const std::string how =
+          wait ? fmt::format("after a wait of {:.1f} s",
+                             std::chrono::duration<double>(call_of(fate.final_without).ended.at -
+                                                           wait->since)
+                                 .count())
+               : "and has later ones";
+      add_miss(kLostOnNode, fate,
+               lacks(fate.final_without,
+                     fmt::format(" {}, while {} has it", how, shown(fate.final_with))),
+               {fate.final_without, fate.known, fate.final_with})
+          .late = wait;
     } else if (fate.gone != nullptr && (fate.final_with == nullptr || fate.missed == nullptr)) {
-      Breach& breach = add_breach(fate.final_with ? kStale : kMissingAtLast, fate,
-                                  lacks(fate.gone, ""), {fate.gone, fate.known});
-      breach.allowed = !is_fresh;
-      allow_loss(breach, fate);
+      add_miss(fate.final_with ? kStale : kMissingAtLast, fate, lacks(fate.gone, ""),
+               {fate.gone, fate.known});
     }
   }
 
   // The element was missed, and came back.
   void judge_return(const ElementFate& fate) {
     if (fate.missed == nullptr) return;
-    const bool is_fresh = record_.promises().fresh_set_reads;
     const std::string back = fmt::format(", and {} has it", shown(fate.last_with));
-    // An earlier miss may lack the excuse that a later one has.
-    const bool is_resurrected = is_fresh && fate.vanished != nullptr;
-    const bool is_same_excuse =
-        is_resurrected && (record_.excuse_before(call_of(fate.missed).ended.at) == nullptr) ==
-                              (record_.excuse_before(call_of(fate.vanished).ended.at) == nullptr);
-    if (is_same_excuse) {
+    const bool is_resurrected = model_.fresh_set_reads && fate.vanished != nullptr;
+    if (is_resurrected) {
       const std::string account = fmt::format("{} was in {}, {} lacks it{}", element_of(fate),
                                               shown(fate.shown), shown(fate.vanished), back);
-      allow_loss(
-          add_breach(kResurrected, fate, account, {fate.vanished, fate.shown, fate.last_with}),
-          fate);
-      return;
+      add_miss(kResurrected, fate, account, {fate.vanished, fate.shown, fate.last_with});
     }
-    Breach& breach =
-        add_breach(kStale, fate,
-                   fmt::format("{}, but {} lacks it{}", how_known(fate), shown(fate.missed), back),
-                   {fate.missed, fate.known, fate.last_with});
-    breach.allowed = !is_fresh;
-    allow_loss(breach, fate);
+    // An earlier miss may lack the excuse that a later one has.
+    if (is_resurrected && fate.missed == fate.vanished) return;
+    add_miss(kStale, fate,
+             fmt::format("{}, but {} lacks it{}", how_known(fate), shown(fate.missed), back),
+             {fate.missed, fate.known, fate.last_with});
   }
 
   void conclude() {
@@ -272,14 +283,14 @@ class SetDecision {
     }
     if (covered_ == 0) {
       findings_.unknown = "no add was acknowledged before a read of its set, so nothing was judged";
-    } else if (settled_ == 0 && !record_.promises().fresh_set_reads) {
+    } else if (settled_ == 0 && !model_.fresh_set_reads) {
       findings_.unknown = "reads may be stale and no set had a final read, so no loss could show";
     }
   }
 
   // A lane for each fate, with a mark at the time of each add.
   void draw() {
-    Picture& picture = findings_.picture;
+    Picture& picture = analysis_.picture;
     picture.title = "Elements by their fate, at the time of their add";
     picture.legend = {{Tone::good, "kept"},
                       {Tone::plain, "not judged"},
@@ -297,8 +308,10 @@ class SetDecision {
       drawn.insert(&fate);
     };
     for (std::size_t harm = 0; harm < kSetHarms; ++harm) {
-      for (std::size_t i = 0; i < harmed_[harm].size(); ++i)
-        mark(*harmed_[harm][i], kSetRules[harm].lane, breaches_[harm][i].tone());
+      for (const auto& [fate, violation] : harmed_[harm]) {
+        mark(*fate, kSetRules[harm].lane, Tone::plain);
+        picture.shapes.back().violations = {violation};
+      }
     }
     for (const ElementFate& fate : fates_) {
       if (drawn.contains(&fate)) continue;
@@ -319,11 +332,14 @@ class SetDecision {
   }
 
   const Record& record_;
+  const Model& model_;
   linearizability::SetHistory history_;
   std::vector<const Call*> calls_;  // of the history's operations
   std::vector<ElementFate> fates_;
-  std::array<std::vector<Breach>, kSetHarms> breaches_;
-  std::array<std::vector<const ElementFate*>, kSetHarms> harmed_;  // by these breaches
+  // Into `calls_`, by key and node.
+  std::map<std::pair<std::uint32_t, raft::NodeId>, std::vector<std::size_t>> final_reads_;
+  // Each element with its violation.
+  std::array<std::vector<std::pair<const ElementFate*, std::size_t>>, kSetHarms> harmed_;
   std::uint64_t reads_ = 0;
   std::uint64_t known_ = 0;  // elements that were acknowledged or read
   std::uint64_t acknowledged_ = 0;
@@ -332,13 +348,14 @@ class SetDecision {
   std::uint64_t seen_unacknowledged_ = 0;
   std::uint64_t failed_ = 0;
   std::set<std::uint32_t> unsettled_sets_;
-  Findings findings_;
+  Analysis analysis_;
+  Findings& findings_ = analysis_.findings;
 };
 
 }  // namespace
 
-Findings decide_set(const Record& record) {
-  return SetDecision(record).decide();
+Analysis decide_set(const Record& record, const Model& model) {
+  return SetDecision(record, model).decide();
 }
 
 }  // namespace checks::workloads

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `transactions`. The model list-append finds the anomalies. This file gives it the
-// part of the history that the kind's promises cover, and counts the appends that were lost.
+// parts of the history that must fit together, and counts the appends that were lost.
 #include <algorithm>
+#include <functional>
 #include <map>
-#include <optional>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/checks/workloads/lists.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/list_append.h"
 
@@ -17,33 +20,51 @@ namespace {
 
 using linearizability::Consistency;
 using linearizability::TransactionFindings;
-using ListStep = linearizability::Transaction::Step;
-using ListElement = std::pair<std::uint32_t, std::uint32_t>;  // a key and an element
 
-constexpr Rule kLostAppend{"Lost append: a committed transaction is never lost.",
+constexpr Rule kLostAppend{rules::kLostAppend,
+                           "Lost append: a committed transaction is never lost.",
                            "committed appends lost"};
+constexpr Rule kAppendLostOnNode{
+    rules::kAppendLostOnNode, "Lost append: in the end every node has every committed transaction.",
+    "committed appends lost on some nodes"};
 constexpr Rule kRepeatedTransaction{
+    rules::kDuplicatedAppend,
     "Duplicated append: a transaction takes effect at most once, and a failed one never.",
     "transactions took effect again, or despite a refusal"};
-constexpr std::string_view kGarbage = "unexpected element";
+constexpr std::string_view kOneOrder =
+    "Incompatible orders: all reads of a list agree on the order of its appends.";
+constexpr Rule kForkedRead{rules::kIncompatibleOrders, kOneOrder,
+                           "transactions read a list that the final reads contradict"};
 
-// By the beginning of the model's name for the anomaly; the last one is for all cycles.
-constexpr std::pair<std::string_view, std::string_view> kAnomalyRules[] = {
-    {kGarbage, "Never written: a read returns only elements that some transaction has appended."},
-    {"G1a", "Aborted read: no transaction ever sees the appends of one that failed."},
-    {"duplicate", "Duplicated append: each append of a transaction takes effect at most once."},
-    {"G1b", "Intermediate read: a transaction sees all appends of another one, or none."},
-    {"incompatible", "Incompatible orders: all reads of a list agree on the order of its appends."},
-    {"internal", "Internal inconsistency: a transaction sees its own earlier steps, in order."},
-    {"reordered", "Reordered appends: the appends of a transaction keep their order in the list."},
-    {"", "Cycle: transactions never depend on each other in a circle that their level forbids."},
+struct AnomalyRule {
+  std::string_view name;  // the beginning of the model's name for it
+  std::string_view id;
+  std::string_view statement;
+  bool is_in_one_read = true;  // else it takes the order of appends, which any read may give
+};
+// The gravest first. The last one is for all cycles.
+constexpr AnomalyRule kAnomalyRules[] = {
+    {"unexpected element", rules::kUnwrittenAppend,
+     "Never written: a read returns only elements that some transaction has appended."},
+    {"G1a", rules::kAbortedRead,
+     "Aborted read: no transaction ever sees the appends of one that failed."},
+    {"duplicate", rules::kDuplicatedAppend,
+     "Duplicated append: each append of a transaction takes effect at most once."},
+    {"G1b", rules::kIntermediateRead,
+     "Intermediate read: a transaction sees all appends of another one, or none."},
+    {"incompatible", rules::kIncompatibleOrders, kOneOrder, false},
+    {"internal", rules::kInternalInconsistency,
+     "Internal inconsistency: a transaction sees its own earlier steps, in order."},
+    {"reordered", rules::kReorderedAppends,
+     "Reordered appends: the appends of a transaction keep their order in the list.", false},
+    {"", rules::kCycle,
+     "Cycle: transactions never depend on each other in a circle that their level forbids.", false},
 };
 
-std::size_t rule_of(const linearizability::Anomaly& anomaly) {
-  std::size_t rule = 0;
-  while (!anomaly.name.starts_with(kAnomalyRules[rule].first))
-    ++rule;
-  return rule;
+const AnomalyRule* rule_of(const linearizability::Anomaly& anomaly) {
+  return std::ranges::find_if(kAnomalyRules, [&anomaly](const AnomalyRule& rule) {
+    return anomaly.name.starts_with(rule.name);
+  });
 }
 
 Consistency consistency_of(node::Isolation isolation) {
@@ -76,32 +97,45 @@ const char* words_for(linearizability::Dependency dependency) {
 
 class TransactionDecision {
  public:
-  explicit TransactionDecision(const Record& record) : record_(record) {}
+  TransactionDecision(const Record& record, const Model& model)
+      : record_(record),
+        model_(model),
+        // Where reads may be stale, only a finish that has waited for all nodes has final reads.
+        lists_(record,
+               model.isolation == node::Isolation::strict_serializable || record.converged) {}
 
-  Findings decide() {
+  Analysis decide() {
     collect();
-    if (!findings_.unknown.empty()) return std::move(findings_);
-    findings_.picture.title = "Transactions";
-    findings_.picture.legend = {{Tone::good, "committed"},
+    if (!findings_.unknown.empty()) return std::move(analysis_);
+    analysis_.picture.title = "Transactions";
+    analysis_.picture.legend = {{Tone::good, "committed"},
                                 {Tone::plain, "failed"},
                                 {Tone::open, "outcome unknown"},
                                 {Tone::documented, "as documented"},
                                 {Tone::wrong, "violation"}};
     judge_losses();
-    if (!record_.promises().writes_once) set_repeated_aside();
-    judge_anomalies();
+    if (!model_.writes_once) set_repeated_aside();
+    if (model_.keeps_writes) {
+      judge_whole();
+    } else {
+      judge_around_losses();
+    }
     draw_clients();
+    findings_.tallies = {{kLostAppend, settled_, true},
+                         {kAppendLostOnNode, settled_},
+                         {kRepeatedTransaction, calls_.size()},
+                         {kForkedRead, calls_.size()}};
     findings_.saw =
         fmt::format("{} of {} committed, on {}, judged as {}", evidence::grouped(committed_),
                     evidence::count(calls_.size(), "transaction"),
                     evidence::count(record_.keys.texts().size(), "list"), level());
     if (settled_ == 0) findings_.saw += "; no list had a final read, so losses were not counted";
-    if (settled_ == 0 && record_.promises().isolation != node::Isolation::strict_serializable)
+    if (settled_ == 0 && model_.isolation != node::Isolation::strict_serializable)
       findings_.unknown = "reads may be stale and no list had a final read, so no loss could show";
     if (!saw_something_)
       findings_.unknown =
           "no committed transaction read another one's append, so nothing was judged";
-    return std::move(findings_);
+    return std::move(analysis_);
   }
 
  private:
@@ -109,28 +143,29 @@ class TransactionDecision {
   struct Examined {
     std::vector<const Call*> calls;
     TransactionFindings found;
+    raft::Time until{};  // its last answer
   };
 
   std::string level() const {
-    const node::Isolation isolation = record_.promises().isolation;
+    const node::Isolation isolation = model_.isolation;
     return evidence::words(
         std::string(words_of(isolation).at(static_cast<std::size_t>(isolation))));
   }
-  const Call* writer_of(std::uint32_t key, std::uint32_t element) const {
-    const auto found = writers_.find({key, element});
-    return found == writers_.end() ? nullptr : found->second;
+  std::string shown(std::uint32_t key, std::uint32_t element) const {
+    return fmt::format("{} to {}", evidence::in_quotes(record_.elements.texts()[element]),
+                       evidence::in_quotes(record_.keys.texts()[key]));
   }
 
   void collect() {
-    for (const Call& call : record_.calls) {
-      if (call.op != node::OpKind::txn) continue;
-      calls_.push_back(&call);
-      committed_ += call.ok() ? 1U : 0U;
-      for (const ListStep& step : call.steps) {
-        if (step.appends && !writers_.emplace(ListElement{step.key, step.element}, &call).second)
-          findings_.unknown = fmt::format("{} appends an element for the second time", call.name());
+    if (lists_.second_writer != nullptr) {
+      findings_.unknown =
+          fmt::format("{} appends an element for the second time", lists_.second_writer->name());
+    }
+    for (const Call* call : calls_) {
+      committed_ += call->ok() ? 1U : 0U;
+      for (const ListStep& step : call->steps) {
         const auto is_foreign = [&](std::uint32_t one) {
-          return writer_of(step.key, one) != &call;
+          return lists_.writer_of(step.key, one) != call;
         };
         saw_something_ = saw_something_ || std::ranges::any_of(step.list, is_foreign);
       }
@@ -139,57 +174,40 @@ class TransactionDecision {
 
   // ---- Losses ----
 
-  struct FinalRead {
-    const Call* call = nullptr;
-    const ListStep* step = nullptr;
-  };
-
-  // By key. Where reads may be stale, only a finish that has waited for all nodes has final reads.
-  std::multimap<std::uint32_t, FinalRead> final_reads() const {
-    std::multimap<std::uint32_t, FinalRead> reads;
-    if (record_.promises().isolation != node::Isolation::strict_serializable && !record_.converged)
-      return reads;
-    for (const Call* call : calls_) {
-      for (const ListStep& step : call->steps) {
-        if (call->is_final() && step.answered) reads.emplace(step.key, FinalRead{call, &step});
-      }
-    }
-    return reads;
-  }
-
   void judge_losses() {
-    const auto reads = final_reads();
-    std::vector<Breach> lost;
-    for (const auto& [append, writer] : writers_) {
-      const FinalRead* without = nullptr;
-      bool is_kept = false;
-      for (auto [read, end] = reads.equal_range(append.first); read != end; ++read) {
-        const bool has_it = std::ranges::count(read->second.step->list, append.second) > 0;
-        is_kept = is_kept || has_it;
-        if (!has_it && writer->precedes(*read->second.call)) without = &read->second;
+    for (const auto& [append, writer] : lists_.writers) {
+      if (!writer->ok()) continue;
+      const FinalList* with = nullptr;
+      const FinalList* without = nullptr;
+      for (const FinalList& read : lists_.finals_of(append.first)) {
+        if (std::ranges::count(read.step->list, append.second) > 0) {
+          with = &read;
+        } else if (writer->precedes(*read.call)) {
+          without = &read;
+        }
       }
-      if (!writer->ok() || (!is_kept && without == nullptr)) continue;
-      ++settled_;
-      if (!is_kept) lost.push_back(loss_of(append, *writer, *without->call));
+      settled_ += with != nullptr || without != nullptr ? 1U : 0U;
+      if (without != nullptr) report_loss(append, *writer, *without, with);
     }
-    if (record_.excuses.allows_losses() && settled_ > 0 && lost.empty())
-      findings_.documented.push_back({std::string(kLostAppend.counted), 0, settled_});
-    findings_.weigh(record_, kLostAppend, settled_, std::move(lost));
   }
 
-  Breach loss_of(const ListElement& append, const Call& writer, const Call& read) {
-    Breach breach{
-        writer.ended.at,
-        read.ended.at,
+  void report_loss(const ListElement& append, const Call& writer, const FinalList& without,
+                   const FinalList* with) {
+    const bool has_waited = without.last_but_one && writer.precedes(*without.last_but_one);
+    // Otherwise the model judges it, as a stale read or as another order.
+    if (with != nullptr && !has_waited) return;
+    const Call& read = *without.call;
+    Violation& violation = analysis_.add(
+        with == nullptr ? kLostAppend : kAppendLostOnNode,
         fmt::format(
-            "{} appended {} to {} and committed on {} at {}, but the final read {} lacks it",
-            writer.name(), evidence::in_quotes(record_.elements.texts()[append.second]),
-            record_.keys.texts()[append.first], node::node_name(writer.node),
-            record_.clock(writer.ended.at, 3), read.name()),
-        {read.ended.where(), writer.ended.where()}};
-    breach.allow_after(record_.excuse_for_loss(writer.began.at, read.ended.at));
-    mark(writer, breach.tone(), "lost");
-    return breach;
+            "{} appended {} and committed on {} at {}, but the final read {} on {} lacks it",
+            writer.name(), shown(append.first, append.second), node::node_name(writer.node),
+            record_.clock(writer.ended.at), read.name(), node::node_name(read.node)),
+        {&read, &writer, with != nullptr ? with->call : nullptr});
+    violation.subject_at = writer.ended.at;
+    violation.missing = writer.as_write();
+    if (has_waited) violation.late = wait_between(*without.first, read);
+    mark(writer, "lost");
   }
 
   // ---- Transactions that took effect several times ----
@@ -202,103 +220,176 @@ class TransactionDecision {
         if (step.appends) own.emplace(step.key, step.element);
         std::set<std::uint32_t> seen;
         for (const std::uint32_t element : step.list) {
-          const Call* writer = writer_of(step.key, element);
+          const Call* writer = lists_.writer_of(step.key, element);
           const bool is_early = writer == call && !own.contains({step.key, element});
           if (writer != nullptr && (!seen.insert(element).second || writer->failed() || is_early))
-            aside_.insert(writer);
+            report_repetition(*writer, *call);
         }
       }
     }
-    std::vector<Breach> repeated;
-    for (const Call* call : aside_) {
-      repeated.push_back({call->ended.at, call->ended.at, {}, {}, true});
-      mark(*call, Tone::documented, "repeated");
-    }
-    findings_.weigh(record_, kRepeatedTransaction, calls_.size(), std::move(repeated));
     // Only a later final read shows that an append has no second copy.
-    const auto reads = final_reads();
-    for (const auto& [append, writer] : writers_) {
-      const auto is_later = [line = writer->ended.line](const auto& read) {
-        return line < read.second.call->began.line;
+    for (const auto& [append, writer] : lists_.writers) {
+      const auto is_later = [line = writer->ended.line](const FinalList& read) {
+        return line < read.call->began.line;
       };
-      const auto [first, end] = reads.equal_range(append.first);
-      if (std::none_of(first, end, is_later)) aside_.insert(writer);
+      if (std::ranges::none_of(lists_.finals_of(append.first), is_later)) aside_.insert(writer);
     }
-    saw_something_ = saw_something_ && std::ranges::any_of(writers_, [this](const auto& one) {
+    saw_something_ = saw_something_ && std::ranges::any_of(lists_.writers, [this](const auto& one) {
                        return !aside_.contains(one.second);
                      });
   }
 
+  void report_repetition(const Call& writer, const Call& reader) {
+    if (!aside_.insert(&writer).second) return;
+    analysis_
+        .add(kRepeatedTransaction,
+             fmt::format("{} saw an extra effect of {}", reader.name(), writer.name()),
+             {&reader, &writer})
+        .subject_at = writer.ended.at;
+    mark(writer, "repeated");
+  }
+
   // ---- Anomalies ----
 
-  // The history as the clients knew it at `until`.
-  Examined examine(raft::Time until) const {
+  // The transactions of the epoch, as the clients knew them at its end.
+  Examined examine(const Epoch& epoch) const {
     Examined examined;
+    const auto is_left_out = [&](const Call* call) {
+      return call != nullptr && (aside_.contains(call) || !epoch.has(call->as_write()));
+    };
     linearizability::Transactions history{{}, record_.keys.texts(), record_.elements.texts()};
     for (const Call* call : calls_) {
-      if (call->began.at >= until || aside_.contains(call)) continue;
-      const bool has_ended = call->ended.at < until;
+      if (is_left_out(call)) continue;
+      const bool has_ended = call->ended.at < epoch.until;
+      if (has_ended) examined.until = std::max(examined.until, call->ended.at);
       examined.calls.push_back(call);
       history.transactions.push_back(
           {call->ended.line, call->began.line,
            call->ok() && has_ended ? call->ended.line : linearizability::kNever,
            call->failed() && has_ended, call->steps, call->name()});
       for (ListStep& step : history.transactions.back().steps) {
-        std::erase_if(step.list,
-                      [&](std::uint32_t one) { return aside_.contains(writer_of(step.key, one)); });
+        step.answered = step.answered && !unread_.contains({call, step.key});
+        if (aside_.empty() && epoch.is_first()) continue;
+        std::erase_if(step.list, [&](std::uint32_t one) {
+          return is_left_out(lists_.writer_of(step.key, one));
+        });
       }
     }
-    examined.found = examine_transactions(history, consistency_of(record_.promises().isolation));
+    examined.found = examine_transactions(history, consistency_of(model_.isolation));
+    std::ranges::sort(examined.found.anomalies, {}, rule_of);
     return examined;
   }
 
-  void judge_anomalies() {
-    const Excuses::Excuse* excuse = record_.excuse_before(raft::Time::max());
-    if (excuse != nullptr) {
-      raft::Time until = raft::Time::max();
-      for (const Excuses::Excuse& one : record_.excuses.all())
-        until = std::min(until, earliest_effect(one));
-      const Examined before = examine(until);
-      if (!before.found.anomalies.empty()) return fail_for(before);
-    }
-    Examined all = examine(raft::Time::max());
-    const auto& anomalies = all.found.anomalies;
-    const bool has_garbage =
-        std::ranges::count(anomalies, kGarbage, &linearizability::Anomaly::name) > 0;
-    if (!anomalies.empty() && (excuse == nullptr || has_garbage)) return fail_for(all);
-    if (all.found.involved.empty()) return;
-    if (anomalies.empty()) {
-      findings_.documented.push_back({fmt::format("transactions in cycles that {} allows", level()),
-                                      all.found.involved.size(), calls_.size(),
-                                      "such as " + all.found.cycle_name});
-    } else if (excuse != nullptr) {
-      findings_.documented.push_back(
-          {"transactions in anomalies after an allowed loss", all.found.involved.size(),
-           calls_.size(), fmt::format("such as {}, after {}", anomalies[0].name, excuse->what)});
-    }
-    draw_proof(all, Tone::documented);
+  void judge_whole() {
+    const Examined all = examine({});
+    if (!all.found.anomalies.empty()) date_anomalies();
+    report_anomalies(all);
+    measure_allowed_cycles(all);
   }
 
-  void fail_for(const Examined& examined) {
-    const linearizability::Anomaly& worst =
-        *std::ranges::min_element(examined.found.anomalies, {}, rule_of);
-    draw_proof(examined, Tone::wrong);
-    if (!findings_.violation.empty()) {
-      findings_.violation += fmt::format(" Also found: {}.", worst.name);
-      return;
+  // A cycle may rest on any read of its lists. Whether it came before a fault that hit a disk shows
+  // only in the history until then.
+  void date_anomalies() {
+    for (const replay::Incidents::Outage& outage : record_.incidents.outages()) {
+      if (outage.how == node::ProcessEnd::wiped || outage.how == node::ProcessEnd::damaged)
+        report_anomalies(examine({.until = outage.from}));
     }
-    findings_.violation =
-        fmt::format("{} The kind promises the level {}. Found {}: {}",
-                    kAnomalyRules[rule_of(worst)].second, level(), worst.name, worst.account);
-    for (const std::uint32_t line : std::set(worst.lines.begin(), worst.lines.end()))
-      findings_.lines.insert(findings_.lines.begin(), {evidence::Where::kHistory, line});
+  }
+
+  // Each read must make sense by itself, and the transactions between two losses must fit together.
+  // So must all that the losses have spared, although a read may miss them for a while.
+  void judge_around_losses() {
+    Examined all = examine({});
+    std::erase_if(all.found.anomalies, [](const linearizability::Anomaly& one) {
+      return !rule_of(one)->is_in_one_read;
+    });
+    report_anomalies(all);
+    for (const Epoch& epoch : epochs_of(record_.incidents))
+      report_anomalies(examine(epoch));
+    set_undone_aside();
+    const Examined spared = examine({});
+    report_anomalies(spared, true);
+    measure_allowed_cycles(spared);
+  }
+
+  void set_undone_aside() {
+    const Survivors survivors = survivors_of(lists_, aside_);
+    aside_.insert(survivors.undone.begin(), survivors.undone.end());
+    for (const Fork& fork : survivors.forks) {
+      report_fork(fork);
+      for (const ListStep& step : fork.reader->steps)
+        unread_.emplace(fork.reader, step.key);
+    }
+    // Without a final read, nothing tells which appends were spared.
+    for (const Call* call : calls_) {
+      for (const ListStep& step : call->steps)
+        if (lists_.finals_of(step.key).empty()) unread_.emplace(call, step.key);
+    }
+  }
+
+  void report_fork(const Fork& fork) {
+    const Call& final = *fork.final->call;
+    const std::string account =
+        fork.missing == nullptr
+            ? fmt::format("{} and the final read {} have the appends to {} in different orders",
+                          fork.reader->name(), final.name(),
+                          evidence::in_quotes(record_.keys.texts()[fork.key]))
+            : fmt::format("Only one of {} and the final read {} has the append of {} by {}",
+                          fork.reader->name(), final.name(), shown(fork.key, fork.element),
+                          fork.missing->name());
+    Violation& violation = analysis_.add(kForkedRead, account, {&final, fork.reader, fork.missing});
+    violation.subject_at = fork.reader->ended.at;
+    if (fork.missing != nullptr) violation.missing = fork.missing->as_write();
+    mark(*fork.reader, "contradicted");
+  }
+
+  // One of each kind, and only the first time.
+  void report_anomalies(const Examined& examined, bool spans_losses = false) {
+    const auto by_real_time = [](const auto& step) {
+      return step.to_next == linearizability::kRealTime;
+    };
+    for (const linearizability::Anomaly& anomaly : examined.found.anomalies) {
+      const AnomalyRule& rule = *rule_of(anomaly);
+      const bool is_stale =
+          rule.id == rules::kCycle && std::ranges::any_of(examined.found.cycle, by_real_time);
+      const std::string_view id = is_stale ? rules::kRealTimeCycle : rule.id;
+      if (!reported_.insert(id).second) continue;
+      std::vector<const Call*> involved;  // the latest first
+      for (const Call* call : examined.calls)
+        if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);
+      const Write earliest = involved.front()->as_write();
+      std::ranges::sort(involved, std::greater{}, [](const Call* one) { return one->ended.line; });
+      Violation& violation =
+          analysis_.add({id, {}, {}},
+                        fmt::format("{} The kind promises the level {}. Found {}: {}",
+                                    rule.statement, level(), anomaly.name, anomaly.account),
+                        {involved.front()});
+      for (const Call* call : std::span(involved).subspan(1))
+        violation.lines.push_back(call->ended.where());
+      violation.subject_at = involved.back()->ended.at;
+      if (!rule.is_in_one_read) violation.seen = examined.until;
+      if (is_stale && spans_losses) {
+        violation.seen = involved.front()->ended.at;
+        violation.missing = earliest;
+      }
+      if (reported_.size() == 1) draw_anomaly(examined, anomaly, involved);
+    }
+  }
+
+  void measure_allowed_cycles(const Examined& examined) {
+    if (!examined.found.anomalies.empty() || examined.found.involved.empty()) return;
+    findings_.measured.push_back({fmt::format("transactions in cycles that {} allows", level()),
+                                  examined.found.involved.size(), calls_.size(),
+                                  "such as " + examined.found.cycle_name});
+    if (reported_.empty()) draw_cycle(examined, Tone::documented, {});
   }
 
   // ---- The picture ----
 
-  void mark(const Call& call, Tone tone, const char* label) {
-    auto& marked = marks_[&call];
-    if (tone >= marked.first) marked = {tone, label};
+  // With the latest violation.
+  void mark(const Call& call, const char* label) {
+    marks_[&call].label = label;
+    marks_[&call].violations.push_back(analysis_.latest());
   }
 
   // "append t1 c3.17, read t2"
@@ -314,60 +405,67 @@ class TransactionDecision {
     return text;
   }
 
-  // A lane for each transaction of the cycle, or of the anomalies.
-  void draw_proof(const Examined& examined, Tone tone) {
-    Picture& picture = findings_.picture;
-    const auto draw = [&](const Call& call) {
-      picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, tone,
-                                call.ended.line, steps_of(call)});
-    };
+  void draw_in_own_lane(const Call& call, Tone tone, const std::vector<std::size_t>& violations) {
+    Picture& picture = analysis_.picture;
+    picture.shapes.push_back({picture.add_lane(call.name()), call.began.at, call.ended.at, tone,
+                              call.ended.line, steps_of(call), violations});
+  }
+
+  // Precondition: the picture is still empty.
+  void draw_cycle(const Examined& examined, Tone tone, const std::vector<std::size_t>& violations) {
     const auto& cycle = examined.found.cycle;
     for (std::size_t i = 0; i < cycle.size(); ++i) {
-      draw(*examined.calls[cycle[i].transaction]);
-      picture.arrows.push_back({i, (i + 1) % cycle.size(), words_for(cycle[i].to_next)});
+      draw_in_own_lane(*examined.calls[cycle[i].transaction], tone, violations);
+      analysis_.picture.arrows.push_back({i, (i + 1) % cycle.size(), words_for(cycle[i].to_next)});
     }
-    if (!cycle.empty()) {
-      picture.title += ", with a cycle: " + examined.found.cycle_name;
-      return;
-    }
-    if (examined.found.anomalies.empty()) return;
-    const linearizability::Anomaly& worst =
-        *std::ranges::min_element(examined.found.anomalies, {}, rule_of);
-    picture.title += ", with an anomaly: " + worst.name;
-    for (const Call* call : examined.calls) {
-      if (std::ranges::count(worst.lines, call->ended.line) > 0) draw(*call);
-    }
+    analysis_.picture.title += ", with a cycle: " + examined.found.cycle_name;
+  }
+
+  // It is the latest violation.
+  void draw_anomaly(const Examined& examined, const linearizability::Anomaly& anomaly,
+                    const std::vector<const Call*>& involved) {
+    if (!examined.found.cycle.empty())
+      return draw_cycle(examined, Tone::good, {analysis_.latest()});
+    analysis_.picture.title += ", with an anomaly: " + anomaly.name;
+    for (auto call = involved.rbegin(); call != involved.rend(); ++call)
+      draw_in_own_lane(**call, Tone::good, {analysis_.latest()});
   }
 
   void draw_clients() {
-    Picture& picture = findings_.picture;
+    Picture& picture = analysis_.picture;
     std::map<std::string, std::size_t> lanes;
     for (const Call* call : calls_) {
       const auto [lane, is_new] = lanes.try_emplace(call->client, picture.lanes.size());
       if (is_new) picture.add_lane(call->client);
       const Tone tone = call->ok() ? Tone::good : call->failed() ? Tone::plain : Tone::open;
       Picture::Shape shape{lane->second, call->began.at, call->ended.at, tone, call->ended.line};
-      if (const auto marked = marks_.find(call); marked != marks_.end())
-        std::tie(shape.tone, shape.label) = marked->second;
+      if (const auto marked = marks_.find(call); marked != marks_.end()) {
+        shape.label = marked->second.label;
+        shape.violations = marked->second.violations;
+      }
       picture.shapes.push_back(std::move(shape));
     }
   }
 
   const Record& record_;
-  std::vector<const Call*> calls_;
-  std::map<ListElement, const Call*> writers_;
-  std::set<const Call*> aside_;  // the model does not see them
-  std::map<const Call*, std::pair<Tone, std::string>> marks_;
+  const Model& model_;
+  const Lists lists_;
+  const std::vector<const Call*>& calls_ = lists_.calls;
+  std::set<const Call*> aside_;                             // the model does not see them
+  std::set<std::pair<const Call*, std::uint32_t>> unread_;  // nor their reads of these keys
+  std::set<std::string_view> reported_;                     // rules of anomalies
+  std::map<const Call*, Picture::Shape> marks_;
   std::uint64_t committed_ = 0;
   std::uint64_t settled_ = 0;  // committed appends whose list had a final read
   bool saw_something_ = false;
-  Findings findings_;
+  Analysis analysis_;
+  Findings& findings_ = analysis_.findings;
 };
 
 }  // namespace
 
-Findings decide_transactions(const Record& record) {
-  return TransactionDecision(record).decide();
+Analysis decide_transactions(const Record& record, const Model& model) {
+  return TransactionDecision(record, model).decide();
 }
 
 }  // namespace checks::workloads

@@ -8,7 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/checks/workloads/silence.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::workloads {
@@ -22,22 +24,32 @@ enum WatchHarm : std::uint8_t {
   kOutOfOrder,
   kRepeatedEvent,
   kRepeatedWrite,
+  kSilent,
   kMissingEvent,
   kWatchHarms,
 };
 constexpr std::array<Rule, kWatchHarms> kWatchRules = {{
-    {"Never written: an event has a value that a client wrote to its key.", "events of no write"},
-    {"Event of a failed write: a write that has failed for certain has no effect.",
+    {rules::kUnwrittenEvent, "Never written: an event has a value that a client wrote to its key.",
+     "events of no write"},
+    {rules::kEventOfFailedWrite,
+     "Event of a failed write: a write that has failed for certain has no effect.",
      "events of failed writes"},
-    {"Watchers disagree: a revision of a key has the same value for all watchers.",
+    {rules::kWatchersDisagree,
+     "Watchers disagree: a revision of a key has the same value for all watchers.",
      "events on which watchers disagree"},
-    {"Event out of order: a watcher gets the events in the order of the writes.",
+    {rules::kEventOutOfOrder,
+     "Event out of order: a watcher gets the events in the order of the writes.",
      "events out of order"},
-    {"Repeated event: a watcher gets each event once, also after a reconnection.",
+    {rules::kRepeatedEvent,
+     "Repeated event: a watcher gets each event once, also after a reconnection.",
      "events repeated"},
-    {"Repeated event: a write takes effect at most once, so it has one event.",
+    {rules::kEventOfRepeatedWrite,
+     "Repeated event: a write takes effect at most once, so it has one event.",
      "events of writes that took effect again"},
-    {"Missing event: a watcher gets every event, also across a reconnection.", "events missing"},
+    {rules::kSilentWatch, "Missing event: an open watch fires when its key changes.",
+     "writes that did not wake an open watch"},
+    {rules::kMissingEvent, "Missing event: a watcher gets every event, also across a reconnection.",
+     "events missing"},
 }};
 
 // An event as a watcher got it.
@@ -61,30 +73,75 @@ struct WatchedKey {
   // The first arrival at any watcher.
   std::map<std::int64_t, Arrival> by_revision;
   std::map<std::string, Arrival> by_value;
+  // After a loss a revision may be used again. This has the arrivals of its further values.
+  std::multimap<std::int64_t, Arrival> reused;
 
   const Call* write_of(const Arrival& arrival) const {
     const auto found = writes.find(arrival.event->value);
     return found == writes.end() ? nullptr : found->second;
   }
+  // The latest earlier arrival, at any watcher, of another value with the same revision.
+  const Arrival* rival_of(const Arrival& arrival) const {
+    const Arrival* rival = &by_revision.at(arrival.event->revision);
+    if (*rival->event == *arrival.event) return nullptr;
+    for (auto [one, end] = reused.equal_range(arrival.event->revision);
+         one != end && one->second.event != arrival.event; ++one) {
+      if (*one->second.event != *arrival.event) rival = &one->second;
+    }
+    return rival;
+  }
 };
 
 // What one watcher has got so far, without copies and without events of no write.
 struct Received {
-  std::vector<Arrival> in_order;  // of their arrival
-  std::map<std::int64_t, Arrival> by_revision;
+  std::vector<Arrival> in_order;                                   // of their arrival
+  std::map<std::pair<std::int64_t, const Call*>, Arrival> events;  // by revision and write
   std::map<std::string, Arrival> by_value;
-  Arrival latest_write;  // the event whose write began last
+  std::vector<Arrival> peaks;  // each has a higher revision than all later ones
+  Arrival latest_write;        // the event whose write began last
+  std::uint32_t latest_line = 0;
+
+  void add(const Arrival& arrival, const Call& write) {
+    in_order.push_back(arrival);
+    events.try_emplace({arrival.event->revision, &write}, arrival);
+    by_value.try_emplace(arrival.event->value, arrival);
+    while (!peaks.empty() && peaks.back().event->revision <= arrival.event->revision)
+      peaks.pop_back();
+    peaks.push_back(arrival);
+    if (write.began.line <= latest_line) return;
+    latest_write = arrival;
+    latest_line = write.began.line;
+  }
+  // The last arrival with a higher revision.
+  const Arrival* last_above(std::int64_t revision) const {
+    const auto lower = std::ranges::partition_point(
+        peaks, [revision](const Arrival& peak) { return peak.event->revision > revision; });
+    return lower == peaks.begin() ? nullptr : &*(lower - 1);
+  }
+};
+
+// A write whose event a watcher lacks.
+struct Gap {
+  const Call* write = nullptr;
+  const Arrival* elsewhere = nullptr;  // its arrival at another watcher
+  std::size_t next = 0;                // into Received::in_order: the first that must come after it
+
+  // When a client knew that the write had taken effect.
+  raft::Time written() const {
+    return write->ok() || elsewhere == nullptr ? write->ended.at : elsewhere->call->ended.at;
+  }
+  const Call* witness() const { return elsewhere != nullptr ? elsewhere->call : nullptr; }
 };
 
 class WatchDecision {
  public:
-  explicit WatchDecision(const Record& record) : record_(record) {}
+  WatchDecision(const Record& record, const Model& model) : record_(record), model_(model) {}
 
-  Findings decide() {
+  Analysis decide() {
     collect();
-    if (!findings_.unknown.empty()) return std::move(findings_);
-    findings_.picture.title = "Writes, and the events of each watcher with their revisions";
-    findings_.picture.legend = {{Tone::good, "write or event"},
+    if (!findings_.unknown.empty()) return std::move(analysis_);
+    analysis_.picture.title = "Writes, and the events of each watcher with their revisions";
+    analysis_.picture.legend = {{Tone::good, "write or event"},
                                 {Tone::plain, "reconnection"},
                                 {Tone::open, "outcome unknown"},
                                 {Tone::documented, "as documented"},
@@ -92,14 +149,13 @@ class WatchDecision {
     for (auto& [name, key] : keys_) {
       if (!key.watchers.empty()) draw_writes(name, key);
       for (auto& [client, watcher] : key.watchers) {
-        watcher.lane = findings_.picture.add_lane(fmt::format("{} {}", name, client));
+        watcher.lane = analysis_.picture.add_lane(fmt::format("{} {}", name, client));
         judge_watcher(key, client, watcher);
       }
     }
-    const std::uint64_t due = distinct_ + breaches_[kMissingEvent].size();
     for (std::size_t harm = 0; harm < kWatchHarms; ++harm) {
-      findings_.weigh(record_, kWatchRules[harm], harm == kMissingEvent ? due : events_,
-                      std::move(breaches_[harm]));
+      const bool is_of_writes = harm == kMissingEvent || harm == kSilent;
+      findings_.tallies.push_back({kWatchRules[harm], is_of_writes ? due_ : events_});
     }
     findings_.saw = fmt::format("{} at {}, with {}", evidence::count(events_, "event"),
                                 evidence::count(watchers_, "watcher"),
@@ -110,7 +166,7 @@ class WatchDecision {
     }
     if (events_ == 0) findings_.unknown = "no watcher got an event, so nothing was judged";
     if (!doubt_.empty()) findings_.unknown = doubt_;
-    return std::move(findings_);
+    return std::move(analysis_);
   }
 
  private:
@@ -122,10 +178,12 @@ class WatchDecision {
     }
     // Steps may use other keys as registers, whose values need not be unique.
     for (const Call& call : record_.calls) {
+      if (call.op == node::OpKind::put && call.ok()) acknowledged_.push_back(call.ended.line);
       if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
       if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
     }
+    std::ranges::sort(acknowledged_);
     std::ranges::sort(answers, {}, [](const Call* call) { return call->ended.line; });
     for (const Call* call : answers) {
       WatchedKey& key = keys_[call->key];
@@ -133,7 +191,10 @@ class WatchDecision {
       watcher.answers.push_back(call);
       for (const node::WatchEvent& event : call->reply.events) {
         watcher.arrivals.push_back({call, &event});
-        key.by_revision.try_emplace(event.revision, watcher.arrivals.back());
+        const auto first =
+            key.by_revision.try_emplace(event.revision, watcher.arrivals.back()).first;
+        if (*first->second.event != event)
+          key.reused.emplace(event.revision, watcher.arrivals.back());
         key.by_value.try_emplace(event.value, watcher.arrivals.back());
         ++events_;
       }
@@ -144,29 +205,27 @@ class WatchDecision {
   std::string shown(const Arrival& arrival) const {
     const Call& call = *arrival.call;
     return fmt::format("{} got {} as revision {} of {} from {} at {}", call.name(),
-                       evidence::in_quotes(arrival.event->value), arrival.event->revision, call.key,
-                       node::node_name(call.node), record_.clock(call.ended.at, 3));
+                       evidence::in_quotes(arrival.event->value), arrival.event->revision,
+                       evidence::in_quotes(call.key), node::node_name(call.node),
+                       record_.clock(call.ended.at));
   }
   static const char* between(const Call& earlier, const Call& later) {
     return earlier.asked.stream == later.asked.stream ? "on the same stream"
                                                       : "across a reconnection";
   }
 
-  // The first of `proof` is the wrong answer. Returns the tone of the breach.
-  Tone add_breach(WatchHarm harm, std::string account, std::initializer_list<const Call*> proof) {
-    const raft::Time at = (*proof.begin())->ended.at;
-    Breach breach{at, at, std::move(account), {}};
-    for (const Call* call : proof) {
-      if (call != nullptr && std::ranges::count(breach.lines, call->ended.where()) == 0)
-        breach.lines.push_back(call->ended.where());
-    }
-    const node::Promises& promises = record_.promises();
-    breach.allowed =
-        (harm == kMissingEvent && promises.events == node::Delivery::at_most_once) ||
-        (harm == kRepeatedEvent && promises.events == node::Delivery::at_least_once) ||
-        ((harm == kRepeatedWrite || harm == kEventOfFailedWrite) && !promises.writes_once);
-    if (harm != kEventOfNoWrite) breach.allow_after(record_.excuse_before(at));
-    return breaches_[harm].emplace_back(std::move(breach)).tone();
+  // The first of `proof` is the wrong answer. `missing` is the write whose loss would explain it.
+  Violation& add_violation(WatchHarm harm, std::string account,
+                           std::initializer_list<const Call*> proof,
+                           const Call* missing = nullptr) {
+    Violation& violation = analysis_.add(kWatchRules[harm], std::move(account), proof);
+    if (missing != nullptr) violation.missing = missing->as_write();
+    return violation;
+  }
+  // Either of the two may have been lost.
+  static const Call* earlier_of(const Call* one, const Call* other) {
+    return one == nullptr || (other != nullptr && other->began.line < one->began.line) ? other
+                                                                                       : one;
   }
 
   void judge_watcher(const WatchedKey& key, const std::string& client, const OneWatcher& watcher) {
@@ -181,95 +240,101 @@ class WatchDecision {
       const Call& call = *watcher.answers[i];
       if (call.asked.stream == watcher.answers[i - 1]->asked.stream) continue;
       ++reconnections_;
-      findings_.picture.shapes.push_back(
+      analysis_.picture.shapes.push_back(
           {watcher.lane, call.began.at, call.began.at, Tone::plain, call.ended.line});
     }
     Received received;
     for (const Arrival& arrival : watcher.arrivals) {
-      const auto [tone, word] = judge_arrival(key, watcher, arrival, received);
-      draw(watcher, *arrival.call, tone, fmt::format("{}{}", arrival.event->revision, word));
+      const std::size_t before = findings_.violations.size();
+      const char* word = judge_arrival(key, watcher, arrival, received);
+      draw(watcher, *arrival.call, fmt::format("{}{}", arrival.event->revision, word),
+           findings_.violations.size() > before);
     }
-    distinct_ += received.in_order.size();
+    due_ += received.in_order.size();
     judge_gaps(key, watcher, received);
   }
 
-  // Returns how the picture shows the event.
-  std::pair<Tone, const char*> judge_arrival(const WatchedKey& key, const OneWatcher& watcher,
-                                             const Arrival& arrival, Received& received) {
+  // This and the next two report one violation at most, and return its word for the picture.
+  const char* judge_arrival(const WatchedKey& key, const OneWatcher& watcher,
+                            const Arrival& arrival, Received& received) {
     const Call* call = arrival.call;
     const node::WatchEvent& event = *arrival.event;
     const Call* write = key.write_of(arrival);
     if (write == nullptr || call->precedes(*write)) {
-      return {add_breach(kEventOfNoWrite, shown(arrival) + ", which nobody had written", {call}),
-              " never written"};
+      add_violation(kEventOfNoWrite, shown(arrival) + ", which nobody had written", {call});
+      return " never written";
     }
-    const auto same = received.by_revision.find(event.revision);
-    if (same != received.by_revision.end() && same->second.event->value == event.value) {
-      const Call& first = *same->second.call;
+    if (const auto same = received.events.find({event.revision, write});
+        same != received.events.end()) {
+      const Arrival& first = same->second;
       const std::string account =
-          fmt::format("{}, and again in {}, {}", shown(same->second),
-                      &first == call ? "that answer" : call->name(), between(first, *call));
-      return {add_breach(kRepeatedEvent, account, {call, same->second.call}), " repeated"};
+          fmt::format("{}, and again in {}, {}", shown(first),
+                      first.call == call
+                          ? "that answer"
+                          : fmt::format("{} from {} at {}", call->name(),
+                                        node::node_name(call->node), record_.clock(call->ended.at)),
+                      between(*first.call, *call));
+      add_violation(kRepeatedEvent, account, {call, first.call});
+      return " repeated";
     }
     if (event.revision <= watcher.floor()) {
-      const std::string account = fmt::format("{}, although it watches only after revision {}",
-                                              shown(arrival), watcher.floor());
-      return {add_breach(kRepeatedEvent, account, {call}), " repeated"};
+      add_violation(kRepeatedEvent,
+                    fmt::format("{}, although it watches only after revision {}", shown(arrival),
+                                watcher.floor()),
+                    {call});
+      return " repeated";
     }
-    std::pair<Tone, const char*> look = judge_identity(key, arrival, received);
-    if (look.first == Tone::good) look = judge_order(key, arrival, received);
-    received.in_order.push_back(arrival);
-    received.by_revision.try_emplace(event.revision, arrival);
-    received.by_value.try_emplace(event.value, arrival);
-    const Arrival& latest = received.latest_write;
-    if (latest.call == nullptr || key.write_of(latest)->began.line < write->began.line)
-      received.latest_write = arrival;
-    return look;
+    const char* word = judge_identity(key, arrival, received);
+    if (word == nullptr) word = judge_order(key, arrival, received);
+    received.add(arrival, *write);
+    return word == nullptr ? "" : word;
   }
 
   // A revision has one value, and a value one revision.
-  std::pair<Tone, const char*> judge_identity(const WatchedKey& key, const Arrival& arrival,
-                                              const Received& received) {
+  const char* judge_identity(const WatchedKey& key, const Arrival& arrival,
+                             const Received& received) {
     const Call* call = arrival.call;
     const Call* write = key.write_of(arrival);
     const auto differs = [&](WatchHarm harm, const Arrival& first) {
-      return add_breach(harm, fmt::format("{}, but {}", shown(first), shown(arrival)),
-                        {call, first.call});
+      add_violation(harm, fmt::format("{}, but {}", shown(first), shown(arrival)),
+                    {call, first.call}, earlier_of(key.write_of(first), write));
+      return harm == kDisagreement ? " differs" : " written again";
     };
-    const Arrival& of_revision = key.by_revision.at(arrival.event->revision);
-    if (*of_revision.event != *arrival.event)
-      return {differs(kDisagreement, of_revision), " differs"};
+    if (const Arrival* rival = key.rival_of(arrival)) return differs(kDisagreement, *rival);
     if (const auto own = received.by_value.find(arrival.event->value);
         own != received.by_value.end()) {
-      return {differs(kRepeatedWrite, own->second), " written again"};
+      return differs(kRepeatedWrite, own->second);
     }
     // Where a write may take effect twice, another watcher may have got the other event first.
     const Arrival& of_value = key.by_value.at(arrival.event->value);
-    if (*of_value.event != *arrival.event && record_.promises().writes_once)
-      return {differs(kDisagreement, of_value), " differs"};
-    if (!write->failed()) return {Tone::good, ""};
-    const std::string account =
-        fmt::format("{}, although its write {} failed", shown(arrival), write->name());
-    return {add_breach(kEventOfFailedWrite, account, {call, write}), " of a failed write"};
+    if (*of_value.event != *arrival.event && model_.writes_once)
+      return differs(kDisagreement, of_value);
+    if (!write->failed()) return nullptr;
+    add_violation(kEventOfFailedWrite,
+                  fmt::format("{}, although its write {} failed", shown(arrival), write->name()),
+                  {call, write});
+    return " of a failed write";
   }
 
-  std::pair<Tone, const char*> judge_order(const WatchedKey& key, const Arrival& arrival,
-                                           const Received& received) {
-    if (received.in_order.empty()) return {Tone::good, ""};
-    const Arrival& highest = received.by_revision.rbegin()->second;
+  const char* judge_order(const WatchedKey& key, const Arrival& arrival, const Received& received) {
+    if (received.in_order.empty()) return nullptr;
     const Call* write = key.write_of(arrival);
+    const Arrival* higher = received.last_above(arrival.event->revision);
     const Call* later_write = key.write_of(received.latest_write);
-    const bool goes_back = arrival.event->revision < highest.event->revision;
-    if (!goes_back && !(write->ok() && write->precedes(*later_write))) return {Tone::good, ""};
-    const Arrival& before = goes_back ? highest : received.latest_write;
+    const bool is_overtaken = write->ok() && write->precedes(*later_write);
+    if (higher == nullptr && !is_overtaken) return nullptr;
+    const Arrival& before = higher != nullptr ? *higher : received.latest_write;
     std::string account = fmt::format("{}, and then {}, {}", shown(before), shown(arrival),
                                       between(*before.call, *arrival.call));
-    if (goes_back)
-      return {add_breach(kOutOfOrder, account, {arrival.call, before.call}), " out of order"};
-    account += fmt::format(". The write {} was acknowledged before the write {} began",
-                           write->name(), later_write->name());
-    return {add_breach(kOutOfOrder, account, {arrival.call, before.call, write, later_write}),
-            " out of order"};
+    if (higher != nullptr) {
+      add_violation(kOutOfOrder, account, {arrival.call, before.call},
+                    is_overtaken ? write : key.write_of(before));
+    } else {
+      account += fmt::format(". The write {} was acknowledged before the write {} began",
+                             write->name(), later_write->name());
+      add_violation(kOutOfOrder, account, {arrival.call, before.call, write, later_write}, write);
+    }
+    return " out of order";
   }
 
   // ---- Missing events ----
@@ -285,6 +350,7 @@ class WatchDecision {
       lines.push_back(
           std::max(lines.empty() ? 0 : lines.back(), key.write_of(arrival)->began.line));
     }
+    const Silences silences(watcher.answers, record_.incidents);
     bool is_behind = false;
     for (const auto& [value, write] : key.writes) {
       const auto elsewhere = key.by_value.find(value);
@@ -297,9 +363,11 @@ class WatchDecision {
         next = std::min(
             next, std::ranges::upper_bound(revisions, other->event->revision) - revisions.begin());
       }
+      const Gap gap{write, other, static_cast<std::size_t>(next)};
+      if (judge_silence(key, watcher, received, gap, silences)) continue;
       if (next < std::ssize(lines)) {
-        report_gap(watcher, *write, other, received, static_cast<std::size_t>(next));
-      } else if (!judge_silence(watcher, *write, other)) {
+        report_gap(key, watcher, received, gap);
+      } else {
         is_behind = true;
         note_unjudged(watcher.answers.front()->client, *write);
       }
@@ -313,7 +381,7 @@ class WatchDecision {
     doubt_ = fmt::format(
         "{} never got the last write to {}, but its watch did not answer for long enough to tell "
         "whether the event is missing",
-        client, write.key);
+        client, evidence::in_quotes(write.key));
   }
 
   // The write took effect, and the watcher has asked for its event.
@@ -326,105 +394,131 @@ class WatchDecision {
     return earlier != nullptr && earlier->ok() && earlier->precedes(write);
   }
 
-  // When a client knew that the write had taken effect.
-  static raft::Time written_by(const Call& write, const Arrival* elsewhere) {
-    return write.ok() || elsewhere == nullptr ? write.ended.at : elsewhere->call->ended.at;
+  std::string evidence_of(const Gap& gap) const {
+    if (gap.elsewhere != nullptr) return shown(*gap.elsewhere);
+    const Call& write = *gap.write;
+    return fmt::format("{} acknowledged the write {} of {} to {} at {}",
+                       node::node_name(write.node), write.name(),
+                       evidence::in_quotes(write.asked.value), evidence::in_quotes(write.key),
+                       record_.clock(write.ended.at));
   }
 
-  std::string evidence_of(const Call& write, const Arrival* elsewhere) const {
-    if (elsewhere != nullptr) return shown(*elsewhere);
-    return fmt::format(
-        "{} acknowledged the write {} of {} to {} at {}", node::node_name(write.node), write.name(),
-        evidence::in_quotes(write.asked.value), write.key, record_.clock(write.ended.at, 3));
-  }
-  static std::string label_of_gap(const Call& write, const Arrival* elsewhere) {
-    return (elsewhere ? std::to_string(elsewhere->event->revision) : write.asked.value) +
-           " missing";
-  }
-
-  void report_gap(const OneWatcher& watcher, const Call& write, const Arrival* elsewhere,
-                  const Received& received, std::size_t next) {
-    const Arrival& after = received.in_order[next];
-    const Call* before = next == 0 ? watcher.answers.front() : received.in_order[next - 1].call;
-    const std::string account =
-        fmt::format("{}, but {} went from revision {} to {} without it, {}",
-                    evidence_of(write, elsewhere), after.call->client,
-                    next == 0 ? watcher.floor() : received.in_order[next - 1].event->revision,
-                    after.event->revision, between(*before, *after.call));
-    add_breach(kMissingEvent, account,
-               {after.call, before, elsewhere ? elsewhere->call : nullptr, &write});
-    // After an allowed loss, a new write may get a revision that the watcher passed long ago.
-    Breach& gap = breaches_[kMissingEvent].back();
-    gap.allow_after(record_.excuse_before(written_by(write, elsewhere)));
-    draw(watcher, *after.call, gap.tone(), label_of_gap(write, elsewhere));
-  }
-
-  // Nothing later has arrived either. Returns whether the watcher has waited for long enough.
-  bool judge_silence(const OneWatcher& watcher, const Call& write, const Arrival* elsewhere) {
-    const raft::Duration patience =
-        std::max<raft::Duration>(10 * record_.election_timeout, std::chrono::seconds(1));
-    const Call& last = *watcher.answers.back();
-    const raft::Time written = written_by(write, elsewhere);
-    const raft::Time since = std::max(written, record_.calm_since(last.ended.at));
-    // A long time without an answer counts only in part, since no stream may have been open.
-    raft::Duration waited{};
-    const Call* first = &last;
-    for (auto call = watcher.answers.rbegin() + 1; call != watcher.answers.rend(); ++call) {
-      if ((*call)->ended.at < since || !first->reply.events.empty()) break;
-      waited += std::min(first->ended.at - (*call)->ended.at, patience / 4);
-      first = *call;
+  // The write itself may be lost. Or an earlier one that the watcher got is, and this one has a
+  // revision that the watcher had passed by then.
+  const Call* loss_behind(const WatchedKey& key, const Received& received, const Gap& gap) const {
+    if (gap.elsewhere != nullptr) {
+      const auto passed = received.in_order.begin() + static_cast<std::ptrdiff_t>(gap.next);
+      if (passed != received.in_order.end()) return earlier_of(gap.write, key.write_of(*passed));
     }
-    if (waited <= patience) return false;
-    const std::string account =
-        fmt::format("{}, but {} never got it, although its watch answered until {}, {}",
-                    evidence_of(write, elsewhere), last.client, record_.clock(last.ended.at, 3),
-                    between(*first, last));
-    const bool is_allowed = record_.promises().events == node::Delivery::at_most_once ||
-                            record_.excuse_before(last.ended.at) != nullptr;
-    const raft::Duration stalls = record_.allowance_for_stalls(first->ended.at, last.ended.at);
-    if (!is_allowed && waited <= patience + stalls) {
-      doubt_ = account + ". The reason may be that the machine stalled.";
-      return false;
-    }
-    const Tone tone =
-        add_breach(kMissingEvent, account, {&last, elsewhere ? elsewhere->call : nullptr, &write});
-    draw(watcher, last, tone, label_of_gap(write, elsewhere));
+    const auto passed = std::find_if(
+        received.in_order.rend() - static_cast<std::ptrdiff_t>(gap.next), received.in_order.rend(),
+        [&](const Arrival& arrival) { return is_before(key, arrival, *gap.write); });
+    if (passed == received.in_order.rend()) return gap.write;
+    // Each write takes a revision, which bounds for how long they can stay below that one.
+    const auto acknowledged_by = [this](std::uint32_t line) {
+      return std::ranges::upper_bound(acknowledged_, line);
+    };
+    const std::int64_t least_revision =
+        gap.elsewhere != nullptr
+            ? gap.elsewhere->event->revision
+            : 1 + (acknowledged_by(gap.write->began.line) - acknowledged_by(passed->call->ended.line));
+    return least_revision <= passed->event->revision ? key.write_of(*passed) : gap.write;
+  }
+
+  // Its write took effect before `write` began.
+  static bool is_before(const WatchedKey& key, const Arrival& arrival, const Call& write) {
+    return arrival.call->precedes(write) || key.write_of(arrival)->precedes(write);
+  }
+
+  Violation& add_gap(WatchHarm harm, std::string account, const OneWatcher& watcher, const Gap& gap,
+                     std::initializer_list<const Call*> proof, const Call* missing) {
+    ++due_;
+    Violation& violation = add_violation(harm, std::move(account), proof, missing);
+    violation.subject_at = std::min(violation.seen, gap.written());
+    violation.seen = std::max(violation.seen, gap.written());
+    const std::string name =
+        gap.elsewhere ? std::to_string(gap.elsewhere->event->revision) : gap.write->asked.value;
+    draw(watcher, **proof.begin(), name + " missing", true);
+    return violation;
+  }
+
+  void report_gap(const WatchedKey& key, const OneWatcher& watcher, const Received& received,
+                  const Gap& gap) {
+    const Arrival& after = received.in_order[gap.next];
+    const Arrival* before = gap.next == 0 ? nullptr : &received.in_order[gap.next - 1];
+    const Call* earlier = before != nullptr ? before->call : watcher.answers.front();
+    const std::string account = fmt::format(
+        "{}, but {} went from revision {} to {} without it, {}", evidence_of(gap),
+        after.call->client, before != nullptr ? before->event->revision : watcher.floor(),
+        after.event->revision, between(*earlier, *after.call));
+    add_gap(kMissingEvent, account, watcher, gap, {after.call, earlier, gap.witness(), gap.write},
+            loss_behind(key, received, gap));
+  }
+
+  // The event of a concurrent write may stand for this one, if the system merges changes.
+  static bool follows_all(const WatchedKey& key, const Received& received, const Gap& gap) {
+    if (gap.next == 0) return true;
+    const Arrival& last = received.in_order[gap.next - 1];
+    if (gap.elsewhere != nullptr) return gap.elsewhere->event->revision > last.event->revision;
+    return is_before(key, last, *gap.write);
+  }
+
+  // Reports the gap if the watch has answered without events for long enough since the write.
+  bool judge_silence(const WatchedKey& key, const OneWatcher& watcher, const Received& received,
+                     const Gap& gap, const Silences& silences) {
+    const bool is_last = gap.next == received.in_order.size();
+    const Call* until = is_last ? nullptr : received.in_order[gap.next].call;
+    auto silence = silences.of_open_stream(*gap.write, gap.written(), until);
+    const bool has_slept = silence && follows_all(key, received, gap);
+    if (!has_slept) silence = is_last ? silences.at_the_end(gap.written()) : std::nullopt;
+    if (!silence) return false;
+    const Call& last = *silence->last;
+    const std::string account = fmt::format(
+        "{}, but {} never got it, although its watch answered until {}, {}", evidence_of(gap),
+        last.client, record_.clock(last.ended.at), between(*silence->first, last));
+    add_gap(has_slept ? kSilent : kMissingEvent, account, watcher, gap,
+            {&last, gap.witness(), gap.write}, loss_behind(key, received, gap))
+        .late = Timing{silence->first->ended.at, silence->excess};
     return true;
   }
 
   // ---- The picture ----
 
-  void draw(const OneWatcher& watcher, const Call& call, Tone tone, std::string label) {
-    findings_.picture.shapes.push_back(
-        {watcher.lane, call.ended.at, call.ended.at, tone, call.ended.line, std::move(label)});
+  // `is_wrong`: the mark shows the latest violation.
+  void draw(const OneWatcher& watcher, const Call& call, std::string label, bool is_wrong) {
+    auto& shape = analysis_.picture.shapes.emplace_back(Picture::Shape{
+        watcher.lane, call.ended.at, call.ended.at, Tone::good, call.ended.line, std::move(label)});
+    if (is_wrong) shape.violations = {analysis_.latest()};
   }
 
   void draw_writes(const std::string& name, const WatchedKey& key) {
-    const std::size_t lane = findings_.picture.add_lane(name + " writes");
+    const std::size_t lane = analysis_.picture.add_lane(name + " writes");
     for (const auto& [value, write] : key.writes) {
       if (write->failed()) continue;
-      findings_.picture.shapes.push_back({lane, write->ended.at, write->ended.at,
+      analysis_.picture.shapes.push_back({lane, write->ended.at, write->ended.at,
                                           write->ok() ? Tone::good : Tone::open, write->ended.line,
                                           value});
     }
   }
 
   const Record& record_;
+  const Model& model_;
   std::map<std::string, WatchedKey> keys_;
-  std::array<std::vector<Breach>, kWatchHarms> breaches_;
+  std::vector<std::uint32_t> acknowledged_;  // the lines that acknowledge writes, sorted
   std::uint64_t events_ = 0;
-  std::uint64_t distinct_ = 0;  // events without their copies
+  std::uint64_t due_ = 0;  // events without their copies, and those that are missing
   std::uint64_t watchers_ = 0;
   std::uint64_t reconnections_ = 0;
   std::uint64_t behind_ = 0;  // watchers whose last events could not be judged
   std::string doubt_;         // why an event that did not come proves nothing
-  Findings findings_;
+  Analysis analysis_;
+  Findings& findings_ = analysis_.findings;
 };
 
 }  // namespace
 
-Findings decide_watch(const Record& record) {
-  return WatchDecision(record).decide();
+Analysis decide_watch(const Record& record, const Model& model) {
+  return WatchDecision(record, model).decide();
 }
 
 }  // namespace checks::workloads

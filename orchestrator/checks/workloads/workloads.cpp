@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/checks/workloads/workloads.h"
 
-#include <utility>
-
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/checks/workloads/record.h"
 
 namespace checks::workloads {
@@ -17,22 +15,12 @@ class OfWorkload final : public Check {
   void on_operation(const evidence::Operation& event) override { recorder_.on_operation(event); }
   void on_fault(const evidence::FaultEvent& event) override { recorder_.on_fault(event); }
   void on_node(const evidence::NodeEvent& event) override { recorder_.on_node(event); }
-  void on_network(const evidence::NetworkEvent& event) override { recorder_.on_network(event); }
 
  private:
-  Conclusion conclude(const Ending& ending) override {
+  Conclusion conclude(const Ending&) override {
     const Record& record = recorder_.record();
     if (!record.unreadable.empty()) return cannot_tell(record.unreadable);
-    Findings findings = decide_(record);
-    // A missing line may be the write of an element, the release of a lock, or an excusing fault.
-    if (!findings.violation.empty() && !ending.whole) {
-      findings.unknown = "The evidence is incomplete, so it is unknown whether this happened: " +
-                         findings.violation;
-    } else if (!findings.violation.empty()) {
-      violated(std::move(findings.violation), std::move(findings.lines));
-    }
-    return {std::move(findings.saw), std::move(findings.unknown), true,
-            std::move(findings.documented)};
+    return decide_(record, model()).findings;
   }
 
   Decision decide_;

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -154,32 +155,47 @@ class ListChecker {
   }
 
   // Every read must return a prefix of the longest list. Its elements need to have been appended.
+  // A measurement goes on after an anomaly, because the caller may excuse that one.
   void order_versions(std::uint32_t key) {
     std::vector<Read>& reads = reads_[key];
     std::stable_sort(reads.begin(), reads.end(),
                      [](const Read& a, const Read& b) { return a.list.size() < b.list.size(); });
+    bool has_order = true;
     for (std::size_t i = 0; i < reads.size(); ++i) {
       const std::vector<std::uint32_t>& list = reads[i].list;
-      const std::size_t known = i == 0 ? 0 : reads[i - 1].list.size();
+      std::size_t known = i == 0 ? 0 : reads[i - 1].list.size();
       if (i > 0 && !std::equal(list.begin(), list.begin() + static_cast<std::ptrdiff_t>(known),
                                reads[i - 1].list.begin())) {
         incompatible_orders(key, reads[i - 1], reads[i]);
-        return;
+        if (!measures_) return;
+        check_copies(key, reads[i - 1]);
+        has_order = false;
+        known = 0;
       }
+      bool is_written = true;
       for (std::size_t version = known; version < list.size(); ++version) {
-        if (!check_element(key, reads[i], list[version])) return;
+        is_written = check_element(key, reads[i], list[version]) && is_written;
+        if (!is_written && !measures_) return;
       }
+      has_order = has_order && is_written;
       check_last_element(key, reads[i]);
     }
     if (reads.empty()) return;
+    check_copies(key, reads.back());
+    if (!has_order) return;
     longest_[key] = reads.back().list;
-    for (std::uint32_t version = 0; version < longest_[key].size(); ++version) {
-      if (version_.try_emplace(pair_of(key, longest_[key][version]), version).second) continue;
-      const std::uint32_t reader = reads.back().transaction;
+    for (std::uint32_t version = 0; version < longest_[key].size(); ++version)
+      version_.try_emplace(pair_of(key, longest_[key][version]), version);
+  }
+
+  void check_copies(std::uint32_t key, const Read& read) {
+    std::unordered_set<std::uint32_t> seen;
+    for (const std::uint32_t element : read.list) {
+      if (seen.insert(element).second) continue;
       report_anomaly("duplicate element",
-                     fmt::format("{} read {} twice in key {}", who(reader),
-                                 shown_element(longest_[key][version]), shown_key(key)),
-                     {line(reader)});
+                     fmt::format("{} read {} twice in key {}", who(read.transaction),
+                                 shown_element(element), shown_key(key)),
+                     {line(read.transaction)});
     }
   }
 
@@ -244,7 +260,9 @@ class ListChecker {
 
   void check_last_element(std::uint32_t key, const Read& read) {
     if (read.list.empty()) return;
-    const Append& append = appends_.at(pair_of(key, read.list.back()));
+    const auto found = appends_.find(pair_of(key, read.list.back()));
+    if (found == appends_.end()) return;
+    const Append& append = found->second;
     if (append.last || append.transaction == read.transaction) return;
     report_anomaly("G1b, an intermediate read",
                    fmt::format("{} read key {} between two appends of {}", who(read.transaction),

@@ -27,8 +27,7 @@ struct TransactionFindings {
   // an anomaly.
   std::string cycle_name;
   std::vector<Dependencies::Step> cycle;
-  // The lines of the transactions that have a part in an anomaly or in any cycle. A key is examined
-  // only up to its first anomaly.
+  // The lines of the transactions that have a part in an anomaly or in any cycle.
   std::set<std::uint32_t> involved;
 };
 // The same check, which also finds the cycles that the level allows.

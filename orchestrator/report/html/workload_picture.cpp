@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/report/html/table.h"
 #include "orchestrator/text/printable.h"
 
@@ -40,9 +40,7 @@ void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& pictu
 
 void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Record& record,
                             bool plain) {
-  const checks::workloads::Decision decide = checks::workloads::decision_on(record.workload);
-  if (decide == nullptr || !record.unreadable.empty()) return;
-  const checks::workloads::Picture picture = decide(record).picture;
+  const checks::workloads::Picture picture = checks::workloads::picture_of(record);
   if (picture.shapes.empty()) return;
   json.begin_object("workload").field("title", picture.title).begin_object("legend");
   for (const auto& [tone, meaning] : picture.legend)
@@ -56,7 +54,7 @@ void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Reco
     json.field("label", arrow.label).end_object();
   }
   json.end_array();
-  write_shapes(json, picture, record.excuses.start(),
+  write_shapes(json, picture, record.incidents.start(),
                !plain && picture.shapes.size() > kMostPlainShapes);
   json.end_object();
 }

@@ -18,6 +18,8 @@ namespace {
 constexpr std::size_t kMostFinalReads = 1'000;
 constexpr unsigned kStaleReadsPerProbe = 10;
 constexpr raft::Duration kPauseAfterStaleRead{20'000};
+// Of the finish's timeout: the longest pause between two rounds, and the wait for a skipped write.
+constexpr int kPartsOfTimeout = 10;
 
 // Without digests, a write is judged only if its key is read.
 std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
@@ -44,6 +46,21 @@ std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, b
     reads.push_back({node::OpKind::get, std::move(key), {}, {}});
   if (may_be_stale) std::rotate(reads.begin(), reads.end() - 1, reads.end());
   return reads;
+}
+
+bool may_lag(const node::Operation& read, const node::Promises& promises) {
+  if (read.kind == node::OpKind::read_set) return !promises.fresh_set_reads;
+  if (read.kind == node::OpKind::txn)
+    return promises.isolation != node::Isolation::strict_serializable;
+  return !promises.fresh_reads && read.key != "probe";
+}
+
+// Equal for equal states. A set has no order.
+std::string state_in(const evidence::Operation& answer) {
+  if (answer.op != node::OpKind::read_set) return answer.value;
+  node::ReplyFields reply = reply_of(answer);
+  std::ranges::sort(reply.elements);
+  return node::text_of(answer.op, reply);
 }
 
 }  // namespace
@@ -79,6 +96,7 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   if (is_answered) {
     answering_.insert(reader_.ok()->node);
     key_is_read_ = true;
+    note_answer(context);
     next_node();
   } else if (has_insisted) {
     gone_.insert(node_);
@@ -88,15 +106,16 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
     next_node();
   if (key_ < reads_.size()) {
     read(context);
-  } else {
+  } else if (!begins_next_round(context)) {
     record_gaps(context);
   }
   return is_answered || has_insisted ? std::optional(took) : std::nullopt;
 }
 
-// The probe is the first write after the workload, so a node that shows it has all earlier ones.
+// The probe is the first write after the workload. A node that shows it has usually caught up.
 bool FinalReads::waits_for_the_probe(const RunContext& context) {
-  if (!may_be_stale_ || key_ > 0 || !reader_.ok().value().value.empty()) return false;
+  if (!may_be_stale_ || key_ > 0 || repeating_since_ || !reader_.ok().value().value.empty())
+    return false;
   stale_since_ = stale_since_.value_or(context.now());
   if (context.now() - *stale_since_ >= context.finish_timeout()) {
     behind_.insert(reader_.ok().value().node);
@@ -108,9 +127,41 @@ bool FinalReads::waits_for_the_probe(const RunContext& context) {
 
 // A deposed leader may have acknowledged the probe, and lost it since.
 bool FinalReads::renews_the_probe(RunContext& context) {
-  if (scenario::promises_of(context.scenario()).survives_failover) return false;
+  if (repeating_since_ || scenario::promises_of(context.scenario()).survives_failover) return false;
   if (++stale_reads_ % kStaleReadsPerProbe != 0) return false;
   reader_.invoke({node::OpKind::put, reads_.front().key, reader_.next_id(), {}}, context);
+  return true;
+}
+
+void FinalReads::note_answer(const RunContext& context) {
+  if (!may_be_stale_ || !may_lag(reads_[key_], scenario::promises_of(context.scenario()))) return;
+  Answers& answers = answers_[key_];
+  answers.states.insert(state_in(*reader_.ok()));
+  answers.lag = std::max(answers.lag, context.known_writes()->lag_of(*reader_.ok()));
+}
+
+// Each key may lag by itself, as with shards or caches, so the probe proves nothing about it.
+bool FinalReads::begins_next_round(const RunContext& context) {
+  if (answers_.empty()) return false;
+  repeating_since_ = repeating_since_.value_or(context.now());
+  const raft::Duration waited = context.now() - *repeating_since_;
+  if (waited >= context.finish_timeout()) return false;
+  const raft::Duration part = context.finish_timeout() / kPartsOfTimeout;
+  // Where writes may be lost, waiting for each would cost most runs the whole timeout.
+  const node::Promises promises = scenario::promises_of(context.scenario());
+  const bool gives_up_skipped =
+      waited >= part && (!promises.survives_failover || !promises.survives_power_loss);
+  const KnownWrites::Lag tolerated =
+      gives_up_skipped ? KnownWrites::Lag::skipped : KnownWrites::Lag::none;
+  std::vector<node::Operation> unsettled;
+  for (const auto& [place, answers] : std::exchange(answers_, {}))
+    if (answers.states.size() > 1 || answers.lag > tolerated) unsettled.push_back(reads_[place]);
+  if (unsettled.empty()) return false;
+  reads_ = std::move(unsettled);
+  key_ = 0;
+  while (is_left_out(node_) && node_.value < nodes_)
+    ++node_;
+  again_at_ = context.now() + std::min(part, context.scaled(kPauseAfterStaleRead) + waited / 2);
   return true;
 }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reads at the end of a run. They make the history show whether each acknowledged write has
-// survived. If squall cannot see the nodes' stores, it asks each node for each key.
+// survived. If squall cannot see the nodes' stores, it asks each node for each key. Reads that
+// may be stale are repeated, until all nodes agree and have all writes, or the time is over.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,6 +33,8 @@ class FinalReads {
  private:
   bool waits_for_the_probe(const RunContext& context);
   bool renews_the_probe(RunContext& context);
+  void note_answer(const RunContext& context);
+  bool begins_next_round(const RunContext& context);
   void next_node();
   bool is_left_out(raft::NodeId node) const;
   bool has_lost_a_node(const RunContext& context) const;
@@ -45,6 +49,13 @@ class FinalReads {
   std::size_t nodes_;  // the number of reads of each key
   std::size_t key_ = 0;
   raft::NodeId node_{1};
+  // The answers to one read in this round.
+  struct Answers {
+    std::set<std::string> states;
+    KnownWrites::Lag lag = KnownWrites::Lag::none;  // the worst
+  };
+  std::map<std::size_t, Answers> answers_;     // by the place in `reads_`
+  std::optional<raft::Time> repeating_since_;  // the end of the first round
   bool has_begun_ = false;
   bool key_is_read_ = false;
   raft::Time read_at_{};  // when the latest read began

@@ -9,6 +9,7 @@
 #include "default_kind.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/kinds/promise_keys.h"
 #include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
@@ -150,15 +151,24 @@ std::variant<NodeKind, Errors> read_with_options(const Document& document, const
   const auto read_with = [&](const NodeKind::Words& assignments) {
     return read_kind({with_options(document.root, assignments), true}, plain.source, path);
   };
+  std::vector<NodeKind> each_chosen;
   for (const std::string& option : plain.options) {
     auto found = read_with({option});
     auto* errors = std::get_if<Errors>(&found);
-    if (errors == nullptr) continue;
+    if (errors == nullptr) {
+      if (is_chosen(option, chosen)) each_chosen.push_back(std::get<NodeKind>(std::move(found)));
+      continue;
+    }
     for (Error& error : *errors)
       error.message += fmt::format(" (with the option {})", shown(option));
     return found;
   }
-  return read_with(chosen);
+  auto found = read_with(chosen);
+  if (auto* kind = std::get_if<NodeKind>(&found); kind != nullptr && each_chosen.size() > 1) {
+    if (const auto combined = combine_promises(*kind, plain, each_chosen); !combined)
+      return Errors{{{}, {}, combined.error()}};
+  }
+  return found;
 }
 
 std::variant<NodeKind, Errors> read_and_build(const std::string& source,

@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/kinds/promise_keys.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -58,6 +59,41 @@ void promise_fields(Form& f, NodeKind& kind) {
   f.optional("workloads", any_of_words(kind.workloads, {"set", "transactions", "locks", "watch"}));
   f.optional("promises",
              map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));
+}
+
+squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
+                                      const std::vector<NodeKind>& options) {
+  const auto changed_values = [&](auto value_in) {
+    std::set<decltype(value_in(plain))> values;
+    for (const NodeKind& option : options)
+      if (value_in(option) != value_in(plain)) values.insert(value_in(option));
+    return values.empty() ? std::set{value_in(plain)} : values;
+  };
+  const auto combined = [&](auto value_in) { return *changed_values(value_in).rbegin(); };
+  using node::Promises;
+  for (bool Promises::*flag :
+       {&Promises::fresh_reads, &Promises::fresh_set_reads, &Promises::survives_power_loss,
+        &Promises::survives_failover, &Promises::writes_once}) {
+    kind.promises.*flag = combined([flag](const NodeKind& one) { return one.promises.*flag; });
+  }
+  kind.promises.isolation = combined([](const NodeKind& one) { return one.promises.isolation; });
+  kind.promises_by_default = combined([](const NodeKind& one) { return one.promises_by_default; });
+  kind.tolerated_clocks.clear();
+  for (const char* clock : {"jump", "rate"}) {
+    const auto tolerates = [clock](const NodeKind& one) {
+      return std::ranges::count(one.tolerated_clocks, clock) > 0;
+    };
+    if (combined(tolerates)) kind.tolerated_clocks.emplace_back(clock);
+  }
+  const auto events = changed_values([](const NodeKind& one) { return one.promises.events; });
+  if (events.contains(node::Delivery::at_least_once) &&
+      events.contains(node::Delivery::at_most_once)) {
+    return squall::Error{
+        "the promises of the options do not combine: one has events at_least_once, and another "
+        "at_most_once"};
+  }
+  kind.promises.events = *events.rbegin();
+  return {};
 }
 
 NodeKind::Words weaker_promises(const node::Promises& promises) {

@@ -52,16 +52,20 @@ Value options_value(NodeKind::Words& names) {
   return value;
 }
 
+bool is_chosen(const std::string& option, const NodeKind::Words& assignments) {
+  const std::string variable = option.substr(0, option.find('=') + 1);
+  const auto sets_it = [&variable](const std::string& one) { return one.starts_with(variable); };
+  const auto last = std::find_if(assignments.rbegin(), assignments.rend(), sets_it);
+  return last != assignments.rend() && *last == option;
+}
+
 YamlNode with_options(YamlNode file, const NodeKind::Words& assignments) {
   const YamlNode* found = file.find("options");
   if (found == nullptr) return file;
   const YamlNode options = *found;  // the loop moves the keys of the file
-  for (auto word = assignments.begin(); word != assignments.end(); ++word) {
-    const std::string variable = word->substr(0, word->find('=') + 1);
-    const auto sets_it = [&variable](const std::string& one) { return one.starts_with(variable); };
-    const YamlNode* keys = options.find(*word);
-    if (keys != nullptr && std::none_of(word + 1, assignments.end(), sets_it))
-      replace_keys(file, *keys);
+  for (const std::string& word : assignments) {
+    const YamlNode* keys = options.find(word);
+    if (keys != nullptr && is_chosen(word, assignments)) replace_keys(file, *keys);
   }
   return file;
 }

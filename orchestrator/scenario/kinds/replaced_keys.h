@@ -20,5 +20,7 @@ Value options_value(NodeKind::Words& names);
 // The file with the keys of the options that `assignments` choose. Of several values for one
 // variable, the last one counts.
 YamlNode with_options(YamlNode file, const NodeKind::Words& assignments);
+// Whether the option is the last of the assignments to its variable.
+bool is_chosen(const std::string& option, const NodeKind::Words& assignments);
 
 }  // namespace scenario

@@ -11,64 +11,51 @@ KIND = pathlib.Path(__file__).resolve().with_name("toy.yaml")
 
 class Plant(NamedTuple):
     workloads: tuple[str, ...]  # those that can show it
-    says: str  # a regular expression for the message of a failed check
+    says: str  # a regular expression for the rules and the message of a failed check
+    needs: str = "1ms"  # more time to strike, beside that of some operations
 
 
 SET, TRANSACTIONS, LOCKS, WATCH = ("set",), ("transactions",), ("locks",), ("watch",)
+REGISTER = ("register",)
 SAME_STREAM, RECONNECTION = ".*on the same stream", ".*across a reconnection"
+NO_ORDER = "linearizable.no_order"
+MISSED = f"lost_write|stale_read|{NO_ORDER}"
 PLANTS = {
-    "set_lost": Plant(SET, "Lost write: an acknowledged write"),
-    "set_duplicated": Plant(SET, "Duplicated element"),
-    "set_resurrected": Plant(SET, "Resurrected element: an element does not leave"),
-    "set_keeps_failed_add": Plant(SET, "Resurrected element: an add that has failed"),
-    "set_never_written": Plant(SET, "Never written.*#torn"),
-    "write_skew": Plant(TRANSACTIONS, "Cycle.*G2"),
-    "lost_update": Plant(TRANSACTIONS, "Cycle.*G-single"),
-    "stale_transaction": Plant(TRANSACTIONS, "Cycle.*real time"),
-    "aborted_read": Plant(TRANSACTIONS, "Aborted read"),
-    "lease_ends_early": Plant(LOCKS, "Lease ends early"),
-    "lease_never_ends": Plant(LOCKS, "Lease never ends"),
-    "token_goes_back": Plant(LOCKS, "Token goes back"),
-    "outdated_token": Plant(LOCKS, "Outdated token"),
-    "event_missing": Plant(WATCH, "Missing event" + SAME_STREAM),
-    "event_repeated": Plant(WATCH, "Repeated event" + SAME_STREAM),
-    "events_reordered": Plant(WATCH, "Event out of order" + SAME_STREAM),
-    "event_missing_at_reconnection": Plant(WATCH, "Missing event" + RECONNECTION),
-    "event_repeated_at_reconnection": Plant(WATCH, "Repeated event" + RECONNECTION),
-    "events_reordered_at_reconnection": Plant(WATCH, "Event out of order" + RECONNECTION),
-    "stream_stalls": Plant(WATCH, "Missing event.*never got it"),
-    "watchers_disagree": Plant(WATCH, "Watchers disagree"),
-    "stale_reads": Plant(("register", "set"), "Stale read|Resurrected|Linearizability"),
-    "cas_repeated": Plant(("register",), "Linearizability|Repeated write"),
-    "lost_at_failover": Plant(("set", "register"), "[Ll]ost write|Linearizability"),
-    "lost_at_power_loss": Plant(("set", "register"), "[Ll]ost write|Linearizability"),
+    "set_lost": Plant(SET, "set.lost_write"),
+    "set_duplicated": Plant(SET, "set.duplicated"),
+    "set_resurrected": Plant(SET, "set.resurrected"),
+    "set_keeps_failed_add": Plant(SET, "set.failed_add"),
+    "set_never_written": Plant(SET, "set.never_written.*#torn"),
+    "replica_emptied": Plant(SET, "set.lost_on_node|set.stale_read"),
+    "write_skew": Plant(TRANSACTIONS, "transactions.cycle.*G2"),
+    "lost_update": Plant(TRANSACTIONS, "transactions.cycle.*G-single"),
+    "stale_transaction": Plant(TRANSACTIONS, "transactions.real_time_cycle"),
+    "aborted_read": Plant(TRANSACTIONS, "transactions.aborted_read"),
+    "append_dropped": Plant(TRANSACTIONS, "transactions.lost_append"),
+    "list_garbled": Plant(TRANSACTIONS, "transactions.never_written"),
+    "lease_ends_early": Plant(LOCKS, "locks.lease_ends_early", "500ms"),
+    "lease_never_ends": Plant(LOCKS, "locks.lease_never_ends", "1s"),
+    "token_goes_back": Plant(LOCKS, "locks.token_goes_back"),
+    "outdated_token": Plant(LOCKS, "locks.outdated_token"),
+    "release_ignores_owner": Plant(LOCKS, "locks.lease_ends_early", "1s"),
+    "release_ignored": Plant(LOCKS, "locks.release_ignored"),
+    "event_missing": Plant(WATCH, "watch.missing_event" + SAME_STREAM),
+    "event_repeated": Plant(WATCH, "watch.repeated_event" + SAME_STREAM),
+    "events_reordered": Plant(WATCH, "watch.out_of_order" + SAME_STREAM),
+    "event_missing_at_reconnection": Plant(WATCH, "watch.missing_event" + RECONNECTION, "500ms"),
+    "event_repeated_at_reconnection": Plant(WATCH, "watch.repeated_event" + RECONNECTION, "500ms"),
+    "events_reordered_at_reconnection": Plant(WATCH, "watch.out_of_order" + RECONNECTION),
+    "stream_stalls": Plant(WATCH, "watch.silent|watch.missing_event.*never got it", "3500ms"),
+    "watchers_disagree": Plant(WATCH, "watch.disagreement"),
+    "stale_reads": Plant(("register", "set"), f"stale_read|set.resurrected|{NO_ORDER}"),
+    "stale_value": Plant(REGISTER, MISSED),
+    "value_garbled": Plant(REGISTER, f"never_written|{NO_ORDER}"),
+    "write_dropped": Plant(REGISTER, MISSED),
+    "cas_repeated": Plant(REGISTER, f"repeated_write|{NO_ORDER}"),
+    "cas_never_compares": Plant(REGISTER, NO_ORDER),
+    "lost_at_failover": Plant(("set", "register"), MISSED),
+    "lost_at_power_loss": Plant(("set", "register"), MISSED),
 }
-
-
-class Weakness(NamedTuple):
-    promise: str  # an option of toy.yaml
-    workload: str
-    allowed: str  # a plant that must pass, with an amount
-    amount: str  # a regular expression for the thing that is counted
-    forbidden: str  # a plant that must still fail
-
-
-WEAKNESSES = [
-    Weakness("stale_reads", "register", "stale_reads", "stale", "cas_repeated"),
-    Weakness("stale_reads", "set", "stale_reads", "stale", "set_lost"),
-    Weakness("loses_at_power_loss", "register", "lost_at_power_loss", "missed",
-             "lost_at_failover"),
-    Weakness("loses_at_power_loss", "set", "lost_at_power_loss", "lost", "lost_at_failover"),
-    Weakness("loses_at_failover", "set", "lost_at_failover", "lost", "set_never_written"),
-    Weakness("writes_at_least_once", "register", "cas_repeated", "twice", "lost_at_failover"),
-    Weakness("writes_at_least_once", "set", "set_duplicated", "duplicated", "set_lost"),
-    Weakness("serializable", "transactions", "stale_transaction", "cycles", "write_skew"),
-    Weakness("snapshot_isolation", "transactions", "write_skew", "cycles", "lost_update"),
-    Weakness("events_at_least_once", "watch", "event_repeated_at_reconnection", "repeated",
-             "event_missing"),
-    Weakness("events_at_most_once", "watch", "event_missing_at_reconnection", "missing",
-             "event_repeated"),
-]
 
 
 def kind(plant=None, promise=None):
@@ -88,15 +75,16 @@ class Run(NamedTuple):
         return cls(seed, verdict, folder, result.get("checks", []))
 
     def messages(self):
-        return " ".join(f"{check['name']}: {check['message']}" for check in self.checks
+        return " ".join(f"{' '.join(check.get('rules', [check['name']]))}: {check['message']}"
+                        for check in self.checks
                         if check["verdict"] == self.verdict and check.get("message"))
 
     def shows(self, plant):
         return self.verdict == "fail" and bool(re.search(PLANTS[plant].says, self.messages()))
 
-    def amounts(self, weakness):
+    def amounts(self):
         return [amount for check in self.checks for amount in check.get("documented", [])
-                if amount["count"] and re.search(weakness.amount, amount["what"])]
+                if amount["count"]]
 
 
 def soak(squall, out, kind, *options):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The bugs that can be planted in the toy server. Each replaces a part of it, and shows only a few
-times after a fault. The class `SetLost` is the plant `set_lost`."""
+times after a fault. The class `SetLost` is the plant `set_lost`. With STRIKE=on_cue, a plant that
+would wait for a failover strikes while the register `cue` is "on"."""
 import os
 import pathlib
 
@@ -10,6 +11,7 @@ from storage import Journal
 
 # For so long a client surely waits for its answer: two thirds of the soak's shortest timeout.
 AWAITED_SECONDS = 0.1
+ON_CUE = os.environ.get("STRIKE") == "on_cue"
 
 
 def node_of(op):
@@ -26,9 +28,16 @@ class AfterFailover(Machine):
 
     def change_leader(self, record):
         super().change_leader(record)
-        if len(self.done) > 10:  # the first election is no failover
+        if len(self.done) > 10 and not ON_CUE:  # the first election is no failover
             self.chances = self.CHANCES
             self.fail_over()
+
+    def write(self, op):
+        super().write(op)
+        if op["key"] == "cue":
+            self.chances = self.CHANCES * (op["value"] == "on")
+            if self.chances:
+                self.fail_over()
 
     def fail_over(self):
         pass
@@ -105,12 +114,59 @@ class CasRepeated(AfterFailover):
         return super().cas(op)
 
 
+class CasNeverCompares(AfterFailover):
+    """A new leader swaps whatever the register holds."""
+    CHANCES = 8  # a client may expect the value that a concurrent write is about to bring
+
+    def cas(self, op):
+        if self.values.get(op["key"]) != op["from"] and self.strikes(op):
+            return self.write({**op, "value": op["to"]})
+        return super().cas(op)
+
+
+class WriteDropped(AfterFailover):
+    """A new leader acknowledges the writes to one register without their effect, for a while."""
+    CHANCES = 1000
+
+    def write(self, op):
+        if not (op["key"] == "k1" and self.strikes()):
+            super().write(op)
+
+
+class StaleValue(AfterFailover):
+    """A new leader answers a read from a cache that is some writes old."""
+
+    def read(self, op):
+        changes = self.changes[op["key"]]
+        if len(changes) > 6 and op["client"] != "final" and self.strikes(op):
+            return {"value": changes[-6]["value"]}
+        return super().read(op)
+
+
+class ValueGarbled(AfterFailover):
+    def read(self, op):
+        value = self.values.get(op["key"])
+        return {"value": "?" + value if value and self.strikes(op) else value}
+
+
+class ReplicaEmptied(AfterFailover):
+    """After a failover, n2 shows empty sets for good."""
+    is_empty = False
+
+    def fail_over(self):
+        self.is_empty = True
+
+    def read_set(self, op):
+        return {"elements": []} if self.is_empty and node_of(op) == "n2" else super().read_set(op)
+
+
 class SetNeverWritten(Node):
     """A restarted node has taken the torn end of its journal for an element."""
     is_shown = False
 
     def reply(self, op, body):
-        if self.journal.size_at_start and body.get("elements") and not self.is_shown:
+        is_due = self.machine.values.get("cue") == "on" if ON_CUE else self.journal.size_at_start
+        if is_due and body.get("elements") and not self.is_shown:
             self.is_shown = self.now - op["at"] < AWAITED_SECONDS
             body = {**body, "elements": [*body["elements"], body["elements"][0] + "#torn"]}
         super().reply(op, body)
@@ -258,6 +314,23 @@ class AbortedRead(AfterFailover):
         return reply
 
 
+class AppendDropped(AfterFailover):
+    """A new leader commits a transaction that only appends, without its effect."""
+
+    def run_steps(self, op):
+        if not keys_of(op, "r") and self.strikes(op):
+            return {"txn": op["txn"]}
+        return super().run_steps(op)
+
+
+class ListGarbled(AfterFailover):
+    def run_steps(self, op):
+        reply = super().run_steps(op)
+        if not keys_of(op, "append") and self.strikes(op):
+            reply["txn"][0][2].insert(0, "garbage")
+        return reply
+
+
 # Locks
 
 
@@ -307,6 +380,21 @@ class OutdatedToken(AfterFailover):
         if op["key"] in self.leases and not self.holds(op) and self.strikes(op):
             return self.write(op)
         return super().fenced_write(op)
+
+
+class ReleaseIgnoresOwner(AfterFailover):
+    """A new leader frees a lock at the request of a former holder."""
+
+    def release(self, op):
+        if op["key"] in self.leases and not self.holds(op) and self.strikes(op):
+            del self.leases[op["key"]]
+            return None
+        return super().release(op)
+
+
+class ReleaseIgnored(AfterFailover):
+    def release(self, op):
+        return None if self.holds(op) and self.strikes(op) else super().release(op)
 
 
 # Watches
@@ -399,7 +487,7 @@ class DelaysAnEvent(AfterFailover):
 
     def write(self, op):
         super().write(op)
-        if self.chances and not self.late.intersection(
+        if self.chances and op["key"] != "cue" and not self.late.intersection(
                 event["revision"] for event in self.changes[op["key"]][-3:]) and self.strikes():
             self.late.add(self.revision)
 

@@ -4,19 +4,23 @@
 
   correct   the server passes the default soak; no seed fails, and under 5% are unknown
   plants    the default soak finds each planted bug, and names its rule
-  promises  a plant that a weaker promise allows passes with an amount; another one still fails
+  promises  each plant fails under each promise that does not allow it, before and after each
+            fault that the promise permits; matrix.py lists the other cells
+  liberties a server that takes every liberty of a weak promise passes the default soak
 
 Exits with 1 if a part does not hold. The folders of the runs stay in --out.
 """
 import argparse
 import collections
+import concurrent.futures
 import os
 import pathlib
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from cases import PLANTS, WEAKNESSES, kind, soak  # noqa: E402
+import matrix  # noqa: E402
+from cases import PLANTS, kind, soak  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD = pathlib.Path(os.environ.get("SQUALL_BUILD", ROOT / "build"))
@@ -44,9 +48,9 @@ def timed_soak(options, kind, seeds, *more):
     return runs, f"{time.monotonic() - began:.0f}"
 
 
-def find(options, plant, promise=None, *more):
+def find(options, plant):
     """Returns whether the soak's first failure is the plant, that seed, and the seconds."""
-    runs, seconds = timed_soak(options, kind(plant, promise), options.seeds, *more)
+    runs, seconds = timed_soak(options, kind(plant), options.seeds)
     failed = next((run for run in runs if run.verdict == "fail"), None)
     complain(run for run in runs if run.verdict != "pass" and not run.shows(plant))
     if failed is None:
@@ -54,8 +58,8 @@ def find(options, plant, promise=None, *more):
     return failed.shows(plant), failed.seed if failed.shows(plant) else "another rule", seconds
 
 
-def correct(options):
-    runs, seconds = timed_soak(options, kind(), options.seeds, "--keep-going")
+def correct(options, server=kind()):
+    runs, seconds = timed_soak(options, server, options.seeds, "--keep-going")
     verdicts = collections.Counter(run.verdict for run in runs)
     complain(run for run in runs if run.verdict != "pass")
     head("seeds", "pass", "fail", "unknown", "seconds")
@@ -74,30 +78,28 @@ def plants(options):
 
 
 def promises(options):
-    head("promise", "workload", "allowed plant", "seeds that pass", "amount", "forbidden plant",
-         "seed")
-    holds = True
-    for weakness in WEAKNESSES:
-        if options.only and weakness.allowed not in options.only:
-            continue
-        workload = "--workload", weakness.workload
-        runs, _ = timed_soak(options, kind(weakness.allowed, weakness.promise),
-                             options.promise_seeds, *workload, "--keep-going", "--keep", "always")
-        complain(run for run in runs if run.verdict != "pass")
-        passed = [run for run in runs if run.verdict == "pass"]
-        amounts = collections.Counter()
-        for amount in (amount for run in passed for amount in run.amounts(weakness)):
-            amounts[amount["what"]] += amount["count"]
-        found, seed, _ = find(options, weakness.forbidden, weakness.promise, *workload)
-        row(f"`{weakness.promise}`", weakness.workload, f"`{weakness.allowed}`",
-            f"{len(passed)} of {len(runs)}",
-            "; ".join(f"{count} {what}" for what, count in amounts.items()) or "none",
-            f"`{weakness.forbidden}`", seed)
-        holds &= found and bool(amounts) and all(run.verdict != "fail" for run in runs)
-    return holds
+    cells = [cell for cell in matrix.cells() if not options.only or cell.plant in options.only]
+    decided = [cell for cell in cells if cell.expected()]
+    counts = collections.defaultdict(collections.Counter)
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        objections = pool.map(lambda cell: matrix.objection_to(cell, options.squall, options.out),
+                              decided)
+        for cell, objection in zip(decided, objections):
+            counts[cell.promise]["wrong" if objection else cell.expected()] += 1
+            if objection:
+                print(f"{cell}: {objection}", file=sys.stderr, flush=True)
+    head("promise", "fail", "allowed", "not decided", "wrong")
+    for promise, count in counts.items():
+        undecided = sum(cell.promise == promise and not cell.expected() for cell in cells)
+        row(f"`{promise or 'all'}`", count["fail"], count["pass"], undecided, count["wrong"])
+    return not any(count["wrong"] for count in counts.values())
 
 
-PARTS = {"correct": correct, "plants": plants, "promises": promises}
+def liberties(options):
+    return all([correct(options, kind("liberties", promise)) for promise in ("weak", "weakest")])
+
+
+PARTS = {"correct": correct, "plants": plants, "promises": promises, "liberties": liberties}
 
 
 def main():
@@ -109,8 +111,6 @@ def main():
                         help="only this plant; may be repeated")
     parser.add_argument("--seeds", type=int, default=200,
                         help="of the correct server, and the limit for a plant (default: 200)")
-    parser.add_argument("--promise-seeds", type=int, default=10,
-                        help="of each allowed plant (default: 10)")
     parser.add_argument("--squall", default=BUILD / "bin/squall")
     parser.add_argument("--out", default="runs")
     options, rest = parser.parse_known_args()

@@ -7,7 +7,10 @@ from node import Node
 
 name, ledger, peers = sys.argv[1:]
 node_type = Node
-if plant := os.environ.get("PLANT"):
+if (plant := os.environ.get("PLANT")) == "liberties":
+    import liberties
+    node_type = liberties.Liberties
+elif plant:
     import plants  # only now, because compiling it takes a third of the start
     node_type = plants.node_with(plant)
 try:

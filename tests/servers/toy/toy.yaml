@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # `--kind 'toy.yaml:PLANT=set_lost'` plants a bug. PROMISE selects a weaker promise, and changes
-# nothing in the server.
+# nothing in the server unless the plant is `liberties`.
 name: toy
 description: A correct server for all workloads, into which a test can plant one bug
 speaks: ip
@@ -28,3 +28,11 @@ options:
   PROMISE=snapshot_isolation: {promises: {isolation: snapshot_isolation}}
   PROMISE=events_at_least_once: {promises: {events: at_least_once}}
   PROMISE=events_at_most_once: {promises: {events: at_most_once}}
+  PROMISE=weak:
+    promises:
+      {stale: [read, read_set], survives: [failover], isolation: serializable, events: at_most_once,
+       clocks: [jump, rate]}
+  PROMISE=weakest:
+    promises:
+      {stale: [read, read_set], survives: [], writes: at_least_once, isolation: snapshot_isolation,
+       events: at_least_once, clocks: [jump, rate]}

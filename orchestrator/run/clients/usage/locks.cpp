@@ -2,8 +2,9 @@
 // Clients compete for locks with leases. A holder writes with its token, renews, and releases. Now
 // and then it walks away, as a process that crashes or stalls does: its lease must then end in
 // time. Later it comes back with its old token, which the server must refuse once the lock has
-// another holder.
+// another holder. Its late release must not free that holder's lock either.
 #include <deque>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -29,13 +30,17 @@ class LockUsage final : public Usage {
         return {with_grant(node::OpKind::renew, *contender.held, id)};
       contender.former = std::exchange(contender.held, std::nullopt);
       contender.may_renew_former = percent >= 92 && may_walk_away_from(contender.former->key);
-      if (!contender.may_renew_former)
-        return {with_grant(node::OpKind::release, *contender.former, id)};
+      contender.has_released = !contender.may_renew_former;
+      if (contender.has_released) return {with_grant(node::OpKind::release, *contender.former, id)};
     }
     if (contender.former) {
       const std::uint64_t percent = random.below(100);
       if (percent < 20 && serves(node::OpKind::fenced_write))
         return {with_grant(node::OpKind::fenced_write, *contender.former, id)};
+      if (percent >= 20 && percent < 30 && may_release_late(contender)) {
+        contender.has_released = true;
+        return {with_grant(node::OpKind::release, *contender.former, id)};
+      }
       // Once at most: more renewals would keep the lease from ever ending.
       if (percent >= 96 && std::exchange(contender.may_renew_former, false) &&
           serves(node::OpKind::renew))
@@ -51,10 +56,14 @@ class LockUsage final : public Usage {
     if (end.error == node::ClientError::malformed) unsupported_.insert(operation.kind);
     Contender& contender = client == kFinalClient ? final_ : clients_[client];
     if (operation.kind == node::OpKind::acquire) {
-      if (end.phase == evidence::Operation::Phase::ok) contender.held = grant_of(operation, end);
+      if (end.phase == evidence::Operation::Phase::ok) {
+        contender.held = grant_of(operation, end);
+        last_owners_[operation.key] = contender.held->owner;
+      }
     } else if (contender.held && end.error == node::ClientError::mismatch) {
       contender.former = std::exchange(contender.held, std::nullopt);
       contender.may_renew_former = false;
+      contender.has_released = false;
     }
   }
 
@@ -81,7 +90,14 @@ class LockUsage final : public Usage {
     std::optional<Grant> held;
     std::optional<Grant> former;
     bool may_renew_former = false;  // it was left without a release
+    bool has_released = false;
   };
+
+  // Not before the lock has changed hands, since its lease is meant to run out.
+  bool may_release_late(const Contender& contender) const {
+    return !contender.has_released &&
+           last_owners_.at(contender.former->key) != contender.former->owner;
+  }
 
   // A lock that waits for the end of a lease is seldom granted, so one lock always stays busy.
   bool may_walk_away_from(const std::string& key) const { return keys_ == 1 || key != "l1"; }
@@ -111,6 +127,7 @@ class LockUsage final : public Usage {
   std::vector<Contender> clients_;
   Contender final_;
   std::set<node::OpKind> unsupported_;
+  std::map<std::string, std::string> last_owners_;  // by key
   std::set<std::string> asked_for_;
   std::deque<std::string> not_shown_free_;
 };

@@ -61,6 +61,8 @@ TEST(Judge, gives_unknown_if_the_outcome_of_an_operation_is_missing) {
 
 TEST(Judge, accuses_nobody_of_a_violation_that_lost_lines_could_explain) {
   struct MissesALine final : Check {
+    MissesALine() { attach(nothing); }
+    replay::Replay nothing;
     Conclusion conclude(const Ending&) override {
       violated("n1 never voted", {});
       return having_seen("1 vote");

@@ -83,9 +83,10 @@ TEST_F(Linearizable, names_a_violation_that_missing_evidence_may_explain) {
   run_.history_bytes("{\"torn\n");
   const CheckResult result = run_.check("linearizable");
   EXPECT_EQ(result.verdict, Verdict::unknown);
-  EXPECT_THAT(result.message,
-              HasSubstr("the evidence is incomplete; judged by the lines that exist, "
-                        "k1 is not linearizable"));
+  EXPECT_THAT(
+      result.message,
+      testing::AllOf(testing::StartsWith("The evidence is incomplete. That may explain this"),
+                     HasSubstr(R"(The operations on "k1" violate this)")));
 }
 
 TEST_F(Linearizable, is_not_applicable_without_operations) {

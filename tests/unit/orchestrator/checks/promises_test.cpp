@@ -35,6 +35,17 @@ class PromisedRun {
   PromisedRun& get(const std::string& value, const std::string& client = "c2") {
     return call(client, node::OpKind::get, value, Phase::ok);
   }
+  PromisedRun& append(const std::string& value) {
+    return call("c1", node::OpKind::append, value, Phase::ok);
+  }
+  PromisedRun& swap(const std::string& from, const std::string& to) {
+    expected_ = from;
+    return call("c1", node::OpKind::cas, to, Phase::ok);
+  }
+  PromisedRun& converge() {
+    fault(evidence::Converged{});
+    return *this;
+  }
   PromisedRun& on(const std::string& key) {
     key_ = key;
     return *this;
@@ -46,16 +57,15 @@ class PromisedRun {
   }
   PromisedRun& lead(std::uint64_t node) {
     evidence::NodeEvent event;
-    event.at = now_ += std::chrono::seconds(1);
     event.node = raft::NodeId{node};
     event.role = raft::Role::leader;
     event.detail = evidence::RoleChanged{};
-    for (NamedCheck& one : checks_)
-      one.check->on_node(event);
+    feed(&evidence::Observer::on_node, event);
     return *this;
   }
   PromisedRun& end_n1(node::ProcessEnd how) {
     fault(evidence::NodeKilled{raft::NodeId{1}, 1, how});
+    fault(evidence::NodeReady{raft::NodeId{1}, 2, 0});
     return *this;
   }
 
@@ -97,7 +107,9 @@ class PromisedRun {
     event.op = op;
     event.key = key_;
     event.node = raft::NodeId{1};
-    event.value = op == node::OpKind::put ? value : "";
+    event.value = op == node::OpKind::get ? "" : value;
+    event.expected = std::exchange(expected_, {});
+    event.swapped = op == node::OpKind::cas;
     feed(&evidence::Observer::on_operation, event);
     event.phase = end;
     event.value = op == node::OpKind::get ? value : "";
@@ -106,6 +118,7 @@ class PromisedRun {
   }
 
   std::string key_ = "k1";
+  std::string expected_;
   replay::Replay replay_;
   std::vector<NamedCheck> checks_;
   std::map<std::string, std::uint64_t> requests_;
@@ -126,8 +139,44 @@ TEST(Promises, a_stale_read_fails_unless_the_kind_documents_it) {
 }
 
 TEST(Promises, stale_reads_excuse_no_lost_write) {
-  EXPECT_THAT(PromisedRun(kStaleReads).put("a").put("b").get("a", "final").findings(),
+  EXPECT_THAT(PromisedRun(kStaleReads).put("a").put("b").get("a", "final").converge().findings(),
               Contains("acknowledged_writes_survive"));
+}
+
+TEST(Promises, only_the_last_of_the_final_reads_must_be_fresh) {
+  PromisedRun run(kStaleReads);
+  run.put("a").put("b").get("a", "final").get("b", "final").converge();
+  EXPECT_THAT(run.findings(), ElementsAre());
+}
+
+TEST(Promises, a_stale_read_still_shows_a_state_that_existed) {
+  const auto findings = [](const std::string& value) {
+    return PromisedRun(kStaleReads).append("a").append("b").append("c").get(value).findings();
+  };
+  EXPECT_THAT(findings("ab"), ElementsAre("1 of 1 reads were stale"));
+  EXPECT_THAT(findings("ac"), Contains("linearizable"));
+  EXPECT_THAT(findings("??c"), Contains("only_written_values"));
+}
+
+TEST(Promises, a_cas_that_may_be_repeated_must_still_compare) {
+  const auto findings = [](const std::string& from) {
+    return PromisedRun({.writes_once = false}).put("a").put("b").swap(from, "c").findings();
+  };
+  EXPECT_THAT(findings("b"), ElementsAre());
+  EXPECT_THAT(findings("a"), ElementsAre("linearizable"));
+}
+
+TEST(Promises, registers_are_judged_again_from_the_next_acknowledged_write) {
+  const auto after_a_loss = [](auto go_on) {
+    PromisedRun run(kLateSync);
+    go_on(run.put("a").put("b").end_n1(node::ProcessEnd::power_lost).get("a").put("c"));
+    return run.findings();
+  };
+  EXPECT_THAT(after_a_loss([](PromisedRun& run) { run.swap("c", "d").get("d"); }),
+              ElementsAre("1 of 2 reads missed an acknowledged write"));
+  EXPECT_THAT(after_a_loss([](PromisedRun& run) { run.get("a"); }),
+              testing::IsSupersetOf({"linearizable", "no_stale_read"}));
+  EXPECT_THAT(after_a_loss([](PromisedRun& run) { run.swap("a", "d"); }), Contains("linearizable"));
 }
 
 TEST(Promises, none_excuses_a_value_that_nobody_wrote) {

@@ -102,14 +102,52 @@ TEST(LocksCheck, takes_a_refusal_within_the_lease_as_its_end) {
   }
 }
 
-TEST(LocksCheck, excuses_a_fast_clock_but_no_jump_of_the_wall_clock) {
-  for (const bool jumps : {true, false}) {
+TEST(LocksCheck, a_wrong_clock_shortens_a_lease_by_the_time_that_it_gains) {
+  using namespace std::chrono_literals;
+  const std::pair<node::SetClock, bool> cases[] = {
+      {{.rate = {2'000'000}}, true},       {{.rate = {1'500'000}}, false},
+      {{.rate = {1'001'000}}, false},      {{.rate = {500'000}}, false},
+      {{.rate = {}, .skew = 500ms}, true}, {{.rate = {}, .skew = 100ms}, false},
+      {{.rate = {}, .jump = 1h}, false}};
+  for (const auto& [clock, explains] : cases) {
     LockRun run;
     run.grant("c1", 1);
-    run.begin_fault(
-        "clock", jumps ? node::SetClock{{}, std::chrono::hours(1)} : node::SetClock{{2'000'000}});
+    run.begin_fault("clock", clock);
+    run.wait(500);
     run.grant("c2", 2);
-    EXPECT_THAT(run.verdict(), StartsWith(jumps ? "Lease ends early: " : "pass"));
+    EXPECT_THAT(run.verdict(), StartsWith(explains ? "pass" : "Lease ends early: "));
+    EXPECT_EQ(run.documented().size(), explains ? 1 : 0);
+  }
+}
+
+TEST(LocksCheck, a_clock_that_is_fast_at_another_time_excuses_nothing) {
+  const node::SetClock fast{.rate = {10'000'000}, .skew = std::chrono::seconds(5)};
+  LockRun run;
+  run.begin_fault("clock", fast);
+  run.heal("clock");
+  run.grant("c1", 1);
+  run.wait(500);
+  run.grant("c2", 2);
+  run.wait(200);
+  run.begin_fault("clock", fast);
+  EXPECT_THAT(run.broken(), ElementsAre("locks.lease_ends_early"));
+}
+
+TEST(LocksCheck, finds_a_release_without_an_effect) {
+  for (const bool may_be_taken : {false, true}) {
+    LockRun run;
+    run.refuse_for(200);
+    run.change_hands();
+    run.succeed("c2", OpKind::release);
+    if (may_be_taken) {
+      run.ask("c3", OpKind::acquire);
+      run.give_up("c3");
+    }
+    run.refuse_for(400);
+    EXPECT_THAT(run.broken(), IsEmpty());
+    run.refuse_for(400);
+    EXPECT_EQ(run.broken(),
+              std::vector<std::string>(may_be_taken ? 0 : 1, "locks.release_ignored"));
   }
 }
 
@@ -141,7 +179,7 @@ TEST(LocksCheck, finds_a_lease_that_never_ends_also_with_a_wrong_wall_clock) {
   run.change_hands();
   run.begin_fault("clock", node::SetClock{{}, -std::chrono::hours(1)});
   run.refuse_for(2500);
-  EXPECT_THAT(run.verdict(), StartsWith("unknown: the finish did not get l1"));
+  EXPECT_THAT(run.verdict(), StartsWith(R"(unknown: the finish did not get "l1")"));
   run.refuse_for(1000);
   EXPECT_THAT(run.verdict(), StartsWith("Lease never ends: "));
 }
@@ -152,7 +190,7 @@ TEST(LocksCheck, is_unknown_if_the_finish_gives_up_on_a_lock) {
   run.refuse_for(500);
   run.ask("final", OpKind::acquire);
   run.give_up("final");
-  EXPECT_THAT(run.verdict(), StartsWith("unknown: the finish did not get l1"));
+  EXPECT_THAT(run.verdict(), StartsWith(R"(unknown: the finish did not get "l1")"));
 }
 
 TEST(LocksCheck, cannot_tell_that_a_lease_never_ends_if_a_refused_acquire_may_take_effect) {
@@ -192,7 +230,7 @@ TEST(LocksCheck, waits_longer_on_a_machine_that_stalled) {
   run.refuse_for(2000);
   run.happen(evidence::Stalled{400'000});
   run.refuse_for(1500);
-  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("the machine stalled")));
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("The machine stalled")));
   run.refuse_for(500);
   EXPECT_THAT(run.verdict(), StartsWith("Lease never ends: "));
 }
@@ -205,6 +243,22 @@ TEST(LocksCheck, measures_what_follows_an_allowed_loss) {
   EXPECT_EQ(run.verdict(), "pass");
   EXPECT_THAT(run.documented(), ElementsAre(StartsWith("1 of 3 grants with an old or repeated"),
                                             StartsWith("1 of 3 leases ended early")));
+}
+
+TEST(LocksCheck, a_permitted_loss_explains_nothing_about_later_grants) {
+  LockRun run({.survives_power_loss = false});
+  run.grant("c1", 100);
+  run.power_loss();
+  run.wait(30'000);
+  run.grant("c2", 5);
+  run.succeed("c2", OpKind::release);
+  EXPECT_THAT(run.broken(), IsEmpty());
+  run.grant("c3", 4);
+  EXPECT_THAT(run.broken(), ElementsAre("locks.token_goes_back"));
+  run.grant("c4", 6);
+  run.succeed("c3", OpKind::fenced_write);
+  EXPECT_THAT(run.broken(), ElementsAre("locks.token_goes_back", "locks.outdated_token",
+                                        "locks.lease_ends_early"));
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The way from a workload's check to the result, the console and the page.
 #include <filesystem>
+#include <fstream>
 
-#include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/engine/suite_report.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/html/page_data.h"
@@ -23,27 +23,20 @@ WrittenRun run_that_loses_a_write(const node::Promises& promises) {
   return run;
 }
 
-CheckResult result_of(const WrittenRun& run, const Ending& ending = {}) {
-  const auto check = workloads::set();
-  run.tell(*check);
-  EXPECT_FALSE(check->failed()) << "the run must go on to its end";
-  return check->finish("set", ending);
-}
-
 TEST(WorkloadOutputs, a_violation_needs_whole_evidence_that_makes_sense) {
   WrittenRun run = run_that_loses_a_write({});
-  EXPECT_EQ(result_of(run).verdict, Verdict::fail);
-  EXPECT_EQ(result_of(run).lines.front().line, 4);
-  EXPECT_EQ(result_of(run, {.whole = false}).verdict, Verdict::unknown);
+  EXPECT_EQ(run.result().verdict, Verdict::fail);
+  EXPECT_EQ(run.result().lines.front().line, 4);
+  EXPECT_EQ(run.result({.whole = false}).verdict, Verdict::unknown);
   std::get<evidence::Operation>(run.events.back()).value = "{}";
-  EXPECT_EQ(result_of(run).verdict, Verdict::unknown);
-  EXPECT_THAT(result_of(run).message, StartsWith("the reply of final/1 needs 'elements'"));
+  EXPECT_EQ(run.result().verdict, Verdict::unknown);
+  EXPECT_THAT(run.result().message, StartsWith("the reply of final/1 needs 'elements'"));
 }
 
 TEST(WorkloadOutputs, an_amount_is_stored_and_shown) {
   constexpr const char* kAmount = "as documented: 1 of 1 acknowledged writes lost";
   Result result;
-  result.checks = {result_of(run_that_loses_a_write({.survives_power_loss = false}))};
+  result.checks = {run_that_loses_a_write({.survives_power_loss = false}).result()};
   result.verdict = overall(result.checks);
   ASSERT_EQ(result.verdict, Verdict::pass);
   EXPECT_THAT(report::short_account(result, {}, false), HasSubstr(kAmount));
@@ -53,7 +46,12 @@ TEST(WorkloadOutputs, an_amount_is_stored_and_shown) {
   ASSERT_NE(::mkdtemp(folder.data()), nullptr);
   report::write_result(folder, result);
   const auto stored = report::read_result(folder);
+  std::string json;
+  std::getline(std::ifstream(folder + "/result.json"), json, '\0');
   std::filesystem::remove_all(folder);
+  EXPECT_THAT(json,
+              HasSubstr(R"("excused":[{"rule":"set.lost_write","excuse":"power_loss","count":1,)"
+                        R"("fault":"the power loss of n2","file":"faults.jsonl","line":)"));
   commands::RunRecord record{"set.yaml", "set"};
   record.figures.exit_code = commands::kPass;
   record.documented = report::documented_text(stored.value().documented);

@@ -2,6 +2,7 @@
 // Random clients use small stores. Requests fail, time out, and take effect long after that.
 #include <algorithm>
 #include <cstdlib>
+#include <functional>
 #include <optional>
 #include <random>
 
@@ -30,7 +31,10 @@ using StoreReply = std::optional<node::ReplyFields>;  // nullopt: refused
 class RandomStore {
  public:
   RandomStore(const char* workload, unsigned seed, std::string flaw, const node::Promises& promises)
-      : run_(workload, promises), random_(seed), flaw_(std::move(flaw)) {}
+      : run_(workload, promises),
+        random_(seed),
+        flaw_(std::move(flaw)),
+        rolls_back_(!promises.survives_power_loss) {}
   RandomStore(const RandomStore&) = delete;
   RandomStore& operator=(const RandomStore&) = delete;
   virtual ~RandomStore() = default;
@@ -39,6 +43,7 @@ class RandomStore {
     for (unsigned step = 0; step < 500; ++step) {
       run_.wait(static_cast<int>(below(20)));
       advance(fmt::format("c{}", 1 + below(4)));
+      if (rolls_back_) lose_power_sometimes();
       if (late_.empty() || below(30) != 0) continue;
       apply(late_.back());
       late_.pop_back();
@@ -57,6 +62,8 @@ class RandomStore {
   // `reply` is empty unless the request succeeded.
   virtual void learn(const std::string&, const StoreRequest&, const StoreReply& /*reply*/) {}
   virtual std::vector<StoreRequest> final_requests() { return {}; }
+  // Returns the function that brings the present state back.
+  virtual std::function<void()> checkpoint() = 0;
 
   std::size_t below(std::size_t limit) { return random_() % limit; }
   bool strikes(std::string_view flaw) { return flaw_ == flaw && below(3) == 0; }
@@ -69,6 +76,14 @@ class RandomStore {
     StoreRequest request;
     std::optional<StoreReply> reply{};
   };
+
+  void lose_power_sometimes() {
+    if (!restore_ || below(20) == 0) restore_ = checkpoint();
+    if (below(100) != 0) return;
+    run_.power_loss();
+    restore_();
+    late_.clear();
+  }
 
   void advance(const std::string& client) {
     const auto found = open_.find(client);
@@ -98,6 +113,8 @@ class RandomStore {
   WrittenRun run_;
   std::mt19937 random_;
   std::string flaw_;
+  bool rolls_back_;
+  std::function<void()> restore_;
   std::map<std::string, Open> open_;
   std::vector<StoreRequest> late_;
   unsigned values_ = 0;
@@ -105,7 +122,8 @@ class RandomStore {
 
 class RandomSets final : public RandomStore {
  public:
-  RandomSets(unsigned seed, const char* flaw) : RandomStore("set", seed, flaw, {}) {}
+  RandomSets(unsigned seed, const char* flaw, const node::Promises& promises)
+      : RandomStore("set", seed, flaw, promises) {}
 
  private:
   StoreRequest next(const std::string&) override {
@@ -123,6 +141,9 @@ class RandomSets final : public RandomStore {
   std::vector<StoreRequest> final_requests() override {
     return {{OpKind::read_set, "k0"}, {OpKind::read_set, "k1"}};
   }
+  std::function<void()> checkpoint() override {
+    return [this, sets = sets_] { sets_ = sets; };
+  }
 
   std::map<std::string, std::vector<std::string>> sets_;
 };
@@ -130,8 +151,8 @@ class RandomSets final : public RandomStore {
 // The store keeps the level `kept`, whatever it promises.
 class RandomLists final : public RandomStore {
  public:
-  RandomLists(unsigned seed, node::Isolation kept, node::Isolation promised)
-      : RandomStore("transactions", seed, "", {.isolation = promised}), kept_(kept) {}
+  RandomLists(unsigned seed, node::Isolation kept, const node::Promises& promises)
+      : RandomStore("transactions", seed, "", promises), kept_(kept) {}
 
  private:
   using Lists = std::map<std::string, std::vector<std::string>>;
@@ -177,6 +198,9 @@ class RandomLists final : public RandomStore {
     kept_ = node::Isolation::strict_serializable;  // the finish waits for all nodes
     return {{OpKind::txn, "", {.txn = {{false, "k0"}, {false, "k1"}}}}};
   }
+  std::function<void()> checkpoint() override {
+    return [this, size = states_.size()] { states_.resize(size); };
+  }
 
   node::Isolation kept_;
   std::vector<Lists> states_{1};
@@ -184,7 +208,8 @@ class RandomLists final : public RandomStore {
 
 class RandomLocks final : public RandomStore {
  public:
-  RandomLocks(unsigned seed, const char* flaw) : RandomStore("locks", seed, flaw, {}) {}
+  RandomLocks(unsigned seed, const char* flaw, const node::Promises& promises)
+      : RandomStore("locks", seed, flaw, promises) {}
 
  private:
   static constexpr std::int64_t kTtlMs = 300;
@@ -214,6 +239,11 @@ class RandomLocks final : public RandomStore {
     if (request.op != OpKind::fenced_write) ends_ = now() + std::chrono::milliseconds(kTtlMs);
     return node::ReplyFields{.token = token_};
   }
+  std::function<void()> checkpoint() override {
+    return [this, state = std::tuple(owner_, token_, ends_)] {
+      std::tie(owner_, token_, ends_) = state;
+    };
+  }
 
   std::map<std::string, node::RequestFields> held_;  // as the clients believe
   std::string owner_;
@@ -223,7 +253,8 @@ class RandomLocks final : public RandomStore {
 
 class RandomWatches final : public RandomStore {
  public:
-  RandomWatches(unsigned seed, const char* flaw) : RandomStore("watch", seed, flaw, {}) {}
+  RandomWatches(unsigned seed, const char* flaw, const node::Promises& promises)
+      : RandomStore("watch", seed, flaw, promises) {}
 
  private:
   StoreRequest next(const std::string& client) override {
@@ -255,19 +286,34 @@ class RandomWatches final : public RandomStore {
     if (strikes("Event out of order")) std::ranges::reverse(reply.events);
     return reply;
   }
+  std::function<void()> checkpoint() override {
+    return [this, log = log_, revision = revision_] {
+      log_ = log;
+      revision_ = revision;
+    };
+  }
 
   std::map<std::string, node::RequestFields> positions_;
   std::vector<node::WatchEvent> log_;
   std::int64_t revision_ = 0;
 };
 
+// A store that may lose writes rolls its state back at each power loss.
 template <class Store>
 void expect_only_flaws_to_fail(std::initializer_list<const char*> flaws) {
-  for (unsigned seed = 1; seed <= seeds(); ++seed)
-    EXPECT_EQ(Store(seed, "").verdict(), "pass") << "seed " << seed;
-  for (const char* flaw : flaws) {
-    for (unsigned seed = 1; seed <= kSeedsOfFlaws; ++seed)
-      EXPECT_THAT(Store(seed, flaw).verdict(), StartsWith(flaw)) << "seed " << seed;
+  for (const bool survives : {true, false}) {
+    SCOPED_TRACE(survives ? "keeps writes" : "loses writes");
+    const node::Promises promises{.survives_power_loss = survives};
+    for (unsigned seed = 1; seed <= seeds(); ++seed)
+      EXPECT_EQ(Store(seed, "", promises).verdict(), "pass") << "seed " << seed;
+    for (const char* flaw : flaws) {
+      std::vector<std::string> verdicts;
+      for (unsigned seed = 1; seed <= kSeedsOfFlaws * (survives ? 1 : 3); ++seed)
+        verdicts.push_back(Store(seed, flaw, promises).verdict());
+      // A flaw that is seldom seen may always meet a loss.
+      const auto times = survives ? kSeedsOfFlaws : 1;
+      EXPECT_THAT(verdicts, testing::Contains(StartsWith(flaw)).Times(testing::Ge(times)));
+    }
   }
 }
 
@@ -290,10 +336,13 @@ TEST(RandomStores, of_lists_keep_their_level_and_break_the_next_stronger_one) {
   for (const Isolation level : {Isolation::strict_serializable, Isolation::serializable,
                                 Isolation::snapshot_isolation, Isolation::read_committed}) {
     SCOPED_TRACE(static_cast<int>(level));
-    for (unsigned seed = 1; seed <= seeds() / 3; ++seed)
-      EXPECT_EQ(RandomLists(seed, level, level).verdict(), "pass") << "seed " << seed;
-    if (stronger) {
-      EXPECT_THAT(RandomLists(1, level, *stronger).verdict(),
+    for (const bool survives : {true, false}) {
+      node::Promises promises{.survives_power_loss = survives, .isolation = level};
+      for (unsigned seed = 1; seed <= seeds() / 3; ++seed)
+        EXPECT_EQ(RandomLists(seed, level, promises).verdict(), "pass") << "seed " << seed;
+      if (!stronger) continue;
+      promises.isolation = *stronger;
+      EXPECT_THAT(RandomLists(1, level, promises).verdict(),
                   testing::AnyOf(StartsWith("Cycle"), StartsWith("Internal"), StartsWith("Lost")));
     }
     stronger = level;

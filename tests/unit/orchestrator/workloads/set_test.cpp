@@ -39,9 +39,9 @@ TEST(SetCheck, counts_the_lost_writes_and_names_the_faults) {
   EXPECT_THAT(run.verdict(),
               AllOf(StartsWith("Lost write: "),
                     HasSubstr("2 of 4 acknowledged writes lost, between 4.0 s and 6.0 s"),
-                    HasSubstr("n1 acknowledged \"b\" in s1"),
+                    HasSubstr("n1 acknowledged \"b\" in \"s1\""),
                     HasSubstr("Faults at that time: pause of n2 from 4.0 s to 6.0 s.")));
-  EXPECT_THAT(run.findings().picture.lanes, ElementsAre("lost: 2", "kept: 2"));
+  EXPECT_THAT(run.picture().lanes, ElementsAre("lost: 2", "kept: 2"));
 }
 
 TEST(SetCheck, lets_an_unanswered_add_take_effect_late_or_never) {
@@ -135,8 +135,9 @@ TEST(SetCheck, finds_a_node_that_skipped_a_write_even_if_reads_may_be_stale) {
     SetRun run({.fresh_set_reads = false});
     run.add("a");
     run.add("b");
-    run.finish({"a", "b"});
+    run.read({"a", "b"}, 1, "final");
     run.read({skips ? "b" : "a"}, 3, "final");
+    run.happen(evidence::Converged{});
     EXPECT_THAT(run.verdict(), StartsWith(skips ? "Lost write: in the end every node" : "pass"));
   }
 }
@@ -147,7 +148,7 @@ TEST(SetCheck, does_not_judge_a_loss_without_a_final_read) {
   EXPECT_THAT(run.verdict(), StartsWith("unknown: no add was acknowledged before a read"));
   run.read({"a"});
   EXPECT_EQ(run.verdict(), "pass");
-  EXPECT_THAT(run.findings().saw, HasSubstr("1 add in 1 set had no final read"));
+  EXPECT_THAT(run.result().saw, HasSubstr("1 add in 1 set had no final read"));
   run.read({});
   EXPECT_THAT(run.verdict(), StartsWith("Stale read or lost write: "));
 
@@ -180,15 +181,116 @@ TEST(SetCheck, fails_for_a_loss_before_the_power_loss_or_long_after_it) {
   before.finish({});
   EXPECT_THAT(before.verdict(), StartsWith("Lost write: "));
 
-  for (const bool is_calm : {true, false}) {
-    SetRun after({.survives_power_loss = false});
-    after.power_loss();
-    after.wait(10'000);
-    after.add("a");
-    if (!is_calm) after.elect(2);
-    after.finish({});
-    EXPECT_THAT(after.verdict(), StartsWith(is_calm ? "Lost write: " : "pass"));
+  // A later disturbance does not bring the excuse back.
+  SetRun after({.survives_power_loss = false});
+  after.power_loss();
+  after.wait(1000);
+  after.add("a");
+  after.end_process(1, node::ProcessEnd::killed);
+  after.elect(2);
+  after.finish({});
+  EXPECT_THAT(after.broken(), ElementsAre("set.lost_write"));
+}
+
+TEST(SetCheck, a_power_loss_can_take_writes_until_the_cluster_has_settled) {
+  for (const bool is_cut_off : {true, false}) {
+    SetRun run({.survives_power_loss = false});
+    if (is_cut_off) run.begin_fault("partition");
+    run.power_loss();
+    run.wait(5000);
+    run.add("a");
+    if (is_cut_off) run.heal("partition");
+    run.finish({});
+    EXPECT_THAT(run.verdict(), StartsWith(is_cut_off ? "pass" : "Lost write: "));
   }
+}
+
+TEST(SetCheck, a_permitted_loss_is_counted_beside_a_later_one_that_fails) {
+  SetRun run({.survives_power_loss = false});
+  run.add("a");
+  run.power_loss();
+  run.wait(1000);
+  run.add("b");
+  run.finish({});
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("Lost write: "), HasSubstr(R"(acknowledged "b")")));
+  EXPECT_THAT(run.documented(), ElementsAre(StartsWith("1 of 2 acknowledged writes lost")));
+}
+
+TEST(SetCheck, only_the_deposed_leader_loses_writes_long_after_a_failover) {
+  for (const unsigned node : {1U, 2U}) {
+    SetRun run({.survives_failover = false});
+    run.elect(1);
+    run.elect(2);
+    run.wait(10'000);
+    run.begin_add("a");
+    run.answer("c1", {}, node);
+    run.finish({});
+    EXPECT_THAT(run.verdict(), StartsWith(node == 1 ? "pass" : "Lost write: "));
+  }
+}
+
+TEST(SetCheck, a_node_that_stays_behind_while_the_finish_waits_has_lost_its_writes) {
+  for (const bool catches_up : {true, false}) {
+    SetRun run({.fresh_set_reads = false});
+    run.add("a");
+    run.read({}, 3, "final");
+    run.wait(10'000);
+    run.read({"a"}, 1, "final");
+    run.read(catches_up ? std::vector<std::string>{"a"} : std::vector<std::string>{}, 3, "final");
+    run.happen(evidence::Converged{});
+    EXPECT_EQ(run.broken(), std::vector<std::string>(catches_up ? 0 : 1, "set.lost_on_node"));
+  }
+}
+
+TEST(SetCheck, later_damage_excuses_no_earlier_loss) {
+  for (const bool is_lost_first : {true, false}) {
+    SetRun run;
+    const auto damage = [&run](unsigned node) {
+      run.end_process(node, node::ProcessEnd::damaged);
+      run.report_disk(node, node::DiskEffect::damaged, "file had a bit flipped");
+    };
+    run.add("a");
+    damage(1);
+    if (is_lost_first) run.read({});
+    damage(2);
+    run.finish({});
+    EXPECT_THAT(run.verdict(),
+                StartsWith(is_lost_first ? "Lost write: " : "unknown: The files of a majority"));
+  }
+}
+
+TEST(SetCheck, a_wipe_explains_a_loss_but_no_garbage) {
+  for (const bool has_garbage : {true, false}) {
+    SetRun run;
+    run.add("a");
+    run.end_process(1, node::ProcessEnd::wiped);
+    run.finish(std::vector<std::string>(has_garbage ? 1 : 0, "garbage"));
+    EXPECT_THAT(run.verdict(),
+                StartsWith(has_garbage ? "Never written: " : "unknown: The scenario wiped n1"));
+  }
+}
+
+TEST(SetCheck, an_element_about_a_full_disk_is_only_an_element) {
+  SetRun run;
+  run.add("disk full");
+  run.finish({});
+  EXPECT_THAT(run.broken(), ElementsAre("set.lost_write"));
+}
+
+TEST(SetCheck, cites_only_the_power_loss_that_can_have_taken_the_write) {
+  SetRun run;
+  const auto cut_power = [&run](unsigned node) {
+    run.end_process(node, node::ProcessEnd::power_lost);
+    run.report_disk(node, node::DiskEffect::lost, "write was removed");
+  };
+  cut_power(2);
+  run.add("a");
+  cut_power(3);
+  run.read({});
+  cut_power(1);
+  run.finish({});
+  EXPECT_THAT(run.verdict(), AllOf(HasSubstr("n3's write"), Not(HasSubstr("n2's write")),
+                                   Not(HasSubstr("n1's write"))));
 }
 
 TEST(SetCheck, allows_for_a_failover_that_squall_noticed_late) {

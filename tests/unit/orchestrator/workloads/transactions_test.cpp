@@ -55,7 +55,7 @@ void expect_cycle(const char* name, Isolation weakest, void (*write)(ListRun&)) 
     if (level == weakest) {
       EXPECT_THAT(run.verdict(), HasSubstr(name));
     }
-    EXPECT_GE(run.findings().picture.arrows.size(), 2);
+    EXPECT_GE(run.picture().arrows.size(), 2);
   }
 }
 
@@ -154,8 +154,76 @@ TEST(TransactionsCheck, measures_anomalies_only_after_an_allowed_loss) {
     run.commit({reads("x", {"b"})}, "final");
     EXPECT_THAT(run.verdict(), StartsWith(is_early ? "Cycle: " : "pass"));
     EXPECT_THAT(run.documented().at(0), StartsWith("1 of 2 committed appends lost"));
-    EXPECT_EQ(run.documented().size(), is_early ? 1 : 2);
+    EXPECT_THAT(run.documented().at(1), StartsWith("1 of"));
   }
+}
+
+TEST(TransactionsCheck, a_permitted_loss_explains_no_read_that_is_wrong_by_itself) {
+  const std::pair<std::vector<std::string>, const char*> cases[] = {
+      {{"b", "c", "aborted"}, "transactions.aborted_read"},
+      {{"b", "c", "garbage"}, "transactions.never_written"},
+      {{"b", "c", "b", "c"}, "transactions.duplicated_append"},
+      {{"b"}, "transactions.intermediate_read"}};
+  for (const auto& [list, rule] : cases) {
+    ListRun run({.survives_power_loss = false});
+    run.commit({appends("x", "a")});
+    run.commit({reads("x", {"a"})});
+    run.power_loss();
+    run.commit({appends("x", "b"), appends("x", "c")});
+    run.begin("c2", {appends("x", "aborted")});
+    run.refuse("c2");
+    run.commit({reads("x", list)});
+    EXPECT_THAT(run.broken(), ElementsAre(rule));
+  }
+}
+
+TEST(TransactionsCheck, what_a_loss_has_spared_is_still_serializable) {
+  ListRun run({.survives_power_loss = false});
+  run.commit({appends("x", "lost")});
+  run.commit({reads("x", {"lost"})});
+  run.power_loss();
+  run.commit_together({{reads("x"), appends("x", "a")}, {reads("x"), appends("x", "b")}});
+  run.commit({reads("x", {"a", "b"})}, "final");
+  EXPECT_THAT(run.broken(), ElementsAre("transactions.cycle"));
+}
+
+TEST(TransactionsCheck, a_permitted_loss_hides_no_later_stale_read) {
+  for (const bool is_later : {true, false}) {
+    ListRun run({.survives_power_loss = false});
+    run.commit({appends("x", "a")});
+    run.power_loss();
+    run.commit({reads("x")});
+    run.wait(1000);
+    run.commit({appends("x", "b")});
+    if (is_later) run.commit({reads("x", {"a"})});
+    run.commit({reads("x", {"a", "b"})}, "final");
+    EXPECT_EQ(run.broken(),
+              std::vector<std::string>(is_later ? 1 : 0, "transactions.real_time_cycle"));
+  }
+}
+
+TEST(TransactionsCheck, a_wipe_excuses_only_a_cycle_that_shows_after_it) {
+  for (const bool is_before : {true, false}) {
+    ListRun run;
+    run.commit({appends("x", "a")});
+    if (is_before) run.commit({reads("x")});
+    run.end_process(1, node::ProcessEnd::wiped);
+    run.commit({reads("x")});
+    run.finish();
+    EXPECT_THAT(run.verdict(), StartsWith(is_before ? "Cycle: " : "unknown: The scenario wiped"));
+  }
+}
+
+TEST(TransactionsCheck, a_node_that_stays_behind_while_the_finish_waits_has_lost_its_appends) {
+  ListRun run({.isolation = Isolation::serializable});
+  run.commit({appends("x", "a")});
+  for (const unsigned node : {1U, 2U, 1U, 2U}) {
+    const Steps steps{node == 1 ? reads("x", {"a"}) : reads("x")};
+    run.begin("final", steps);
+    run.answer("final", {.txn = steps}, node);
+  }
+  run.happen(evidence::Converged{});
+  EXPECT_THAT(run.broken(), ElementsAre("transactions.lost_on_node"));
 }
 
 TEST(TransactionsCheck, judges_the_others_if_transactions_may_repeat) {

@@ -138,12 +138,12 @@ TEST(WatchCheck, finds_a_last_event_that_never_comes_in_a_calm_cluster) {
   run.heal("pause");
   run.get_nothing_for(800);
   EXPECT_EQ(run.verdict(), "pass");
-  EXPECT_THAT(run.findings().saw, HasSubstr("1 watcher had no time to get the last write"));
+  EXPECT_THAT(run.result().saw, HasSubstr("1 watcher had no time to get the last write"));
   run.get_nothing_for(500);
   EXPECT_THAT(run.verdict(), AllOf(StartsWith("Missing event: "), HasSubstr("c2 never got it")));
   run.happen(evidence::Stalled{400'000});
   run.get({});
-  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("the machine stalled")));
+  EXPECT_THAT(run.verdict(), AllOf(StartsWith("unknown: "), HasSubstr("The machine stalled")));
   run.get_nothing_for(1000);
   EXPECT_THAT(run.verdict(), StartsWith("Missing event: "));
 }
@@ -157,7 +157,7 @@ TEST(WatchCheck, is_unknown_if_only_errors_keep_a_watcher_from_the_last_write) {
     run.get({{1, "a"}, {2, "b"}, {3, "c"}, {4, "d"}});
     run.invoke("c3", OpKind::watch, "w1", {.stream = 2});
     run.fail("c3");
-    EXPECT_THAT(run.verdict(), StartsWith("unknown: c3 never got the last write to w1"));
+    EXPECT_THAT(run.verdict(), StartsWith(R"(unknown: c3 never got the last write to "w1")"));
   }
 }
 
@@ -204,6 +204,63 @@ TEST(WatchCheck, measures_what_follows_an_allowed_loss) {
     run.power_loss();
     EXPECT_THAT(run.verdict(), StartsWith(is_early ? "Missing event: " : "pass"));
   }
+}
+
+TEST(WatchCheck, a_permitted_loss_explains_no_repeated_event_and_no_later_gap) {
+  WatchRun run({.survives_power_loss = false});
+  run.get({{1, "a"}, {2, "b"}, {3, "c"}});
+  run.power_loss();
+  run.wait(1000);
+  for (const char* value : {"d", "e", "f"}) {
+    run.begin_write(value);
+    run.answer("c1");
+  }
+  WatchRun repeats = run;
+  repeats.get({{3, "c"}});
+  EXPECT_THAT(repeats.broken(), ElementsAre("watch.repeated_event"));
+  run.get({{4, "d"}, {6, "f"}});
+  EXPECT_THAT(run.broken(), ElementsAre("watch.missing_event"));
+}
+
+TEST(WatchCheck, a_watch_that_may_merge_events_must_still_fire) {
+  for (const bool comes_back : {false, true}) {
+    WatchRun run({.events = Delivery::at_most_once});
+    run.get({{3, "c"}});
+    run.begin_write("d");
+    run.answer("c1");
+    run.get_nothing_for(500);
+    EXPECT_EQ(run.verdict(), "pass");
+    run.get_nothing_for(1000);
+    run.begin_write("e");
+    run.answer("c1");
+    if (comes_back) run.get({{5, "e"}}, 2);
+    EXPECT_THAT(run.broken(), ElementsAre("watch.silent"));
+  }
+}
+
+TEST(WatchCheck, the_event_of_a_concurrent_write_may_stand_for_the_last_one) {
+  WatchRun run({.events = Delivery::at_most_once});
+  run.get({{3, "c"}});
+  run.begin_write("d");
+  run.invoke("c3", OpKind::put, "w1", {.value = "e"});
+  run.answer("c3");
+  run.answer("c1");
+  run.get({{5, "d"}});
+  run.get_nothing_for(2000);
+  EXPECT_EQ(run.verdict(), "pass");
+}
+
+TEST(WatchCheck, a_repeated_event_points_at_its_node_and_at_no_fault_elsewhere) {
+  WatchRun run;
+  run.end_process(3, node::ProcessEnd::power_lost);
+  run.report_disk(3, node::DiskEffect::lost, "write was removed");
+  run.get({{1, "a"}});
+  run.wait(3000);
+  run.get({{1, "a"}});
+  const CheckResult result = run.result();
+  EXPECT_THAT(result.message, Not(HasSubstr("n3")));
+  ASSERT_EQ(result.involved.size(), 1);
+  EXPECT_EQ(result.involved[0].at, std::get<evidence::Operation>(run.events.back()).at);
 }
 
 }  // namespace

@@ -10,7 +10,8 @@
 #include <gmock/gmock.h>
 
 #include "orchestrator/checks/amounts.h"
-#include "orchestrator/checks/workloads/findings.h"
+#include "orchestrator/checks/check.h"
+#include "orchestrator/checks/workloads/analysis.h"
 
 namespace checks::workloads {
 
@@ -19,6 +20,7 @@ using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 using testing::StartsWith;
 
 // Each event takes a millisecond. The election timeout is 100 ms.
@@ -27,10 +29,12 @@ class WrittenRun {
   using Phase = evidence::Operation::Phase;
   using Event = std::variant<evidence::FaultEvent, evidence::Operation, evidence::NodeEvent>;
 
-  explicit WrittenRun(const std::string& workload, const node::Promises& promises = {}) {
+  explicit WrittenRun(const std::string& workload, const node::Promises& promises = {})
+      : workload_(workload) {
     evidence::RunStarted started;
     started.nodes = 3;
     started.workload = workload;
+    started.offered = {"leader"};
     started.promises = promises;
     happen(started);
     evidence::Started process;
@@ -59,6 +63,13 @@ class WrittenRun {
     begin_fault("power_loss");
     happen(evidence::NodeKilled{raft::NodeId{2}, 1, node::ProcessEnd::power_lost});
     happen(evidence::NodeReady{raft::NodeId{2}, 2, 0});
+  }
+  void end_process(unsigned node, node::ProcessEnd how) {
+    happen(evidence::NodeKilled{raft::NodeId{node}, 1, how});
+    happen(evidence::NodeReady{raft::NodeId{node}, 2, 0});
+  }
+  void report_disk(unsigned node, node::DiskEffect effect, const std::string& text) {
+    happen(evidence::DiskEvent{raft::NodeId{node}, {effect, node::DiskCall::write, "wal", text}});
   }
   void elect(unsigned node) { of_node(node, evidence::RoleChanged{}); }
 
@@ -91,21 +102,35 @@ class WrittenRun {
       if (const auto* line = std::get_if<2>(&event)) observer.on_node(*line);
     }
   }
-  Findings findings() const {
+  CheckResult result(const Ending& ending = {}) const {
+    replay::Replay replay;
+    tell(replay);
+    const NamedCheck check = make_workload_check(workload_, replay).value();
+    tell(*check.check);
+    EXPECT_FALSE(check.check->failed()) << "the run must go on to its end";
+    return check.check->finish(check.name, ending);
+  }
+  Picture picture() const {
     Recorder recorder;
     tell(recorder);
-    EXPECT_EQ(recorder.record().unreadable, "");
-    return decision_on(recorder.record().workload)(recorder.record());
+    return picture_of(recorder.record());
   }
   // "pass", "unknown: ...", or the violation.
   std::string verdict() const {
-    const Findings found = findings();
-    if (!found.violation.empty()) return found.violation;
-    return found.unknown.empty() ? "pass" : "unknown: " + found.unknown;
+    const CheckResult found = result();
+    if (found.verdict == Verdict::fail) return found.message;
+    return found.verdict == Verdict::pass ? "pass" : "unknown: " + found.message;
+  }
+  // The ids of the rules that fail the run.
+  std::vector<std::string> broken() const {
+    std::vector<std::string> ids;
+    for (const BrokenRule& one : result().broken)
+      ids.push_back(one.rule);
+    return ids;
   }
   std::vector<std::string> documented() const {
     std::vector<std::string> texts;
-    for (const Amount& amount : findings().documented)
+    for (const Amount& amount : result().documented)
       texts.push_back(text_of(amount));
     return texts;
   }
@@ -132,6 +157,7 @@ class WrittenRun {
     wait(1);
   }
 
+  std::string workload_;
   raft::Time now_ = std::chrono::seconds(1000);
   std::uint32_t fault_lines_ = 0;
   std::uint32_t history_lines_ = 0;

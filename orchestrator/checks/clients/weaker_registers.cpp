@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/clients/weaker_registers.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "orchestrator/checks/clients/written_values.h"
+
+namespace checks::from_clients {
+namespace {
+
+using linearizability::History;
+using linearizability::Kind;
+using linearizability::kNever;
+using linearizability::Operation;
+using linearizability::Outcome;
+using linearizability::Timestamp;
+using linearizability::Value;
+
+using Place = std::size_t;  // in the history
+constexpr Place kInitial = SIZE_MAX;
+
+class KeyReducer {
+ public:
+  KeyReducer(History& history, const std::vector<Circumstances>& circumstances, const Epoch& epoch,
+             const Model& model)
+      : history_(history),
+        facts_(circumstances),
+        epoch_(epoch),
+        writes_once_(model.writes_once),
+        fresh_reads_(model.fresh_reads) {}
+
+  void add(Place place) {
+    const Operation& operation = at(place);
+    if (operation.kind != Kind::read)
+      values_.add(history_.values.at(operation.argument), operation.kind == Kind::append, place);
+    has_appends_ = has_appends_ || operation.kind == Kind::append;
+    if (epoch_.has(facts_[place].began)) places_.push_back(place);
+  }
+
+  bool can_judge() const { return places_.empty() || !needs_names() || !values_.is_ambiguous(); }
+
+  void reduce_into(std::vector<Operation>& reduced) {
+    if (needs_names()) note_sightings();
+    for (const Place place : places_)
+      if (const std::optional<Operation> operation = reduce(place)) reduced.push_back(*operation);
+  }
+
+ private:
+  const Operation& at(Place place) const { return history_.operations[place]; }
+  bool needs_names() const { return !writes_once_ || !epoch_.is_first(); }
+  bool has_ended(Place place) const { return facts_[place].ended < epoch_.until; }
+
+  // The value that the answer shows, if any.
+  std::optional<Value> seen_by(Place place) const {
+    const Operation& operation = at(place);
+    if (!has_ended(place)) return std::nullopt;
+    if (operation.outcome == Outcome::cas_failed) return operation.output;
+    if (operation.outcome != Outcome::ok || facts_[place].failed) return std::nullopt;
+    if (operation.kind == Kind::cas) return operation.expected;
+    return operation.kind == Kind::read ? std::optional(operation.output) : std::nullopt;
+  }
+
+  void note_sightings() {
+    for (const Place place : places_) {
+      const std::optional<Value> seen = seen_by(place);
+      if (!seen) continue;
+      if (fresh_reads_ || at(place).kind != Kind::read) last_seen_[*seen] = at(place).call;
+      for (const Place* write : values_.parts_of(history_.values.at(*seen)).writes)
+        seen_writes_.insert(*write);
+    }
+  }
+
+  // The value as the reduced history has it for an operation that began at `call`. Nullopt if that
+  // history can't tell.
+  std::optional<Value> reduce_value(Value value, Timestamp call) {
+    if (!needs_names()) return value;
+    const auto parts = values_.parts_of(history_.values.at(value));
+    if (parts.is_garbage) return value;
+    if (!parts.is_complete) return std::nullopt;
+    std::string text;
+    std::set<Place> kept;
+    for (const Place* write : parts.writes) {
+      if (*write == kInitial) break;
+      if (!epoch_.has(facts_[*write].began)) {
+        // An old put that was still under way may have landed on a write of the epoch.
+        const bool was_over = at(*write).ret != kNever && facts_[*write].ended <= epoch_.from;
+        if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
+      } else if (!writes_once_ && at(*write).ret >= call) {
+        return std::nullopt;
+      } else if (writes_once_ || kept.insert(*write).second) {
+        text.insert(0, history_.values.at(at(*write).argument));
+      }
+    }
+    return history_.values.intern(text);
+  }
+
+  std::optional<Operation> reduce(Place place) {
+    Operation operation = at(place);
+    const bool is_refused = facts_[place].failed || operation.outcome == Outcome::cas_failed;
+    if (!has_ended(place) || operation.ret == kNever) {
+      if (operation.kind == Kind::read) return std::nullopt;
+      operation.ret = kNever;
+      operation.outcome = Outcome::unknown;
+      return as_write(operation);
+    }
+    if (is_refused && !writes_once_ && seen_writes_.contains(place)) {
+      operation.outcome = Outcome::ok;
+      return as_write(operation);
+    }
+    if (is_refused) return as_refusal(operation);
+    if (operation.kind != Kind::read) return as_write(operation);
+    if (!fresh_reads_) {
+      // Only appends give an old value an order to contradict, and only if each has one effect.
+      if (!has_appends_ || !writes_once_ || values_.is_ambiguous()) return std::nullopt;
+      operation.call = 0;
+    }
+    const std::optional<Value> output = reduce_value(operation.output, operation.call);
+    operation.output = output.value_or(linearizability::kNil);
+    return output ? std::optional(operation) : std::nullopt;
+  }
+
+  // A compare-and-set that can't be held to its comparison is a plain write.
+  Operation as_write(Operation operation) {
+    if (operation.kind != Kind::cas) return operation;
+    const std::optional<Value> expected = reduce_value(operation.expected, operation.call);
+    operation.expected = expected.value_or(linearizability::kNil);
+    if (!expected) operation.kind = Kind::write;
+    return operation;
+  }
+
+  std::optional<Operation> as_refusal(Operation operation) {
+    const bool shows_value = operation.outcome == Outcome::cas_failed;
+    if (!shows_value && operation.outcome != Outcome::cas_failed_without_output)
+      return std::nullopt;
+    if (!needs_names()) return operation;
+    // The reduced history lacks writes that nobody saw, and any of these may be the reason for a
+    // refusal. But not if the expected value is still there afterwards.
+    const auto again = last_seen_.find(operation.expected);
+    if (!shows_value && (again == last_seen_.end() || again->second < operation.ret))
+      return std::nullopt;
+    const std::optional<Value> value =
+        reduce_value(shows_value ? operation.output : operation.expected, operation.call);
+    if (!value) return std::nullopt;
+    if (shows_value) {
+      operation.kind = Kind::read;
+      operation.outcome = Outcome::ok;
+      operation.output = *value;
+      return operation;
+    }
+    // Only a value that is the epoch's own stands for one state.
+    return *value == operation.expected && (epoch_.is_first() || *value != linearizability::kNil)
+               ? std::optional(operation)
+               : std::nullopt;
+  }
+
+  History& history_;
+  const std::vector<Circumstances>& facts_;
+  const Epoch& epoch_;
+  bool writes_once_;
+  bool fresh_reads_;
+  bool has_appends_ = false;
+  WrittenValues<Place> values_{kInitial};
+  std::vector<Place> places_;  // of the epoch's operations
+  std::set<Place> seen_writes_;
+  std::map<Value, Timestamp> last_seen_;  // the call of the last operation that saw the value
+};
+
+}  // namespace
+
+Reduced reduce(History& history, const std::vector<Circumstances>& circumstances,
+               const Epoch& epoch, const Model& model) {
+  std::map<std::uint32_t, KeyReducer> keys;
+  for (Place place = 0; place < history.operations.size(); ++place) {
+    if (circumstances[place].began.began >= epoch.until) break;
+    keys.try_emplace(history.operations[place].key, history, circumstances, epoch, model)
+        .first->second.add(place);
+  }
+  Reduced reduced;
+  for (auto& [key, reducer] : keys) {
+    if (reducer.can_judge()) {
+      reducer.reduce_into(reduced.operations);
+    } else {
+      reduced.unjudged_keys.push_back(key);
+    }
+  }
+  std::ranges::stable_sort(reduced.operations, {}, &Operation::call);
+  return reduced;
+}
+
+}  // namespace checks::from_clients

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reduces the weaker models of registers to linearizability. The reduced history is linearizable if
+// the system keeps the model, so the same checker judges it.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "orchestrator/checks/policy/model.h"
+#include "orchestrator/linearizability/history.h"
+
+namespace checks::from_clients {
+
+// What linearizability::Operation lacks.
+struct Circumstances {
+  Write began;
+  raft::Time ended = raft::Time::max();
+  bool failed = false;  // by an error or a refusal; its `ret` is then set
+};
+
+struct Reduced {
+  std::vector<linearizability::Operation> operations;
+  std::vector<std::uint32_t> unjudged_keys;  // their values do not name their writes
+};
+
+// The operations of one epoch. `circumstances` belong to the operations of `history`, which also
+// gets the new values.
+//
+// If a write may take effect several times before its answer, its last effect stands for it. An
+// operation that may have seen an earlier one then tells nothing about the order.
+//
+// A read that may be stale counts as if it had begun with the run.
+//
+// After a permitted loss, the writes of the epoch start from whatever was left. So the older writes
+// are taken out of all values.
+Reduced reduce(linearizability::History& history, const std::vector<Circumstances>& circumstances,
+               const Epoch& epoch, const Model& model);
+
+}  // namespace checks::from_clients

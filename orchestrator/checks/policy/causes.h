@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses the faults that a failure cites: only those that can have caused its violation. A run
+// goes on after a violation, and most faults have nothing to do with it.
+#pragma once
+
+#include <vector>
+
+#include "orchestrator/checks/violation.h"
+#include "orchestrator/replay/replay.h"
+
+namespace checks {
+
+// The faults in force between the operation that suffered and the proof.
+std::vector<const replay::Incidents::Fault*> faults_during(const Violation& violation,
+                                                           const replay::Incidents& incidents);
+
+// At most one harm for each disk, in the order of the nodes.
+std::vector<replay::DiskHistory::Harm> disk_causes(const Violation& violation,
+                                                   const replay::DiskHistory& disks);
+
+}  // namespace checks

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/policy/losses.h"
+
+#include <algorithm>
+
+namespace checks {
+namespace {
+
+using replay::Incidents;
+using replay::Interval;
+
+// squall learns of a failover only when it next asks who leads.
+constexpr raft::Duration kFailoverDetectionDelay = std::chrono::seconds(2);
+// A deposed leader of a system that replicates in the background takes writes until a monitor finds
+// it. Redis Sentinel needs up to this time.
+constexpr raft::Duration kDeposedLeaderTime = std::chrono::seconds(20);
+// In election timeouts. A node that has forgotten its vote or the end of its log can spoil new
+// writes until it has heard from the leader.
+constexpr int kTimeToRejoin = 2;
+constexpr int kTimeToFailOver = 5;
+
+raft::Time saturated_sum(raft::Time time, raft::Duration more) {
+  return time > raft::Time::max() - more ? raft::Time::max() : time + more;
+}
+
+class LossFinder {
+ public:
+  explicit LossFinder(const Incidents& incidents)
+      : incidents_(incidents),
+        disturbances_(incidents.disturbances()),
+        failover_time_(kTimeToFailOver * incidents.election_timeout() + kFailoverDetectionDelay) {}
+
+  std::vector<PermittedLoss> find() {
+    const bool survives_failover = incidents_.promises().survives_failover;
+    for (const Incidents::Outage& outage : incidents_.outages()) {
+      const std::string name = node::node_name(outage.node);
+      if (outage.how == node::ProcessEnd::power_lost) {
+        add(true, "the power loss of " + name, outage.where, outage.from, outage.from);
+      } else if (outage.process_ended && !survives_failover) {
+        add(false, "the end of " + name, outage.where, outage.from, outage.from);
+      }
+    }
+    if (!survives_failover) {
+      add_faults_that_hide_failovers();
+      add_failovers();
+    }
+    std::ranges::stable_sort(losses_, {}, &PermittedLoss::from);
+    return std::move(losses_);
+  }
+
+ private:
+  // A fault that hits one process of a node may hit the one that names the leader.
+  void add_faults_that_hide_failovers() {
+    for (const Incidents::Fault& fault : incidents_.faults()) {
+      if (!fault.lasts || (incidents_.reports_leader() && !fault.hits_one_process)) continue;
+      add(false, "the fault `" + fault.name + "`", fault.where, fault.from, fault.from);
+    }
+  }
+
+  void add_failovers() {
+    const raft::Time first_step = incidents_.first_step().value_or(raft::Time::max());
+    raft::NodeId leader{};
+    for (const Incidents::Election& election : incidents_.elections()) {
+      const raft::NodeId before = std::exchange(leader, election.winner);
+      if (before == raft::NodeId{} || before == leader || election.at < first_step) continue;
+      PermittedLoss& loss = add(false, "the failover to " + node::node_name(leader), election.where,
+                                start_of_failover(election.at), election.at);
+      loss.deposed = before;
+      loss.deposed_until = saturated_sum(loss.until, kDeposedLeaderTime);
+    }
+  }
+
+  // It may have begun with any fault that led to it, since a fault may also delay the news.
+  raft::Time start_of_failover(raft::Time noticed) const {
+    raft::Time start = raft::Time::max();
+    const auto consider = [&](const Interval& cause) {
+      if (cause.from <= noticed && noticed <= saturated_sum(cause.to, failover_time_))
+        start = std::min(start, cause.from);
+    };
+    std::ranges::for_each(incidents_.faults(), consider);
+    std::ranges::for_each(incidents_.outages(), consider);
+    return start == raft::Time::max() ? noticed - kFailoverDetectionDelay : start;
+  }
+
+  PermittedLoss& add(bool is_power_loss, std::string fault, evidence::Where where, raft::Time from,
+                     raft::Time at) {
+    const bool fails_over = !incidents_.promises().survives_failover;
+    const raft::Duration settling =
+        fails_over ? failover_time_ : kTimeToRejoin * incidents_.election_timeout();
+    // A single node has no peer that could take over, or that it could contradict.
+    const bool is_alone = incidents_.nodes() == 1;
+    const raft::Time until = is_alone ? at : settled_after(at, settling);
+    const bool may_depose = fails_over && !is_alone && !incidents_.reports_leader();
+    losses_.push_back({is_power_loss, std::move(fault), where, from, until, raft::NodeId{},
+                       may_depose ? saturated_sum(until, kDeposedLeaderTime) : until});
+    return losses_.back();
+  }
+
+  // The first time after `at` at which the cluster has been undisturbed for `settling`.
+  raft::Time settled_after(raft::Time at, raft::Duration settling) const {
+    raft::Time settled = at + settling;
+    for (const Interval& disturbance : disturbances_) {
+      if (disturbance.from > settled) break;
+      settled = std::max(settled, saturated_sum(disturbance.to, settling));
+    }
+    return settled;
+  }
+
+  const Incidents& incidents_;
+  const std::vector<Interval> disturbances_;
+  const raft::Duration failover_time_;
+  std::vector<PermittedLoss> losses_;
+};
+
+}  // namespace
+
+std::vector<PermittedLoss> permitted_losses(const Incidents& incidents) {
+  const node::Promises& promises = incidents.promises();
+  if (promises.survives_power_loss && promises.survives_failover) return {};
+  return LossFinder(incidents).find();
+}
+
+}  // namespace checks

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The events of a run at which the kind's promises allow it to lose acknowledged writes, and the
+// writes that each can take. A loss may show long afterwards, since a node that has forgotten a
+// write can win a later election. But it never takes a write that came when it was over.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "orchestrator/checks/violation.h"
+#include "orchestrator/replay/incidents.h"
+
+namespace checks {
+
+struct PermittedLoss {
+  bool is_power_loss = false;  // else a failover
+  std::string fault;           // "the power loss of n2"
+  evidence::Where where;
+  raft::Time from{};   // no client can have seen it earlier
+  raft::Time until{};  // it can take the writes that began until then
+  // A deposed leader may take writes for longer. 0: any node may be that leader.
+  raft::NodeId deposed{};
+  raft::Time deposed_until{};
+
+  bool can_take(const Write& write) const {
+    const bool may_be_deposed = deposed == raft::NodeId{} || deposed == write.node;
+    return write.began <= (may_be_deposed ? deposed_until : until);
+  }
+};
+
+// Sorted by `from`. Empty if the kind promises to survive all that has happened.
+std::vector<PermittedLoss> permitted_losses(const replay::Incidents& incidents);
+
+}  // namespace checks

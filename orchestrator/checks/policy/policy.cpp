@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/policy/policy.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/client_rules.h"
+
+namespace checks {
+namespace {
+
+using node::Promises;
+using replay::Incidents;
+using RuleIds = std::span<const std::string_view>;
+
+// ---- The rules that each excuse can explain ----
+
+constexpr std::array kByStaleReads{rules::kStaleRead};
+constexpr std::array kByStaleSetReads{rules::kStaleSetRead};
+constexpr std::array kByRepeatedWrites{rules::kRepeatedWrite,       rules::kExtraEffect,
+                                       rules::kDuplicatedElement,   rules::kFailedAddTookEffect,
+                                       rules::kDuplicatedAppend,    rules::kEventOfFailedWrite,
+                                       rules::kEventOfRepeatedWrite};
+constexpr std::array kByRepeatedEvents{rules::kRepeatedEvent};
+constexpr std::array kByMergedEvents{rules::kMissingEvent};
+// Each also needs Violation::missing. No forgotten write produces garbage, duplicates or aborted
+// reads.
+constexpr std::array kByLostWrites{
+    rules::kLostWrite,          rules::kStaleRead,         rules::kAnswersDiffer,
+    rules::kLostElement,        rules::kElementLostOnNode, rules::kResurrectedElement,
+    rules::kStaleSetRead,       rules::kLostAppend,        rules::kAppendLostOnNode,
+    rules::kIncompatibleOrders, rules::kRealTimeCycle,     rules::kTokenGoesBack,
+    rules::kOutdatedToken,      rules::kLeaseEndsEarly,    rules::kReleaseIgnored,
+    rules::kWatchersDisagree,   rules::kEventOutOfOrder,   rules::kEventOfRepeatedWrite,
+    rules::kSilentWatch,        rules::kMissingEvent};
+// A refused acquire that took effect holds the lock, unknown to all clients.
+constexpr std::array kPerhapsByRepeatedWrites{rules::kLeaseNeverEnds};
+// A wiped node forgets. It invents nothing.
+constexpr std::array kNeverByWipe{
+    rules::kUnwrittenValue,     rules::kUnwrittenElement, rules::kUnwrittenAppend,
+    rules::kUnwrittenEvent,     rules::kAbortedRead,      rules::kFailedAddTookEffect,
+    rules::kEventOfFailedWrite, rules::kIntermediateRead, rules::kInternalInconsistency};
+
+bool is_among(std::string_view rule, RuleIds ids) {
+  return std::ranges::find(ids, rule) != ids.end();
+}
+
+// The weaknesses that need no fault.
+struct Liberty {
+  std::string_view id;
+  bool (*is_declared)(const Promises&);
+  RuleIds explains;
+};
+constexpr std::array<Liberty, 5> kLiberties{{
+    {"stale_reads", [](const Promises& p) { return !p.fresh_reads; }, kByStaleReads},
+    {"stale_reads", [](const Promises& p) { return !p.fresh_set_reads; }, kByStaleSetReads},
+    {"writes_at_least_once", [](const Promises& p) { return !p.writes_once; }, kByRepeatedWrites},
+    {"events_at_least_once",
+     [](const Promises& p) { return p.events == node::Delivery::at_least_once; },
+     kByRepeatedEvents},
+    {"events_at_most_once",
+     [](const Promises& p) { return p.events == node::Delivery::at_most_once; }, kByMergedEvents},
+}};
+
+const Liberty* liberty_for(std::string_view rule, const Promises& promises) {
+  const auto* const found = std::ranges::find_if(kLiberties, [&](const Liberty& liberty) {
+    return liberty.is_declared(promises) && is_among(rule, liberty.explains);
+  });
+  return found == kLiberties.end() ? nullptr : &*found;
+}
+
+// A server logs no stalls. So it may have lost twice the time of the latest of squall's processes.
+std::optional<Excuse> stall_for(const Violation& violation, const replay::Lateness& lateness) {
+  if (!violation.late) return std::nullopt;
+  const raft::Duration waited = violation.seen - violation.late->since;
+  const std::string stall = lateness.worst_stall_at(violation.seen, waited);
+  if (stall.empty() || 2 * lateness.time_lost(violation.seen, waited) < violation.late->margin)
+    return std::nullopt;
+  return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
+}
+
+}  // namespace
+
+bool may_be_documented(std::string_view rule, const Promises& promises) {
+  const bool may_lose = !promises.survives_power_loss || !promises.survives_failover;
+  return liberty_for(rule, promises) != nullptr || (may_lose && is_among(rule, kByLostWrites));
+}
+
+bool ends_the_run(const Violation& violation, const replay::Replay& run) {
+  return !may_be_documented(violation.broken.rule, run.incidents().promises()) &&
+         violation.stopped_by == node::DiskExcuse::none && !stall_for(violation, run.lateness());
+}
+
+// ---- Documented behaviour ----
+
+Weaknesses::Weaknesses(const Incidents& incidents)
+    : incidents_(incidents), losses_(permitted_losses(incidents)) {}
+
+std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
+  if (const Liberty* liberty = liberty_for(violation.broken.rule, incidents_.promises()))
+    return Excuse{liberty->id};
+  if (auto excuse = fast_clock(violation)) return excuse;
+  return permitted_loss(violation);
+}
+
+std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {
+  if (!violation.missing || !is_among(violation.broken.rule, kByLostWrites)) return std::nullopt;
+  // The first loss after the write tells the reader most, or else the last one before it.
+  const PermittedLoss* cause = nullptr;
+  for (const PermittedLoss& loss : losses_) {
+    if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
+    if (loss.can_take(*violation.missing)) cause = &loss;
+  }
+  if (cause == nullptr) return std::nullopt;
+  return Excuse{.id = cause->is_power_loss ? "power_loss" : "failover",
+                .fault = cause->fault,
+                .where = cause->where,
+                .is_loss = true};
+}
+
+// No server can measure a lease with a wrong monotonic clock, so the lease is shorter by the time
+// that the clock gains. A jump of the wall clock gains nothing.
+std::optional<Excuse> Weaknesses::fast_clock(const Violation& violation) const {
+  if (!violation.early) return std::nullopt;
+  const auto gain = [](squall::Rate rate, raft::Duration time) {
+    const double excess = static_cast<double>(rate.ppm) / squall::Rate{}.ppm - 1;
+    return std::chrono::ceil<raft::Duration>(std::max(time, raft::Duration{}) *
+                                             std::max(excess, 0.0));
+  };
+  const raft::Time since = violation.early->since;
+  const Incidents::Fault* cause = nullptr;
+  squall::Rate fastest;
+  raft::Duration by_rates{};
+  raft::Duration by_leaps{};
+  for (const Incidents::Fault& fault : incidents_.faults()) {
+    const raft::Time from = fault.from - Incidents::kLogDelay;
+    if (!fault.clock || from > violation.seen || fault.to < since) continue;
+    const raft::Duration leap = fault.from >= since ? fault.clock->skew : raft::Duration{};
+    if (fault.clock->rate <= squall::Rate{} && leap == raft::Duration{}) continue;
+    cause = &fault;
+    fastest = std::max(fastest, fault.clock->rate);
+    by_rates += gain(fault.clock->rate, std::min(fault.to, violation.seen) - std::max(from, since));
+    by_leaps += leap;
+  }
+  // One clock at a time measures the lease, so the gains of concurrent faults do not add up.
+  const raft::Duration gained =
+      by_leaps + std::min(by_rates, gain(fastest, violation.seen - since));
+  if (cause == nullptr || gained < violation.early->margin) return std::nullopt;
+  return Excuse{"fast_clock", "the fast clock of " + cause->targets, cause->where};
+}
+
+// ---- The whole policy ----
+
+Policy::Policy(const replay::Replay& run, Ending ending)
+    : run_(run),
+      ending_(std::move(ending)),
+      weaknesses_(run.incidents()),
+      wipe_(replay::first_amnesiac(run.course())) {}
+
+std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
+  if (auto excuse = weaknesses_.excuse_for(violation)) return excuse;
+  if (auto excuse = stop_on_disk_fault(violation)) return excuse;
+  if (auto excuse = unsound_evidence(violation)) return excuse;
+  if (auto excuse = stall_for(violation, run_.lateness())) return excuse;
+  if (auto excuse = lost_storage(violation)) return excuse;
+  if (auto excuse = harness_trouble(violation)) return excuse;
+  if (!run_.incidents().promises().writes_once &&
+      is_among(violation.broken.rule, kPerhapsByRepeatedWrites)) {
+    return Excuse{.id = "writes_at_least_once",
+                  .doubt = "The kind allows that a refused acquire takes effect"};
+  }
+  return std::nullopt;
+}
+
+// A node may stop on an injected error of its disk, and may refuse damaged files.
+std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) const {
+  if (violation.stopped_by == node::DiskExcuse::none || violation.nodes.empty())
+    return std::nullopt;
+  const auto cause = run_.disks().reason_to_stop(violation.nodes.front().node, violation.stopped_by,
+                                                 violation.seen);
+  if (!cause) return std::nullopt;
+  return Excuse{"disk_fault", cause->sentence, cause->where};
+}
+
+std::optional<Excuse> Policy::unsound_evidence(const Violation& violation) const {
+  if (!ending_.doubt.empty()) return Excuse{.id = "evidence", .doubt = ending_.doubt};
+  if (ending_.whole || !violation.needs_whole_evidence) return std::nullopt;
+  return Excuse{.id = "evidence", .doubt = "The evidence is incomplete"};
+}
+
+// Raft assumes stable storage (replay/amnesia.h).
+std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
+  if (wipe_ && wipe_->at <= violation.seen && !is_among(violation.broken.rule, kNeverByWipe)) {
+    const std::string name = node::node_name(wipe_->node);
+    return Excuse{"wipe", "the wipe of " + name, wipe_->where,
+                  fmt::format("The scenario wiped {} while the cluster counted on its disk, and "
+                              "Raft promises nothing then",
+                              name)};
+  }
+  const std::size_t members = run_.members().size();
+  const auto damage =
+      run_.disks().fatal_damage(members == 0 ? run_.incidents().nodes() : members, violation.seen);
+  if (!damage) return std::nullopt;
+  return Excuse{"damage", "the damage to the files", damage->where, damage->sentence};
+}
+
+std::optional<Excuse> Policy::harness_trouble(const Violation& violation) const {
+  const replay::DiskHistory& disks = run_.disks();
+  const raft::Time logged_by = violation.seen + Incidents::kLogDelay;
+  if (const auto& difference = disks.difference(); difference && difference->at <= logged_by)
+    return Excuse{"supervisor", {}, difference->where, difference->sentence};
+  if (tells_of_a_full_disk(violation.server_said) && !disks.was_filled_by(logged_by))
+    return Excuse{.id = "host_disk_full", .doubt = "The machine's own disk was full"};
+  return std::nullopt;
+}
+
+bool tells_of_a_full_disk(std::string_view text) {
+  const auto has = [text](std::string_view words) {
+    const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
+    return std::search(text.begin(), text.end(), words.begin(), words.end(), same) != text.end();
+  };
+  return std::ranges::any_of(
+      std::array{"no space left on device", "disk quota exceeded", "enospc", "edquot", "errno 28",
+                 "errno=28", "os error 28", "disk is full", "disk full"},
+      has);
+}
+
+}  // namespace checks

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides whether a documented weakness, or trouble that is not the system's, can have caused a
+// violation. An excuse is a claim of cause: it names the rules that it can explain, and the
+// operations that it can have touched. Whatever no excuse claims, fails. policy.cpp lists them all.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/checks/policy/losses.h"
+#include "orchestrator/checks/violation.h"
+#include "orchestrator/replay/amnesia.h"
+#include "orchestrator/replay/replay.h"
+
+namespace checks {
+
+struct Ending {
+  // No line of the evidence is missing. Only then may a check conclude that something did not
+  // happen because no line reports it.
+  bool whole = true;
+  // Why any violation may be an error of the evidence; empty if it can't be one.
+  std::string doubt{};
+};
+
+struct Excuse {
+  std::string_view id;
+  std::string fault{};  // "the power loss of n2"; empty if it needs none
+  evidence::Where where{};
+  // Empty: the behaviour is documented, and the run passes. Otherwise the verdict is unknown, and
+  // this sentence says why.
+  std::string doubt{};
+  bool is_loss = false;
+
+  bool is_documented() const { return doubt.empty(); }
+};
+
+// The part of the policy that the kind's promises decide.
+class Weaknesses {
+ public:
+  explicit Weaknesses(const replay::Incidents& incidents);
+  std::optional<Excuse> excuse_for(const Violation& violation) const;
+
+ private:
+  std::optional<Excuse> permitted_loss(const Violation& violation) const;
+  std::optional<Excuse> fast_clock(const Violation& violation) const;
+
+  const replay::Incidents& incidents_;
+  std::vector<PermittedLoss> losses_;
+};
+
+// Whether the promises excuse some violations of the rule, given the right faults.
+bool may_be_documented(std::string_view rule, const node::Promises& promises);
+
+// Whether the run may be stopped for the violation: no later evidence can let it pass, and no stall
+// has spoilt it so far.
+bool ends_the_run(const Violation& violation, const replay::Replay& run);
+
+class Policy {
+ public:
+  // `run` has received all events.
+  Policy(const replay::Replay& run, Ending ending);
+  // nullopt: the violation fails the run.
+  std::optional<Excuse> excuse_for(const Violation& violation) const;
+
+ private:
+  std::optional<Excuse> unsound_evidence(const Violation& violation) const;
+  std::optional<Excuse> stop_on_disk_fault(const Violation& violation) const;
+  std::optional<Excuse> lost_storage(const Violation& violation) const;
+  std::optional<Excuse> harness_trouble(const Violation& violation) const;
+
+  const replay::Replay& run_;
+  Ending ending_;
+  Weaknesses weaknesses_;
+  std::optional<replay::Wipe> wipe_;
+};
+
+// Whether a program's output names the error of a disk without room.
+bool tells_of_a_full_disk(std::string_view text);
+
+}  // namespace checks

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/ruling.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/amounts.h"
+#include "orchestrator/checks/policy/causes.h"
+
+namespace checks {
+namespace {
+
+constexpr std::size_t kMaxFaultsNamed = 3;
+constexpr std::size_t kMaxDiskCauses = 2;
+
+// The violations of one rule that have the same excuse, or none.
+struct Cases {
+  const Tally* tally = nullptr;  // null if they are not counted
+  std::optional<Excuse> excuse;  // of the first one
+  std::vector<const Violation*> violations;
+
+  bool fails() const { return !excuse; }
+  bool is_doubtful() const { return excuse && !excuse->is_documented(); }
+  bool has_statement() const { return tally != nullptr && !tally->rule.statement.empty(); }
+};
+
+// By the gravity of their rule, and then by time. Those that are not counted follow in their order.
+std::vector<std::pair<const Violation*, const Tally*>> in_order_of_gravity(
+    const Findings& findings) {
+  std::vector<std::pair<const Violation*, const Tally*>> all;
+  for (const Violation& violation : findings.violations) {
+    const auto tally = std::ranges::find(findings.tallies, violation.counted,
+                                         [](const Tally& one) { return one.rule.counted; });
+    all.emplace_back(&violation, tally == findings.tallies.end() ? nullptr : &*tally);
+  }
+  std::ranges::stable_sort(all, {}, [&findings](const auto& one) {
+    const auto& [violation, tally] = one;
+    if (tally == nullptr) return std::pair(std::ssize(findings.tallies), raft::Time{});
+    return std::pair(tally - findings.tallies.data(), violation->subject_at);
+  });
+  return all;
+}
+
+void note_excuse(std::vector<Excused>& all, const Violation& violation, const Excuse& excuse) {
+  auto same = std::ranges::find_if(all, [&](const Excused& one) {
+    return one.rule == violation.broken.rule && one.excuse == excuse.id && one.line == excuse.where;
+  });
+  if (same == all.end()) {
+    same = all.insert(same,
+                      {violation.broken.rule, std::string(excuse.id), excuse.fault, excuse.where});
+  }
+  ++same->count;
+}
+
+std::vector<Cases> sort_into_cases(const Findings& findings, const Policy& policy,
+                                   std::vector<Excused>& excused) {
+  std::vector<Cases> all;
+  std::map<std::tuple<const Tally*, std::string_view, std::string_view, std::string_view>,
+           std::size_t>
+      places;
+  for (const auto& [violation, tally] : in_order_of_gravity(findings)) {
+    std::optional<Excuse> excuse = policy.excuse_for(*violation);
+    if (excuse) note_excuse(excused, *violation, *excuse);
+    const std::string_view reason = !excuse ? "" : excuse->is_loss ? "loss" : excuse->id;
+    const auto [place, is_new] = places.try_emplace(
+        {tally, violation->broken.rule, violation->broken.detail, reason}, all.size());
+    if (is_new) all.push_back({tally, std::move(excuse), {}});
+    all[place->second].violations.push_back(violation);
+  }
+  return all;
+}
+
+Amount amount_of(const Cases& cases, const replay::Incidents& incidents) {
+  const Tally& tally = *cases.tally;
+  const std::string first = incidents.clock(cases.violations.front()->subject_at);
+  const std::string last = incidents.clock(cases.violations.back()->subject_at);
+  std::string detail =
+      first == last ? "at " + first : fmt::format("between {} and {}", first, last);
+  if (cases.excuse && cases.excuse->is_documented() && !cases.excuse->fault.empty())
+    detail += ", after " + cases.excuse->fault;
+  return {std::string(tally.rule.counted), cases.violations.size(), tally.of, std::move(detail)};
+}
+
+std::vector<Amount> documented_amounts(const Findings& findings, const std::vector<Cases>& all,
+                                       const replay::Incidents& incidents) {
+  std::vector<Amount> amounts;
+  for (const Tally& tally : findings.tallies) {
+    const bool is_unbroken = std::ranges::count(all, &tally, &Cases::tally) == 0;
+    if (is_unbroken && tally.shows_zero && tally.of > 0 &&
+        may_be_documented(tally.rule.id, incidents.promises())) {
+      amounts.push_back({std::string(tally.rule.counted), 0, tally.of});
+    }
+    for (const Cases& cases : all) {
+      if (cases.tally == &tally && cases.excuse && cases.excuse->is_documented())
+        amounts.push_back(amount_of(cases, incidents));
+    }
+  }
+  amounts.insert(amounts.end(), findings.measured.begin(), findings.measured.end());
+  return amounts;
+}
+
+std::string text_of_faults(const Violation& violation, const replay::Incidents& incidents) {
+  const auto faults = faults_during(violation, incidents);
+  std::string text;
+  // The latest ones are closest to the violation.
+  const std::size_t skipped = faults.size() - std::min(faults.size(), kMaxFaultsNamed);
+  for (std::size_t i = skipped; i < faults.size(); ++i) {
+    const replay::Incidents::Fault& fault = *faults[i];
+    text += fmt::format("{} {}{}{} {} {}", text.empty() ? " Faults at that time:" : ",", fault.name,
+                        fault.targets.empty() ? "" : " of ", fault.targets,
+                        fault.lasts ? "from" : "at", incidents.clock(fault.from));
+    if (fault.lasts && fault.to != raft::Time::max()) text += " to " + incidents.clock(fault.to);
+  }
+  if (skipped > 0) text += fmt::format(" and {} before them", skipped);
+  return text.empty() ? text : text + '.';
+}
+
+std::string message_of(const Cases& cases, const replay::Incidents& incidents) {
+  const Violation& first = *cases.violations.front();
+  if (!cases.has_statement()) return first.account;
+  std::string text = fmt::format("{} {}. {}.", cases.tally->rule.statement,
+                                 text_of(amount_of(cases, incidents)), first.account);
+  text += text_of_faults(first, incidents);
+  if (cases.violations.size() > 1)
+    text += fmt::format(" The last case: {}.", cases.violations.back()->account);
+  return text;
+}
+
+void cite_disk_causes(CheckResult& result, const Violation& violation, const replay::Replay& run) {
+  auto harms = disk_causes(violation, run.disks());
+  harms.resize(std::min(harms.size(), kMaxDiskCauses));
+  if (!harms.empty() && !result.message.ends_with('.')) result.message += '.';
+  for (const replay::DiskHistory::Harm& harm : harms) {
+    result.message += fmt::format(" {}.", harm.sentence);
+    result.lines.push_back(harm.where);
+  }
+}
+
+void describe_failure(CheckResult& result, const std::vector<Cases>& all,
+                      const replay::Replay& run) {
+  const Cases& gravest = *std::ranges::find_if(all, &Cases::fails);
+  const Violation& first = *gravest.violations.front();
+  result.verdict = Verdict::fail;
+  result.message = message_of(gravest, run.incidents());
+  result.lines = first.lines;
+  result.involved = first.nodes;
+  for (const Cases& cases : all) {
+    if (!cases.fails()) continue;
+    const BrokenRule& broken = cases.violations.front()->broken;
+    if (std::ranges::count(result.broken, broken) == 0) result.broken.push_back(broken);
+    if (&cases == &gravest) continue;
+    result.message += !cases.has_statement()
+                          ? fmt::format(" Also found: {}.", broken.rule)
+                          : fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
+  }
+  // Lost progress has no line at which an earlier harm could have struck.
+  if (!first.late) cite_disk_causes(result, first, run);
+}
+
+}  // namespace
+
+CheckResult rule_on(std::string check, const Findings& findings, const replay::Replay& run,
+                    const Ending& ending) {
+  CheckResult result{std::move(check), Verdict::pass, findings.saw, {}, {}};
+  std::vector<Cases> all;
+  if (!findings.violations.empty())
+    all = sort_into_cases(findings, Policy(run, ending), result.excused);
+  result.documented = documented_amounts(findings, all, run.incidents());
+  const auto doubtful = std::ranges::find_if(all, &Cases::is_doubtful);
+  if (std::ranges::any_of(all, &Cases::fails)) {
+    describe_failure(result, all, run);
+  } else if (doubtful != all.end()) {
+    result.verdict = Verdict::unknown;
+    result.message = fmt::format("{}. That may explain this: {}", doubtful->excuse->doubt,
+                                 message_of(*doubtful, run.incidents()));
+    result.lines = doubtful->violations.front()->lines;
+  } else if (!findings.applies) {
+    result.verdict = Verdict::not_applicable;
+  } else if (!findings.unknown.empty() || findings.saw.empty()) {
+    result.verdict = Verdict::unknown;
+    result.message = findings.unknown.empty() ? "saw nothing to judge" : findings.unknown;
+  }
+  return result;
+}
+
+}  // namespace checks

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the findings of a check into its result: it asks the policy about each violation, counts
+// those that are documented, and puts the others into words.
+#pragma once
+
+#include <string>
+
+#include "orchestrator/checks/policy/policy.h"
+#include "orchestrator/checks/violation.h"
+
+namespace checks {
+
+// `run` has received all events.
+CheckResult rule_on(std::string check, const Findings& findings, const replay::Replay& run,
+                    const Ending& ending);
+
+}  // namespace checks

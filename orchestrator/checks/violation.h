@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a check reports: each violation as a value, with the facts by which policy/ decides whether
+// anything excuses it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/checks/verdict.h"
+
+namespace checks {
+
+// A rule whose violations are counted.
+struct Rule {
+  std::string_view id;
+  // "Lost write: an acknowledged write is never lost." Empty if each account states the rule.
+  std::string_view statement;
+  std::string_view counted;  // completes "312 of 2,040 ..."; unique within its check
+};
+
+// A write, a grant or a transaction that took effect.
+struct Write {
+  raft::Time began{};
+  raft::NodeId node{};  // that its client asked
+
+  friend auto operator<=>(const Write&, const Write&) = default;
+};
+
+// Something came too late or too early.
+struct Timing {
+  raft::Time since{};       // the start of the wait or the lease
+  raft::Duration margin{};  // by how much it missed its limit; 0: the wait ended at the limit
+};
+
+struct Violation {
+  BrokenRule broken;
+  std::string account;                   // the nodes, operations and values, in words
+  std::vector<evidence::Where> lines{};  // that prove it, the first wrong one first
+  raft::Time seen{};                     // when the proof was complete
+  std::vector<Involved> nodes{};         // that gave the wrong answer, or whose logs help
+
+  std::string_view counted{};  // of its Rule; empty if it is not counted
+  raft::Time subject_at{};     // of the write, the grant or the event that suffered
+  // The violation would follow if the system had forgotten this write, and perhaps earlier ones.
+  std::optional<Write> missing{};
+  std::optional<Timing> late{};
+  std::optional<Timing> early{};
+  node::DiskExcuse stopped_by = node::DiskExcuse::none;  // of a process that ended
+  std::string server_said{};
+  bool needs_whole_evidence = false;  // a line that is missing could refute it
+};
+
+// How often a rule could have been broken.
+struct Tally {
+  Rule rule;
+  std::uint64_t of = 0;
+  bool shows_zero = false;  // if the kind's promises allow violations, and there were none
+};
+
+// All that a check has found.
+struct Findings {
+  std::string saw{};               // the basis of the verdict; if empty, the verdict is unknown
+  std::string unknown{};           // why a run without a violation has not passed
+  bool applies = true;             // false: the run has nothing that the check judges
+  std::vector<Amount> measured{};  // behaviour that the model allows, and a stronger one would not
+  std::vector<Violation> violations{};
+  std::vector<Tally> tallies{};  // the gravest rule first
+};
+
+}  // namespace checks

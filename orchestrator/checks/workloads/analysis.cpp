@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/workloads/analysis.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "orchestrator/checks/policy/policy.h"
+
+namespace checks::workloads {
+namespace {
+
+Decision decision_on(std::string_view workload) {
+  if (workload == "set") return decide_set;
+  if (workload == "transactions") return decide_transactions;
+  if (workload == "locks") return decide_locks;
+  return workload == "watch" ? decide_watch : nullptr;
+}
+
+}  // namespace
+
+Violation& Analysis::add(const Rule& rule, std::string account,
+                         std::initializer_list<const Call*> proof) {
+  const Call& wrong = **proof.begin();
+  Violation violation{.broken = {std::string(rule.id)},
+                      .account = std::move(account),
+                      .seen = wrong.ended.at,
+                      .counted = rule.counted,
+                      .subject_at = wrong.ended.at,
+                      // A missing line may be a write, or the release of a lock.
+                      .needs_whole_evidence = true};
+  if (wrong.node != raft::NodeId{}) violation.nodes.push_back({wrong.node, wrong.ended.at});
+  for (const Call* call : proof) {
+    if (call != nullptr && std::ranges::count(violation.lines, call->ended.where()) == 0)
+      violation.lines.push_back(call->ended.where());
+  }
+  return findings.violations.emplace_back(std::move(violation));
+}
+
+Picture picture_of(const Record& record) {
+  const Decision decide = decision_on(record.workload);
+  if (decide == nullptr || !record.unreadable.empty()) return {};
+  Analysis analysis = decide(record, model_of(record.incidents.promises()));
+  const Weaknesses weaknesses(record.incidents);
+  for (Picture::Shape& shape : analysis.picture.shapes) {
+    for (const std::size_t place : shape.violations) {
+      const bool is_excused =
+          weaknesses.excuse_for(analysis.findings.violations[place]).has_value();
+      shape.tone = std::max(shape.tone, is_excused ? Tone::documented : Tone::wrong);
+    }
+  }
+  return std::move(analysis.picture);
+}
+
+}  // namespace checks::workloads

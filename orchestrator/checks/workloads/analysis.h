@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The decisions on the four workloads, and what they have in common: each finds all violations of
+// its rules, and draws a picture.
+#pragma once
+
+#include <initializer_list>
+#include <string>
+
+#include "orchestrator/checks/policy/model.h"
+#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/workloads/picture.h"
+#include "orchestrator/checks/workloads/record.h"
+
+namespace checks::workloads {
+
+struct Analysis {
+  Findings findings;
+  Picture picture;
+
+  // The first of `proof` is the wrong answer; null ones are ignored. The reference is valid until
+  // the next call.
+  Violation& add(const Rule& rule, std::string account, std::initializer_list<const Call*> proof);
+  // The place of the latest violation, for Picture::Shape::violations.
+  std::size_t latest() const { return findings.violations.size() - 1; }
+};
+
+Analysis decide_set(const Record& record, const Model& model);
+Analysis decide_transactions(const Record& record, const Model& model);
+Analysis decide_locks(const Record& record, const Model& model);
+Analysis decide_watch(const Record& record, const Model& model);
+using Decision = Analysis (*)(const Record&, const Model&);
+
+// With the tones that the kind's promises give. Empty if the workload has no check of its own.
+Picture picture_of(const Record& record);
+
+// A node still lacked a write when the finish stopped waiting for it. `first` and `last` are its
+// first and last final reads. Only a stall of a good part of that time can explain it.
+inline Timing wait_between(const Call& first, const Call& last) {
+  return {first.began.at, (last.ended.at - first.began.at) / 2};
+}
+
+}  // namespace checks::workloads

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/replay/incidents.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+
+namespace replay {
+
+void Incidents::on_fault(const evidence::FaultEvent& event) {
+  const auto& detail = event.detail;
+  if (const auto* started = std::get_if<evidence::RunStarted>(&detail)) {
+    promises_ = started->promises;
+    start_ = event.at;
+    nodes_ = started->nodes;
+    reports_leader_ = started->offered && std::ranges::count(*started->offered, "leader") > 0;
+  } else if (std::holds_alternative<evidence::StepFired>(detail)) {
+    first_step_ = first_step_.value_or(event.at);
+  } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&detail)) {
+    begin_fault(*fault, event);
+  } else if (const auto* healed = std::get_if<evidence::FaultEnded>(&detail)) {
+    end_fault(healed->id, event.at);
+  } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&detail)) {
+    begin_outage({{event.at}, event.where, killed->node, killed->how});
+  } else if (const auto* exited = std::get_if<evidence::NodeExited>(&detail)) {
+    begin_outage({{event.at}, event.where, exited->node, std::nullopt});
+  } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&detail)) {
+    const node::DiskEffect effect = disk->report.effect;
+    if (effect == node::DiskEffect::failed || effect == node::DiskEffect::full)
+      begin_outage({{event.at}, event.where, disk->node, std::nullopt, false});
+  } else if (const auto* ready = std::get_if<evidence::NodeReady>(&detail)) {
+    for (const std::size_t outage : std::exchange(open_outages_[ready->node], {}))
+      outages_[outage].to = event.at;
+  }
+}
+
+void Incidents::begin_fault(const evidence::FaultStarted& fault,
+                            const evidence::FaultEvent& event) {
+  end_fault(fault.id, event.at);
+  const bool lasts = fault.traits().lasts();
+  const auto* clock = fault.machine ? std::get_if<node::SetClock>(&*fault.machine) : nullptr;
+  if (lasts) open_faults_[fault.id] = faults_.size();
+  faults_.push_back(
+      {{event.at, lasts ? raft::Time::max() : event.at},
+       event.where,
+       fault.fault,
+       fault.rule || fault.targets.empty() ? "" : evidence::names_of_nodes(fault.targets),
+       lasts,
+       !fault.process.empty(),
+       clock == nullptr ? std::nullopt : std::optional(*clock)});
+}
+
+void Incidents::end_fault(const std::string& id, raft::Time at) {
+  if (const auto open = open_faults_.extract(id)) faults_[open.mapped()].to = at;
+}
+
+// The exit that follows a kill, and a further error of the disk, add nothing.
+void Incidents::begin_outage(Outage outage) {
+  std::vector<std::size_t>& open = open_outages_[outage.node];
+  if (!outage.how && !open.empty() &&
+      (outages_[open.back()].process_ended || !outage.process_ended)) {
+    return;
+  }
+  open.push_back(outages_.size());
+  outages_.push_back(outage);
+}
+
+void Incidents::on_node(const evidence::NodeEvent& event) {
+  if (const auto* started = std::get_if<evidence::Started>(&event.detail))
+    election_timeout_ = std::max(election_timeout_, started->election_timeout_max);
+  if (event.role == raft::Role::leader &&
+      std::holds_alternative<evidence::RoleChanged>(event.detail)) {
+    elections_.insert(std::ranges::upper_bound(elections_, event.at, {}, &Election::at),
+                      {event.at, event.where, event.node});
+  }
+}
+
+template <class Visit>
+void Incidents::each_disturbance(const Visit& visit) const {
+  for (const Fault& fault : faults_) {
+    // Of the wrong clocks, only a slow one makes timers fire late.
+    if (!fault.clock || fault.clock->rate < squall::Rate{}) visit(fault);
+  }
+  for (const Outage& outage : outages_)
+    visit(outage);
+  for (const Election& election : elections_)
+    visit(Interval{election.at, election.at});
+}
+
+std::vector<Interval> Incidents::disturbances() const {
+  std::vector<Interval> all;
+  each_disturbance([&all](const Interval& one) { all.push_back(one); });
+  std::ranges::sort(all, {}, &Interval::from);
+  return all;
+}
+
+raft::Time Incidents::calm_since(raft::Time at) const {
+  raft::Time since = start_;
+  each_disturbance([&](const Interval& one) {
+    if (one.from <= at) since = std::max(since, std::min(one.to, at));
+  });
+  return since;
+}
+
+std::string Incidents::clock(raft::Time at, int digits) const {
+  return fmt::format("{:.{}f} s", std::chrono::duration<double>(at - start_).count(), digits);
+}
+
+}  // namespace replay

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// What happened to the cluster, and when: faults, outages of nodes, and elections. The files of a
+// run are read in any order, so the answers are final only when all evidence has been read.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/protocol/promises.h"
+#include "orchestrator/evidence/events.h"
+
+namespace replay {
+
+struct Interval {
+  raft::Time from{};
+  raft::Time to = raft::Time::max();  // max: it never ended
+};
+
+class Incidents {
+ public:
+  // A fault or an effect of one is logged when it is confirmed, which is up to this much later.
+  static constexpr raft::Duration kLogDelay = std::chrono::milliseconds(100);
+
+  struct Fault : Interval {
+    evidence::Where where;
+    std::string name;     // "pause"
+    std::string targets;  // "n1 n2"; empty for a fault of the network
+    bool lasts = false;
+    bool hits_one_process = false;  // of a node with several
+    std::optional<node::SetClock> clock;
+  };
+  // From the end of a process, or from an error of its disk, until the next one is ready. A server
+  // may refuse writes after such an error.
+  struct Outage : Interval {
+    evidence::Where where;
+    raft::NodeId node;
+    std::optional<node::ProcessEnd> how;  // nullopt: no fault ended the process
+    bool process_ended = true;
+  };
+  struct Election {
+    raft::Time at{};
+    evidence::Where where;
+    raft::NodeId winner;
+  };
+
+  void on_fault(const evidence::FaultEvent& event);
+  void on_node(const evidence::NodeEvent& event);
+
+  const node::Promises& promises() const { return promises_; }
+  raft::Time start() const { return start_; }
+  unsigned nodes() const { return nodes_; }
+  // Whether the kind's driver reports the leader.
+  bool reports_leader() const { return reports_leader_; }
+  std::optional<raft::Time> first_step() const { return first_step_; }
+  raft::Duration election_timeout() const { return election_timeout_; }  // the longest one
+
+  // Each is sorted by its start.
+  const std::vector<Fault>& faults() const { return faults_; }
+  const std::vector<Outage>& outages() const { return outages_; }
+  const std::vector<Election>& elections() const { return elections_; }
+
+  // The times in which a correct cluster may be late with anything, sorted by their starts.
+  std::vector<Interval> disturbances() const;
+  // The start of the undisturbed time that ends at `at`.
+  raft::Time calm_since(raft::Time at) const;
+  // "4.1 s", since the start of the run.
+  std::string clock(raft::Time at, int digits = 1) const;
+
+ private:
+  void begin_fault(const evidence::FaultStarted& fault, const evidence::FaultEvent& event);
+  void end_fault(const std::string& id, raft::Time at);
+  void begin_outage(Outage outage);
+  template <class Visit>
+  void each_disturbance(const Visit& visit) const;
+
+  node::Promises promises_;
+  raft::Time start_{};
+  unsigned nodes_ = 0;
+  bool reports_leader_ = false;
+  std::optional<raft::Time> first_step_;
+  raft::Duration election_timeout_{};
+  std::vector<Fault> faults_;
+  std::vector<Outage> outages_;
+  std::vector<Election> elections_;
+  std::map<std::string, std::size_t> open_faults_;  // by id
+  std::map<raft::NodeId, std::vector<std::size_t>> open_outages_;
+};
+
+}  // namespace replay
