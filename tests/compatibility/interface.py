@@ -7,6 +7,7 @@ import glob
 import json
 import pathlib
 import re
+import shlex
 import subprocess
 from collections.abc import Iterator
 
@@ -38,12 +39,36 @@ THIRD_COMMANDS = SECOND_COMMANDS + [
     *((f"{command} --json 6794225/runs/{run}/*", PASS) for command in ("logs", "report")
       for run in ("server_passing", "server_failing", "disks", "lab")),
 ]
-COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS}
+WORKLOADS = ["set", "transactions", "locks", "watch"]
+# By the name of the stored run: the scenario, the workload, the words after the toy's colon, and
+# the exit code.
+WORKLOAD_RUNS = {
+    **{f"{workload}_passing": ("failover", workload, "", PASS) for workload in WORKLOADS},
+    "set_failing": ("failover", "set", "PLANT=set_lost", FAIL),
+    "transactions_failing": ("failover", "transactions", "PLANT=aborted_read", FAIL),
+    "locks_failing": ("failover", "locks", "PLANT=token_goes_back", FAIL),
+    "watch_failing": ("failover", "watch", "PLANT=event_repeated", FAIL),
+    "register_documented": ("failover", "register", "PLANT=stale_reads PROMISE=stale_reads", PASS),
+    "set_documented": ("power_loss", "set",
+                       "PLANT=lost_at_power_loss PROMISE=loses_at_power_loss", PASS),
+    "transactions_documented": ("failover", "transactions",
+                                "PLANT=stale_transaction PROMISE=serializable", PASS),
+    "watch_documented": ("power_loss", "watch",
+                         "PLANT=event_repeated_at_reconnection PROMISE=events_at_least_once", PASS),
+}
+FOURTH_COMMANDS = THIRD_COMMANDS + [
+    *((f"check --json 8042863/runs/{name}/*", run[-1]) for name, run in WORKLOAD_RUNS.items()),
+    *((f"{command} --json 8042863/runs/{workload}_failing/*", PASS)
+      for command in ("logs", "report") for workload in WORKLOADS),
+    ("merge --json 8042863/failed_campaign", FAIL),
+]
+COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
+            "8042863": FOURTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":
     """A word with a star stands for the paths that it matches."""
-    arguments = [path for word in words.split()
+    arguments = [path for word in shlex.split(words)
                  for path in (glob.glob(word, root_dir=folder) if "*" in word else [word])]
     return subprocess.run([squall, *arguments], cwd=folder, text=True, check=False,
                           capture_output=True)

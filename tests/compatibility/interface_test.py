@@ -9,7 +9,7 @@ import subprocess
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
+from stored import FOURTH, HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -71,13 +71,21 @@ class CommandLine(Case):
         for release in RELEASES:
             self.squall(PASS, f"validate {release}/scenarios")
         for grammar in (f"{SECOND}/scenarios/soak/default", f"{THIRD}/scenarios/soak/default",
-                        f"{THIRD}/scenarios/soak/blackbox"):
+                        f"{THIRD}/scenarios/soak/blackbox", f"{FOURTH}/scenarios/soak/default"):
             self.squall(PASS, f"soak --simulate --seeds 1 --length 2s {grammar}.yaml")
 
     def test_a_campaign_is_merged(self):
         for release in RELEASES[1:]:
             lines = self.squall(PASS, f"merge --json {release}/campaign").splitlines()
             self.assertEqual(json.loads(lines[-1])["seeds"], 4)
+
+    def test_a_campaign_keeps_its_failures(self):
+        (file,) = (self.folder / FOURTH / "failed_campaign").iterdir()
+        (group,) = json.loads(file.read_text())["groups"]
+        self.assertRegex(group["signature"], r"^set: Lost write .*\[after partition\]$")
+        said = self.complaint(FAIL, f"merge {FOURTH}/failed_campaign")
+        for part in ("0 passed, 3 failed", "1 2 3", "Lost write", group["run_again"]):
+            self.assertIn(part, said)
 
 
 class Kinds(Case):
@@ -98,6 +106,16 @@ class Kinds(Case):
             (self.folder / "crash.yaml").write_text(
                 f"{CRASH}cluster: {{nodes: 3, kind: {THIRD}/{kind}.yaml}}\n")
             self.squall(PASS, "validate crash.yaml")
+
+    def test_kind_files_keep_their_promises_and_options(self):
+        shipped = [f"adapters/{name}/{name}.yaml" for name in
+                   ("dqlite", "etcd", "nats", "ovsdb", "redis-sentinel", "zookeeper")]
+        for kind in ("toy/toy.yaml", *shipped):
+            self.squall(PASS, f"validate {FOURTH}/{kind}")
+        for kind, promise in [("toy/toy.yaml:PROMISE=snapshot_isolation", "snapshot_isolation"),
+                              ("adapters/etcd/etcd.yaml:READS=serializable", "read_set"),
+                              ("adapters/zookeeper/zookeeper.yaml", "at_most_once")]:
+            self.assertRegex(self.squall(PASS, f"kinds {FOURTH}/{kind}"), f"promises .*{promise}")
 
     def test_the_header_keeps_its_constants_and_its_layout(self):
         old = self.folder / SECOND / "kind"

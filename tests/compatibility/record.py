@@ -4,6 +4,7 @@
 
 Records the fixtures of a release with its own programs, which are in CHECKOUT/build/bin.
 """
+import json
 import lzma
 import os
 import pathlib
@@ -36,6 +37,7 @@ RUNS_SINCE_SERVERS = [
     ("disks_simulated", "--simulate disks.yaml", PASS),
     ("lab", "--simulate --kind lab:lab/src lab.yaml", PASS),
 ]
+PLANT_SEEDS = range(1, 13)  # a plant does not show with each seed
 KIND = """name: single
 speaks: server
 library: single.so
@@ -43,12 +45,16 @@ operations: [read, put, append]
 """
 
 
+def store_latest(work: pathlib.Path, stored: pathlib.Path, name: str) -> None:
+    run = (work / "runs/latest").resolve()
+    shutil.copytree(run, stored / "runs" / name / run.name,
+                    ignore=shutil.ignore_patterns("report.html"))
+
+
 def record_runs(work: pathlib.Path, stored: pathlib.Path, runs: list[tuple[str, str, int]]) -> None:
     for name, words, exit_code in runs:
         interface.output_of(SQUALL, work, f"run --keep always {words}", exit_code)
-        run = (work / "runs/latest").resolve()
-        shutil.copytree(run, stored / "runs" / name / run.name,
-                        ignore=shutil.ignore_patterns("report.html"))
+        store_latest(work, stored, name)
 
 
 def record_kind_and_campaign(work: pathlib.Path, checkout: pathlib.Path,
@@ -78,6 +84,39 @@ def record_servers_and_lab(work: pathlib.Path, checkout: pathlib.Path,
     os.environ["GOCACHE"] = subprocess.check_output(["go", "env", "GOCACHE"], text=True).strip()
     os.environ["XDG_CACHE_HOME"] = str(work / "cache")
     record_runs(work, stored, RUNS_SINCE_SERVERS)
+
+
+def record_workload(work: pathlib.Path, stored: pathlib.Path, name: str) -> None:
+    scenario, workload, words, exit_code = interface.WORKLOAD_RUNS[name]
+    kind = f"toy/toy.yaml:{words}" if words else "toy/preallocating.yaml"
+    for seed in PLANT_SEEDS:
+        done = interface.call(SQUALL, work, f"run --simulate toy/{scenario}.yaml --seed {seed} "
+                                            f"--kind '{kind}' --set workload.type={workload}")
+        checks = json.loads((work / "runs/latest/result.json").read_text())["checks"]
+        amounts = sum(one["count"] for check in checks for one in check.get("documented", []))
+        if done.returncode == exit_code and (amounts > 0) == name.endswith("_documented"):
+            store_latest(work, stored, name)
+            return
+    sys.exit(f"no seed gives the run {name}:\n{done.stdout}{done.stderr}")
+
+
+def record_workloads(work: pathlib.Path, checkout: pathlib.Path, stored: pathlib.Path) -> None:
+    toy = work / "toy"
+    shutil.copytree(checkout / "tests/servers/toy", toy,
+                    ignore=shutil.ignore_patterns("prove.py", "cases.py", "__pycache__"))
+    shutil.copytree(HERE / "workloads", toy, dirs_exist_ok=True)
+    (toy / "preallocating.yaml").write_text(  # a file that is large enough to be packed
+        (toy / "toy.yaml").read_text() + "setup: [[truncate, --size=1M, preallocated]]\n")
+    shutil.copytree(toy, stored / "toy")
+    for name in interface.WORKLOAD_RUNS:
+        record_workload(work, stored, name)
+    interface.output_of(SQUALL, work,
+                        "soak --simulate --kind toy/toy.yaml:PLANT=set_lost --seeds 3 --jobs 1 "
+                        "--workload set --nodes 3 --rate 60 --faults kill,partition "
+                        "--keep-going --no-shrink --out failed_campaign", FAIL)
+    (stored / "failed_campaign").mkdir()
+    for file in work.glob("failed_campaign/campaign*.json"):
+        shutil.copy(file, stored / "failed_campaign")
 
 
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -114,8 +153,13 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_kind_and_campaign(work, checkout, stored)
     if (checkout / "scenarios/servers").is_dir():
         record_servers_and_lab(work, checkout, stored)
+    if (checkout / "tests/servers/toy").is_dir():
+        record_workloads(work, checkout, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
+    for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs
+        with tarfile.open(HERE / earlier / "stored.tar.xz") as archive:
+            archive.extractall(work / earlier)
     commands = re.findall(r"^  ([a-z][a-z-]*)  ", interface.output_of(SQUALL, work, "--help"),
                           re.MULTILINE)
     write_lines(out / "flags.txt", {flag for command in commands

@@ -8,8 +8,8 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import FAIL, PASS, UNKNOWN, USAGE
-from stored import FIRST, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
+from interface import FAIL, PASS, UNKNOWN, USAGE, WORKLOAD_RUNS
+from stored import FIRST, FOURTH, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -118,7 +118,7 @@ class Whole(Case):
         for release in RELEASES:
             results = [result_of(run) for run in self.folder.glob(f"{release}/runs/*/*")]
             rows = self.squall(PASS, f"ls {release}/runs").splitlines()[1:]
-            self.assertEqual(sorted(re.search("pass|fail", row)[0] for row in rows),
+            self.assertEqual(sorted(re.search(r"\b(pass|fail)\b", row)[0] for row in rows),
                              sorted(result["verdict"] for result in results))
             with served(self.folder / release / "runs") as get:
                 listed = json.loads(get("runs.json")[1])["runs"]
@@ -144,7 +144,7 @@ class OtherKindsAndDisks(Case):
 
     def setUp(self):
         super().setUp()
-        self.runs = [self.run_of(THIRD, name) for name in SINCE_THIRD]
+        self.runs = [self.run_of(release, name) for release in RELEASES[2:] for name in SINCE_THIRD]
 
     def test_check_gives_the_stored_verdicts(self):
         for run in self.runs:
@@ -153,7 +153,7 @@ class OtherKindsAndDisks(Case):
                 now = json.loads(self.squall(SINCE_THIRD[run.parent.name],
                                              f"check --json --deep {self.name_of(run)}"))
                 expected = verdicts(stored)
-                if run.parent.name == "server_failing":  # its final reads skipped the lost key
+                if run == self.run_of(THIRD, "server_failing"):  # its final reads skipped a key
                     del expected["acknowledged_writes_survive"]
                 self.assertEqual({name: verdicts(now).get(name) for name in expected}, expected)
                 self.assertEqual((now["verdict"], now["numbers"]),
@@ -168,6 +168,35 @@ class OtherKindsAndDisks(Case):
                     self.assertIn(json.loads(line), printed)
             data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
             self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
+
+
+class Workloads(Case):
+    def test_check_gives_the_stored_verdicts_and_amounts(self):
+        def summary(result):
+            return {check["name"]: (check["verdict"] == "fail",
+                                    any(one["count"] for one in check.get("documented", [])))
+                    for check in result["checks"]}
+
+        for name, (*_, exit_code) in WORKLOAD_RUNS.items():
+            with self.subTest(name):
+                run = self.run_of(FOURTH, name)
+                now = json.loads(self.squall(exit_code, f"check --json --deep {self.name_of(run)}"))
+                self.assertLessEqual(summary(result_of(run)).items(), summary(now).items())
+                self.assertEqual(now["numbers"], result_of(run)["numbers"])
+
+    def test_logs_and_report_read_the_whole_history_and_change_nothing(self):
+        self.assertIn("preallocated.zst",
+                      (self.run_of(FOURTH, "set_passing") / "packed.txt").read_text())
+        for name in WORKLOAD_RUNS:
+            run = self.run_of(FOURTH, name)
+            before = contents(run)
+            text = self.squall(PASS, f"logs --json {self.name_of(run)}")
+            printed = [line["evidence"] for line in map(json.loads, text.splitlines())]
+            for line in (run / "history.jsonl").read_text().splitlines():
+                self.assertIn(json.loads(line), printed)
+            data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
+            self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
+            self.assertTrue(contents(run) == before, f"{run} was changed")
 
 
 class Damaged(Case):
