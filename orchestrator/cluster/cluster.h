@@ -36,6 +36,7 @@ struct NodeExited {
   std::string reason;  // the last line of the process's output; may be empty
   bool hung = false;   // it did not stop within kStopPatience, and was killed
   node::DiskExcuse disk = node::DiskExcuse::none;  // for an end that nobody asked for
+  bool crashed = false;                            // as in evidence::NodeExited
 };
 struct DiskNews {
   NodeId node;

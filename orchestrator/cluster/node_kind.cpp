@@ -8,6 +8,7 @@
 #include "node/hosts/program/own_exit.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/random.h"
 
@@ -110,10 +111,13 @@ node::DiskExcuse excuse_for(const scenario::NodeKind& kind, int exit_code,
 bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed_after,
                   Time stop_timeout, NodeExited& exited) {
   const auto own = node::take_own_exit(state);
-  if (!own || !exited.expected || exited.exit_code != node::kStopped) return false;
+  if (!own || exited.exit_code != (exited.expected ? node::kStopped : node::kKindCrashed))
+    return false;
   exited.exit_code = own->exit_code;
   exited.signal = own->signal;
   exited.reason = own->reason;
+  exited.crashed = !exited.expected;
+  if (exited.crashed) return false;
   if (own->is_crash() || !killed_after) return own->is_crash();
   const auto waited = std::chrono::round<std::chrono::milliseconds>(*killed_after);
   exited.hung = waited >= stop_timeout;
@@ -121,6 +125,15 @@ bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed
                               scenario::duration_text(waited),
                               exited.hung ? "SIGTERM" : "SIGTERM, because the run was over");
   return false;
+}
+
+std::string environment_failure(const scenario::NodeKind& kind, const NodeExited& exited) {
+  const std::string name = node::node_name(exited.node);
+  // The host's exit code would pass for that of the program, which the reason has.
+  if (kind.speaks.has_own_files && exited.exit_code == node::kCannotRun)
+    return fmt::format("{}: {}", name, exited.reason);
+  return fmt::format("{} ({}): {}", name, evidence::how_ended(exited.exit_code, exited.signal),
+                     exited.reason);
 }
 
 node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerSettings& settings,

@@ -29,10 +29,14 @@ node::DiskExcuse excuse_for(const scenario::NodeKind& kind, int exit_code,
 // seconds to hand over the leadership to peers that are stopping too.
 inline constexpr Time kLastStopTimeout = std::chrono::seconds(2);
 
-// Replaces the end of a host that has stopped in order by that of its server or program.
-// `killed_after` is the time in which that did not stop. Returns whether it has crashed.
+// Replaces the end of a host by that of its server or program, if that has crashed or was stopped.
+// `killed_after` is the time in which it did not stop. Returns whether it has crashed while it was
+// being stopped.
 bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed_after,
                   Time stop_timeout, NodeExited& exited);
+
+// The harness error of a node that its environment has ended.
+std::string environment_failure(const scenario::NodeKind& kind, const NodeExited& exited);
 
 struct Endpoints {
   std::string network;  // of the proxy, for messages between nodes

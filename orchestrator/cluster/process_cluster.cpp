@@ -373,8 +373,10 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
       node::ended_by_environment(exit.exit_code, exit.signal)) {
     if (last_line.empty()) last_line = missing_reason(exit, "squall-node");
     if (failure_.empty()) {
-      failure_ = fmt::format("{} ({}): {}", node::node_name(node.id),
-                             evidence::how_ended(exit.exit_code, exit.signal), last_line);
+      failure_ = environment_failure(kind, {.node = node.id,
+                                            .exit_code = exit.exit_code,
+                                            .signal = exit.signal,
+                                            .reason = last_line});
       if (node.connected == 0) failure_ += scenario::advice_on_relative_paths(kind);
     }
   }

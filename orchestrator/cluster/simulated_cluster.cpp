@@ -347,10 +347,10 @@ void SimulatedCluster::on_control(Control& control) {
 void SimulatedCluster::on_event(Event& event) {
   const auto* exited = std::get_if<NodeExited>(&event);
   if (exited != nullptr && !exited->expected && !exited->hung && failure_.empty() &&
-      exited->disk == node::DiskExcuse::none &&
+      !exited->crashed && exited->disk == node::DiskExcuse::none &&
       node::ended_by_environment(exited->exit_code, exited->signal)) {
-    failure_ = fmt::format("{} ({}): {}", node::node_name(exited->node),
-                           evidence::how_ended(exited->exit_code, exited->signal), exited->reason);
+    failure_ = environment_failure(
+        scenario::kind_of(scenario::settings_of(scenario_.cluster, exited->node)), *exited);
   }
   events_.emplace_back(now_, std::move(event));
 }

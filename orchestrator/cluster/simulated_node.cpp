@@ -89,7 +89,8 @@ NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
   wake_at.reset();
   wake_scheduled.reset();
 
-  if (supervisor && use_own_exit(folder.node_state(id), killed_after, kind.stop_timeout, exited))
+  if (kind.speaks.has_own_files &&
+      use_own_exit(folder.node_state(id), killed_after, kind.stop_timeout, exited))
     exited.disk = of_disk(false);
   return exited;
 }

@@ -199,6 +199,7 @@ void write(JsonLine& line, const NodeExited& e) {
       .field("signal", e.signal)
       .field("reason", e.reason);
   if (e.hung) line.field("hung", true);
+  if (e.crashed) line.field("crashed", true);
   if (e.disk != node::DiskExcuse::none) line.field("disk", squall::json_value(e.disk));
 }
 void read(Fields& f, NodeExited& e) {
@@ -207,6 +208,7 @@ void read(Fields& f, NodeExited& e) {
   if (f.has("exit_code")) e.exit_code = static_cast<int>(f.integer("exit_code"));
   if (f.has("signal")) e.signal = static_cast<int>(f.integer("signal"));
   if (f.has("reason")) e.reason = f.text("reason");
+  if (f.has("crashed")) e.crashed = f.flag("crashed");
   if (f.has("hung")) e.hung = f.flag("hung");
   if (f.has("disk")) squall::read_value(f, "disk", e.disk);
 }

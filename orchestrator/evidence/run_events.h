@@ -86,6 +86,9 @@ struct NodeExited {
   std::string reason;
   bool hung = false;                               // it did not stop when asked to, and was killed
   node::DiskExcuse disk = node::DiskExcuse::none;  // it ended by itself, for this good reason
+  // Its server or program ended by a fault of its own. The exit code and the signal are that
+  // program's, so they do not tell who is to blame.
+  bool crashed = false;
 };
 // An effect of a fault on the disk of a node.
 struct DiskEvent {

@@ -199,11 +199,12 @@ void Interpreter::note_late_answer(raft::NodeId node, const node::ClientReply& r
 void Interpreter::on_node_exited(const cluster::NodeExited& event) {
   const bool may_be_set_up_wrongly = forming_limit_ && was_ready_.empty() && event.incarnation > 1;
   if (may_be_set_up_wrongly && !event.expected && event.disk == node::DiskExcuse::none) {
-    throw evidence::HarnessError(fmt::format("no node has ever been ready, and on {}, {}",
-                                             node::node_name(event.node), event.reason));
+    throw evidence::HarnessError(fmt::format(
+        "no node has ever been ready, and {} ended with {}: {}", node::node_name(event.node),
+        evidence::how_ended(event.exit_code, event.signal), event.reason));
   }
   context_.record(NodeExited{event.node, event.incarnation, event.expected, event.exit_code,
-                             event.signal, event.reason, event.hung, event.disk});
+                             event.signal, event.reason, event.hung, event.disk, event.crashed});
   if (event.incarnation != context_.view().at(event.node).incarnation) return;
   starting_.erase(event.node);
   context_.on_exited(event.node);

@@ -94,7 +94,7 @@ class Processes(Deployment):
 
     def test_a_crash_names_its_process(self):
         self.play(both("fragile"), "put: {key: last, may_fail: true}, sleep: 30s", FAIL,
-                  "the process guard ended with exit code 1: out of luck")
+                  "with exit code 1: the process guard: out of luck")
 
     def test_a_power_loss_covers_the_files_of_all_processes(self):
         writes = "cat $0; while :; do echo lost > $0.new; mv $0.new $0; echo up; sleep 0.02; done"

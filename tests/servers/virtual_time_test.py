@@ -196,7 +196,7 @@ class KnownBugs(ClockCase):
              "nats/power_loss.yaml": "fail no_stale_read.* an acknowledged write is never lost",
              "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
              "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
-             "ovsdb/compaction_while_joining.yaml": "fail no_crash.* signal 11.*compacting",
+             "ovsdb/compaction_while_joining.yaml": "fail no_crash.* SIGSEGV.*compacting",
              "ovsdb/flipped_bit.yaml": "fail no_stale_read.* got a damaged file",
              "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
              "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",

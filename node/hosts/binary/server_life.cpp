@@ -22,13 +22,14 @@ bool daemonizes(const Program::End& end) {
   return end.exit_code == 0 && end.left_descendants;
 }
 
+std::string reason_of_end(const NodeProcess& process, const NodeProcess::End& end) {
+  std::string cause = end.tail.cause_in_context();
+  if (process.spec().name.empty()) return cause;
+  return title_of(process.spec()) + (cause.empty() ? "" : ": ") + cause;
+}
+
 OwnExit own_exit_of(const NodeProcess& process, const NodeProcess::End& end) {
-  OwnExit exit{end.how.exit_code, end.how.signal};
-  if (end.how.is_plain()) return exit;
-  exit.reason = end.tail.cause_in_context();
-  if (!process.spec().name.empty())
-    exit.reason.insert(0, title_of(process.spec()) + (exit.reason.empty() ? "" : ": "));
-  return exit;
+  return {end.how.exit_code, end.how.signal, end.how.is_plain() ? "" : reason_of_end(process, end)};
 }
 
 }  // namespace
@@ -271,6 +272,9 @@ void ServerLife::throw_for_end(const NodeProcess& process, const NodeProcess::En
     throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
                              (has_run ? "" : commands_.advice_on_root(tail)));
   }
+  const std::string reason = reason_of_end(process, end);
+  leave_own_exit(folder_.work().parent_path(),
+                 {how.exit_code, how.signal, was_ready ? reason : before_ready(reason)});
   const std::string cause = tail.cause_in_context();
   throw KindCrashed(cause.empty() ? text : fmt::format("{}: {}", text, cause));
 }

@@ -16,6 +16,10 @@ bool OwnExit::is_crash() const {
   return signal != 0 && !ended_by_environment(exit_code, signal);
 }
 
+std::string before_ready(const std::string& reason) {
+  return reason.empty() ? "it was not ready yet" : reason + " (before it was ready)";
+}
+
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit) {
   std::ofstream(state / kOwnExitFile) << exit.exit_code << ' ' << exit.signal << ' ' << exit.reason;
 }

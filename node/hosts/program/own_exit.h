@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a server or program ended after squall had asked it to stop. The exit code of its host only
-// says whether the host worked. So the host leaves this record in the node's state folder, and the
-// orchestrator takes it once the host has ended.
+// How a server or program ended, in a crash or after squall had asked it to stop. The exit code of
+// its host only says which of the two it was. So the host leaves this record in the node's state
+// folder, and the orchestrator takes it once the host has ended.
 #pragma once
 
 #include <filesystem>
@@ -15,10 +15,13 @@ struct OwnExit {
   int signal = 0;
   std::string reason{};  // one line from its output
 
-  // No exit code counts: servers end with 0, 1 or 143 after SIGTERM.
+  // After a request to stop. No exit code counts: servers end with 0, 1 or 143 after SIGTERM.
   bool is_crash() const;
   friend bool operator==(const OwnExit&, const OwnExit&) = default;
 };
+
+// The reason of a crash during a start.
+std::string before_ready(const std::string& reason);
 
 // Neither throws. Without room on the disk, there is no record.
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit);

@@ -329,8 +329,11 @@ class ProgramHost final : public ReportingHost {
     const std::string text = fmt::format(
         "the program ended {}with {}{}{}{}", ready_ ? "" : "before init_ok ", end.text(),
         end.cause.empty() ? "" : ": ", end.cause, end.place.empty() ? "" : ", at " + end.place);
-    if (has_run && (end.signal == 0 || !ended_by_environment(-1, end.signal)))
+    if (has_run && (end.signal == 0 || !ended_by_environment(-1, end.signal))) {
+      const std::string cause = end.cause + (end.place.empty() ? "" : ", at " + end.place);
+      leave_own_exit(state_, {end.exit_code, end.signal, ready_ ? cause : before_ready(cause)});
       throw KindCrashed(text);
+    }
     throw std::runtime_error(text);
   }
 
