@@ -63,7 +63,8 @@ class NoCrash final : public Check {
     if (exited.hung) {
       violated(fmt::format("No crash: {} did not stop when asked to, and was killed.", name),
                {event.where});
-    } else if (!exited.expected && node::ended_by_environment(exited.exit_code, exited.signal)) {
+    } else if (!exited.expected && !exited.crashed &&
+               node::ended_by_environment(exited.exit_code, exited.signal)) {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
     } else {
       violated(fmt::format("No crash: {} ended {} with {}.", name,
