@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/twin_runs.h"
 #include "orchestrator/engine/verify_server.h"
@@ -78,11 +79,16 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
   while (folders.size() < 2) {
     const FinishedRun finished = run_scenario(twice, options, silent);
     if (finished.exit_code != kPass && finished.exit_code != kUnknown) {
-      page.print(report::indented(fmt::format("{} was not verified{}: {}{}", kind.name,
-                                              kind.speaks.has_driver ? " in the simulator" : "",
-                                              finished.error, finished.reason.line),
-                                  0));
-      std::filesystem::remove_all(out);
+      page.print(report::indented(
+          fmt::format("{} was not verified{}: {}", kind.name,
+                      kind.speaks.has_driver ? " in the simulator" : "", whole_cause(finished)),
+          0));
+      if (finished.folder.empty() || finished.exit_code > kSignalled) {
+        std::filesystem::remove_all(out);
+      } else {
+        page.print(fmt::format("the logs of this run: {} logs {}\n", program(),
+                               shell_quoted_path(finished.folder)));
+      }
       return finished.exit_code;
     }
     folders.push_back(finished.folder);
@@ -107,10 +113,11 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
 
 int verify_kind(const scenario::NodeKind& kind, Page& page) {
   if (!kind.speaks.has_driver) return verify_repetition(kind, page);
-  if (const int exit_code = verify_server(kind, page)) return exit_code;
+  const auto [exit_code, serves] = verify_server(kind, page);
+  if (exit_code > kSignalled || !serves) return exit_code;
   // Real time is the default for a server, so the simulator has no say in the exit code.
-  const int exit_code = verify_repetition(kind, page);
-  return exit_code > kSignalled ? exit_code : kPass;
+  const int simulated = verify_repetition(kind, page);
+  return simulated > kSignalled ? simulated : exit_code;
 }
 
 }  // namespace commands

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -20,12 +21,17 @@ namespace {
 
 constexpr std::size_t kIndent = 9;  // of the text below a step
 
+// What a step shows, and others depend on.
+enum Ability : std::uint8_t { kForms = 1, kServes = 2, kNamesLeader = 4, kRestarts = 8 };
+
 struct Trying {
   std::string_view title;
   std::string_view
       word;  // the kind must list it among its operations, evidence, services or workloads
   std::string_view steps;
   std::string_view advice;
+  unsigned needs = kForms | kServes;
+  unsigned shows = 0;
   bool needs_supervisor = false;
   bool wipes_all = false;
 };
@@ -35,12 +41,13 @@ constexpr Trying kTryings[] = {
     {"three nodes get ready, their drivers answer init, and they form a cluster", "",
      "- sleep: 1ms",
      "Check `command`, `setup`, `ready` and `driver`. Do the nodes find each other at their "
-     "addresses? Does each driver answer write and read?"},
+     "addresses? Does each driver answer write and read?",
+     0, kForms},
     {"a write is acknowledged, and a read returns it", "", R"(
 - get: {key: absent, value: "", timeout: 1m}
 - put: {key: k1, value: one, timeout: 1m}
 - get: {key: k1, value: one, timeout: 1m})",
-     "Is an absent key null? Does a read return the value as it was written?"},
+     "Is an absent key null? Does a read return the value as it was written?", kForms, kServes},
     {"cas replaces the expected value, and no other", "cas", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - cas: {key: k1, from: other, to: wrong}
@@ -49,37 +56,42 @@ constexpr Trying kTryings[] = {
 - get: {key: k1, value: two})",
      "A mismatch is the error 22. `from` is null for a key that must be absent."},
     {"all drivers name the same leader", "leader", "- wait_for: {leader: stable, timeout: 1m}",
-     "status_ok must name the leader as n1, n2, ..."},
+     "status_ok must name the leader as n1, n2, ...", kForms | kServes, kNamesLeader},
     {"two nodes serve while the third is cut off", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - {fault: partition, isolate: n1}
 - sleep: 2s
 - put: {key: k1, value: two, timeout: 1m}
 - get: {key: k1, value: two, timeout: 1m})",
-     "Each driver must talk to the server of its own node, and must not wait for ever."},
+     "A system with a fixed primary cannot pass this step. If yours fails over, do the logs show a "
+     "new leader? If they do, a driver may wait for ever, or talk to the server of another node."},
     {"all nodes restart from their state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - {fault: kill, target: all}
 - restart: n1
 - restart: all
 - get: {key: k1, value: one, timeout: 1m})",
-     "The data must be in {state}. A node must get ready without the others."},
+     "If a read finds no value, the data may lie outside {state}. If a node does not get ready, "
+     "`ready` may depend on the others. Otherwise the servers may have a bug in their recovery.",
+     kForms | kServes, kRestarts},
     {"the servers write their data into their state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - put: {key: k1, value: two, timeout: 1m}
 - sleep: 200ms
 - {fault: power_loss, target: all})",
-     "Disk faults reach only {state}. Give the server that folder for all its data.", true},
+     "Disk faults reach only {state}. Give the server that folder for all its data.",
+     kForms | kServes, 0, true},
     {"the data is gone with the state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - {fault: wipe, target: all}
 - restart: all
 - get: {key: k1, value: "", timeout: 1m})",
-     "Disk faults reach only {state}. Give the server that folder for all its data.", false, true},
+     "Disk faults reach only {state}. Give the server that folder for all its data.",
+     kForms | kServes | kRestarts, 0, false, true},
     {"the leadership moves to a follower", "transfer", R"(
 - wait_for: {leader: stable, timeout: 1m}
 - transfer: {to: follower, timeout: 1m})",
-     "Check the driver's answer to `transfer`."},
+     "Check the driver's answer to `transfer`.", kForms | kServes | kNamesLeader},
     {"a node leaves the cluster and joins it again", "members", R"(
 - wait_for: {leader: stable, timeout: 1m}
 - {mark: leaving, nodes: follower}
@@ -88,7 +100,8 @@ constexpr Trying kTryings[] = {
 - sleep: 2s
 - add: {nodes: leaving, timeout: 1m}
 - get: {key: k1, value: one, at: leaving, timeout: 1m})",
-     "Check `left`, `join`, and the driver's answers to `change_members` and `status`."},
+     "Check `left`, `join`, and the driver's answers to `change_members` and `status`.",
+     kForms | kServes | kNamesLeader},
     {"a set has each element that was added", "set", "- sleep: 1s",
      "Check the driver's answers to `add` and `read_set`. An absent key has no elements."},
     {"transactions keep their isolation", "transactions", "- sleep: 1s",
@@ -197,9 +210,36 @@ scenario::Scenario scenario_for(const Trying& trying, const scenario::NodeKind& 
   return scenario;
 }
 
+// The advice is about the kind file and the driver, which do not explain a crash.
+void explain_failure(const Trying& trying, const FinishedRun& run, const Witness& witness,
+                     Page& page) {
+  page.print(report::indented(whole_cause(run), kIndent));
+  if (run.folder.empty()) return;
+  page.print(witness.quotes());
+  if (run.reason.check != "no_crash")
+    page.print(report::indented(std::string(trying.advice), kIndent));
+  page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
+                         shell_quoted_path(run.folder)));
+}
+
+// `failed` has the numbers of the failed steps, each with what it should have shown.
+std::string why_left_out(const Trying& trying, const scenario::NodeKind& kind,
+                         const std::map<unsigned, unsigned>& failed) {
+  for (const auto& [number, ability] : failed) {
+    if ((trying.needs & ability) != 0) return fmt::format("It depends on step {}.", number);
+  }
+  return trying.needs_supervisor ? why_no_disk_faults(kind, false) : "";
+}
+
 }  // namespace
 
-int verify_server(const scenario::NodeKind& kind, Page& page) {
+std::string whole_cause(const FinishedRun& run) {
+  const auto check =
+      std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
+  return check == run.result.checks.end() ? run.error : check->message;
+}
+
+VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page) {
   std::string out = std::filesystem::temp_directory_path() / "squall-verify-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);
@@ -208,15 +248,16 @@ int verify_server(const scenario::NodeKind& kind, Page& page) {
   options.keep = Keep::failed;
   report::ConsoleLog silent({.prose = false});
   page.print(report::indented(kind.name + ':', 0));
+  VerifiedServer verified;
+  std::map<unsigned, unsigned> failed;
   unsigned number = 0;
   for (const Trying& trying : kTryings) {
     if (!applies(trying, kind)) continue;
     const auto announce = [&](std::string_view outcome) {
       page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, trying.title));
-      page.flush();
     };
-    if (const std::string why = trying.needs_supervisor ? why_no_disk_faults(kind, false) : "";
-        !why.empty()) {
+    page.flush();
+    if (const std::string why = why_left_out(trying, kind, failed); !why.empty()) {
       announce("skip");
       page.print(report::indented(why, kIndent));
       continue;
@@ -224,24 +265,19 @@ int verify_server(const scenario::NodeKind& kind, Page& page) {
     Witness witness;
     options.observer = &witness;
     const FinishedRun run = run_scenario(scenario_for(trying, kind), options, silent);
-    if (run.exit_code > kSignalled) return run.exit_code;
+    if (run.exit_code > kSignalled) return {run.exit_code};
     const bool is_ok =
         run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
     announce(is_ok ? "ok" : "FAILED");
+    if (is_ok && trying.shows == kServes) verified.serves = true;
     if (is_ok) continue;
-    const auto check =
-        std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
-    page.print(
-        report::indented(check == run.result.checks.end() ? run.error : check->message, kIndent));
-    if (run.folder.empty()) return run.exit_code;
-    page.print(witness.quotes());
-    page.print(report::indented(std::string(trying.advice), kIndent));
-    page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
-                           shell_quoted_path(run.folder)));
-    return run.exit_code;
+    explain_failure(trying, run, witness, page);
+    if (failed.empty()) verified.exit_code = run.exit_code;
+    failed[number] = trying.shows;
   }
-  std::filesystem::remove_all(out);
-  return kPass;
+  page.flush();
+  if (failed.empty() || std::filesystem::is_empty(out)) std::filesystem::remove_all(out);
+  return verified;
 }
 
 }  // namespace commands

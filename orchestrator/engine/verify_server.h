@@ -3,11 +3,20 @@
 #pragma once
 
 #include "orchestrator/engine/page.h"
+#include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
 namespace commands {
 
-// Stops at the first step that does not pass, and returns its exit code.
-int verify_server(const scenario::NodeKind& kind, Page& page);
+struct VerifiedServer {
+  int exit_code = kPass;  // of the first step that did not pass
+  bool serves = false;    // it has written and read a key
+};
+
+// Keeps the run of each step that does not pass, and leaves out the steps that depend on it.
+VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page);
+
+// Why the run did not pass, without the cuts of a summary.
+std::string whole_cause(const FinishedRun& run);
 
 }  // namespace commands
