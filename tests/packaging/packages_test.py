@@ -67,7 +67,8 @@ class Packages(unittest.TestCase):
         for arguments in (["soak", "--kind", "db"], ["run", "--kind=db:A=b --flag", "plain"],
                           ["kinds", "--verify", "my kinds/mine.yaml"], ["run", "my kinds/s.yaml"],
                           ["run", "checkout/scenarios/servers"], ["run", "servers/db/loss"],
-                          ["run", "loss"], ["test"], ["kinds", "--verify=db"]):
+                          ["run", "loss"], ["test"], ["kinds", "--verify=db"],
+                          ["soak", "--kind", r"my\ kinds/mine.yaml:A=b\ c"]):
             with self.subTest(arguments):
                 self.assertEqual(self.provided(*arguments),
                                  (["db-tools"], ["db-alias", "squall-test-db"]))

@@ -195,6 +195,8 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
   const bool is_name = source.find_first_of("/.") == source.npos;
   std::filesystem::path path = is_name ? shipped_folder() / (source + ".yaml") : beside / source;
   if (!is_name && !is_present(path)) path = source;
+  if (const std::string plain = with_plain_spaces(source); !is_present(path) && plain != source)
+    return find_kind_file(plain, beside, changes);
   if (is_present(path)) {
     path = std::filesystem::absolute(path).lexically_normal();
     proxy::diagnostics::info(fmt::format("reads the kind {:?}", path.string()));
@@ -211,6 +213,9 @@ std::variant<NodeKind, Errors> find_kind_file(const std::string& source,
 // The path after the colon in `lab:PATH`, made absolute: seen from `beside`, or else from the
 // working directory.
 std::string absolute_argument(const std::string& text, const std::filesystem::path& beside) {
+  if (const std::string plain = with_plain_spaces(text);
+      plain != text && !is_present(beside / text) && !is_present(text))
+    return absolute_argument(plain, beside);
   if (const std::string expanded = with_home(text); expanded != text) return expanded;
   std::error_code ignored;
   const bool is_beside = std::filesystem::exists(beside / text, ignored);
@@ -250,9 +255,10 @@ std::size_t colon_after_kind(const std::string& source, const std::filesystem::p
     return std::filesystem::is_regular_file(beside / path, ignored) ||
            std::filesystem::is_regular_file(path, ignored);
   };
-  if (is_file(source)) return std::string::npos;
+  if (is_file(source) || is_file(with_plain_spaces(source))) return std::string::npos;
   for (auto at = source.find(':'); at != std::string::npos; at = source.find(':', at + 1)) {
-    if (is_file(source.substr(0, at))) return at;
+    if (is_file(source.substr(0, at)) || is_file(with_plain_spaces(source.substr(0, at))))
+      return at;
   }
   return source.find(':');
 }

@@ -73,13 +73,15 @@ void replace_binary(NodeKind& kind, const std::string& binary) {
   kind.packages.clear();
 }
 
-// As a shell splits them, with quotes but without any expansion.
+// As a shell splits them, with quotes but without any expansion. A backslash escapes only a space.
 squall::Result<ServerCommand> words_in(std::string_view text) {
   ServerCommand words;
   bool in_word = false;
   char quote = 0;
-  for (const char c : text) {
-    if (quote == 0 && c == ' ') {
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool is_escaped = quote == 0 && text.substr(at).starts_with("\\ ");
+    const char c = text[is_escaped ? ++at : at];
+    if (quote == 0 && c == ' ' && !is_escaped) {
       in_word = false;
       continue;
     }
@@ -95,7 +97,8 @@ squall::Result<ServerCommand> words_in(std::string_view text) {
 }
 
 std::string quoted_word(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos) return word;
+  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos && !word.ends_with('\\'))
+    return word;
   std::string text = "'";
   for (const char c : word)
     text += c == '\'' ? std::string("'\"'\"'") : std::string(1, c);

@@ -50,6 +50,16 @@ std::string with_home(const std::string& path) {
   return home != nullptr && path.starts_with("~/") ? home + path.substr(1) : path;
 }
 
+std::string with_plain_spaces(std::string path) {
+  for (auto at = path.find("\\ "); at != std::string::npos; at = path.find("\\ ", at + 1))
+    path.erase(at, 1);
+  return path;
+}
+
+std::vector<const NodeKind::Words*> all_commands(const NodeKind& kind) {
+  return commands_of(kind);
+}
+
 void expand_tildes(NodeKind& kind) {
   kind.library = with_home(kind.library);
   expand_tildes_in(kind.build);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "orchestrator/scenario/kinds/kind.h"
 
@@ -15,6 +16,12 @@ namespace scenario {
 std::string with_home(const std::string& path);
 // The same for the library, and for those words of the kind's commands that name files.
 void expand_tildes(NodeKind& kind);
+
+// Without the backslash of each "\ ", which a shell leaves in place between quotes.
+std::string with_plain_spaces(std::string path);
+
+// All but its build. Some are empty.
+std::vector<const NodeKind::Words*> all_commands(const NodeKind& kind);
 
 // The shell has removed the quotes around a path with spaces. Joins the first words again, if
 // they name a file together.
