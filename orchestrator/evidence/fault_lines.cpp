@@ -134,6 +134,7 @@ void write(JsonLine& line, const RunStarted& e) {
       .field("kind", e.kind)
       .field("run_again", e.run_again)
       .field("commit", e.commit);
+  if (!e.system.empty()) line.field("system", e.system);
   if (e.offered) {
     write_array(line, "offers", *e.offered, [](const std::string& name) { return name; });
   }
@@ -151,6 +152,7 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("kind")) e.kind = f.text("kind");
   if (f.has("run_again")) e.run_again = f.text("run_again");
   if (f.has("commit")) e.commit = f.text("commit");
+  if (f.has("system")) e.system = f.text("system");
   if (f.has("offers")) e.offered = f.texts("offers");
   if (f.has("checks")) e.checks = f.texts("checks");
   if (f.has("workload")) e.workload = f.text("workload");

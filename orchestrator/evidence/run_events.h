@@ -53,6 +53,7 @@ struct RunStarted {
   std::optional<std::vector<std::string>> offered{};  // nullopt: all for squall-node, else none
   std::string workload{};     // its type, if it has a check of its own; else empty
   node::Promises promises{};  // by which the run is judged
+  std::string system{};       // for people: "etcd 3.4.23"; empty for squall-node
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;

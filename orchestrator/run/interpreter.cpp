@@ -57,6 +57,7 @@ Output Interpreter::start(raft::Time now) {
   if (scenario_.workload && !scenario_.workload->is_of_registers())
     started.workload = name_of(scenario_.workload->type);
   started.promises = scenario::promises_of(scenario_);
+  started.system = origin_.system;
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {
     context_.start(node);

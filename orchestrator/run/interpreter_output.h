@@ -22,6 +22,7 @@ struct Origin {
   std::string cluster;    // "processes" or "simulated"
   std::string run_again;  // the command that repeats the run
   std::string commit;     // the commit that squall was built from
+  std::string system{};
 };
 
 // Events that faults.jsonl records.
