@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "node/hosts/binary/shared_memory.h"
 #include "node/loop.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
@@ -34,6 +36,24 @@ auto store_flag(bool& flag) {
     flag = true;
     return {};
   };
+}
+
+auto store_names(node::Inherits& names) {
+  return [&names](const std::string& text) -> squall::Result<void> {
+    std::istringstream parts(text);
+    names.emplace();
+    for (std::string name; std::getline(parts, name, ',');)
+      names->push_back(name);
+    return {};
+  };
+}
+
+// The host of a server does it later, once its namespaces give it the right to.
+void isolate_program(const node::LoopSettings& settings) {
+  if (!settings.kind.speaks.is_program()) return;
+  std::vector<std::string> needed = settings.kind.words;
+  needed.push_back(settings.log_path.substr(0, settings.log_path.rfind('/')));
+  node::enter_own_shared_memory(std::move(needed));
 }
 
 std::vector<proxy::Option> options_for(node::LoopSettings& settings, std::string& settings_json) {
@@ -66,6 +86,8 @@ std::vector<proxy::Option> options_for(node::LoopSettings& settings, std::string
        proxy::store_number(settings.kind.nodes), proxy::Option::Kind::optional},
       {"--names-from", "with --speaks: the number in the program's name for the first node",
        proxy::store_number(settings.kind.names_from, 0, 1), proxy::Option::Kind::optional},
+      {"--inherits", "with --speaks: the only variables that programs inherit, with commas",
+       store_names(settings.kind.inherits), proxy::Option::Kind::optional},
       {"--plain", "with --speaks: leave the settings out of the program's init",
        store_flag(settings.kind.plain), proxy::Option::Kind::flag},
       {"--texts", "after --speaks: the program takes texts as keys and values",
@@ -113,6 +135,7 @@ int main(int argc, char** argv) {
     proxy::diagnostics::info(fmt::format(
         "incarnation {} starts from {:?} and speaks {} {:?}", server.incarnation,
         settings.state_folder, settings.kind.speaks.name, fmt::join(settings.kind.words, " ")));
+    isolate_program(settings);
     node::run_loop(settings);
   } catch (const std::exception& error) {
     proxy::diagnostics::fatal(std::string(error.what()));

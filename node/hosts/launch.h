@@ -22,6 +22,7 @@ struct Launch {
   bool hears_losses = false;         // a program is told of its lost requests
   bool steps_in_lockstep = false;
   std::string error_file{};  // the stderr of a program in the simulator
+  Inherits inherits{};
   Site* site = &site_of_this_process();
 };
 

@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include <sys/types.h>
 
 #include "node/hosts/binary/listeners.h"
+#include "node/hosts/program/environment.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"
 
@@ -28,7 +28,8 @@ struct OtherUser {
 
 struct ChildPlan {
   std::vector<std::string> command{};
-  std::map<std::string, std::string> environment{};  // in addition to the caller's
+  Variables environment{};  // in addition to those that it inherits
+  Inherits inherits{};
   std::string folder{};
   int input = -1;
   int output = -1;  // it stays open until collect() has a result
@@ -37,6 +38,10 @@ struct ChildPlan {
   bool has_own_group = false;
   std::string keeper_name{};
   std::optional<OtherUser> user{};
+  bool is_offline = false;  // without any network, where the machine allows that
+
+  // Beside `folder`, so that it meets no disk fault.
+  std::string home() const { return std::filesystem::path(folder).parent_path(); }
 };
 
 // A program with all processes that it starts. Its end ends them all, and the destructor does too.

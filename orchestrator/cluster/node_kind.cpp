@@ -143,6 +143,7 @@ node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerS
   node::Launch how{kind.speaks, words_of_kind(kind), cluster.nodes};
   if (!kind.speaks.has_own_files) return how;
   how.folder = folder.node_state(self) / node::kWorkFolder;
+  how.inherits = kind.inherits;
   if (kind.speaks.is_binary()) {
     how.words = {
         node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths))};
@@ -188,6 +189,8 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
     if (is_plain(kind)) argv.emplace_back("--plain");
     if (kind.speaks.is_program() && kind.speaks.has_texts) argv.emplace_back("--texts");
     if (kind.program.hears_losses) argv.emplace_back("--hears-losses");
+    if (kind.inherits)
+      argv.insert(argv.end(), {"--inherits", fmt::format("{}", fmt::join(*kind.inherits, ","))});
     argv.emplace_back("--");
     const std::vector<std::string> words = words_of_kind(kind);
     if (!kind.speaks.is_binary()) argv.insert(argv.end(), words.begin(), words.end());

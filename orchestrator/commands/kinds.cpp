@@ -40,6 +40,9 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("processes", scenario::process_names(kind));
   row("data_files", kind.data_files);
   row("options", kind.options);
+  if (kind.inherits)
+    row("inherits",
+        kind.inherits->empty() ? scenario::NodeKind::Words{"no variable"} : *kind.inherits);
   std::vector<std::string> thresholds;
   for (const auto& [name, values] : kind.thresholds)
     thresholds.push_back(name);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"
@@ -118,6 +119,10 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
     files.push_back({name, std::move(scenario)});
   }
   if (!errors.empty()) return squall::Error{std::move(errors)};
+  for (const ScenarioFile& file : files) {
+    prepare_kinds(file.scenario);
+    compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit);
+  }
   return files;
 }
 

@@ -21,6 +21,7 @@
 #include "orchestrator/engine/full_disk.h"
 #include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/engine/service_account.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
@@ -56,8 +57,9 @@ std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenari
       scenario, folder, cluster::ProcessCluster::beside_this_program(), options.player != nullptr);
 }
 
-run::Origin origin_of(const ScenarioRunOptions& options) {
-  return {options.simulate ? "simulated" : "processes", options.run_again, options.commit};
+run::Origin origin_of(const scenario::Scenario& scenario, const ScenarioRunOptions& options) {
+  return {options.simulate ? "simulated" : "processes", options.run_again, options.commit,
+          system_of(scenario)};
 }
 
 std::chrono::microseconds wall_now() {
@@ -115,6 +117,8 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   const auto memory =
       run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scenario.cluster.nodes) : nullptr;
   if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
+  if (const auto provenance = provenance_of(scenario))
+    evidence::write_file(folder.provenance(), evidence::encode_provenance(*provenance));
   const scenario::Scenario scaled = scenario::in_real_time(scenario);
   std::optional<OneProcessor> taking_turns;
   if (options.simulate && !reproduces(scaled, true)) taking_turns.emplace();
@@ -124,7 +128,8 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
   if (options.simulate) watcher.limit_processor_time(scaled.time_limit, has_lockstep);
   if (scenario::has_scheduled_kind(scaled)) watcher.look_after_each_event();
-  run::Runner runner(scaled, *cluster, run.folder, origin_of(options), watcher, memory.get());
+  run::Runner runner(scaled, *cluster, run.folder, origin_of(scenario, options), watcher,
+                     memory.get());
   if (options.player) {
     options.player->begin(run.folder);
     runner.hand_over_to(*options.player);
@@ -192,7 +197,7 @@ void draw_failure(FinishedRun& run, report::ConsoleLog& console) {
 // A result.json that holds an error instead of checks.
 std::string error_json(const std::string& error, const scenario::Scenario& scenario,
                        const ScenarioRunOptions& options) {
-  const run::Origin origin = origin_of(options);
+  const run::Origin origin = origin_of(scenario, options);
   std::string line;
   proxy::JsonLine(line)
       .field("verdict", checks::name_of(checks::Verdict::unknown))
@@ -254,13 +259,13 @@ FinishedRun run_once(const scenario::Scenario& scenario, const ScenarioRunOption
   try {
     if (const std::string why = why_not_here(scenario, options.simulate); !why.empty())
       throw evidence::HarnessError(why);
+    prepare_kinds(scenario);
     std::string size;
     if (logs == Logs::in_files) {
       size = check_room(scenario, options.out);
       run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
     }
-    console.begin(scenario::in_real_time(scenario),
-                  options.simulate ? "simulated" : "on processes");
+    console.begin(scenario::in_real_time(scenario), setting_text(scenario, options.simulate));
     if (!size.empty()) console.prose(size);
     if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
       console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
@@ -327,6 +332,12 @@ std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
 bool reproduces(const scenario::Scenario& scenario, bool simulate) {
   const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.has_own_files; };
   return simulate && std::ranges::none_of(scenario::kinds_of(scenario), is_program);
+}
+
+std::string setting_text(const scenario::Scenario& scenario, bool simulate) {
+  const std::string system = system_of(scenario);
+  return fmt::format("{}{}{}", simulate ? "simulated" : "on processes", system.empty() ? "" : ", ",
+                     system);
 }
 
 std::string caveats_text(const scenario::Scenario& scenario) {

@@ -84,6 +84,9 @@ bool reproduces(const scenario::Scenario& scenario, bool simulate);
 // Why disk faults cannot reach this kind on this machine, or in the simulator; empty if they can.
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate);
 
+// For a heading: "simulated, etcd 3.4.23".
+std::string setting_text(const scenario::Scenario& scenario, bool simulate);
+
 // The documented behaviour of the kinds that may explain a failure of this scenario, as lines.
 std::string caveats_text(const scenario::Scenario& scenario);
 

@@ -40,6 +40,7 @@ struct RunFolder {
   std::filesystem::path network_output() const { return root / "proxy.stderr"; }
   // Malformed messages that the orchestrator dropped; missing if there were none.
   std::filesystem::path cluster_log() const { return root / "cluster.jsonl"; }
+  std::filesystem::path provenance() const { return root / "provenance.json"; }
   std::filesystem::path result() const { return root / "result.json"; }
 
   bool has_scenario() const;

@@ -31,7 +31,7 @@ squall::Result<void> set_level(const std::string& name) {
     return squall::Error{"'" + name + "' is not debug, info, warn, error or off"};
   }
   spdlog::set_level(level);
-  ::setenv("SPDLOG_LEVEL", name.c_str(), 1);
+  ::setenv(kLevelVariable, name.c_str(), 1);
   return {};
 }
 

@@ -11,13 +11,14 @@
 
 namespace proxy::diagnostics {
 
+constexpr const char* kLevelVariable = "SPDLOG_LEVEL";
 constexpr const char* kLevelHelp =
     "print diagnostics from this level on: debug, info, warn (default), error or off; so does "
     "SPDLOG_LEVEL in the environment";
 
 // Takes the level from SPDLOG_LEVEL. Nothing is printed before this call.
 void begin(const std::string& program);
-// Also for the processes that this one starts.
+// Also for those of squall's own programs that this one starts.
 squall::Result<void> set_level(const std::string& name);
 
 void debug(std::string_view text);

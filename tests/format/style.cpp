@@ -307,6 +307,7 @@ const std::vector<std::string_view>& shells() {
       "node/hosts/binary/packet_socket.",
       "node/hosts/binary/poller.",
       "node/hosts/binary/server_machine.",
+      "node/hosts/binary/shared_memory.cpp",
       "node/hosts/site.",
       "node/loop.",
       "node/main.cpp",

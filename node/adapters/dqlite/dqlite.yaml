@@ -5,6 +5,10 @@ name: dqlite
 description: dqlite in its program dqlite-demo, unmodified, with every request in a transaction
 speaks: ip
 package: go-dqlite
+# dqlite-demo has no flag for it.
+version_command: [dpkg-query, --show, "--showformat=${Version}", libdqlite0]
+inherits: []
+warns_about: [WRITES, "LIBDQLITE_*", "LIBRAFT_*", GOMAXPROCS, GOGC, GOMEMLIMIT, GODEBUG, GOTRACEBACK, LD_PRELOAD, LD_LIBRARY_PATH]
 bootstrap: [dqlite-demo, "--dir={state}", "--db={address}:9001", "--api={address}:8001"]
 command:
   - dqlite-demo

@@ -5,6 +5,9 @@ name: etcd
 description: etcd, unmodified, with linearizable reads
 speaks: ip
 package: etcd-server
+version_command: [etcd, --version]
+inherits: [ETCD_UNSUPPORTED_ARCH]
+warns_about: [RENEWALS, "ETCD_*", GOFAIL_FAILPOINTS, GOMAXPROCS, GOGC, GOMEMLIMIT, GODEBUG, GOTRACEBACK, LD_PRELOAD, LD_LIBRARY_PATH]
 command:
   - etcd
   - --name={name}

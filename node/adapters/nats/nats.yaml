@@ -5,6 +5,9 @@ name: nats
 description: a key-value bucket of NATS JetStream, unmodified, with a replica on each node
 speaks: ip
 package: nats-server
+version_command: [nats-server, --version]
+inherits: []
+warns_about: [READS, GOMAXPROCS, GOGC, GOMEMLIMIT, GODEBUG, GOTRACEBACK, LD_PRELOAD, LD_LIBRARY_PATH]
 command:
   - nats-server
   - --name={name}

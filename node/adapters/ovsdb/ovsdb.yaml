@@ -6,6 +6,9 @@ name: ovsdb
 description: the clustered database of Open vSwitch and OVN, unmodified
 speaks: ip
 package: openvswitch-common
+version_command: [ovsdb-server, --version]
+inherits: []
+warns_about: [WRITES, "OVS_*", LD_PRELOAD, LD_LIBRARY_PATH]
 files:
   schema.json: |
     {

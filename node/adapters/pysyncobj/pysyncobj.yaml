@@ -3,5 +3,7 @@ description: PySyncObj, a Raft library in Python, with its journal on disk
 speaks: maelstrom
 command: [/usr/bin/python3, "{here}/pysyncobj_node.py"]
 package: python3-pysyncobj
+version_command: [/usr/bin/python3, -Bc, "from pysyncobj.version import VERSION; print(VERSION)"]
+inherits: [PYTHONPATH]
 settings: [election_timeout, heartbeat_interval]
 evidence: [roles]

@@ -3,6 +3,9 @@ name: redis-sentinel
 description: Redis with a sentinel beside each database, unmodified; a failover loses writes
 speaks: ip
 package: [redis-server, redis-tools, python3-redis]
+version_command: [redis-server, --version]
+inherits: []
+warns_about: [MALLOC_CONF, PYTHONPATH, LD_PRELOAD, LD_LIBRARY_PATH]
 environment: {REWRITE_FROM: 64mb}
 thresholds: {REWRITE_FROM: [1kb, 8kb]}
 files:

@@ -4,6 +4,9 @@ name: zookeeper
 description: ZooKeeper, unmodified, with reads after `sync`
 speaks: ip
 package: [default-jre-headless, libzookeeper-java, python3-kazoo]
+version_command: [java, -cp, /usr/share/java/zookeeper.jar, org.apache.zookeeper.version.VersionInfoMain]
+inherits: []
+warns_about: [JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS, _JAVA_OPTIONS, PYTHONPATH, LD_PRELOAD, LD_LIBRARY_PATH]
 environment: {SNAP_COUNT: 500}
 thresholds: {SNAP_COUNT: [20, 100]}
 files:

@@ -28,22 +28,6 @@ std::string failure_to(std::string_view step) {
   return fmt::format("cannot {} ({})", step, std::generic_category().message(errno));
 }
 
-// From another mount namespace, the paths of a chroot begin with the chroot's own folder. The disk
-// supervisor would then know none of the node's files.
-bool paths_change_with_namespace() {
-  const pid_t child = ::fork();
-  if (child == 0) {
-    std::array<char, 2> path{};
-    const bool has_looked = ::chdir("/") == 0 && ::dup2(::open(".", O_PATH), STDIN_FILENO) == 0 &&
-                            ::unshare(CLONE_NEWNS) == 0;
-    ::_exit(has_looked && ::readlink("/proc/self/fd/0", path.data(), path.size()) != 1 ? 1 : 0);
-  }
-  int status = 0;
-  while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return status != 0;
-}
-
 // A machine may be called n1 itself. Its line would add a second address to that name.
 std::string without_names_of_nodes(const std::string& line) {
   std::istringstream words(line.substr(0, line.find('#')));
@@ -67,6 +51,20 @@ std::string hosts_text(std::uint64_t nodes, std::string_view of_machine) {
 }
 
 }  // namespace
+
+bool paths_change_with_namespace() {
+  const pid_t child = ::fork();
+  if (child == 0) {
+    std::array<char, 2> path{};
+    const bool has_looked = ::chdir("/") == 0 && ::dup2(::open(".", O_PATH), STDIN_FILENO) == 0 &&
+                            ::unshare(CLONE_NEWNS) == 0;
+    ::_exit(has_looked && ::readlink("/proc/self/fd/0", path.data(), path.size()) != 1 ? 1 : 0);
+  }
+  int status = 0;
+  while (child > 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  return status != 0;
+}
 
 bool write_host_names(std::uint64_t nodes, const std::filesystem::path& file) {
   std::string of_machine;

@@ -11,6 +11,10 @@
 
 namespace node {
 
+// From another mount namespace, the paths of a chroot begin with the chroot's own folder. The disk
+// supervisor would then know none of the node's files.
+bool paths_change_with_namespace();
+
 // Writes the names of the nodes and those of the machine to `file`. Returns false if that fails.
 bool write_host_names(std::uint64_t nodes, const std::filesystem::path& file);
 // In a mount namespace whose mounts stay in it: shows that file as /etc/hosts. Async-signal-safe.

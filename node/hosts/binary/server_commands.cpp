@@ -27,14 +27,18 @@ bool may_refuse_root(std::string output) {
 
 ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
                                const ServerSettings& settings, std::uint64_t nodes,
-                               std::string why_no_host_names)
-    : site_(site), spec_(spec), folder_(folder), placeholders_{settings,
-                                                               nodes,
-                                                               {},
-                                                               folder.work(),
-                                                               folder.config(),
-                                                               spec.here,
-                                                               std::move(why_no_host_names)} {
+                               Inherits inherits, std::string why_no_host_names)
+    : site_(site),
+      spec_(spec),
+      folder_(folder),
+      inherits_(std::move(inherits)),
+      placeholders_{settings,
+                    nodes,
+                    {},
+                    folder.work(),
+                    folder.config(),
+                    spec.here,
+                    std::move(why_no_host_names)} {
   if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
 }
 
@@ -87,12 +91,18 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   plan.options.site = &site_;
   for (const std::string& word : command)
     plan.command.push_back(placeholders_.fill(word));
-  auto& environment = plan.options.environment;
-  environment["PATH"] = search_path_with(spec_.path);
+  plan.options.inherits = inherits_;
+  Variables& environment = plan.options.environment;
   for (const auto& [name, value] : spec_.environment)
     environment[name] = placeholders_.fill(value);
+  // The user's PATH chooses the program, even if the program does not inherit it.
+  const std::string folders =
+      environment.contains("PATH") ? environment["PATH"] : search_path_with(spec_.path);
+  const bool inherits_path = !inherits_ || matches_variable(*inherits_, "PATH");
+  environment.try_emplace("PATH",
+                          inherits_path ? folders : fmt::format("{}:{}", kFixedPath, spec_.path));
   const std::string name = plan.command[0];
-  plan.command[0] = find_program(name, environment["PATH"], folder);
+  plan.command[0] = find_program(name, folders, folder);
   if (!plan.command[0].empty()) return plan;
   const bool is_path = name.find('/') != std::string::npos;
   throw std::runtime_error(

@@ -18,7 +18,7 @@ namespace node {
 class ServerCommands {
  public:
   ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
-                 const ServerSettings& settings, std::uint64_t nodes,
+                 const ServerSettings& settings, std::uint64_t nodes, Inherits inherits,
                  std::string why_no_host_names);
 
   Site& site() const { return site_; }
@@ -46,6 +46,7 @@ class ServerCommands {
   Site& site_;
   const ServerSpec& spec_;
   const ServerFolder& folder_;
+  Inherits inherits_;
   Placeholders placeholders_;
   std::optional<OtherUser> user_;
 };

@@ -9,6 +9,7 @@
 #include "node/hosts/binary/founding.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_life.h"
+#include "node/hosts/binary/shared_memory.h"
 #include "node/hosts/host.h"
 #include "node/protocol/reset_report.h"
 
@@ -19,6 +20,15 @@ constexpr unsigned kPacketsBit = 1;
 constexpr unsigned kServerBit = 2;
 constexpr unsigned kDriverBit = 4;
 constexpr unsigned kFoundingBit = 8;
+
+std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
+  std::vector<std::string> paths{work, spec.here};
+  for (const ServerProcess& process : spec.processes) {
+    if (!process.command.empty()) paths.push_back(process.command.front());
+  }
+  if (!spec.driver.empty()) paths.push_back(spec.driver.front());
+  return paths;
+}
 
 // Connects the packets, the server's life, the founding of the cluster and the driver with each
 // other and with the run. They do not know each other.
@@ -31,13 +41,15 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder),
         commands_(
-            *how.site, spec_, folder_, settings_, nodes_,
+            *how.site, spec_, folder_, settings_, nodes_, how.inherits,
             how.site->enter_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
         life_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         founding_(spec_, commands_, poller_, kFoundingBit,
                   [this](std::string_view text) { log_printed(text); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
+    if (!how.site->is_in_virtual_time())
+      enter_own_shared_memory(paths_needed_by(spec_, how.folder));
   }
 
   int descriptor() const override { return poller_.descriptor(); }

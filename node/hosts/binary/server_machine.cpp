@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/server_machine.h"
 
-#include <algorithm>
-#include <cctype>
+#include <array>
 #include <cstdlib>
-#include <cstring>
 #include <fstream>
 #include <sstream>
 
@@ -99,22 +97,18 @@ std::string find_program(const std::string& name, const std::string& search_path
   return {};
 }
 
-bool is_proxy_variable(std::string_view name) {
-  constexpr std::array kEndings{"http_proxy", "https_proxy", "all_proxy",   "no_proxy",
-                                "ftp_proxy",  "grpc_proxy",  "socks_proxy", "socks5_proxy",
-                                "ws_proxy",   "wss_proxy"};
-  std::string lower = "_";  // npm_config_https_proxy counts, and windows_proxy does not
-  for (const char letter : name)
-    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  return std::ranges::any_of(
-      kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
+Variables exported_variables() {
+  Variables all;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text(*entry);
+    if (const std::size_t sign = text.find('='); sign != std::string_view::npos)
+      all.emplace(text.substr(0, sign), text.substr(sign + 1));
+  }
+  return all;
 }
 
 void unset_proxy_variables() {
-  std::vector<std::string> names;
-  for (char** entry = environ; *entry != nullptr; ++entry)
-    names.emplace_back(*entry, std::strcspn(*entry, "="));
-  for (const std::string& name : names) {
+  for (const auto& [name, value] : exported_variables()) {
     if (is_proxy_variable(name)) ::unsetenv(name.c_str());
   }
 }

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include "node/hosts/binary/listeners.h"
+#include "node/hosts/program/environment.h"
 
 namespace node {
 
@@ -52,9 +53,9 @@ std::string search_path_with(const std::string& folders);
 std::string find_program(const std::string& name, const std::string& search_path,
                          const std::filesystem::path& folder);
 
-// Whether libraries of HTTP or gRPC read a proxy, or its exceptions, from this variable.
-bool is_proxy_variable(std::string_view name);
-// Removes those from this process. No proxy can be reached from a node. Not safe with threads.
+Variables exported_variables();
+// Removes those that name a proxy from this process. No proxy can be reached from a node. Not safe
+// with threads.
 void unset_proxy_variables();
 
 // Of the network namespace of the process with this folder in /proc.

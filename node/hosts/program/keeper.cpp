@@ -9,12 +9,13 @@
 #include <system_error>
 
 #include <dirent.h>
-#include <fmt/format.h>
+#include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 
+#include "node/hosts/binary/server_machine.h"
 #include "node/hosts/program/descendants.h"
 #include "node/hosts/program/exec_parts.h"
 #include "node/hosts/program/other_user.h"
@@ -25,14 +26,11 @@ namespace {
 constexpr std::size_t kMostTerminatedOrphans = 4096;
 constexpr int kSurvivorsFd = 3;  // in the keeper
 
-std::vector<std::string> environment_with(const std::map<std::string, std::string>& added) {
-  std::vector<std::string> all;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (!added.contains(std::string(*entry, std::strcspn(*entry, "=")))) all.emplace_back(*entry);
-  }
-  for (const auto& [name, value] : added)
-    all.push_back(fmt::format("{}={}", name, value));
-  return all;
+std::vector<std::string> environment_in_real_time(const ChildPlan& child) {
+  return environment_of(
+      child.environment,
+      inherited_from(exported_variables(), child.inherits, SessionVariables::kept), child.inherits,
+      child.home());
 }
 
 // Made before the fork. The keeper and the program must not allocate or lock, because another
@@ -46,6 +44,7 @@ struct KeeperPlan {
   bool has_own_group = false;
   std::string keeper_name{};
   std::optional<UserChange> user{};
+  bool is_offline = false;
 };
 
 void unblock_signals() {
@@ -57,6 +56,7 @@ void unblock_signals() {
 [[noreturn]] void become_program(const KeeperPlan& plan, pid_t group) {
   ::setpgid(0, group);
   const char* name = plan.command.get()[0];
+  if (plan.is_offline && ::unshare(CLONE_NEWNET) != 0) ::unshare(CLONE_NEWUSER | CLONE_NEWNET);
   if (plan.user && !plan.user->enter()) exit_unexecuted(name, " as another user: ");
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of the user clears it
   ::signal(SIGPIPE, SIG_DFL);
@@ -206,13 +206,14 @@ class KeptChild final : public Child {
   explicit KeptChild(const ChildPlan& child) {
     Pipe survivors;
     const KeeperPlan plan{ExecWords(child.command),
-                          ExecWords(environment_with(child.environment)),
+                          ExecWords(environment_in_real_time(child)),
                           child.folder.c_str(),
                           child.grace_seconds,
                           ::getpid(),
                           child.has_own_group,
                           child.keeper_name,
-                          std::optional<UserChange>(child.user)};
+                          std::optional<UserChange>(child.user),
+                          child.is_offline};
     keeper_ = ::fork();
     if (keeper_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
     if (keeper_ == 0) {

@@ -57,13 +57,15 @@ Program::Program(const std::vector<std::string>& command, const std::string& fol
     in.reader = proxy::Descriptor(::open("/dev/null", O_RDONLY | O_CLOEXEC), "/dev/null");
   ChildPlan plan{.command = command,
                  .environment = options.environment,
+                 .inherits = options.inherits,
                  .folder = folder,
                  .input = in.reader.get(),
                  .output = out.writer.get(),
                  .grace_seconds = options.grace_seconds,
                  .has_own_group = own_file != nullptr,
                  .keeper_name = options.keeper_name,
-                 .user = options.user};
+                 .user = options.user,
+                 .is_offline = options.is_offline};
   if (options.errors == Errors::own_pipe) plan.errors = own_errors.writer.get();
   if (options.errors == Errors::in_output) plan.errors = out.writer.get();
   if (own_file != nullptr) plan.errors = errors_.get();

@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,14 +25,16 @@ struct ProgramOptions {
     in_output,  // stdin is then empty, as for a server
   };
   Errors errors = Errors::shared;
-  std::map<std::string, std::string> environment{};  // in addition to the caller's
-  unsigned grace_seconds = 1;                        // in the destructor; 0: SIGKILL at once
+  Variables environment{};  // in addition to those that it inherits
+  Inherits inherits{};
+  unsigned grace_seconds = 1;  // in the destructor; 0: SIGKILL at once
   // If set, the program has this file in place of a shared stderr, and a process group of its own.
   std::string error_file{};
   // If set, /proc shows it, up to 15 characters. The program then has a process group of its own,
   // so that it can stay paused when the group of the caller continues.
   std::string keeper_name{};
   std::optional<OtherUser> user{};
+  bool is_offline = false;  // as in ChildPlan
   Site* site = &site_of_this_process();
 };
 

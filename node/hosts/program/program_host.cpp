@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/hosts/binary/server_machine.h"
 #include "node/hosts/program/lockstep.h"
 #include "node/hosts/program/maelstrom.h"
 #include "node/hosts/program/numbering.h"
@@ -74,11 +75,21 @@ std::string take_shown(Json& whole) {
 }
 
 ProgramOptions options_of_program(const Launch& how, const ServerSettings& settings) {
-  if (how.error_file.empty()) return {};
+  if (how.error_file.empty()) return {.inherits = how.inherits};
   return {.environment = {{"SQUALL_SEED", std::to_string(settings.seed)}},
+          .inherits = how.inherits,
           .grace_seconds = 0,
           .error_file = how.error_file,
           .site = how.site};
+}
+
+// Python finds its modules by the path of its program, which a fixed PATH would not give it.
+std::vector<std::string> command_of_program(const Launch& how) {
+  std::vector<std::string> command = how.words;
+  if (!how.inherits || command.front().find('/') != std::string::npos) return command;
+  const std::string path = find_program(command.front(), search_path_with({}), how.folder);
+  if (!path.empty()) command.front() = path;
+  return command;
 }
 
 class ProgramHost final : public ReportingHost {
@@ -89,7 +100,7 @@ class ProgramHost final : public ReportingHost {
         has_texts_(how.speaks.has_texts),
         is_scheduled_(how.site->is_in_virtual_time()),
         state_(std::filesystem::path(how.folder).parent_path()),
-        program_(how.words, how.folder, options_of_program(how, settings)) {
+        program_(command_of_program(how), how.folder, options_of_program(how, settings)) {
     if (how.hears_losses) requests_.emplace();
     if (how.steps_in_lockstep) lockstep_.emplace();
   }

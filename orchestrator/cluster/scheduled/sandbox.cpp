@@ -2,11 +2,9 @@
 // This process may have threads, so its children must not allocate before their exec.
 #include "orchestrator/cluster/scheduled/sandbox.h"
 
-#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstring>
-#include <map>
 
 #include <fmt/format.h>
 #include <sched.h>
@@ -34,13 +32,6 @@ namespace {
 constexpr const char* kSharedMemory = "/dev/shm";
 constexpr const char* kTemporaryFolder = "/dev/shm/tmp";
 constexpr std::array kOwnFolders{kTemporaryFolder, "/dev/shm/squall", kNodesInSandbox};
-
-// They differ between two shells or two jobs, and their size alone can change a run.
-constexpr std::array<std::string_view, 22> kPrefixesOfPassingVariables{
-    "_=",       "PWD=",       "OLDPWD=",        "SHLVL=",         "COLUMNS=",    "LINES=",
-    "TERM",     "COLORTERM=", "SSH_",           "TMUX",           "XDG_SESSION", "WINDOWID=",
-    "DISPLAY=", "DBUS_",      "GITHUB_",        "RUNNER_",        "CI=",         "CI_",
-    "CTEST_",   "MAKE",       "INVOCATION_ID=", "JOURNAL_STREAM="};
 
 struct SandboxReport {
   node::NamespaceSetup::Result network{};
@@ -123,22 +114,13 @@ void await_child(pid_t pid) {
   }
 }
 
-std::vector<std::string> steady_environment(const std::map<std::string, std::string>& added) {
-  std::map<std::string, std::string> all = added;
-  all.try_emplace("TMPDIR", kTemporaryFolder);
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text(*entry);
-    const std::string_view name = text.substr(0, text.find('='));
-    const auto is_prefix = [text](std::string_view prefix) { return text.starts_with(prefix); };
-    if (name != text && !node::is_proxy_variable(name) &&
-        std::ranges::none_of(kPrefixesOfPassingVariables, is_prefix))
-      all.try_emplace(std::string(name), text.substr(name.size() + 1));
-  }
-  std::vector<std::string> entries;
-  entries.reserve(all.size());
-  for (const auto& [name, value] : all)
-    entries.push_back(fmt::format("{}={}", name, value));
-  return entries;
+std::vector<std::string> steady_environment(const node::ChildPlan& child) {
+  node::Variables stated = child.environment;
+  stated.try_emplace("TMPDIR", kTemporaryFolder);
+  return node::environment_of(std::move(stated),
+                              node::inherited_from(node::exported_variables(), child.inherits,
+                                                   node::SessionVariables::dropped),
+                              child.inherits, child.home());
 }
 
 struct SpawnPlan {
@@ -228,7 +210,7 @@ void Sandbox::end() {
 // sibling.
 pid_t Sandbox::spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const {
   const SpawnPlan spawned{plan, node::ExecWords(plan.command),
-                          node::ExecWords(steady_environment(plan.environment)),
+                          node::ExecWords(steady_environment(plan)),
                           std::optional<node::UserChange>(plan.user), enter};
   node::Pipe reports;
   const pid_t helper = clone_process(0);

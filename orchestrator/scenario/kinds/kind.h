@@ -31,6 +31,7 @@ struct NodeKind {
   using Words = std::vector<std::string>;
 
   std::string source{};  // as a scenario names it: a shipped kind's name, or an absolute path
+  std::string file{};    // an absolute path
   std::string folder{};  // of its file
   std::string name{};
   std::string description{};
@@ -38,6 +39,9 @@ struct NodeKind {
   std::string library{};  // an absolute path, or "builtin"
   Words command{};        // with placeholders
   Words packages{};
+  std::optional<Words> inherits{};  // patterns of variables; nullopt: all
+  Words warns_about{};  // patterns of variables that it ignores, though a user may expect otherwise
+  Words version_command{};
   Words options{};  // such as SYNC=always, for which the file has other keys
   std::map<std::string, Words> thresholds{};  // see thresholds.h
   std::string messages{};

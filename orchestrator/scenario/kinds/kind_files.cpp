@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "default_kind.h"
+#include "orchestrator/scenario/kinds/environment_keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/promise_keys.h"
@@ -69,6 +70,7 @@ void start_fields(Form& f, NodeKind& k) {
   if (k.speaks.is_binary()) server_fields(f, k);
   if (k.speaks.is_program()) program_fields(f, k);
   if (k.speaks.has_own_files) {
+    environment_fields(f, k);
     f.optional("stop_timeout",
                duration(k.stop_timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
   }
@@ -116,7 +118,7 @@ void add_advice_on_placeholders(Error& error) {
 std::variant<NodeKind, Errors> read_kind(Document document, const std::string& source,
                                          const std::filesystem::path& path) {
   Reading reading{.file = path.string(), .errors = std::move(document.errors)};
-  NodeKind kind{.source = source, .folder = path.parent_path().string()};
+  NodeKind kind{.source = source, .file = path.string(), .folder = path.parent_path().string()};
   if (document.complete) {
     map("the kind", [&](Form& f) { kind_fields(f, kind); }).read(document.root, reading);
   }

@@ -39,6 +39,14 @@ Value command_value(NodeKind::Words& field) {
   return value;
 }
 
+std::string with_here(std::string word, const NodeKind& kind) {
+  constexpr std::string_view kHere = "{here}";
+  for (auto at = word.find(kHere); at != std::string::npos;
+       at = word.find(kHere, at + kind.folder.size()))
+    word.replace(at, kHere.size(), kind.folder);
+  return word;
+}
+
 void program_fields(Form& f, NodeKind& kind) {
   ProgramTraits& program = kind.program;
   f.optional("texts", flag(kind.speaks.has_texts));
@@ -63,11 +71,8 @@ squall::Result<std::string> built_keys(const NodeKind& kind, const std::string& 
   if (kind.build.empty() || !kind_builder() || argument.empty() != kind.argument.empty())
     return std::string();
   NodeKind::Words command = kind.build;
-  for (std::string& word : command) {
-    constexpr std::string_view kHere = "{here}";
-    if (const std::size_t at = word.find(kHere); at != std::string::npos)
-      word.replace(at, kHere.size(), kind.folder);
-  }
+  for (std::string& word : command)
+    word = with_here(word, kind);
   if (!argument.empty()) command.push_back(argument);
   // All runs of one command test the same build, even if the source changes meanwhile.
   static std::map<NodeKind::Words, squall::Result<std::string>> done;

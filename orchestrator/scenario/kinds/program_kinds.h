@@ -14,6 +14,9 @@ namespace scenario {
 // A command of any kind: a list of words.
 Value command_value(NodeKind::Words& field);
 
+// Fills in {here}, the only placeholder of a command that runs outside the nodes.
+std::string with_here(std::string word, const NodeKind& kind);
+
 void program_fields(Form& f, NodeKind& kind);
 
 // Runs a kind's `build`, and returns its stdout: keys that replace those of the kind's file.

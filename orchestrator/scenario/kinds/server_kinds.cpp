@@ -64,7 +64,10 @@ std::vector<ServerCommand*> main_commands_of(NodeKind& kind) {
 // Each process that runs the binary of the main command gets the new one.
 void replace_binary(NodeKind& kind, const std::string& binary) {
   const std::string old = kind.command.front();
-  std::vector all{&kind.command, &kind.server.join};
+  // Another command would tell the version of what is installed, and not that of this binary.
+  if (!kind.version_command.empty() && kind.version_command.front() != old)
+    kind.version_command.clear();
+  std::vector all{&kind.command, &kind.server.join, &kind.version_command};
   for (node::ServerProcess& process : kind.server.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
   for (ServerCommand* command : all) {

@@ -14,8 +14,13 @@ namespace {
 // `Kind` is NodeKind, with or without const.
 template <class Kind>
 auto commands_of(Kind& kind) {
-  std::vector all{&kind.command, &kind.server.driver, &kind.server.join, &kind.server.formed,
-                  &kind.program.lockstep_command};
+  std::vector all{&kind.command,
+                  &kind.server.driver,
+                  &kind.server.join,
+                  &kind.server.formed,
+                  &kind.program.lockstep_command,
+                  &kind.program.clerks,
+                  &kind.version_command};
   for (auto& process : kind.server.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
   for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first, &kind.server.initiate}) {

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/program/environment.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include "proxy/edge/diagnostics.h"
+
+namespace node {
+namespace {
+
+bool is_session_variable(const std::string& name) {
+  static const std::vector<std::string> patterns{
+      "_",       "PWD",       "OLDPWD",        "SHLVL",         "COLUMNS",      "LINES",
+      "TERM*",   "COLORTERM", "SSH_*",         "TMUX*",         "XDG_SESSION*", "WINDOWID",
+      "DISPLAY", "DBUS_*",    "GITHUB_*",      "RUNNER_*",      "CI",           "CI_*",
+      "CTEST_*", "MAKE*",     "INVOCATION_ID", "JOURNAL_STREAM"};
+  return matches_variable(patterns, name) || is_proxy_variable(name);
+}
+
+}  // namespace
+
+bool matches_variable(const std::vector<std::string>& patterns, const std::string& name) {
+  return std::ranges::any_of(patterns, [&name](const std::string& pattern) {
+    return ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
+  });
+}
+
+bool is_proxy_variable(std::string_view name) {
+  constexpr std::array kEndings{"http_proxy", "https_proxy", "all_proxy",   "no_proxy",
+                                "ftp_proxy",  "grpc_proxy",  "socks_proxy", "socks5_proxy",
+                                "ws_proxy",   "wss_proxy"};
+  std::string lower = "_";  // npm_config_https_proxy counts, and windows_proxy does not
+  for (const char letter : name)
+    lower += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return std::ranges::any_of(
+      kEndings, [&lower](const char* one) { return lower.ends_with(std::string("_") + one); });
+}
+
+Variables inherited_from(Variables exported, const Inherits& inherits, SessionVariables session) {
+  exported.erase(proxy::diagnostics::kLevelVariable);
+  std::erase_if(exported, [&](const auto& variable) {
+    const std::string& name = variable.first;
+    if (inherits) return !matches_variable(*inherits, name) || is_proxy_variable(name);
+    return session == SessionVariables::dropped && is_session_variable(name);
+  });
+  return exported;
+}
+
+std::vector<std::string> environment_of(Variables stated, Variables inherited,
+                                        const Inherits& inherits, const std::string& home) {
+  stated.merge(inherited);
+  if (inherits)
+    stated.merge(
+        Variables{{"PATH", kFixedPath}, {"HOME", home}, {"LANG", "C.UTF-8"}, {"TZ", "UTC"}});
+  std::vector<std::string> entries;
+  entries.reserve(stated.size());
+  for (const auto& [name, value] : stated)
+    entries.push_back(fmt::format("{}={}", name, value));
+  return entries;
+}
+
+}  // namespace node

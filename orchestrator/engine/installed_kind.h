@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a kind's file stands for on this machine: its programs, and their version. The answers are
+// cached until a file changes, and forked workers keep the cache of their parent.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "orchestrator/evidence/provenance.h"
+#include "orchestrator/scenario/kinds/kind.h"
+
+namespace commands {
+
+// The programs of the kind's commands and the files among their arguments, by the word that names
+// them.
+std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::NodeKind& kind);
+
+// The first number with a dot that `version_command` prints. Empty if the kind has no such command,
+// or if that fails.
+std::string version_of_kind(const scenario::NodeKind& kind);
+
+}  // namespace commands

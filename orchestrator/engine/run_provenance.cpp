@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/run_provenance.h"
+
+#include <algorithm>
+#include <fstream>
+#include <set>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/utsname.h>
+
+#include "node/encoding/digest.h"
+#include "node/hosts/binary/server_machine.h"
+#include "orchestrator/engine/installed_kind.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/siphash.h"
+#include "orchestrator/evidence/look_up.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/terminal.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace commands {
+namespace {
+
+// Empty unless it is a regular file: a folder from somebody else may have a pipe in its place.
+std::string text_of_small_file(const std::filesystem::path& path) {
+  constexpr std::streamsize kMaxBytes = 16 << 20;
+  std::string text;
+  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return text;
+  std::ifstream file(path, std::ios::binary);
+  for (char byte = 0; std::ssize(text) < kMaxBytes && file.get(byte);)
+    text += byte;
+  return text;
+}
+
+// The kind was read once, so a later edit of its file concerns no run of this command.
+const std::string& text_of_kind(const scenario::NodeKind& kind) {
+  static std::map<std::string, std::string> known;
+  const auto [entry, is_new] = known.try_emplace(kind.file);
+  if (is_new) entry->second = text_of_small_file(kind.file);
+  return entry->second;
+}
+
+std::vector<const scenario::NodeKind*> foreign_kinds_of(const scenario::Scenario& scenario) {
+  std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(scenario);
+  std::erase(kinds, &scenario::default_kind());
+  return kinds;
+}
+
+// The kernel draws it at boot. So later commands have it too, and no file has to keep it.
+std::optional<SipKey> key_of_this_boot() {
+  std::string digits = text_of_small_file("/proc/sys/kernel/random/boot_id");
+  std::erase(digits, '-');
+  if (digits.size() < 32) return std::nullopt;
+  const auto first = node::digest_from_text(digits.substr(0, 16));
+  const auto second = node::digest_from_text(digits.substr(16, 16));
+  return first && second ? std::optional(SipKey{*first, *second}) : std::nullopt;
+}
+
+node::Variables inherited_by(const scenario::NodeKind& kind) {
+  if (!kind.speaks.has_own_files) return {};
+  node::Variables inherited = node::inherited_from(node::exported_variables(), kind.inherits,
+                                                   node::SessionVariables::dropped);
+  for (const auto& [name, value] : kind.server.environment)
+    inherited.erase(name);
+  return inherited;
+}
+
+// The exported variables that seem to be meant for the kind, and do not reach it.
+std::vector<std::string> ignored_variables(const scenario::NodeKind& kind) {
+  if (!kind.inherits) return {};
+  std::vector<std::string> patterns = kind.warns_about;
+  for (const std::string& option : kind.options)
+    patterns.push_back(option.substr(0, option.find('=')));
+  std::vector<std::string> names;
+  for (const auto& [name, value] : node::exported_variables()) {
+    if (node::matches_variable(patterns, name) && !node::matches_variable(*kind.inherits, name) &&
+        !kind.server.environment.contains(name))
+      names.push_back(name);
+  }
+  return names;
+}
+
+std::string flag_that_sets(const scenario::NodeKind& kind, const std::string& assignment) {
+  return fmt::format("  --kind {}\n", shell_quoted(scenario::source_with(kind.source, assignment)));
+}
+
+// It shows no value, because the console of a CI job is public too.
+std::string notice_of_ignored(const scenario::NodeKind& kind,
+                              const std::vector<std::string>& names) {
+  const bool is_one = names.size() == 1;
+  const std::string ignores =
+      fmt::format("The kind {} ignores the exported {} {}. To pass {}", kind.name,
+                  is_one ? "variable" : "variables", fmt::join(names, ", "), is_one ? "it" : "one");
+  if (!kind.speaks.is_binary())
+    return report::indented(ignores + ", add it to `inherits` in " + kind.file, 0);
+  return report::indented(ignores + ":", 0) + flag_that_sets(kind, names.front() + "=VALUE");
+}
+
+// The programs obey such a variable, but the run is judged without the promises of its option.
+std::string notices_of_inherited_options(const scenario::NodeKind& kind) {
+  std::string text;
+  for (const auto& [name, value] : inherited_by(kind)) {
+    const std::string option = fmt::format("{}={}", name, value);
+    if (std::ranges::count(kind.options, option) == 0) continue;
+    text += report::indented(fmt::format("The kind {} inherits the exported variable {}, which "
+                                         "does not select its option. To select it:",
+                                         kind.name, name),
+                             0) +
+            flag_that_sets(kind, option);
+  }
+  return text;
+}
+
+}  // namespace
+
+void prepare_kinds(const scenario::Scenario& scenario) {
+  static std::set<std::string> prepared;
+  for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
+    version_of_kind(*kind);
+    files_of_kind(*kind);
+    text_of_kind(*kind);
+    if (!prepared.insert(kind->file).second) continue;
+    const std::vector<std::string> names = ignored_variables(*kind);
+    report::standard_error().print((names.empty() ? "" : notice_of_ignored(*kind, names)) +
+                                   notices_of_inherited_options(*kind));
+    report::standard_error().flush();
+  }
+}
+
+std::string system_of(const scenario::Scenario& scenario) {
+  std::vector<std::string> systems;
+  for (const scenario::NodeKind* kind : foreign_kinds_of(scenario)) {
+    const std::string version = version_of_kind(*kind);
+    const std::string system = version.empty() ? kind->name : kind->name + ' ' + version;
+    if (std::ranges::count(systems, system) == 0) systems.push_back(system);
+  }
+  return fmt::format("{}", fmt::join(systems, " and "));
+}
+
+std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scenario) {
+  const std::vector<const scenario::NodeKind*> kinds = foreign_kinds_of(scenario);
+  if (kinds.empty()) return std::nullopt;
+  evidence::Provenance found;
+  if (utsname system{}; ::uname(&system) == 0)
+    found.kernel = fmt::format("{} {} {}", system.sysname, system.release, system.machine);
+  const std::optional<SipKey> key = key_of_this_boot();
+  const auto keyed_hash = [&key](std::string_view text) {
+    return key ? node::digest_text(siphash(*key, text)) : "";
+  };
+  found.key_id = keyed_hash("");
+  for (const scenario::NodeKind* kind : kinds) {
+    std::string name = kind->name;
+    for (unsigned number = 2; found.kinds.contains(name); ++number)
+      name = fmt::format("{} #{}", kind->name, number);
+    found.kinds[name] = {kind->source, version_of_kind(*kind), kind->file, text_of_kind(*kind)};
+    found.files.merge(files_of_kind(*kind));
+    for (const auto& [variable, value] : inherited_by(*kind))
+      found.variables[variable] = keyed_hash(fmt::format("{}={}", variable, value));
+  }
+  return found;
+}
+
+void compare_with_kept_run(const std::filesystem::path& file, const scenario::Scenario& scenario,
+                           bool simulate, const std::string& commit) {
+  const evidence::RunFolder folder{file.has_parent_path() ? file.parent_path() : "."};
+  std::error_code ignored;
+  if (!folder.has_scenario() || !std::filesystem::is_regular_file(folder.faults_log(), ignored))
+    return;
+  std::vector<std::string> found;
+  evidence::each_event<evidence::FaultEvent>(
+      folder.root, evidence::Where::kFaults, [&](const evidence::FaultEvent& first) {
+        const auto* run = std::get_if<evidence::RunStarted>(&first.detail);
+        if (run == nullptr) return false;
+        if (simulate != (run->cluster == "simulated"))
+          found.emplace_back(simulate ? "it ran on processes, and this one is simulated"
+                                      : "it was simulated, and this one lacks --simulate");
+        if (!run->commit.empty() && run->commit != commit)
+          found.push_back(fmt::format("squall's commit was {}, and is {}", run->commit, commit));
+        return false;
+      });
+  if (std::filesystem::exists(folder.provenance(), ignored)) {
+    const auto kept = evidence::decode_provenance(text_of_small_file(folder.provenance()));
+    // JSON replaces bytes that are no UTF-8, so both sides pass through it.
+    const auto now = evidence::decode_provenance(
+        evidence::encode_provenance(provenance_of(scenario).value_or(evidence::Provenance{})));
+    const std::vector<std::string> more =
+        kept ? evidence::differences(*kept, now.value())
+             : std::vector<std::string>{"provenance.json is damaged, so nothing else was compared"};
+    found.insert(found.end(), more.begin(), more.end());
+  }
+  if (found.empty()) return;
+  std::string text = report::indented(
+      fmt::format("This run may not repeat the one in {}:", folder.root.string()), 0);
+  for (const std::string& difference : found)
+    text += report::indented(difference, 2);
+  report::standard_error().print(text);
+  report::standard_error().flush();
+}
+
+}  // namespace commands

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/evidence/provenance.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/json/json_record.h"
+#include "proxy/wire/json.h"
+
+namespace evidence {
+namespace {
+
+using Phrases = std::vector<std::string>;
+
+std::string text_field(const json::JsonValue& object, std::string_view name) {
+  return std::string(object.field(name).text().value_or(""));
+}
+
+void compare_texts(std::string_view what, const std::string& kept, const std::string& now,
+                   Phrases& found) {
+  if (kept == now) return;
+  found.push_back(fmt::format("{} was {}, and is {}", what, kept.empty() ? "unknown" : kept,
+                              now.empty() ? "unknown" : now));
+}
+
+template <class Value>
+Phrases keys_only_in(const std::map<std::string, Value>& one,
+                     const std::map<std::string, Value>& other) {
+  Phrases keys;
+  for (const auto& [key, value] : one) {
+    if (!other.contains(key)) keys.push_back(key);
+  }
+  return keys;
+}
+
+void add_names(std::string_view what, const Phrases& names, Phrases& found) {
+  if (!names.empty()) found.push_back(fmt::format("{}: {}", what, fmt::join(names, ", ")));
+}
+
+template <class Value, class Compare>
+void compare_maps(std::string_view what, const std::map<std::string, Value>& kept,
+                  const std::map<std::string, Value>& now, Phrases& found, const Compare& compare) {
+  add_names(fmt::format("{} that only the kept run had", what), keys_only_in(kept, now), found);
+  add_names(fmt::format("{} that only this run has", what), keys_only_in(now, kept), found);
+  for (const auto& [key, value] : kept) {
+    if (const auto twin = now.find(key); twin != now.end()) compare(key, value, twin->second);
+  }
+}
+
+void compare_kinds(const std::string& name, const Provenance::Kind& kept,
+                   const Provenance::Kind& now, Phrases& found) {
+  compare_texts("the kind", kept.source, now.source, found);
+  compare_texts("the version of " + name, kept.version, now.version, found);
+  if (kept.source == now.source)
+    compare_texts("the path of the kind file", kept.path, now.path, found);
+  if (kept.text == now.text) return;
+  const auto first = std::ranges::mismatch(kept.text, now.text).in1;
+  found.push_back(fmt::format("the kind file {} has changed, first in line {}", now.path,
+                              std::count(kept.text.begin(), first, '\n') + 1));
+}
+
+void compare_variables(const Provenance& kept, const Provenance& now, Phrases& found) {
+  const bool is_comparable = !now.key_id.empty() && kept.key_id == now.key_id;
+  Phrases names;
+  compare_maps("inherited variables", kept.variables, now.variables, found,
+               [&](const std::string& name, const std::string& before, const std::string& after) {
+                 if (!is_comparable || before != after) names.push_back(name);
+               });
+  add_names(is_comparable ? "inherited variables with another value"
+                          : "inherited variables whose values cannot be compared on another "
+                            "machine or after a reboot",
+            names, found);
+}
+
+}  // namespace
+
+std::string encode_provenance(const Provenance& provenance) {
+  std::string text;
+  proxy::JsonLine line(text);
+  line.field("kernel", provenance.kernel).begin_array("kinds");
+  for (const auto& [name, kind] : provenance.kinds) {
+    line.begin_object().field("name", name).field("source", kind.source);
+    line.field("version", kind.version).field("path", kind.path).field("text", kind.text);
+    line.end_object();
+  }
+  line.end_array().begin_array("files");
+  for (const auto& [word, file] : provenance.files) {
+    line.begin_object().field("word", word).field("path", file.path).field("xxh64", file.xxh64);
+    line.end_object();
+  }
+  line.end_array().begin_array("variables");
+  for (const auto& [name, hash] : provenance.variables)
+    line.begin_object().field("name", name).field("keyed_hash", hash).end_object();
+  line.end_array().field("key_id", provenance.key_id).end_line();
+  return text;
+}
+
+std::optional<Provenance> decode_provenance(std::string_view text) {
+  json::JsonRecord record;
+  if (!record.parse(text)) return std::nullopt;
+  const json::JsonValue root = record.root();
+  for (const char* list : {"kinds", "files", "variables"}) {
+    if (!root.field(list).is_array()) return std::nullopt;
+  }
+  Provenance read{.kernel = text_field(root, "kernel"), .key_id = text_field(root, "key_id")};
+  for (json::JsonValue one = root.field("kinds").first(); one; one = one.next()) {
+    read.kinds[text_field(one, "name")] = {text_field(one, "source"), text_field(one, "version"),
+                                           text_field(one, "path"), text_field(one, "text")};
+  }
+  for (json::JsonValue one = root.field("files").first(); one; one = one.next())
+    read.files[text_field(one, "word")] = {text_field(one, "path"), text_field(one, "xxh64")};
+  for (json::JsonValue one = root.field("variables").first(); one; one = one.next())
+    read.variables[text_field(one, "name")] = text_field(one, "keyed_hash");
+  return read;
+}
+
+std::vector<std::string> differences(const Provenance& kept, const Provenance& now) {
+  Phrases found;
+  compare_texts("the kernel", kept.kernel, now.kernel, found);
+  compare_maps("kinds", kept.kinds, now.kinds, found,
+               [&](const std::string& name, const auto& before, const auto& after) {
+                 compare_kinds(name, before, after, found);
+               });
+  compare_maps("files", kept.files, now.files, found,
+               [&](const std::string& word, const auto& before, const auto& after) {
+                 compare_texts("the path of " + word, before.path, after.path, found);
+                 if (before.xxh64 != after.xxh64)
+                   found.push_back(fmt::format("the file {} has another content", after.path));
+               });
+  compare_variables(kept, now, found);
+  return found;
+}
+
+}  // namespace evidence

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/kinds/environment_keys.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "orchestrator/scenario/kinds/program_kinds.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+Value variable_pattern(std::string& field) {
+  constexpr std::size_t kLongestVariable = 255;
+  Value value = text(field, kLongestVariable);
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    const auto is_allowed = [](unsigned char c) {
+      return std::isalnum(c) != 0 || c == '_' || c == '*';
+    };
+    if (!std::ranges::all_of(field, is_allowed))
+      reading.refuse(node, "the name of a variable, such as JAVA_HOME or MYDB_*");
+  };
+  return value;
+}
+
+Value variable_patterns(NodeKind::Words& field) {
+  return list<std::string>(field, "names", variable_pattern);
+}
+
+// Unlike other lists, it may be empty.
+Value inherits_value(std::optional<NodeKind::Words>& field) {
+  Value value{.expected = "a list of names"};
+  value.read = [&field](const YamlNode& node, Reading& reading) {
+    field.emplace();
+    if (node.kind != YamlNode::Kind::sequence || !node.children.empty())
+      variable_patterns(*field).read(node, reading);
+  };
+  return value;
+}
+
+}  // namespace
+
+void environment_fields(Form& f, NodeKind& kind) {
+  f.optional("inherits", inherits_value(kind.inherits));
+  f.optional("warns_about", variable_patterns(kind.warns_about));
+  f.check(kind.warns_about.empty() || f.has("inherits"), {"warns_about"},
+          "'warns_about' needs 'inherits': without it the kind ignores no variable");
+  f.optional("version_command", command_value(kind.version_command));
+}
+
+}  // namespace scenario
