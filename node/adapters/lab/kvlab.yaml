@@ -3,6 +3,8 @@ name: kvlab
 description: a solution of the key-value lab of MIT 6.824 or 6.5840, with its Raft and its clerk
 speaks: maelstrom
 package: golang-go
+# The switches that solutions commonly read.
+inherits: ["*DEBUG*", "*VERBOSE*", "*VARIANT*", "RAFT_*", "LAB_*"]
 argument: the folder of your solution
 build: [env, SQUALL_LAB=service, sh, "{here}/lab/build.sh"]
 command: ["false"]  # the build replaces both

@@ -3,6 +3,8 @@ name: lab
 description: a solution of the Raft lab of MIT 6.824 or 6.5840, unchanged
 speaks: maelstrom
 package: golang-go
+# The switches that solutions commonly read.
+inherits: ["*DEBUG*", "*VERBOSE*", "*VARIANT*", "RAFT_*", "LAB_*"]
 argument: the folder of your solution
 build: [sh, "{here}/lab/build.sh"]
 command: ["false"]  # the build replaces it
