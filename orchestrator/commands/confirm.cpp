@@ -2,6 +2,7 @@
 #include "orchestrator/commands/confirm.h"
 
 #include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/search/campaign/confirmation.h"
 #include "orchestrator/search/grammar/tree.h"
 
@@ -39,6 +40,7 @@ int confirm(ConfirmOptions options) {
     return kUsage;
   }
   options.simulate = rate->simulated;
+  compare_with_kept_run(options.file, *scenario, options.simulate, options.commit);
   return run_until_confirmed(options, options.file, *scenario, *rate, console);
 }
 

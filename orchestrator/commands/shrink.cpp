@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/search/campaign/failure.h"
@@ -25,6 +26,7 @@ int shrink(ShrinkOptions options) {
     file = evidence::RunFolder{std::filesystem::proximate(file)}.scenario();
   auto scenario = read_or_explain(file, console);
   if (!scenario) return kUsage;
+  compare_with_kept_run(file, *scenario, options.simulate, options.commit);
   const unsigned times = sample_size(*scenario, options.simulate);
   const std::uint64_t first = scenario->seed;
   search::Trial last;

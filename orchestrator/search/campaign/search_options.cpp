@@ -29,7 +29,8 @@ void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& cons
       for (const std::vector<std::string>& command : *commands)
         text += "\n  and" + quoted_words(command);
     }
-    for (const auto* command : {&kind->server.driver, &kind->server.join, &kind->build})
+    for (const auto* command :
+         {&kind->server.driver, &kind->server.join, &kind->build, &kind->version_command})
       text += command->empty() ? "" : "\n  and" + quoted_words(*command);
     console.prose(text + '\n');
   }

@@ -82,8 +82,9 @@ class Soak {
     if (options_.resume && !resume()) return kUsage;
     if (!options_.resume) set_failures_aside();
     campaign_.planned = options_.seeds.value_or(0);
-    outcome_.title = fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name,
-                                 options_.seed, options_.simulate ? "simulated" : "on processes");
+    outcome_.title =
+        fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
+                    setting_text(scenario_of({options_.seed}), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
     spare_disks_if_needed();
     if (const int exit_code = fit_to_time_scale()) {

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/engine/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
@@ -160,6 +161,7 @@ class SeriesRun {
     std::optional<TrialRequest> request = series_.request(requested_);
     has_more_ = request.has_value();
     if (!request) return std::nullopt;
+    prepare_kinds(request->scenario);
     if (series_.jobs == kJobsByLoad && !pace_) {
       pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
       meter_.emplace();
