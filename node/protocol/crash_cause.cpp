@@ -2,6 +2,7 @@
 #include "node/protocol/crash_cause.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <vector>
 
 #include <fmt/format.h>
@@ -90,17 +91,80 @@ std::string cause_above_stack(const Lines& lines) {
 
 constexpr std::string_view kGoRace = "WARNING: DATA RACE";
 
+// A program may panic through its logger, whose frames all its panics would share.
+bool only_passes_panic_on(std::string_view function) {
+  return begins_with_any(function, {"panic(", "runtime.", "log.", "go.uber.org/zap"}) ||
+         has_part(function, ").Panic") || has_part(function, ").Fatal");
+}
+
+// A build with -trimpath has no absolute paths.
+enum class GoPaths : std::uint8_t { absolute, any };
+
 // The first place after the line `heading` that is not in Go's library, up to the next heading.
-std::string own_go_place(const Lines& lines, std::size_t heading) {
+std::string own_go_place(const Lines& lines, std::size_t heading,
+                         GoPaths paths = GoPaths::absolute) {
   for (std::size_t at = heading + 1; at < lines.size(); ++at) {
     std::string_view line = lines[at];
     if (begins_with_any(line, {"goroutine ", "Previous ", "Goroutine "})) break;
     line.remove_prefix(line.find_first_not_of(" \t"));
-    const bool is_library = has_part(line, "/go/src/") || has_part(line, "/lib/go-");
-    if (line.starts_with('/') && has_part(line, ".go:") && !is_library)
+    const bool is_library = has_part(line, "/go/src/") || has_part(line, "/lib/go-") ||
+                            only_passes_panic_on(lines[at - 1]);
+    if ((paths == GoPaths::any || line.starts_with('/')) && has_part(line, ".go:") && !is_library)
       return std::string(line.substr(0, line.find(' ', line.rfind(".go:"))));
   }
   return {};
+}
+
+// The index of the first line of the stack that ends before `end`.
+std::size_t start_of_stack(const Lines& lines, std::size_t end) {
+  while (end > 0 && is_part_of_stack(lines, end - 1))
+    --end;
+  return end;
+}
+
+std::string trimmed_go_place(const Lines& lines) {
+  for (std::size_t at = start_of_stack(lines, lines.size()); at < lines.size(); ++at) {
+    if (lines[at].starts_with("goroutine ") && has_part(lines[at], "[runn")) {
+      const bool has_panic =
+          line_before(lines, at, kLongestMessage, {"panic: ", "fatal error: "}) < at;
+      return has_panic ? own_go_place(lines, at, GoPaths::any) : "";
+    }
+  }
+  return {};
+}
+
+// Python prints the innermost frame last, and the exception below it:   File "a.py", line 3, in f
+std::string python_place(const Lines& lines) {
+  constexpr std::string_view kFile = "  File \"";
+  constexpr std::string_view kLine = "\", line ";
+  const std::size_t start = start_of_stack(lines, lines.size() - 1);
+  for (std::size_t at = lines.size() - 1; at-- > start;) {
+    const std::string_view line = lines[at];
+    const std::size_t quote = line.rfind(kLine);
+    if (!line.starts_with(kFile) || quote == std::string_view::npos || quote < kFile.size() ||
+        has_part(line, "/lib/python") || has_part(line, "<frozen "))
+      continue;
+    const std::string_view number = line.substr(quote + kLine.size());
+    return fmt::format("{}:{}", line.substr(kFile.size(), quote - kFile.size()),
+                       number.substr(0, number.find(',')));
+  }
+  return {};
+}
+
+// Java and Node.js print "at a.B.f(B.java:3)". Java's innermost exception comes last.
+std::string java_or_node_place(const Lines& lines) {
+  std::string place;
+  for (std::size_t at = start_of_stack(lines, lines.size()); at < lines.size(); ++at) {
+    std::string_view line = lines[at];
+    if (line.starts_with("Caused by: ")) place.clear();
+    line.remove_prefix(line.find_first_not_of(" \t"));
+    if (!place.empty() || !line.starts_with("at ") || has_part(line, "node:") ||
+        begins_with_any(line, {"at java.", "at jdk.", "at sun."}))
+      continue;
+    line.remove_prefix(line.find_last_of("( ") + 1);
+    if (has_part(line, ":") && !has_part(line, ".rs:")) place = line.substr(0, line.find(')'));
+  }
+  return place;
 }
 
 }  // namespace
@@ -119,6 +183,15 @@ std::string place_of_go_crash(std::string_view tail) {
     if (std::string place = own_go_place(lines, at); !place.empty()) return place;
   }
   return {};
+}
+
+std::string place_of_crash(std::string_view tail) {
+  const Lines lines = lines_with_text(tail);
+  std::string place = place_of_go_crash(tail);
+  for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
+    if (place.empty() && !lines.empty()) place = find(lines);
+  }
+  return std::string(squall::first_bytes(place, kLongestCause));
 }
 
 std::string cause_of_crash(std::string_view tail) {

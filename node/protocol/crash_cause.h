@@ -17,6 +17,8 @@ inline constexpr std::string_view kStuck = "squall: stuck: ";
 inline constexpr std::string_view kNoLongerStuck = "squall: no longer stuck";
 // The beginning of the line for a report `note`.
 inline constexpr std::string_view kNote = "squall: note: ";
+// The expectation that a crash of a kind's own clerks does not meet.
+inline constexpr std::string_view kClerksWork = "the clerks work as the service promises";
 
 // One line: "panic: index out of range", "KeyError: 'term'". Without a stack at the end of `tail`,
 // this is its last line that is not blank.
@@ -25,5 +27,8 @@ std::string cause_of_crash(std::string_view tail);
 // The innermost line of the program's own source in the stack of the goroutine that crashed or ran:
 // "/home/a/raft.go:12". For a data race, the places of both accesses. Empty if there is none.
 std::string place_of_go_crash(std::string_view tail);
+
+// The same for Go, Python, Java and JavaScript. Other runtimes name the place in the cause.
+std::string place_of_crash(std::string_view tail);
 
 }  // namespace node

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/protocol/crash_identity.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <csignal>
+#include <regex>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "proxy/wire/utf8.h"
+
+namespace node {
+namespace {
+
+// std::regex recurses for each character.
+constexpr std::size_t kLongestIdentifiedText = 2000;  // bytes
+
+bool is_in_word(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return byte >= 0x80 || std::isalnum(byte) != 0;
+}
+
+bool is_value(std::string_view word) {
+  constexpr std::array<std::string_view, 20> kOfDates = {
+      "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct",
+      "Nov", "Dec", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "UTC"};
+  return word.find_first_of("0123456789") != std::string_view::npos ||
+         std::ranges::count(kOfDates, word) > 0;
+}
+
+std::string with_placeholders(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const auto letters = std::ranges::find_if_not(text, is_in_word) - text.begin();
+    const std::string_view word =
+        text.substr(0, std::max<std::size_t>(static_cast<std::size_t>(letters), 1));
+    out += is_value(word) ? "N" : word;
+    text.remove_prefix(word.size());
+  }
+  static const std::regex kRun(R"((?:\B-)?\bN(?:(?:[-.:/,+_ ]+| and )N\b)*\b)");
+  return std::regex_replace(out, kRun, "N");
+}
+
+// "and/or" is no path.
+std::string without_folders(const std::string& word) {
+  static const std::regex kFolders(
+      R"(\B/(?:[^/"'`(),:=]+/)+)"                        // from the root
+      R"(|[\w.@+~-]*[.\d@][\w.@+~-]*/(?:[\w.@+~-]+/)*)"  // the first one has a dot or a digit
+      R"(|(?:[\w.@+~-]+/)+(?=[\w-]+\.\w|\w*\d))");       // a later part has
+  return std::regex_replace(word, kFolders, "");
+}
+
+bool tells_of_a_crash(const std::string& text) {
+  static const std::regex kSign(R"([Pp]anic|PANIC|[Ff]atal|FATAL|[Aa]ssert|ASSERT|Sanitizer)"
+                                R"(|SIG[A-Z]|[Ss]egmentation|, at \S+:\d)");
+  return std::regex_search(text, kSign);
+}
+
+}  // namespace
+
+std::string without_values(std::string_view text) {
+  std::string line;
+  std::istringstream words{std::string(squall::first_bytes(text, kLongestIdentifiedText))};
+  for (std::string word; words >> word;)
+    line += (line.empty() ? "" : " ") + without_folders(word);
+  static const std::regex kSourceLine(R"(([\w-]+\.(?:go|c|cc|cpp|cxx|h|hh|hpp|rs|py|java)"
+                                      R"(|kt|scala|rb|js|mjs|ts|zig|erl|ml|cs|lua):\d+)(?::\d+)?)");
+  std::string out;
+  for (std::smatch found; std::regex_search(line, found, kSourceLine); line = found.suffix())
+    out += with_placeholders(found.prefix().str()) + found.str(1);
+  return out + with_placeholders(line);
+}
+
+std::string identity_of_crash(std::string_view reason, int exit_code, int signal) {
+  for (const std::string_view context :
+       {"; before that: ", " (before it was ready)", "it was not ready yet"})
+    reason = reason.substr(0, reason.find(context));
+  std::string cause(squall::first_bytes(reason, kLongestIdentifiedText));
+  // A host may put the end of its program before the words. The exit code is then the host's own.
+  static const std::regex kEnd(R"(^.*? ended (?:before init_ok )?with (exit code|signal) (\d{1,3}))"
+                               R"((?: \([^)]*\))?(?: before it was ready)?(?:: )?)");
+  if (std::smatch end; std::regex_search(cause, end, kEnd)) {
+    exit_code = std::stoi(end.str(2));
+    signal = end.str(1) == "signal" ? exit_code : 0;
+    cause = end.suffix();
+  }
+  // Which thread meets a bug is chance.
+  static const std::regex kByChance(
+      R"(^squall-node error: |thread '[^']*' (?:\(\d+\) )?|Exception in thread "[^"]*" )");
+  cause = without_values(std::regex_replace(cause, kByChance, ""));
+  // A process that aborts or exits says why. After another signal, its last line is any line.
+  if (!cause.empty() && (signal == 0 || signal == SIGABRT || tells_of_a_crash(cause))) return cause;
+  return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit code {}", exit_code);
+}
+
+}  // namespace node
