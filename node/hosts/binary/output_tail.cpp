@@ -71,8 +71,9 @@ std::string OutputTail::cause_in_context() const {
       tail_.rfind(whole.substr(0, std::min(whole.find("; "), kBytesToFindCause)));
   const std::string_view above = std::string_view(tail_).substr(0, at);
   const std::string before = last_lines_of(above.substr(0, above.find_last_of("\r\n") + 1));
-  if (before.empty()) return whole;
-  return fmt::format("{}; before that: {}", squall::first_bytes(whole, kBytesOfCause), before);
+  if (!before.empty()) whole.resize(squall::first_bytes(whole, kBytesOfCause).size());
+  if (const std::string place = place_of_crash(tail_); !place.empty()) whole += ", at " + place;
+  return before.empty() ? whole : fmt::format("{}; before that: {}", whole, before);
 }
 
 bool OutputTail::has_go_crash() const {

@@ -143,7 +143,7 @@ void Program::collect_end() {
   const off_t tail = ::lseek(errors_.get(), 0, SEEK_END) - static_cast<off_t>(kCrashTailBytes);
   const std::string text = bytes_at(errors_.get(), std::max(errors_from_, tail), kCrashTailBytes);
   end_->cause = cause_of_crash(text);
-  end_->place = place_of_go_crash(text);
+  end_->place = place_of_crash(text);
 }
 
 std::string Program::End::text() const {
