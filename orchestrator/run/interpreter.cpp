@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/forming.h"
@@ -85,8 +86,7 @@ Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
   } else if (const auto* disk = std::get_if<cluster::DiskNews>(&event)) {
     context_.on_disk_report(disk->node, disk->report);
   } else if (const auto* failed = std::get_if<cluster::ClerksFailed>(&event)) {
-    conclude({false, "the clerks work as the service promises", failed->reason,
-              Expectation::About::safety});
+    conclude({false, std::string(node::kClerksWork), failed->reason, Expectation::About::safety});
   } else if (std::holds_alternative<cluster::Interrupted>(event)) {
     end(RunEnded::Reason::interrupted);
   }
