@@ -220,7 +220,8 @@ class AcknowledgedWhenDurable final : public Check {
       message += fmt::format(" {} had acknowledged the entry falsely, in its message {}.{}.{}.",
                              holder, holder, copy.incarnation, copy.message);
     }
-    violated(std::move(message), {copy.where}, {{copy.node, copy.at}});
+    violated({"acknowledged_when_durable.early_ack"}, std::move(message), {copy.where},
+             {{copy.node, copy.at}});
   }
 
   void was_applied(const Answer& answer) {
@@ -233,7 +234,8 @@ class AcknowledgedWhenDurable final : public Check {
     if (reached != applied.end() && reached->at <= answer.at) return;
     std::vector<evidence::Where> lines{answer.where};
     if (reached != applied.end()) lines.push_back(reached->where);
-    violated(fmt::format("{} {} answered {} with index {}, but had not applied this entry yet.",
+    violated({"acknowledged_when_durable.not_applied"},
+             fmt::format("{} {} answered {} with index {}, but had not applied this entry yet.",
                          kApplied, node::node_name(answer.node),
                          evidence::request_name(answer.client, answer.request), answer.index.value),
              std::move(lines));

@@ -28,7 +28,8 @@ class AcknowledgedWritesSurvive final : public Check {
     if (operation.phase != evidence::Operation::Phase::ok || !operation.log_index) return;
     Acknowledgement ack{operation.client, operation.request, operation.node, operation.where};
     if (*operation.log_index == raft::Index{}) {
-      return violated(fmt::format("{} {} acknowledged {} at index 0, which has no entry.", kRule,
+      return violated({"acknowledged_writes_survive.not_in_log"},
+                      fmt::format("{} {} acknowledged {} at index 0, which has no entry.", kRule,
                                   evidence::name_of_node(ack.node),
                                   evidence::request_name(ack.client, ack.request)),
                       {ack.where});
@@ -137,7 +138,8 @@ class AcknowledgedWritesSurvive final : public Check {
       if (served_.erase(read) == 0) unserved_.emplace(read, ack);
       return;
     }
-    violated(fmt::format("{} {} acknowledged {} at index {}, but {} applied {} there.", kRule,
+    violated({"acknowledged_writes_survive.not_in_log"},
+             fmt::format("{} {} acknowledged {} at index {}, but {} applied {} there.", kRule,
                          evidence::name_of_node(ack.node),
                          evidence::request_name(ack.client, ack.request), index.value,
                          evidence::name_of_node(entry.node),
@@ -156,6 +158,7 @@ class AcknowledgedWritesSurvive final : public Check {
     const auto& [read, ack] = *first;
     const replay::CommittedSequence::Entry* entry = run().committed().find(read.index);
     violated(
+        {"acknowledged_writes_survive.not_in_log"},
         fmt::format("{} {} acknowledged the read {} at index {}, but the entry there is another "
                     "one, and no node served the read from the state after it.",
                     kRule, evidence::name_of_node(ack.node),
@@ -166,7 +169,8 @@ class AcknowledgedWritesSurvive final : public Check {
   void check_all_applied() {
     const auto ack = acknowledged_.upper_bound(run().committed().last_index());
     if (ack == acknowledged_.end()) return;
-    violated(fmt::format("{} {} acknowledged {} at index {}, but no node ever applied that entry. "
+    violated({"acknowledged_writes_survive.not_in_log"},
+             fmt::format("{} {} acknowledged {} at index {}, but no node ever applied that entry. "
                          "The last entry that any node applied is {}.",
                          kRule, evidence::name_of_node(ack->second.node),
                          evidence::request_name(ack->second.client, ack->second.request),
@@ -180,7 +184,8 @@ class AcknowledgedWritesSurvive final : public Check {
       const Server& server = servers_[node];
       const auto ack = acknowledged_.upper_bound(server.applied);
       if (ack != acknowledged_.end()) {
-        violated(fmt::format("{} {} acknowledged {} at index {}, but at the end of the run {} has "
+        violated({"acknowledged_writes_survive.missing_at_end"},
+                 fmt::format("{} {} acknowledged {} at index {}, but at the end of the run {} has "
                              "applied only the entries up to {}.",
                              kRule, evidence::name_of_node(ack->second.node),
                              evidence::request_name(ack->second.client, ack->second.request),
@@ -190,7 +195,8 @@ class AcknowledgedWritesSurvive final : public Check {
       }
       const replay::CommittedSequence::Entry* entry = run().committed().find(server.applied);
       if (!entry || entry->digest == server.digest) continue;
-      violated(fmt::format("{} At the end of the run {} and {} have applied different entries up "
+      violated({"acknowledged_writes_survive.missing_at_end"},
+               fmt::format("{} At the end of the run {} and {} have applied different entries up "
                            "to {}, so one of them lacks an acknowledged operation.",
                            kRule, node::node_name(node), evidence::name_of_node(entry->node),
                            server.applied.value),

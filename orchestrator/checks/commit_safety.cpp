@@ -49,6 +49,7 @@ class CommitSafety final : public Check {
                  const replay::Placed* used) {
     if (advanced.log_term != event.term) {
       violated(
+          {"commit_safety.old_term"},
           fmt::format("{} {}, the leader of term {}, committed entry {} of term {} by counting "
                       "its replicas.",
                       kOwnTerm, node::node_name(event.node), event.term.value,
@@ -67,6 +68,7 @@ class CommitSafety final : public Check {
     }
     if (evidence::is_quorum(used->configuration, have)) return;
     violated(
+        {"commit_safety.no_quorum"},
         fmt::format("{} {}, the leader of term {}, committed entry {}, but {} to have it. "
                     "That is no quorum of {}.",
                     kQuorum, node::node_name(event.node), event.term.value,
@@ -80,7 +82,8 @@ class CommitSafety final : public Check {
 
   void by_follower(const evidence::NodeEvent& event, const evidence::CommitAdvanced& advanced) {
     if (advanced.leader_limit && advanced.commit_index <= *advanced.leader_limit) return;
-    violated(fmt::format(
+    violated({"commit_safety.beyond_leader"},
+             fmt::format(
                  "{} {}, a follower in term {}, committed entry {}, but {}.", kFollowers,
                  node::node_name(event.node), event.term.value, advanced.commit_index.value,
                  advanced.leader_limit

@@ -144,6 +144,7 @@ class ConfigurationChanges final : public Check {
       const Placed* placed = server.configuration.in_force_at(entry.entry.index);
       if (!placed || placed->index == entry.entry.index) continue;
       violated(
+          {"configuration_changes.not_latest"},
           fmt::format(
               "{} {} applied the configuration at {}, but has no config_changed line for it. "
               "It still used the configuration at {}.",
@@ -163,7 +164,8 @@ class ConfigurationChanges final : public Check {
     const char* why = server.pending == Pending::truncation
                           ? "deleted its latest configuration when it truncated its log from entry"
                           : "replaced its log by a snapshot up to entry";
-    violated(fmt::format("{} {} {} {}, but has no config_changed line for it.", kLatest,
+    violated({"configuration_changes.not_latest"},
+             fmt::format("{} {} {} {}, but has no config_changed line for it.", kLatest,
                          node::node_name(event.node), why, server.cut.value),
              {event.where, server.pending_at});
     server.pending = Pending::none;
@@ -179,7 +181,8 @@ class ConfigurationChanges final : public Check {
     for (const evidence::LogEntry& e : server.appended)
       if (e.index == changed.log_index) entry = &e;
     if (!entry || changed.log_index <= latest.index) {
-      violated(fmt::format("{} {} switched to a configuration at {}, but has appended no new entry "
+      violated({"configuration_changes.not_latest"},
+               fmt::format("{} {} switched to a configuration at {}, but has appended no new entry "
                            "there. The previous configuration is at {}.",
                            kLatest, node::node_name(event.node), changed.log_index.value,
                            latest.index.value),
@@ -188,7 +191,8 @@ class ConfigurationChanges final : public Check {
     }
     const auto follows = check_successor(latest.configuration, changed.configuration);
     if (!follows) {
-      violated(fmt::format("{} In the log of {}, {} at {} is followed by {} at {}: {}.", kJoint,
+      violated({"configuration_changes.not_joint"},
+               fmt::format("{} In the log of {}, {} at {} is followed by {} at {}: {}.", kJoint,
                            node::node_name(event.node), text_of(latest.configuration),
                            latest.index.value, text_of(changed.configuration),
                            changed.log_index.value, follows.error()),
@@ -206,7 +210,8 @@ class ConfigurationChanges final : public Check {
       why = "no entry of its term is committed";
     }
     if (why.empty()) return;
-    violated(fmt::format("{} {}, the leader of term {}, appended a configuration at {}, but {}.",
+    violated({"configuration_changes.too_early"},
+             fmt::format("{} {}, the leader of term {}, appended a configuration at {}, but {}.",
                          kLeader, node::node_name(event.node), event.term.value,
                          changed.log_index.value, why),
              {event.where, latest.where});
@@ -222,7 +227,8 @@ class ConfigurationChanges final : public Check {
         changed.log_index == before->index ||
         (changed.log_index == server.recovered && before->index < server.recovered);
     if (same_index && changed.configuration == before->configuration) return;
-    violated(fmt::format("{} {} deleted the entries from {} on and went back to {} at {}, but the "
+    violated({"configuration_changes.not_latest"},
+             fmt::format("{} {} deleted the entries from {} on and went back to {} at {}, but the "
                          "latest configuration left in its log is {} at {}.",
                          kLatest, node::node_name(event.node), server.cut.value,
                          text_of(changed.configuration), changed.log_index.value,
@@ -237,7 +243,8 @@ class ConfigurationChanges final : public Check {
         entries_.try_emplace(digest, Used{changed.configuration, event.where});
     const Used& other = place->second;
     if (first || other.configuration == changed.configuration) return;
-    violated(fmt::format("{} The entry at {} is the configuration {} on {}, but {} on {}.", kLatest,
+    violated({"configuration_changes.not_latest"},
+             fmt::format("{} The entry at {} is the configuration {} on {}, but {} on {}.", kLatest,
                          changed.log_index.value, text_of(changed.configuration),
                          node::node_name(event.node), text_of(other.configuration),
                          writer_of(other.where)),
@@ -251,6 +258,7 @@ class ConfigurationChanges final : public Check {
       const auto& [index, in_force] = *std::prev(after);
       if (in_force.configuration == snapshot.used.configuration) continue;
       violated(
+          {"configuration_changes.not_latest"},
           fmt::format(
               "{} The snapshot up to {} that {} installed has the configuration {}, but the "
               "log has {} there, committed at {}.",

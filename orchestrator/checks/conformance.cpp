@@ -42,7 +42,8 @@ class Conformance final : public Check {
     if (const auto* received = std::get_if<evidence::MessageCause>(&event.cause)) {
       sender.push_back({received->src, event.at});
     }
-    violated(fmt::format("{} {} ({}) took the step {} in term {}{}: {}.", breach->rule,
+    violated({breach->rule.id},
+             fmt::format("{} {} ({}) took the step {} in term {}{}: {}.", breach->rule.text,
                          node::node_name(event.node), text_of(node.state()), event.name,
                          event.term.value, cause_of(event.cause), breach->detail),
              {event.where}, std::move(sender));
@@ -52,7 +53,7 @@ class Conformance final : public Check {
     std::string unknown;
     if (ending.whole) {
       reliances_.judge(run(), [&](const spec::Reliances::Wrong& step) {
-        if (step.stall.empty()) return violated(step.message, {step.where});
+        if (step.stall.empty()) return violated({step.rule}, step.message, {step.where});
         unknown = fmt::format("{} But {}, which may be the reason.", step.message, step.stall);
       });
     }

@@ -110,7 +110,8 @@ class Convergence final : public Check {
     const std::string late = run().lateness().worst_stall_at(end);
     if (!late.empty())
       return cannot_tell(fmt::format("{} But {}, which may be the reason.", message, late));
-    violated(std::move(message), std::move(lines), first_and_last(end));
+    violated({leaderless.holds() ? "convergence.no_leader" : "convergence.timed_out"},
+             std::move(message), std::move(lines), first_and_last(end));
     return {};
   }
 
@@ -144,6 +145,7 @@ class Convergence final : public Check {
                      const evidence::Converged& converged) {
     if (server.stopped->applied_index < required || server.applied() < required) {
       violated(
+          {"convergence.node_behind"},
           fmt::format("{} {} stopped after applying entry {}, but entry {} was committed (the "
                       "probe is entry {}).",
                       kConvergenceRule, node::node_name(node), server.stopped->applied_index.value,
@@ -155,7 +157,8 @@ class Convergence final : public Check {
     if (!server.digests.has(index)) return;  // a later snapshot covers the entry
     const std::uint64_t digest = server.digests.at(index);
     if (digest != converged.digest) {
-      violated(fmt::format("{} {} logged the digest {} for its entries up to {}, but all nodes had "
+      violated({"convergence.nodes_differ"},
+               fmt::format("{} {} logged the digest {} for its entries up to {}, but all nodes had "
                            "reported {} to the orchestrator.",
                            kConvergenceRule, node::node_name(node), node::digest_text(digest),
                            index.value, node::digest_text(converged.digest)),
@@ -178,7 +181,8 @@ class Convergence final : public Check {
           other.stopped->state_digest == server.stopped->state_digest) {
         continue;
       }
-      violated(fmt::format("{} {} and {} both stopped after entry {}, but with different {}.",
+      violated({"convergence.nodes_differ"},
+               fmt::format("{} {} and {} both stopped after entry {}, but with different {}.",
                            kConvergenceRule, node::node_name(place->second), node::node_name(node),
                            place->first.value,
                            other.stopped->digest == server.stopped->digest ? "states" : "logs"),

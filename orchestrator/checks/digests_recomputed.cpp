@@ -187,7 +187,8 @@ class DigestsRecomputed final : public Check {
       detail = evidence::request_name(entry.client, entry.request);
       lines.push_back(entry.sent->invoked);
     }
-    violated(fmt::format(
+    violated({"digests_recomputed.wrong_entry"},
+             fmt::format(
                  "{} {} applied {} at index {} with digest {}, but this is not the digest of {}.",
                  kLog, evidence::name_of_node(entry.node), detail, index.value,
                  node::digest_text(entry.digest),
@@ -223,7 +224,8 @@ class DigestsRecomputed final : public Check {
     const replay::CommittedSequence::Entry& entry = run().committed().at(index);
     const evidence::Effect effect = replayed.state.apply(index, link.request->command, link.since);
     if (effect == entry.effect) return;
-    violated(fmt::format("{} {} applied {} at index {} {}, but executing the log applies it {}.",
+    violated({"digests_recomputed.wrong_state"},
+             fmt::format("{} {} applied {} at index {} {}, but executing the log applies it {}.",
                          kState, evidence::name_of_node(entry.node),
                          evidence::request_name(entry.client, entry.request), index.value,
                          text_of(entry.effect), text_of(effect)),
@@ -247,6 +249,7 @@ class DigestsRecomputed final : public Check {
   void compare(const Logged& logged, raft::Index index, std::uint64_t digest) {
     if (logged.digest == digest) return;
     violated(
+        {"digests_recomputed.wrong_state"},
         fmt::format("{} {} logged the digest {} for its state after entry {}, but executing the "
                     "clients' commands gives {}.",
                     kState, node::node_name(logged.node), node::digest_text(logged.digest),

@@ -41,6 +41,7 @@ class ElectionSafety final : public Check {
     const replay::NodeHardState& hard_state = run().node(event.node).hard_state;
     if (!hard_state.problem()) return;
     violated(
+        {"election_safety.vote_not_durable"},
         fmt::format("{} {} {}.", kDurableVote, node::node_name(event.node), *hard_state.problem()),
         {event.where, hard_state.durable_before()});
   }
@@ -121,7 +122,8 @@ class ElectionSafety final : public Check {
 
   void check_term(Server& server, const evidence::NodeEvent& event) {
     if (event.term < server.term) {
-      violated(fmt::format("{} {} went from term {} back to term {}.", kTerms,
+      violated({"election_safety.term_fell"},
+               fmt::format("{} {} went from term {} back to term {}.", kTerms,
                            node::node_name(event.node), server.term.value, event.term.value),
                {event.where, server.term_at});
     }
@@ -137,7 +139,8 @@ class ElectionSafety final : public Check {
     if (unexplained && place->second.node == event.node) return;
     if (!first) {
       const Leader& other = place->second;
-      violated(fmt::format("{} In term {} both {} (incarnation {}) and {} (incarnation {}) became "
+      violated({"election_safety.two_leaders"},
+               fmt::format("{} In term {} both {} (incarnation {}) and {} (incarnation {}) became "
                            "leader.",
                            kOneLeader, event.term.value, node::node_name(other.node),
                            other.incarnation, node::node_name(event.node), event.incarnation),
@@ -155,6 +158,7 @@ class ElectionSafety final : public Check {
     }
     if (!used || evidence::is_quorum(used->configuration, changed.votes)) return;
     violated(
+        {"election_safety.no_quorum"},
         fmt::format("{} {} became leader of term {} by the votes of {}, which are no quorum of "
                     "{}.",
                     kMajority, node::node_name(event.node), event.term.value,
@@ -172,7 +176,8 @@ class ElectionSafety final : public Check {
     if (const std::uint32_t disk = new_disks_[event.node]; earlier->incarnation < disk)
       earlier = &standing(later_votes_.try_emplace({event.term, event.node, disk}, vote), vote);
     if (earlier->candidate == candidate) return;
-    violated(fmt::format("{} In term {}, {} voted for {} (incarnation {}) and for {} "
+    violated({"election_safety.two_votes"},
+             fmt::format("{} In term {}, {} voted for {} (incarnation {}) and for {} "
                          "(incarnation {}).",
                          kOneVote, event.term.value, node::node_name(event.node),
                          evidence::name_of_node(earlier->candidate), earlier->incarnation,
@@ -206,7 +211,8 @@ class ElectionSafety final : public Check {
                 : fmt::format("voted for {}", vote == votes_.end()
                                                   ? "nobody"
                                                   : evidence::name_of_node(vote->second.candidate));
-    violated(fmt::format("{} {} became leader of term {} counting a vote of {}, which {}.",
+    violated({granted ? "election_safety.vote_not_durable" : "election_safety.no_quorum"},
+             fmt::format("{} {} became leader of term {} counting a vote of {}, which {}.",
                          granted ? kDurableVote : kMajority, node::node_name(leader.node),
                          counted.term.value, node::node_name(counted.voter), instead),
              std::move(lines), {{counted.voter, leader.at}});

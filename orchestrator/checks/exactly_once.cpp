@@ -147,6 +147,7 @@ class ExactlyOnce final : public Check {
     const auto repeated = values_.repeated(operation.key, operation.value);
     if (!repeated) return;
     violated(
+        {"exactly_once.applied_twice"},
         fmt::format("{} {} read {} from {}. This contains {} twice, but it was written once.",
                     kExactlyOnceRule, evidence::request_name(operation.client, operation.request),
                     evidence::in_quotes(operation.value), operation.key,
@@ -181,6 +182,7 @@ class ExactlyOnce final : public Check {
     const replay::ValueDigest expected = model_.value_at(read.request->sent->command.key, index);
     if (expected == read.request->answer->value) return;
     violated(
+        {"exactly_once.wrong_result"},
         fmt::format(
             "{} {} (get of {}) returned {} from the state after entry {}. Executing the log "
             "up to there gives another value of {}.",
@@ -215,7 +217,8 @@ class ExactlyOnce final : public Check {
     ++commands_;
     ++(entry.effect == evidence::Effect::expired ? expired_ : repeats_);
     if (entry.effect != evidence::Effect::effective) return;
-    violated(fmt::format("{} {} took effect at index {} on {}, long after its client had got the "
+    violated({"exactly_once.applied_late"},
+             fmt::format("{} {} took effect at index {} on {}, long after its client had got the "
                          "answer or sent a later request.",
                          kExactlyOnceRule, evidence::request_name(entry.client, entry.request),
                          replayed_.next().value, evidence::name_of_node(entry.node)),
@@ -246,30 +249,35 @@ class ExactlyOnce final : public Check {
     const std::string name = evidence::request_name(entry.client, entry.request);
     const raft::Index index = replayed_.next();
     if (entry.effect == evidence::Effect::expired) {
-      violated(fmt::format("{} {} refused {} at index {} as expired, but the client's session "
+      violated({"exactly_once.skipped"},
+               fmt::format("{} {} refused {} at index {} as expired, but the client's session "
                            "can't have been forgotten.",
                            kExactlyOnceRule, evidence::name_of_node(entry.node), name, index.value),
                {entry.where, request.sent->invoked});
     } else if (entry.effect != evidence::Effect::effective) {
-      violated(fmt::format("{} {} skipped {} at index {} as already executed, but {}.",
+      violated({"exactly_once.skipped"},
+               fmt::format("{} {} skipped {} at index {} as already executed, but {}.",
                            kExactlyOnceRule, evidence::name_of_node(entry.node), name, index.value,
                            effect == evidence::Effect::effective
                                ? "it was not"
                                : "for the wrong reason (duplicate, stale or expired)"),
                {entry.where, request.sent->invoked});
     } else if (request.effective != raft::Index{}) {
-      violated(fmt::format("{} {} took effect at index {} and again at index {} on {}.",
+      violated({"exactly_once.applied_twice"},
+               fmt::format("{} {} took effect at index {} and again at index {} on {}.",
                            kExactlyOnceRule, name, request.effective.value, index.value,
                            evidence::name_of_node(entry.node)),
                {entry.where, line_of(request.effective)});
     } else if (effect == evidence::Effect::expired) {
       violated(
+          {"exactly_once.applied_late"},
           fmt::format("{} {} took effect at index {} on {}, although its session may have been "
                       "forgotten since the client sent it.",
                       kExactlyOnceRule, name, index.value, evidence::name_of_node(entry.node)),
           {entry.where, request.sent->invoked});
     } else {
-      violated(fmt::format("{} {} took effect at index {} on {}, after a later request of the same "
+      violated({"exactly_once.applied_late"},
+               fmt::format("{} {} took effect at index {} on {}, after a later request of the same "
                            "client.",
                            kExactlyOnceRule, name, index.value, evidence::name_of_node(entry.node)),
                {entry.where, request.sent->invoked});
@@ -285,7 +293,8 @@ class ExactlyOnce final : public Check {
         request.answer->value == request.expected->value &&
         (op != node::OpKind::cas || request.answer->swapped == request.expected->swapped);
     if (same) return;
-    violated(fmt::format("{} {} ({} of {}) took effect at index {} and returned {}. Executing the "
+    violated({"exactly_once.wrong_result"},
+             fmt::format("{} {} ({} of {}) took effect at index {} and returned {}. Executing the "
                          "log up to there gives {}.",
                          kExactlyOnceRule, evidence::request_name(client, number),
                          node::name_of(op), request.sent->command.key, request.effective.value,
@@ -300,7 +309,8 @@ class ExactlyOnce final : public Check {
 
   void check_failed(const std::string& client, std::uint64_t number, const Request& request) {
     if (request.failed.line == 0 || request.effective == raft::Index{}) return;
-    violated(fmt::format("{} The client learned that {} failed, but it took effect at index {}.",
+    violated({"exactly_once.failed_but_applied"},
+             fmt::format("{} The client learned that {} failed, but it took effect at index {}.",
                          kExactlyOnceRule, evidence::request_name(client, number),
                          request.effective.value),
              {request.failed, line_of(request.effective)});
@@ -308,6 +318,7 @@ class ExactlyOnce final : public Check {
 
   void not_invoked(const replay::CommittedSequence::Entry& entry) {
     violated(
+        {"exactly_once.never_invoked"},
         fmt::format("{} {} applied {} at index {}, but no client invoked it.", kExactlyOnceRule,
                     evidence::name_of_node(entry.node),
                     evidence::request_name(entry.client, entry.request), replayed_.next().value),
@@ -327,7 +338,8 @@ class ExactlyOnce final : public Check {
     });
     if (lost.empty()) return;
     const auto& [name, where] = lost.begin()->second;
-    violated(fmt::format("{} {} was acknowledged but never took effect.", kExactlyOnceRule, name),
+    violated({"exactly_once.skipped"},
+             fmt::format("{} {} was acknowledged but never took effect.", kExactlyOnceRule, name),
              {where});
   }
 

@@ -4,11 +4,19 @@
 // scenario is at fault, not the system.
 #include <fmt/format.h>
 
+#include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks {
 namespace {
+
+BrokenRule rule_of(const evidence::Expectation& unmet) {
+  if (unmet.text == node::kClerksWork)
+    return {"expectations.clerks_failed", node::identity_of_crash(unmet.observed, 1, 0)};
+  return {"expectations.unmet", node::without_values(unmet.text)};
+}
 
 class Expectations final : public Check {
  public:
@@ -17,11 +25,12 @@ class Expectations final : public Check {
     if (!expectation) return;
     ++seen_;
     if (expectation->met) return;
-    Unmet unmet{fmt::format("Expected: {}. Observed: {}", expectation->text, expectation->observed),
+    Unmet unmet{rule_of(*expectation),
+                fmt::format("Expected: {}. Observed: {}", expectation->text, expectation->observed),
                 event.at, event.where, raft::Duration(expectation->span_us)};
     switch (expectation->about) {
       case evidence::Expectation::About::safety:
-        return violated(std::move(unmet.message), {unmet.where});
+        return violated(std::move(unmet.rule), std::move(unmet.message), {unmet.where});
       case evidence::Expectation::About::time:
         if (!unmet_) unmet_ = std::move(unmet);
         return;
@@ -41,7 +50,7 @@ class Expectations final : public Check {
     if (!unmet_) return conclusion;
     const std::string late = run().lateness().worst_stall_at(unmet_->at, unmet_->span);
     if (late.empty()) {
-      violated(unmet_->message, {unmet_->where});
+      violated(unmet_->rule, unmet_->message, {unmet_->where});
     } else {
       conclusion.unknown =
           fmt::format("{}. But {}, which may be the reason.", unmet_->message, late);
@@ -51,6 +60,7 @@ class Expectations final : public Check {
 
  private:
   struct Unmet {
+    BrokenRule rule;
     std::string message;
     raft::Time at{};
     evidence::Where where;

@@ -32,11 +32,16 @@ class ForeignTrace {
   Result finish(const std::string& doubt);
 
  private:
+  struct Violation {
+    std::string rule;
+    std::string message;
+  };
+
   void judge_election(const TracedState& before, const TracedState& now);
   void judge_commit(const TracedState& before, const TracedState& now);
   void judge_completeness();
-  void violated(const char* check, const std::string& text, const TracedState& now,
-                const TracedState& other);
+  void violated(const char* check, const char* rule, const std::string& text,
+                const TracedState& now, const TracedState& other);
 
   std::set<std::string> nodes_;
   std::map<std::string, TracedState> latest_;         // by node
@@ -44,7 +49,7 @@ class ForeignTrace {
   std::map<std::uint64_t, TracedState> committed_;    // by term: the highest commit index
   std::map<std::uint64_t, std::uint64_t> inherited_;  // by term: the last index before the election
   std::map<std::string, std::uint64_t> judged_;       // by check
-  std::map<std::string, std::string> violations_;     // by check: the first one
+  std::map<std::string, Violation> violations_;       // by check: the first one
 };
 
 }  // namespace checks

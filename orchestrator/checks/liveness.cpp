@@ -209,7 +209,7 @@ class Liveness final : public Check {
       const raft::Time alone = std::max(server.answered, steady);
       if (!settings_.check_quorum || at - alone < patience + settings_.heartbeat_interval) return;
       judged_ = true;
-      return found(at, {node},
+      return found({"liveness.leader_stays"}, at, {node},
                    fmt::format("{} {} led term {} for {} in which no quorum could answer it.",
                                kCheckQuorumRule, node::node_name(node), server.term.value,
                                seconds(at - alone)),
@@ -221,7 +221,7 @@ class Liveness final : public Check {
     judged_ = true;
     const raft::Time silent = std::max(alone, server.timer_reset);
     if (at - silent < patience) return;
-    found(at, {node},
+    found({"liveness.no_election"}, at, {node},
           fmt::format("{} {} could hear no leader for {}, but started no election in this time.",
                       kTimeoutRule, node::node_name(node), seconds(at - silent)),
           {server.where});
@@ -244,7 +244,7 @@ class Liveness final : public Check {
         friction_.occurs_between(since, change.at))
       return;
     judged_ = true;
-    found(change.at, {role->node},
+    found({"liveness.leader_resigns"}, change.at, {role->node},
           fmt::format("{} {} stepped down in term {}, although {} were a quorum, and had been "
                       "connected to it for an election timeout.",
                       kCheckQuorumRule, node::node_name(role->node), role->term.value,
@@ -258,7 +258,7 @@ class Liveness final : public Check {
     if (!slow || friction_.occurs_between(slow->from, slow->to)) return;
     if (!waits_.behind(slow->from, slow->to).empty()) return;
     judged_ = true;
-    found(slow->to, {},
+    found({"liveness.slow_recovery"}, slow->to, {},
           fmt::format("Availability (section 2): a cluster recovers from its faults. All nodes had "
                       "been connected for {}, under one leader. Then clients waited {} in all, and "
                       "got {} done. Earlier, a write took {:.1f} ms.",
@@ -271,7 +271,7 @@ class Liveness final : public Check {
     const auto block = blocked_.longer_than(patience_);
     if (!block) return;
     judged_ = true;
-    found(block->from + patience_, {block->leader},
+    found({"liveness.leader_blocked"}, block->from + patience_, {block->leader},
           fmt::format("Availability (section 2): a cluster works as long as a majority of its "
                       "servers does. For {}, {} went on leading but did not apply entry {}, which "
                       "the others had committed.",
@@ -287,7 +287,7 @@ class Liveness final : public Check {
     without_a_leader.leader_stickiness = false;
     const Nodes quorum = obliged_quorum(*now_, without_a_leader, since);
     if (quorum.empty()) return;
-    found(at, quorum,
+    found({"liveness.no_leader"}, at, quorum,
           fmt::format("{} For {}, there was no leader, although {} were connected and a quorum.{}",
                       kSteadyLeaderRule, seconds(at - leaderless_.since()),
                       evidence::names_of_nodes(quorum), leaderless_.why(quorum)),
@@ -307,13 +307,13 @@ class Liveness final : public Check {
       // An earlier fault may have swallowed the request, and not every client sends it again.
       if (quorum.empty() || all_connected_since() > std::min(wait.from, at - patience_)) return;
       return found(
-          at, quorum,
+          {"liveness.no_answer"}, at, quorum,
           fmt::format("{} For {}, {} got no answer, although all nodes were connected.",
                       kSteadyLeaderRule, time, evidence::request_name(wait.client, wait.request)),
           {wait.where});
     }
     if (std::find(quorum.begin(), quorum.end(), wait.leader) == quorum.end()) return;
-    found(at, quorum,
+    found({"liveness.no_commit"}, at, quorum,
           fmt::format("{} For {}, the leader {} had entry {} in its log and did not commit it, "
                       "although {} were connected and a quorum.",
                       kSteadyLeaderRule, time, node::node_name(wait.leader), wait.index.value,
@@ -340,7 +340,7 @@ class Liveness final : public Check {
                                 [&](const Life& life) { return life.from <= at && at <= life.to; });
   }
 
-  void found(raft::Time at, const Nodes& nodes, std::string message,
+  void found(BrokenRule rule, raft::Time at, const Nodes& nodes, std::string message,
              std::vector<evidence::Where> lines) {
     const bool alive = std::all_of(nodes.begin(), nodes.end(),
                                    [&](raft::NodeId node) { return wrote_after(node, at); });
@@ -354,7 +354,7 @@ class Liveness final : public Check {
     std::vector<Involved> involved;
     for (std::size_t i = 0; i < std::min(nodes.size(), kShownNodes); ++i)
       involved.push_back({nodes[i], at});
-    violated(std::move(message), std::move(lines), std::move(involved));
+    violated(std::move(rule), std::move(message), std::move(lines), std::move(involved));
   }
 
   Waits waits_;

@@ -37,7 +37,8 @@ class LogMatching final : public Check {
     std::visit([&](const auto& detail) { on_event(server, event, detail); }, event.detail);
     if (!node.problem() || !server.followed) return;
     server.followed = false;
-    violated(fmt::format("{} The log of {} breaks this: {}.", kOwnLog, node::node_name(event.node),
+    violated({"log_matching.broken_log"},
+             fmt::format("{} The log of {} breaks this: {}.", kOwnLog, node::node_name(event.node),
                          *node.problem()),
              {event.where, server.changed_at});
   }
@@ -137,6 +138,7 @@ class LogMatching final : public Check {
   void differs(const evidence::NodeEvent& event, const evidence::LogEntry& entry,
                const Seen& other) {
     violated(
+        {"log_matching.logs_differ"},
         fmt::format("{} At index {}, term {}, the log of {} has digest {}, but that of {} has {}.",
                     kLogMatchingRule, entry.index.value, entry.term.value,
                     node::node_name(event.node), node::digest_text(entry.digest),
@@ -153,13 +155,15 @@ class LogMatching final : public Check {
     has_one_digest(server, event, entry);
     if (!known) return;
     if (!there) {
-      violated(fmt::format("{} {} {} entry {}, but its log ends at {}.", kOwnLog,
+      violated({"log_matching.not_in_log"},
+               fmt::format("{} {} {} entry {}, but its log ends at {}.", kOwnLog,
                            node::node_name(event.node), did, entry.index.value,
                            server.log.last_index().value),
                {event.where, server.changed_at});
       return;
     }
-    violated(fmt::format("{} {} {} entry {} of term {} with digest {}, but its log has an entry of "
+    violated({"log_matching.not_in_log"},
+             fmt::format("{} {} {} entry {} of term {} with digest {}, but its log has an entry of "
                          "term {} with digest {} there.",
                          kOwnLog, node::node_name(event.node), did, entry.index.value,
                          entry.term.value, node::digest_text(entry.digest), there->term.value,

@@ -148,13 +148,15 @@ class MessagesAsSent final : public Check {
       const std::string name = evidence::name_of_node(leader.node);
       if (!leaders_.contains(leader)) {
         violated(
+            {"messages_as_sent.not_leader"},
             fmt::format("{} {} sent {} a leader's request of term {} ({}), but {} did not lead "
                         "this term.",
                         kLeaderRule, name, node::node_name(sent.first.by), leader.term.value,
                         text_of(sent.first, name), name),
             {sent.first.where}, {{leader.node, sent.first.at}});
       } else if (const raft::Index had = commit_index_by(leader); sent.commit > had) {
-        violated(fmt::format("{} In term {}, {} sent {} the commit index {} ({}), but its own was "
+        violated({"messages_as_sent.false_commit"},
+                 fmt::format("{} In term {}, {} sent {} the commit index {} ({}), but its own was "
                              "{}.",
                              kCommit, leader.term.value, name, node::node_name(sent.highest.by),
                              sent.commit.value, text_of(sent.highest, name), had.value),
@@ -168,6 +170,7 @@ class MessagesAsSent final : public Check {
       if (candidacies_.contains(asked)) continue;
       const std::string name = evidence::name_of_node(asked.candidate.node);
       violated(
+          {"messages_as_sent.false_candidate"},
           fmt::format("{} {} asked {} for its {} ({}), with a log that ends at entry {} of term "
                       "{}. But {} was no {} with this log in term {}.",
                       kCandidate, name, node::node_name(received.by),

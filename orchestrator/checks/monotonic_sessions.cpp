@@ -28,6 +28,7 @@ class MonotonicSessions final : public Check {
     // Two reads that bypass the log may see the same state, and so have the same index.
     if (last.request != 0 && (reads ? index < last.index : index <= last.index)) {
       violated(
+          {"monotonic_sessions.went_back"},
           fmt::format("{} {} ({} of {}) got index {} from {}, although the client's earlier "
                       "operation {} had got index {}.",
                       kMonotonicRule, evidence::request_name(operation.client, operation.request),
@@ -37,7 +38,8 @@ class MonotonicSessions final : public Check {
           {operation.where, last.where});
     }
     if (operation.request <= last.request) {
-      violated(fmt::format("{} {} was acknowledged after the later operation {}.", kMonotonicRule,
+      violated({"monotonic_sessions.went_back"},
+               fmt::format("{} {} was acknowledged after the later operation {}.", kMonotonicRule,
                            evidence::request_name(operation.client, operation.request),
                            evidence::request_name(operation.client, last.request)),
                {operation.where, last.where});

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/crash_identity.h"
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
@@ -61,13 +62,16 @@ class NoCrash final : public Check {
     std::vector<Involved> involved;
     if (!run().offers(evidence::offer::kCauses)) involved.push_back({exited.node, event.at});
     if (exited.hung) {
-      violated(fmt::format("No crash: {} did not stop when asked to, and was killed.", name),
+      violated({"no_crash.hung"},
+               fmt::format("No crash: {} did not stop when asked to, and was killed.", name),
                {event.where});
     } else if (!exited.expected && !exited.crashed &&
                node::ended_by_environment(exited.exit_code, exited.signal)) {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
     } else {
-      violated(fmt::format("No crash: {} ended {} with {}.", name,
+      violated({"no_crash.crashed",
+                node::identity_of_crash(exited.reason, exited.exit_code, exited.signal)},
+               fmt::format("No crash: {} ended {} with {}.", name,
                            exited.expected ? "while it was being stopped," : "unexpectedly,", how),
                {event.where}, std::move(involved));
     }

@@ -24,7 +24,8 @@ class NoImpossibleMessage final : public Check {
     ++refused_;
     const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
     if (received == nullptr) {
-      return violated(fmt::format("No impossible message: {} refused a message that no correct "
+      return violated({"no_impossible_message.refused"},
+                      fmt::format("No impossible message: {} refused a message that no correct "
                                   "node sends: {}.",
                                   node::node_name(event.node), refused->reason),
                       {event.where});
@@ -34,7 +35,8 @@ class NoImpossibleMessage final : public Check {
       return;
     }
     const std::string sender = evidence::name_of_node(received->src);
-    violated(fmt::format("No impossible message: {} sent a message that no correct node sends, and "
+    violated({"no_impossible_message.refused"},
+             fmt::format("No impossible message: {} sent a message that no correct node sends, and "
                          "{} refused it: {}. It was {}.",
                          sender, node::node_name(event.node), refused->reason, describe(*received)),
              {event.where}, {{received->src, event.at}});

@@ -15,7 +15,8 @@ class NoLivelock final : public Check {
   void on_node(const evidence::NodeEvent& event) override {
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr || !printed->text.starts_with(node::kLivelock)) return;
-    violated(fmt::format("Livelock: {}", printed->text.substr(node::kLivelock.size())),
+    violated({"no_livelock.endless_requests"},
+             fmt::format("Livelock: {}", printed->text.substr(node::kLivelock.size())),
              {event.where});
   }
 

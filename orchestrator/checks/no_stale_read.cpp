@@ -49,7 +49,8 @@ class NoStaleRead final : public Check {
     if (read) ++reads_;
     if (in_order) return;
     const std::string name = evidence::request_name(operation.client, operation.request);
-    violated(fmt::format("{} {} was answered by {} {} {}, but {} at index {} had been acknowledged "
+    violated({"no_stale_read.old_state"},
+             fmt::format("{} {} was answered by {} {} {}, but {} at index {} had been acknowledged "
                          "before {} was invoked.",
                          read ? kReads : kMutations, name, evidence::name_of_node(operation.node),
                          read ? "from the state after index" : "as the entry at index",

@@ -86,6 +86,7 @@ class StateMachineSafety final : public Check {
                 const evidence::CommitAdvanced& advanced) {
     if (advanced.from_commit_index != server.commit || advanced.commit_index <= server.commit) {
       violated(
+          {"state_machine_safety.commit_undone"},
           fmt::format("{} {} changed its commitIndex from {} to {}, but it was {} before.",
                       kCommitRule, node::node_name(event.node), advanced.from_commit_index.value,
                       advanced.commit_index.value, server.commit.value),
@@ -97,7 +98,8 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::LogTruncated& truncated) {
     if (truncated.first > server.commit) return;
-    violated(fmt::format("{} {} deleted entries {} to {}, but had committed all entries up to "
+    violated({"state_machine_safety.commit_undone"},
+             fmt::format("{} {} deleted entries {} to {}, but had committed all entries up to "
                          "{}.",
                          kCommitRule, node::node_name(event.node), truncated.first.value,
                          truncated.last.value, server.commit.value),
@@ -107,6 +109,7 @@ class StateMachineSafety final : public Check {
                 const evidence::SnapshotTaken& taken) {
     if (taken.last.index > server.applied) {
       violated(
+          {"state_machine_safety.out_of_order"},
           fmt::format("{} {} took a snapshot of its state after entry {}, but had applied only "
                       "the entries up to {}.",
                       kOrder, node::node_name(event.node), taken.last.index.value,
@@ -118,7 +121,8 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::SnapshotInstalled& installed) {
     if (installed.last.index <= server.commit) {
-      violated(fmt::format("{} {} replaced its log by a snapshot up to {}, but had committed all "
+      violated({"state_machine_safety.commit_undone"},
+               fmt::format("{} {} replaced its log by a snapshot up to {}, but had committed all "
                            "entries up to {}.",
                            kCommitRule, node::node_name(event.node), installed.last.index.value,
                            server.commit.value),
@@ -138,7 +142,8 @@ class StateMachineSafety final : public Check {
       server.commit = std::max(server.commit, restored.log_index);
       if (is_known) check_same_digest(event, restored);
     } else if (!is_installed) {
-      violated(fmt::format(
+      violated({"state_machine_safety.bad_restore"},
+               fmt::format(
                    "{} {} restored the state of a snapshot up to {} with digest {}, but {}.",
                    kSnapshotRule, node::node_name(event.node), restored.log_index.value,
                    node::digest_text(restored.digest),
@@ -159,6 +164,7 @@ class StateMachineSafety final : public Check {
                 const evidence::ReadServed& read) {
     if (read.log_index < read.read_index) {
       violated(
+          {"state_machine_safety.bad_read"},
           fmt::format("{} {} answered {} from the state after entry {}, but the read index is {}.",
                       kRead, node::node_name(event.node),
                       evidence::request_name(read.client, read.request), read.log_index.value,
@@ -166,7 +172,8 @@ class StateMachineSafety final : public Check {
           {event.where, server.applied_at});
     }
     if (read.log_index == server.applied && read.digest == server.digest) return;
-    violated(fmt::format("{} {} answered {} from the state after entry {} with digest {}, but had "
+    violated({"state_machine_safety.bad_read"},
+             fmt::format("{} {} answered {} from the state after entry {} with digest {}, but had "
                          "applied the entries up to {}, with digest {}.",
                          kRead, node::node_name(event.node),
                          evidence::request_name(read.client, read.request), read.log_index.value,
@@ -177,7 +184,8 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Applied& applied) {
     if (server.installed) {
-      violated(fmt::format(
+      violated({"state_machine_safety.bad_restore"},
+               fmt::format(
                    "{} {} applied entry {} before it restored the state of the snapshot up to {} "
                    "that had replaced its log.",
                    kSnapshotRule, node::node_name(event.node),
@@ -190,6 +198,7 @@ class StateMachineSafety final : public Check {
     }
     if (server.applied > server.commit || server.commit != applied.commit_index) {
       violated(
+          {"state_machine_safety.out_of_order"},
           fmt::format("{} {} applied the entries up to {} with commitIndex {}, but had advanced "
                       "its commitIndex to {}.",
                       kOrder, node::node_name(event.node), server.applied.value,
@@ -202,7 +211,8 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Stopped& stopped) {
     if (stopped.applied_index != server.applied || stopped.commit_index != server.commit) {
-      violated(fmt::format("{} {} logged at its stop that it had applied the entries up to {} and "
+      violated({"state_machine_safety.out_of_order"},
+               fmt::format("{} {} logged at its stop that it had applied the entries up to {} and "
                            "committed those up to {}, but its earlier lines say {} and {}.",
                            kOrder, node::node_name(event.node), stopped.applied_index.value,
                            stopped.commit_index.value, server.applied.value, server.commit.value),
@@ -217,7 +227,8 @@ class StateMachineSafety final : public Check {
                    const evidence::AppliedEntry& entry) {
     const raft::Index index = entry.entry.index;
     if (index != server.applied.next()) {
-      violated(fmt::format("{} {} applied entry {} right after entry {} in its incarnation {}.",
+      violated({"state_machine_safety.out_of_order"},
+               fmt::format("{} {} applied entry {} right after entry {} in its incarnation {}.",
                            kOrder, node::node_name(event.node), index.value, server.applied.value,
                            event.incarnation),
                {event.where, server.applied_at});
@@ -239,6 +250,7 @@ class StateMachineSafety final : public Check {
                                        first->effect,
                                        first->kind};
     violated(
+        {"state_machine_safety.entries_differ"},
         fmt::format("{} The first entry that differs is {}: {} applied {}, {} (incarnation "
                     "{}) {}.",
                     kStateMachineRule, entry.entry.index.value, node::node_name(first->node),
@@ -249,7 +261,8 @@ class StateMachineSafety final : public Check {
   void check_same_digest(const evidence::NodeEvent& event, const evidence::Restored& restored) {
     const replay::CommittedSequence::Entry* first = run().committed().find(restored.log_index);
     if (!first || first->digest == restored.digest) return;
-    violated(fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
+    violated({"state_machine_safety.entries_differ"},
+             fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
                          kStateMachineRule, node::node_name(event.node), restored.log_index.value,
                          node::node_name(first->node)),
              {event.where, first->where});
@@ -276,7 +289,8 @@ class StateMachineSafety final : public Check {
     if (!other.compared) ++compared_;
     other.compared = true;
     if (other.digest == state.digest) return;
-    violated(fmt::format("{} After entry {}, the state of {} has digest {}, but that of {} "
+    violated({"state_machine_safety.states_differ"},
+             fmt::format("{} After entry {}, the state of {} has digest {}, but that of {} "
                          "(incarnation {}) has {}.",
                          kStateRule, state.log_index.value, node::node_name(other.node),
                          node::digest_text(other.digest), node::node_name(event.node),

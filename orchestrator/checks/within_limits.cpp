@@ -81,7 +81,8 @@ class WithinLimits final : public Check {
 
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
-    if (const auto breach = settings_.breach()) violated(breach->message, breach->lines);
+    if (const auto breach = settings_.breach())
+      violated({"within_limits.setting_ignored"}, breach->message, breach->lines);
     Conclusion conclusion;
     conclusion.applies = !totals_.empty() && interval_ > raft::Time{};
     if (!conclusion.applies) return conclusion;
@@ -179,6 +180,7 @@ class WithinLimits final : public Check {
                 const evidence::Applied& applied) {
     if (server.snapshot_due) {
       violated(
+          {"within_limits.no_snapshot"},
           fmt::format("{} {} has applied entry {}, but its last snapshot covers only the entries "
                       "up to {}. It should take a snapshot every {} entries.",
                       kLogRule, node::node_name(event.node), server.applied.value,
@@ -240,6 +242,7 @@ class WithinLimits final : public Check {
     const std::uint64_t owed = settings_.heartbeats_owed();
     if (2 * sent + kAllowance >= owed) return;
     violated(
+        {"within_limits.few_heartbeats"},
         fmt::format(
             "Leaders (Figure 2, section 5.2): repeat heartbeats during idle periods to prevent "
             "election timeouts. The leaders sent {}, but their heartbeat_interval needs {}.",
@@ -273,6 +276,7 @@ class WithinLimits final : public Check {
                evidence::Where where) {
     if (sent <= most) return;
     violated(
+        {"within_limits.too_many_messages"},
         fmt::format(
             "{} The nodes sent {} {} of {}. {}, {}, {}, {}, {} and {} of a snapshot explain "
             "at most {}.",
@@ -288,6 +292,7 @@ class WithinLimits final : public Check {
     sent_ += totals.replies.messages;
     if (totals.replies.messages > totals.requests.delivered) {
       violated(
+          {"within_limits.too_many_messages"},
           fmt::format("{} The nodes sent {} replies to {}, but only {} requests were delivered.",
                       kMessages, evidence::grouped(totals.replies.messages), type,
                       evidence::grouped(totals.requests.delivered)),

@@ -16,10 +16,15 @@
 
 namespace checks::spec {
 
-struct Breach {
-  // The broken rule and its section. Text in quotation marks is quoted from the paper or the
+struct Rule {
+  const char* id = nullptr;  // has a row in docs/reference/rules.md
+  // The rule and its section. Text in quotation marks is quoted from the paper or the
   // dissertation; the rest is a paraphrase.
-  std::string rule;
+  const char* text = nullptr;
+};
+
+struct Breach {
+  Rule rule;
   std::string detail;  // how the node broke it
 };
 
@@ -34,7 +39,7 @@ enum class Reliance : std::uint8_t {
 // The rules that one step must obey. Keeps the first breach.
 class Rules {
  public:
-  void require(bool holds, const char* rule, const char* detail) {
+  void require(bool holds, const Rule& rule, const char* detail) {
     if (!holds && !breach_) breach_ = Breach{rule, detail};
   }
   const std::optional<Breach>& breach() const { return breach_; }

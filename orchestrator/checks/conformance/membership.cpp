@@ -8,19 +8,23 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kLatestConfiguration =
+constexpr Rule kLatestConfiguration{
+    "conformance.latest_members",
     "Membership (section 6): \"a server always uses the latest configuration in its log, "
-    "regardless of whether the entry is committed\".";
-constexpr const char* kJoint =
+    "regardless of whether the entry is committed\"."};
+constexpr Rule kJoint{
+    "conformance.joint_consensus",
     "Joint consensus (section 6, paraphrased): the voters change only through C_old,new and, "
-    "once that is committed, C_new.";
-constexpr const char* kOneByOne =
+    "once that is committed, C_new."};
+constexpr Rule kOneByOne{
+    "conformance.one_change",
     "Membership (dissertation, 4.1, paraphrased, with the erratum on raft-dev, 2015-07-10): a "
     "leader starts a change only after it has committed the previous change and an entry of its "
-    "own term.";
-constexpr const char* kTransferTarget =
+    "own term."};
+constexpr Rule kTransferTarget{
+    "conformance.transfer_target",
     "Leadership transfer (dissertation, 3.10, paraphrased): the leader brings the target, a "
-    "voter, up to date and then sends it TimeoutNow. It gives up after about an election timeout.";
+    "voter, up to date and then sends it TimeoutNow. It gives up after about an election timeout."};
 
 using Placed = replay::Placed;
 

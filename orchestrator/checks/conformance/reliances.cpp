@@ -11,13 +11,15 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kDenial =
+constexpr Rule kDenial{
+    "conformance.no_leader_heard",
     "Leader stickiness (dissertation, 4.2.3): \"if a server receives a RequestVote request within "
     "the minimum election timeout of hearing from a current leader, it does not update its term or "
-    "grant its vote\"; otherwise it votes.";
-constexpr const char* kLeaseLimit =
+    "grant its vote\"; otherwise it votes."};
+constexpr Rule kLeaseLimit{
+    "conformance.lease_expired",
     "Leases (dissertation, 6.4.1, paraphrased): a leader trusts the answers of a quorum for no "
-    "longer than the election timeout, because another leader may exist after that.";
+    "longer than the election timeout, because another leader may exist after that."};
 // A message may wait so long at a node before the node handles it.
 constexpr raft::Duration kHandling{100'000};
 // Of the reads that a leader serves by its lease within this time, one is enough.
@@ -59,9 +61,10 @@ void Reliances::judge(const replay::Replay& run,
     if (step.reliance == Reliance::lease) {
       const raft::Time answered = std::max(now.answered_until(step.node), clock);
       if (step.at < answered + step.limit + kHandling) continue;
-      on_wrong({fmt::format("{} {} served a read by its lease {} ms after a quorum could answer it "
+      on_wrong({kLeaseLimit.id,
+                fmt::format("{} {} served a read by its lease {} ms after a quorum could answer it "
                             "for the last time. The minimum election timeout is {} ms.",
-                            kLeaseLimit, node, (step.at - answered).count() / 1000,
+                            kLeaseLimit.text, node, (step.at - answered).count() / 1000,
                             step.limit.count() / 1000),
                 step.where});
       continue;
@@ -72,9 +75,10 @@ void Reliances::judge(const replay::Replay& run,
         step.leads ? now.answered_until(step.node) : now.heard_until(step.node, step.candidate),
         steady);
     if (step.at < heard + step.limit + kHandling) continue;
-    on_wrong({fmt::format("{} {} denied its vote to {} because it had heard from a leader, but no "
+    on_wrong({kDenial.id,
+              fmt::format("{} {} denied its vote to {} because it had heard from a leader, but no "
                           "leader could reach it for {} ms. The minimum election timeout is {} ms.",
-                          kDenial, node, node::node_name(step.candidate),
+                          kDenial.text, node, node::node_name(step.candidate),
                           (step.at - heard).count() / 1000, step.limit.count() / 1000),
               step.where, run.lateness().worst_stall_at(step.at, step.limit + kHandling)});
   }

@@ -26,6 +26,7 @@ class Reliances {
   void add(Reliance reliance, const evidence::NodeEvent& event, const State& state);
 
   struct Wrong {
+    const char* rule = nullptr;  // its id
     std::string message;
     evidence::Where where;
     // Unless empty, this stall may have delayed a leader's message, and the step may be right.

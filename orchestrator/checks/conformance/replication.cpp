@@ -8,37 +8,47 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kAppendOnly =
+constexpr Rule kAppendOnly{
+    "conformance.leader_appends",
     "Leaders (Figure 2, section 5.3): \"If command received from client: append entry to local "
-    "log\"; the entry has the leader's term.";
-constexpr const char* kTransferring =
+    "log\"; the entry has the leader's term."};
+constexpr Rule kTransferring{
+    "conformance.append_in_transfer",
     "Leadership transfer (dissertation, 3.10): \"The prior leader stops accepting new "
-    "client requests.\"";
-constexpr const char* kAppend =
-    "AppendEntries (Figure 2): \"Append any new entries not already in the log\".";
-constexpr const char* kPrev =
+    "client requests.\""};
+constexpr Rule kAppend{
+    "conformance.follower_appends",
+    "AppendEntries (Figure 2): \"Append any new entries not already in the log\"."};
+constexpr Rule kPrev{
+    "conformance.previous_entry",
     "AppendEntries (Figure 2, section 5.3): \"Reply false if log doesn't contain an entry "
-    "at prevLogIndex whose term matches prevLogTerm\".";
-constexpr const char* kConflict =
+    "at prevLogIndex whose term matches prevLogTerm\"."};
+constexpr Rule kConflict{
+    "conformance.conflict",
     "AppendEntries (Figure 2, section 5.3): \"If an existing entry conflicts with a new one "
     "(same index but different terms), delete the existing entry and all that follow it\"; "
-    "without a conflict, nothing is deleted (students' guide).";
-constexpr const char* kCommitted =
+    "without a conflict, nothing is deleted (students' guide)."};
+constexpr Rule kCommitted{
+    "conformance.commit_deleted",
     "Leader Completeness (Figure 3, section 5.4, paraphrased): a server never deletes entries "
-    "that it knows to be committed.";
-constexpr const char* kTrueRejection =
-    "The reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected).";
-constexpr const char* kFollowerMatch =
+    "that it knows to be committed."};
+constexpr Rule kTrueRejection{
+    "conformance.false_rejection",
+    "The reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected)."};
+constexpr Rule kFollowerMatch{
+    "conformance.match_index",
     "matchIndex (Figure 2): \"index of highest log entry known to be replicated on server "
     "(initialized to 0, increases monotonically)\"; only a positive acknowledgement advances it, "
-    "and only a rejection moves nextIndex back (students' guide).";
-constexpr const char* kBacktrack =
+    "and only a rejection moves nextIndex back (students' guide)."};
+constexpr Rule kBacktrack{
+    "conformance.next_index",
     "nextIndex (section 5.3 and students' guide, paraphrased): after a rejection, it moves to "
     "the entry after the leader's last entry of the conflicting term. If the leader has no entry "
-    "of that term, it moves to the conflict index that the follower reports.";
-constexpr const char* kSnapshot =
+    "of that term, it moves to the conflict index that the follower reports."};
+constexpr Rule kSnapshot{
+    "conformance.snapshot_sent",
     "InstallSnapshot (section 7): a leader sends a snapshot \"when the leader has already "
-    "discarded the next log entry that it needs to send to a follower\".";
+    "discarded the next log entry that it needs to send to a follower\"."};
 
 const evidence::AppendEntries* of_this_term(const State& s, const evidence::NodeEvent& event) {
   const auto* request = message_of<evidence::AppendEntries>(event.cause);

@@ -4,10 +4,12 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kCause = "Each transition names its cause (docs/reference/evidence.md).";
-constexpr const char* kLog =
+constexpr Rule kCause{"conformance.no_cause",
+                      "Each transition names its cause (docs/reference/evidence.md)."};
+constexpr Rule kLog{
+    "conformance.persistent_state",
     "Persistent state (Figure 2 and section 5.3, paraphrased): log indexes are consecutive, "
-    "terms never decrease, and durable state survives a crash.";
+    "terms never decrease, and durable state survives a crash."};
 
 // False for events that the Raft algorithm does not define as transitions.
 bool is_transition(const evidence::NodeEvent& event) {

@@ -6,23 +6,29 @@
 namespace checks::spec {
 namespace {
 
-constexpr const char* kTermRule =
+constexpr Rule kTermRule{
+    "conformance.newer_term",
     "All servers (Figure 2, section 5.1): \"If RPC request or response contains term T > "
-    "currentTerm: set currentTerm = T, convert to follower\".";
-constexpr const char* kStaleRequest =
+    "currentTerm: set currentTerm = T, convert to follower\"."};
+constexpr Rule kStaleRequest{
+    "conformance.stale_request",
     "Terms (section 5.1): \"If a server receives a request with a stale term number, it "
-    "rejects the request.\"";
-constexpr const char* kReply =
+    "rejects the request.\""};
+constexpr Rule kReply{
+    "conformance.stale_reply",
     "Term confusion (students' guide, paraphrased): a reply counts only if it comes from a "
-    "member, and if the server still has the term and role in which it sent the request.";
-constexpr const char* kCurrentLeader =
+    "member, and if the server still has the term and role in which it sent the request."};
+constexpr Rule kCurrentLeader{
+    "conformance.current_leader",
     "Candidates (Figure 2, section 5.2): \"If AppendEntries RPC received from new leader: "
-    "convert to follower\".";
-constexpr const char* kComplete =
+    "convert to follower\"."};
+constexpr Rule kComplete{
+    "conformance.incomplete_step",
     "Rules for servers (Figure 2, paraphrased): a server completes all actions that a rule "
-    "requires in the same step.";
-constexpr const char* kStepState =
-    "State (Figure 2, paraphrased): each step starts from the state that the previous step left.";
+    "requires in the same step."};
+constexpr Rule kStepState{
+    "conformance.continuity",
+    "State (Figure 2, paraphrased): each step starts from the state that the previous step left."};
 
 template <class Event>
 bool is(const evidence::NodeEvent& event) {

@@ -88,6 +88,7 @@ class Files final : public Check {
   };
 
   struct Violation {
+    BrokenRule rule;
     std::string message;
     std::vector<evidence::Where> lines;
   };
@@ -125,12 +126,14 @@ class Files final : public Check {
     if (stored->torn) {
       return fmt::format("the last record in the log of {} is not whole: it may be damaged", name);
     }
-    violated(std::move(violation->message), std::move(violation->lines));
+    violated(std::move(violation->rule), std::move(violation->message),
+             std::move(violation->lines));
     return {};
   }
 
   std::string invalid(raft::NodeId node, const Server& server, const std::string& error) {
     violated(
+        {"files.invalid"},
         fmt::format("{} The files of {} are invalid: {}.", kFiles, node::node_name(node), error),
         {server.last_line.where});
     return {};
@@ -181,6 +184,7 @@ class Files final : public Check {
       if (!rule->check->failed()) continue;
       const CheckResult result = rule->check->finish(rule->name, {false});
       return Violation{
+          {"files.unsafe_restart", result.broken.empty() ? "" : result.broken.front().rule},
           fmt::format("{} If {} started from its files, it would violate this rule: {}", kFiles,
                       node::node_name(line.node), result.message),
           result.lines};
@@ -193,6 +197,7 @@ class Files final : public Check {
     const evidence::Stopped& stopped = *server.stopped;
     if (stopped.applied_index < stored.base || stopped.applied_index > stored.last_index()) {
       return Violation{
+          {"files.wrong_state"},
           fmt::format("{} {} reported entry {} as its last applied one, but its files have entries "
                       "{} to {}.",
                       kFiles, node::node_name(node), stopped.applied_index.value,
@@ -209,6 +214,7 @@ class Files final : public Check {
     const std::uint64_t digest = found.state.digest();
     if (digest == stopped.state_digest) return std::nullopt;
     return Violation{
+        {"files.wrong_state"},
         fmt::format("{} {} reported the state digest {} after entry {}, but the commands in its "
                     "files result in {}.",
                     kFiles, node::node_name(node), node::digest_text(stopped.state_digest),
