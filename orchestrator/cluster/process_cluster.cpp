@@ -368,9 +368,11 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
     excuse =
         excuse_for(kind, exit.exit_code, [&node](bool copes) { return node.disk->excuse(copes); });
   }
+  // The program has a process of its own, so a signal that ends its host never accuses it.
+  const bool is_crash_of_host = kind.speaks.has_own_files && exit.signal != 0;
   // next() throws this failure after it has returned NodeExited, so that the evidence has both.
   if (!expected && !hung && excuse == node::DiskExcuse::none &&
-      node::ended_by_environment(exit.exit_code, exit.signal)) {
+      (is_crash_of_host || node::ended_by_environment(exit.exit_code, exit.signal))) {
     if (last_line.empty()) last_line = missing_reason(exit, "squall-node");
     if (failure_.empty()) {
       failure_ = environment_failure(kind, {.node = node.id,

@@ -461,7 +461,7 @@ void SimulatedCluster::step(Node& node, node::Input&& input) {
 void SimulatedCluster::end_by(Node& node, const std::exception& error) {
   node.disk.abandon();
   // No fault of the disk may excuse it.
-  if (node.supervisor && dynamic_cast<const evidence::HarnessError*>(&error) && failure_.empty())
+  if (node.is_harness_error(error, scenario_.cluster) && failure_.empty())
     failure_ = fmt::format("{}: {}", node::node_name(node.id), error.what());
   end_process(node, Node::End::by(error));
 }

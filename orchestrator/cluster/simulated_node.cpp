@@ -54,6 +54,14 @@ SimulatedNode::End SimulatedNode::End::by(const std::exception& error) {
                       dynamic_cast<const node::NewerVersion*>(&error) != nullptr};
 }
 
+bool SimulatedNode::is_harness_error(const std::exception& error,
+                                     const scenario::ClusterSpec& cluster) const {
+  if (supervisor && dynamic_cast<const evidence::HarnessError*>(&error) != nullptr) return true;
+  // A program has a process of its own, so an assertion that fails in this one is squall's.
+  return scenario::kind_of(scenario::settings_of(cluster, id)).speaks.has_own_files &&
+         End::by(error).signal != 0;
+}
+
 NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
                               const evidence::RunFolder& folder) {
   const auto* scheduled = dynamic_cast<const ScheduledNode*>(server.get());

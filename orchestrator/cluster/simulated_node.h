@@ -54,6 +54,8 @@ struct SimulatedNode {
   };
   // The process has ended. The disk keeps its files. Returns the event for the run.
   NodeExited end(End how, const scenario::NodeKind& kind, const evidence::RunFolder& folder);
+  // Whether the exception from a step is a failure of squall, and not of the node.
+  bool is_harness_error(const std::exception& error, const scenario::ClusterSpec& cluster) const;
 
   raft::NodeId id;
   std::optional<BufferedLog> log;  // unless the run has its logs in memory
