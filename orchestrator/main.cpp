@@ -143,6 +143,7 @@ int parse_and_run(int argc, char** argv) {
   if (is_unknown_command(app, argv[1])) return commands::kUsage;
   if (executes_kinds({argv + 1, argv + argc})) scenario::build_kinds_with(commands::run_kind_build);
   try {
+    refuse_missing_values(app, {argv + 1, argv + argc});
     app.parse(argc, argv);
   } catch (const CLI::Success& success) {
     return app.exit(success);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/rules.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"
@@ -171,6 +172,20 @@ Articles kind_keys_explained() {
   return articles;
 }
 
+// A rule is explained under its id, and listed under its check and under "rules".
+Articles rules_explained() {
+  Articles articles;
+  for (const RuleRow& row : rule_rows()) {
+    const std::string check = row.id.substr(0, row.id.find('.'));
+    const std::string meaning = report::indented(scenario::plain_text(row.meaning), 6);
+    const std::string entry = fmt::format("  {}\n{}", row.id, meaning);
+    articles.push_back({row.id, fmt::format("a rule of the check {}\n\n{}", check, entry)});
+    articles.push_back({check, entry});
+    articles.push_back({"rules", entry});
+  }
+  return articles;
+}
+
 // A word such as `evidence` has a meaning on several pages.
 std::string text_about(const std::string& word, const Articles& articles) {
   std::string text;
@@ -208,12 +223,13 @@ std::string list_of_words(const scenario::Reference& reference) {
   }
   return text + word_group("faults", faults) + word_group("checks", words_of(checks_explained())) +
          word_group("a kind file", words_of(kind_keys_explained())) +
-         "'squall explain WORD' explains one of these, 'targets' or 'values'.\n";
+         "'squall explain WORD' explains one of these, 'targets' or 'values'.\n"
+         "'squall explain rules' lists the ids of the rules.\n";
 }
 
 std::string everything_about(const std::string& word, const scenario::Reference& reference) {
   return explanation_of(word, reference) + text_about(word, checks_explained()) +
-         text_about(word, kind_keys_explained());
+         text_about(word, rules_explained()) + text_about(word, kind_keys_explained());
 }
 
 std::vector<std::string> known_words(const scenario::Reference& reference) {
@@ -224,7 +240,7 @@ std::vector<std::string> known_words(const scenario::Reference& reference) {
     for (const scenario::Key& key : section.keys)
       known.push_back(key.word.key);
   }
-  for (const Articles& articles : {checks_explained(), kind_keys_explained()}) {
+  for (const Articles& articles : {checks_explained(), kind_keys_explained(), rules_explained()}) {
     for (const Article& article : articles)
       known.push_back(article.word);
   }

@@ -34,6 +34,7 @@ int merge(const MergeOptions& options) {
     if (shard != shards->end()) all.merge(shard->second);
     if (shard == shards->end() || !shard->second.finished) open.push_back(index);
   }
+  all.mark_known(options.known);
   SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
                                        first.shard.count, first.id)};
   console.prose(report::indented(fmt::format("{}, commit {}", outcome.title, first.commit), 0));
@@ -45,6 +46,7 @@ int merge(const MergeOptions& options) {
   }
   if (!outcome.trouble.empty()) outcome.trouble_code = kUnknown;
   outcome.exit_code = worse(summarize(all, options.coverage, console), outcome.trouble_code);
+  console.prose(options.known.unused_text(all.broken_rules()));
   const bool are_written = write_reports(options.reports, outcome, console);
   return are_written || outcome.exit_code != kPass ? outcome.exit_code : kHarnessError;
 }

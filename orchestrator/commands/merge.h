@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/engine/rules.h"
 #include "orchestrator/search/campaign/report_files.h"
 
 namespace commands {
@@ -16,6 +17,7 @@ struct MergeOptions {
   bool no_color = false;
   bool json = false;
   ReportFiles reports{};
+  KnownFailures known{};
 };
 
 // Returns the exit code. It is never that of a pass if a shard is missing or has not finished.

@@ -15,6 +15,7 @@ void add_merge(CLI::App& app, Command& chosen) {
   merge->add_option("--junit", o->reports.junit, "write a JUnit report")->type_name("FILE");
   merge->add_option("--markdown", o->reports.markdown, "write a summary in Markdown")
       ->type_name("FILE");
+  add_known(*merge, o->known);
   add_no_color(*merge, o->no_color);
   merge->add_flag("--json", o->json, "print the totals as a line of JSON");
   merge->callback([o, &chosen] { chosen = [o] { return commands::merge(*o); }; });

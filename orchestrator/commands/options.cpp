@@ -6,11 +6,13 @@
 #include <charconv>
 #include <limits>
 #include <map>
+#include <sstream>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "orchestrator/built_from.h"
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -28,6 +30,9 @@ const std::map<std::string, commands::Keep> kKeep = {{"always", commands::Keep::
 
 // Durations are spelled as in scenarios: "250ms".
 scenario::Duration duration_from(const std::string& option, const std::string& text) {
+  // The hint for scenarios is in milliseconds, but these options take seconds or more.
+  if (!text.empty() && text.find_first_not_of("0123456789.") == std::string::npos)
+    throw CLI::ValidationError(option, fmt::format("a duration needs a unit: {}s", text));
   const squall::Result<scenario::Duration> duration =
       scenario::parse_duration(text, std::chrono::milliseconds(1), std::chrono::hours(240));
   if (!duration) throw CLI::ValidationError(option, duration.error());
@@ -190,6 +195,64 @@ void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
         ->capture_default_str();
   }
   add_output(app, options, "failed");
+}
+
+void add_known(CLI::App& command, commands::KnownFailures& known) {
+  using Add = std::function<squall::Result<void>(const std::string&)>;
+  const auto add_list = [&command](const char* name, const char* type, const char* help,
+                                   const Add& add) {
+    const auto add_all = [name, add](const std::vector<std::string>& values) {
+      for (const std::string& value : values) {
+        if (const auto added = add(value); !added) throw CLI::ValidationError(name, added.error());
+      }
+      return true;
+    };
+    // Not an option of CLI11's for vectors, which would split "[a,b]" and drop empty values.
+    command.add_option(name, CLI::callback_t(add_all), help)
+        ->type_name(type)
+        ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+  };
+  add_list("--known", "IDS", "failures of these rules are shown, but do not change the exit code",
+           [&known](const std::string& ids) {
+             squall::Result<void> added;
+             std::istringstream list(ids + ',');
+             for (std::string id; added && std::getline(list, id, ',');)
+               added = known.add_rule(id);
+             return added;
+           });
+  add_list("--known-panic", "TEXT", "the same for crashes whose panic or top frame has this text",
+           [&known](const std::string& text) { return known.add_panic(text); });
+  add_list("--known-file", "FILE", "read known failures: an id or 'panic: TEXT' on each line",
+           [&known](const std::string& file) -> squall::Result<void> {
+             const auto text = commands::text_of_file(scenario::with_home(file));
+             if (!text) return squall::Error{fmt::format("cannot read '{}'", file)};
+             const auto added = known.add_lines(*text);
+             return added ? added : squall::Error{fmt::format("{}, {}", file, added.error())};
+           });
+}
+
+void refuse_missing_values(const CLI::App& app, const std::vector<std::string>& words) {
+  const auto named = app.get_subcommands(
+      [&words](const CLI::App* command) { return command->get_name() == words.front(); });
+  if (named.empty()) return;
+  const auto option_named = [command = named.front()](const std::string& word) {
+    return word.starts_with('-') ? command->get_option_no_throw(word) : nullptr;
+  };
+  for (std::size_t i = 1; i + 1 < words.size() && words[i] != "--"; ++i) {
+    const CLI::Option* option = option_named(words[i]);
+    if (option == nullptr || option->get_items_expected_min() == 0) continue;
+    const std::string& name = words[i];
+    const std::string& value = words[++i];
+    const std::string type = option->get_type_name();
+    const bool is_path = type.starts_with("FILE") || type.starts_with("DIR");
+    if (option_named(value.substr(0, value.find('='))) != nullptr ||
+        (is_path && value.starts_with("--")) || (type.starts_with("DIR") && value == "-")) {
+      throw CLI::ValidationError(
+          name,
+          fmt::format("its value is missing before '{0}'. If that is the value, write {1}={0}",
+                      value, name));
+    }
+  }
 }
 
 void add_port(CLI::App& app, std::uint16_t& port) {

@@ -35,6 +35,10 @@ void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks);
 // Call it after --kind was added. The flag becomes a part of the kind's name, which runs store.
 void add_race(CLI::App& command);
 std::string with_race(const CLI::App& command, const std::string& kind);
+void add_known(CLI::App& command, commands::KnownFailures& known);
+// Throws if an option of the command would take the next option as its value, as happens after an
+// unset variable. `words` are the arguments from the name of the command on.
+void refuse_missing_values(const CLI::App& app, const std::vector<std::string>& words);
 void add_port(CLI::App& app, std::uint16_t& port);
 
 // Each is defined beside its command, in NAME_options.cpp.

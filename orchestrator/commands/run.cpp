@@ -61,6 +61,7 @@ int write_junit(const fs::path& file, const SuiteResult& result,
 int run(const RunOptions& options) {
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
+  make_folder_among_runs(options.junit, options.out);
   if (const auto problem = output_problem(options.junit)) {
     console.warn("--junit: " + problem->text);
     return problem->exit_code;
@@ -86,6 +87,7 @@ int run(const RunOptions& options) {
     for (const RunRecord& record : result.runs)
       out.print_workflow_command(github_annotation(record));
   }
+  make_folder_among_runs(options.junit, options.out);  // a run removes its folder if it is empty
   return write_junit(options.junit, result, skipped, console);
 }
 

@@ -58,6 +58,7 @@ void add_run(CLI::App& app, Command& chosen) {
                "use this time limit instead of the scenario's");
   add_set(*run, options->overrides);
   add_suite_options(*run, *options);
+  add_known(*run, options->known);
   add_simulate_and_output(*run, *options);
   run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
 }

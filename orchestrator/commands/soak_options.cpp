@@ -30,6 +30,9 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
   add_duration(*soak, "--for", o->for_duration,
                "start no further seed after this time (default: 1m, or no limit with --seeds)");
+  add_duration(
+      *soak, "--grace", o->grace,
+      "end the seeds that still run so long after --for (default: 30s, more for long ones)");
   soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
   soak->add_flag("--keep-going", o->keep_going, "go on after a failure")->excludes("--until-fail");
   soak->add_flag("--resume", o->resume, "go on where the same command stopped");
@@ -37,6 +40,11 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
   add("--without", only.without, "LIST", "none of these faults: power_loss,disk_full")
       ->delimiter(',');
+  soak->add_option_function<std::string>(
+          "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
+          "draw faults of disks: yes or no (default: if this machine allows them)")
+      ->check(CLI::IsMember({"yes", "no"}).description(""))
+      ->type_name("WHETHER");
   add("--workload", only.workloads, "LIST",
       "only these workloads: register, set, transactions, locks, watch")
       ->delimiter(',');
@@ -59,6 +67,7 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
   add("--junit", o->reports.junit, "FILE", "write a JUnit report");
   add("--markdown", o->reports.markdown, "FILE", "write a summary in Markdown");
+  add_known(*soak, o->known);
   soak->add_flag("--no-shrink", o->no_shrink, "only report a failure");
   add_search(*soak, *o, true);
   soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });

@@ -109,6 +109,7 @@ int replace_content(int file, std::string_view text) {
 }  // namespace
 
 bool is_open_as(const fs::path& path, int descriptor) {
+  if (path == "-") return descriptor == STDOUT_FILENO;
   struct stat named {};
   struct stat opened {};
   return ::stat(path.c_str(), &named) == 0 && ::fstat(descriptor, &opened) == 0 &&
@@ -140,6 +141,17 @@ std::optional<OutputProblem> output_problem(const fs::path& path) {
   }
   if (::access(path.c_str(), W_OK) != 0) return failed(errno);
   return std::nullopt;
+}
+
+void make_folder_among_runs(const fs::path& file, const fs::path& out) {
+  if (file.empty()) return;
+  std::error_code reported_later;
+  const fs::path folder = fs::absolute(file, reported_later).lexically_normal().parent_path();
+  const fs::path runs = (fs::absolute(out, reported_later) / "").lexically_normal().parent_path();
+  const auto [in_folder, in_runs] =
+      std::mismatch(folder.begin(), folder.end(), runs.begin(), runs.end());
+  if (in_folder == folder.end() || in_runs == runs.end())
+    fs::create_directories(folder, reported_later);
 }
 
 squall::Result<void> write_output(const fs::path& path, std::string_view text) {

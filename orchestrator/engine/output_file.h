@@ -21,11 +21,14 @@ struct OutputProblem {
 // their work, because a wrong path must not cost the result of a long run.
 std::optional<OutputProblem> output_problem(const std::filesystem::path& path);
 
+// Makes the folder of `file` if the command's runs would make it too, or if it lies among them.
+void make_folder_among_runs(const std::filesystem::path& file, const std::filesystem::path& out);
+
 // Refuses a file that squall reads, such as a scenario: after `--junit *.yaml` the first scenario
 // is the value of the option. If the disk has no room, an existing file keeps its content.
 squall::Result<void> write_output(const std::filesystem::path& path, std::string_view text);
 
-// Whether the path leads to this open file, as /dev/stdout does to descriptor 1.
+// Whether the path leads to this open file, as /dev/stdout and "-" do to descriptor 1.
 bool is_open_as(const std::filesystem::path& path, int descriptor);
 
 // The first megabytes of a regular file; nullopt if it cannot be read.

@@ -47,9 +47,8 @@ std::string folder_text(const fs::path& folder) {
 }
 
 // The last line of a failure names the check and its rule.
-void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
-               const std::string& run_again, const RunOptions& options,
-               report::ConsoleLog& console) {
+void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const RunRecord& record,
+               const RunOptions& options, report::ConsoleLog& console) {
   console.prose(fmt::format(
       "\n{}  {}{}\n", console.coloured(colour_for(run.exit_code), word_for(run.exit_code)),
       report::printable(scenario.name),
@@ -65,7 +64,10 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
       }
     }
     console.prose(
-        run_again_text(reproduces(scenario, options.simulate), run_again, options.commit));
+        run_again_text(reproduces(scenario, options.simulate), record.run_again, options.commit));
+    console.prose(record.figures.is_known
+                      ? "This failure is known, so it does not change the exit code.\n"
+                      : options.known.unlisted_text(record.broken));
     if (!run.reason.line.empty()) console.prose(run.reason.line + "\n");
   }
   if (!run.error.empty()) console.warn(run.error);
@@ -75,13 +77,14 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario,
       .field("scenario", scenario.name)
       .field("seed", scenario.seed)
       .field("cluster", options.simulate ? "simulated" : "processes")
-      .field("exit_code", run.exit_code)
+      .field("exit_code", record.exit_code())
       .field("folder", run.folder.string());
   if (run.error.empty()) {
     json.field("verdict", checks::name_of(run.result.verdict));
   } else {
     json.field("error", run.error);
   }
+  add_rules(json, record.broken, record.figures.is_known);
   report::add_documented(json, report::documented_in(run.result));
   json.end_line();
   console.json(line);
@@ -106,7 +109,7 @@ class Rounds {
     const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
                                                         std::vector{&scenario::default_kind()};
     const RunRecord only = loads_library ? run_in_worker(suite, style_) : perform(0, nullptr);
-    return {{only}, only.figures.exit_code};
+    return {{only}, only.exit_code()};
   }
 
  private:
@@ -131,8 +134,10 @@ class Rounds {
     const auto began = proxy::monotonic_now();
     const FinishedRun run = run_scenario(scenario, how, console);
     const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
-    print_end(run, scenario, record.run_again, options_, console);
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
+    record.broken = rules_broken_in(run.result, run.reason.check);
+    record.figures.is_known = run.exit_code == kFail && options_.known.covers(record.broken);
+    print_end(run, scenario, record, options_, console);
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));
     const auto check =
@@ -165,6 +170,10 @@ SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions&
                        const report::ConsoleStyle& style, report::ConsoleLog& console) {
   SuiteResult result = Rounds(files, options, style).run_all();
   if (result.runs.size() > 1) print_caveats(files, result, console);
+  BrokenRules seen;
+  for (const RunRecord& run : result.runs)
+    seen.insert(seen.end(), run.broken.begin(), run.broken.end());
+  console.prose(options.known.unused_text(seen));
   return result;
 }
 

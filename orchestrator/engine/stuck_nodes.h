@@ -3,13 +3,26 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
+#include <set>
 #include <string>
-#include <string_view>
+#include <vector>
+
+#include "orchestrator/evidence/events.h"
 
 namespace commands {
 
-// Follows the name of the node.
-inline constexpr std::string_view kIsStuck = " is stuck: ";
+// Lines of source, such as "raft.go:158", or the lines of a report that names none. Sorted.
+using Waits = std::vector<std::string>;
+Waits waits_in(const std::string& report);
+
+struct StuckNodes final : evidence::Observer {
+  void on_node(const evidence::NodeEvent& event) override;
+  std::vector<Waits> waits() const;  // of each node that is stuck
+
+  std::map<raft::NodeId, std::string> reports;
+  std::set<std::string> notes;
+};
 
 // The last report `stuck` of each node that has not taken it back, and each different report
 // `note`, as lines for the terminal.

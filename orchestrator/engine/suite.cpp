@@ -15,6 +15,7 @@
 #include "node/hosts/program/step_patience.h"
 #include "orchestrator/engine/live_table.h"
 #include "orchestrator/engine/workers.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/text/printable.h"
 
@@ -49,14 +50,19 @@ class CapturedStream {
   off_t begin_ = 0;
 };
 
-// The result of a worker. On the pipe, the figures come first, then each text after its size.
+// The result of a worker. On the pipe, the figures and the number of broken rules come first, then
+// each text after its size.
 struct WorkerReport {
   RunRecord run;
   std::string out{};
   std::string errors{};
 
   auto texts() {
-    return std::array{&run.check, &run.message, &run.folder, &run.documented, &out, &errors};
+    std::vector<std::string*> all{&run.check,      &run.message, &run.folder,
+                                  &run.documented, &out,         &errors};
+    for (checks::BrokenRule& broken : run.broken)
+      all.insert(all.end(), {&broken.rule, &broken.detail});
+    return all;
   }
 
   std::string encode() {
@@ -65,6 +71,7 @@ struct WorkerReport {
       bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
     };
     put(run.figures);
+    put(run.broken.size());
     for (const std::string* text : texts()) {
       put(text->size());
       bytes += *text;
@@ -80,11 +87,13 @@ struct WorkerReport {
       bytes.remove_prefix(size);
       return true;
     };
-    return get(&run.figures, sizeof run.figures) &&
-           std::ranges::all_of(texts(), [&](std::string* text) {
-             std::size_t size = 0;
-             return get(&size, sizeof size) && get(text->assign(size, '\0').data(), size);
-           });
+    std::size_t rules = 0;
+    if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
+    run.broken.resize(rules);
+    return std::ranges::all_of(texts(), [&](std::string* text) {
+      std::size_t size = 0;
+      return get(&size, sizeof size) && get(text->assign(size, '\0').data(), size);
+    });
   }
 };
 
@@ -150,13 +159,13 @@ class RunningSuite {
     RunRecord& run = worker.run;
     if (!run.passed() || !options_.quiet) {
       const bool repeats = options_.repeat > 1 || options_.until_fail;
-      print(run.passed() ? Colour::plain : Colour::bad, lab_line(run, repeats));
+      print(run.exit_code() == kPass ? Colour::plain : Colour::bad, lab_line(run, repeats));
     }
     console_.json(worker.out);
     if (!options_.json) report::standard_error().print(worker.errors);
     // A failure explains more than an earlier run without a decision.
-    const int code = run.figures.exit_code;
-    if (!run.passed() && code < kSignalled && !has_failure_ &&
+    const int code = run.exit_code();
+    if (code != kPass && code < kSignalled && !has_failure_ &&
         (account_.empty() || code == kFail)) {
       account_ = options_.json ? worker.errors : worker.out;
       has_failure_ = code == kFail;
@@ -181,7 +190,11 @@ class RunningSuite {
     console_.json(summary_json(result_.runs));
   }
 
-  std::string score() const { return fmt::format("{} of {} passed", passed_, result_.runs.size()); }
+  std::string score() const {
+    const std::uint64_t known = known_among(result_.runs);
+    return fmt::format("{} of {} passed{}", passed_, result_.runs.size(),
+                       known == 0 ? "" : ", " + evidence::count(known, "known failure"));
+  }
   void print(Colour colour, std::string_view line) {
     console_.prose(console_.coloured(colour, line) + "\n");
   }

@@ -32,6 +32,7 @@ struct RunOptions {
   bool no_color = false;
   bool json = false;
   std::vector<std::string> overrides{};  // of --set
+  KnownFailures known{};
 };
 
 // The runs are numbered from 0.

@@ -88,18 +88,25 @@ std::string xml_text(std::string_view text) {
 }
 
 std::string details_of(const RunRecord& run) {
-  return fmt::format("{}\n{}{}", run.message, run.run_again,
+  std::string rules;
+  for (const checks::BrokenRule& broken : run.broken)
+    rules += "\nrule: " + signature_of(broken);
+  return fmt::format("{}{}\n{}{}", run.message, rules, run.run_again,
                      run.folder.empty() ? "" : "\nevidence: " + run.folder);
 }
 
 std::string_view junit_element(const RunRecord& run) {
   if (run.passed()) return "";
-  if (run.figures.exit_code == kFail) return "failure";
+  if (run.exit_code() == kFail) return "failure";
   return run.figures.exit_code == kHarnessError ? "error" : "skipped";
 }
 
+const char* word_of_run(const RunRecord& run) {
+  return run.figures.is_known ? "KNOWN" : word_for(run.figures.exit_code);
+}
+
 std::string headline_of(const RunRecord& run) {
-  return word_for(run.figures.exit_code) + (run.check.empty() ? "" : " " + run.check);
+  return word_of_run(run) + (run.check.empty() ? "" : " " + run.check);
 }
 
 // Jenkins reads a dotted name as package and class: "lab/rejoin.yaml" becomes "lab.rejoin".
@@ -168,7 +175,9 @@ std::string lab_line(const RunRecord& run, bool with_seed) {
   const checks::Numbers& n = run.figures.numbers;
   const std::string head = fmt::format(
       "{:>7} -- {:5.1f} {:2} {:7} {:9} {:6}  ",
-      by_exit_code(run.figures.exit_code, {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
+      run.figures.is_known ? "Known"
+                           : by_exit_code(run.figures.exit_code,
+                                          {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
       n.seconds, n.peers, n.messages, n.bytes, n.committed);
   const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
   const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
@@ -218,17 +227,22 @@ std::string failures_table(const RunRecords& runs) {
   };
   std::string text;
   for (const RunRecord& run : runs) {
-    if (!run.passed())
-      text += row(run.seed, word_for(run.figures.exit_code), run.check, run.scenario);
+    if (!run.passed()) text += row(run.seed, word_of_run(run), run.check, run.scenario);
   }
   return text.empty() ? "" : row("seed", "verdict", "check", "scenario") + text;
+}
+
+std::uint64_t known_among(const RunRecords& runs) {
+  const auto is_known = [](const RunRecord& run) { return run.figures.is_known; };
+  return static_cast<std::uint64_t>(std::ranges::count_if(runs, is_known));
 }
 
 std::string summary_json(const RunRecords& runs) {
   std::string text;
   proxy::JsonLine json(text);
   json.field("event", "summary").field("runs", runs.size());
-  json.field("passed", std::ranges::count_if(runs, &RunRecord::passed)).begin_array("scenarios");
+  json.field("passed", std::ranges::count_if(runs, &RunRecord::passed));
+  json.field("known", known_among(runs)).begin_array("scenarios");
   const auto add = [&json](std::string_view name, const Spread& spread) {
     json.begin_object(name)
         .field("mean", spread.mean())
@@ -284,10 +298,11 @@ std::string github_annotation(const RunRecord& run) {
   const auto property = [&](std::string_view text) {
     return with_escapes(data(text), {{":", "%3A"}, {",", "%2C"}});
   };
-  return fmt::format("::{} file={},line={},title={}::{}\n",
-                     run.figures.exit_code == kUnknown ? "warning" : "error", property(run.path),
-                     std::max(run.figures.line, 1), property(headline_of(run)),
-                     data(details_of(run)));
+  return fmt::format(
+      "::{} file={},line={},title={}::{}\n",
+      run.figures.exit_code == kUnknown || run.figures.is_known ? "warning" : "error",
+      property(run.path), std::max(run.figures.line, 1), property(headline_of(run)),
+      data(details_of(run)));
 }
 
 std::string progress_heading() {

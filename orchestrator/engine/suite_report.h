@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/engine/rules.h"
 #include "orchestrator/engine/run_scenario.h"
 
 namespace commands {
@@ -22,14 +23,18 @@ struct RunRecord {
     int line = 0;  // of the step whose expectation was not met; 0: none
     double wall_seconds = 0;
     checks::Numbers numbers{};
+    bool is_known = false;  // it failed, and the user has listed all that it broke
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error
   std::string folder{};      // empty if it was deleted
   std::string documented{};  // a line for each amount of documented behaviour
   std::string name{};        // of its test case; empty: the scenario and the seed
+  BrokenRules broken{};
 
   bool passed() const { return figures.exit_code == kPass; }
+  // What the run adds to the exit code of the command.
+  int exit_code() const { return figures.is_known ? kPass : figures.exit_code; }
 };
 using RunRecords = std::vector<RunRecord>;
 
@@ -51,10 +56,11 @@ std::string lab_line(const RunRecord& run, bool with_seed);
 std::string statistics_table(const RunRecords& runs);
 // A row for each run that did not pass, with its seed and the check that decided it.
 std::string failures_table(const RunRecords& runs);
+std::uint64_t known_among(const RunRecords& runs);
 // The contents of both tables as one line of JSON.
 std::string summary_json(const RunRecords& runs);
 // A test case for each run. `fail` is a failure, a harness error an error, and a run without a
-// decision is skipped, as is each of `skipped`.
+// decision or with a known failure is skipped, as is each of `skipped`.
 std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {});
 // The workflow command that marks the scenario's file in a pull request. Empty after a pass.
 std::string github_annotation(const RunRecord& run);

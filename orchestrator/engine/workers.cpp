@@ -18,6 +18,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "raft/assert.h"
+
 namespace commands {
 namespace {
 
@@ -85,6 +87,20 @@ void Workers::start(std::uint64_t task) {
     ::_exit(0);
   }
   workers_.push_back({task, pid, std::move(read_end), {}, slot});
+}
+
+const Workers::Worker& Workers::worker_of(std::uint64_t task) const {
+  const auto worker = std::ranges::find(workers_, task, &Worker::task);
+  RAFT_ASSERT(worker != workers_.end());
+  return *worker;
+}
+
+void Workers::stop(std::uint64_t task) const {
+  ::kill(worker_of(task).pid, SIGTERM);
+}
+
+const std::string& Workers::early_output(std::uint64_t task) const {
+  return worker_of(task).output;
 }
 
 void Workers::send_early(std::string_view output) {

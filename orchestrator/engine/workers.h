@@ -27,6 +27,10 @@ class Workers {
   Workers& operator=(const Workers&) = delete;
 
   void start(std::uint64_t task);
+  // Ends the task as SIGTERM would end a run, within a second.
+  void stop(std::uint64_t task) const;
+  // What a busy worker has sent so far.
+  const std::string& early_output(std::uint64_t task) const;
   std::size_t busy() const { return workers_.size(); }
 
   // In a worker: sends the first part of Done::output now, so that a crash does not lose it.
@@ -55,6 +59,7 @@ class Workers {
     std::size_t slot = 0;
   };
 
+  const Worker& worker_of(std::uint64_t task) const;
   // Reads a part of the worker's output. Returns true at its end.
   static bool read_output(Worker& worker);
   void pass_signal_on();

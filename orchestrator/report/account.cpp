@@ -43,9 +43,10 @@ struct Problem {
     const evidence::Where line = check->lines.front();
     return fmt::format("{}:{}", evidence::file_name(line.file), line.line);
   }
-  // "election_safety, at 0.897516 in nodes/n2.jsonl:15"
+  // "election_safety.two_leaders, at 0.897516 in nodes/n2.jsonl:15"
   std::string heading() const {
-    std::string text = check->name;
+    const bool has_rule = check->verdict == Verdict::fail && !check->broken.empty();
+    std::string text = has_rule ? check->broken.front().rule : check->name;
     if (at) text += fmt::format(", at {:.6f}", static_cast<double>(at->count()) / 1e6);
     if (!check->lines.empty()) text += " in " + where();
     return text;
@@ -216,6 +217,8 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     const CheckResult& check = *problem.check;
     out += '\n' + row(check.verdict, problem.heading(), colour);
     if (!check.message.empty()) out += indented(check.message, kNameColumn);
+    for (std::size_t i = 1; check.verdict == Verdict::fail && i < check.broken.size(); ++i)
+      out += indented("It also broke " + check.broken[i].rule + '.', kNameColumn);
     if (excerpts) out += excerpts->text_for(check);
   }
   return out;

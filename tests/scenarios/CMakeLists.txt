@@ -67,6 +67,10 @@ set_tests_properties(soak.commands PROPERTIES LABELS suite TIMEOUT 600
 foreach(class Reports LeftOut Signatures RealTime Workflow)
   squall_script_test(ci ci_test ${class} suite)
 endforeach()
+squall_script_test(rules rules_test Ids quick)
+foreach(class Crashes Known SlowSeeds Repetition Flags)
+  squall_script_test(rules rules_test ${class} suite)
+endforeach()
 squall_script_test(ci ci_test WorkflowWithEtcd all RUN_SERIAL ON)
 if(NOT SQUALL_SANITIZE)
   add_test(NAME soak.classics CONFIGURATIONS all COMMAND

@@ -122,20 +122,19 @@ class LeftOut(SoakCase):
 
 
 class Signatures(SoakCase):
-    def test_a_failure_after_a_power_loss_hides_none_without(self):
+    def test_one_rule_is_one_group_whatever_the_faults(self):
         grammar = self.grammar(
             "{fault: power_loss, target: n1}", "{fault: kill, target: n1}",
             "{fault: slow, target: n2, per_event: 1ms}, {fault: power_loss, target: n1}",
             rest="last: [{wait_for: {leader: one}}, {expect: {leader: none}}]")
         soak = ["soak", "--simulate", grammar, "--seeds", 8, "--keep-going"]
         seeds = self.soaked(*soak, "--shrink-for", "1ms", "--confirm", 0)
-        endings = {tuple(seed["faults_before"]): seed["signatures"][0].split(" [")[1]
-                   for seed in seeds}
-        self.assertEqual(endings, {("power_loss",): "after power_loss]",
-                                   ("power_loss", "slow"): "after power_loss]",
-                                   ("kill",): "after kill or terminate]"})
+        self.assertEqual({tuple(seed["faults_before"]) for seed in seeds},
+                         {("power_loss",), ("power_loss", "slow"), ("kill",)})
+        signature, = {seed["signatures"][0] for seed in seeds}
+        self.assertRegex(signature, r"^expectations\.unmet: [^\[]*$")
         shrunk, = self.folder.glob("runs/soak/*/shrunk.yaml")
-        self.assertIn("fault: kill", shrunk.with_name("scenario.yaml").read_text())
+        self.assertIn(f"# Signature: {signature}\n", shrunk.read_text())
 
 
 class RealTime(SoakCase):

@@ -2,8 +2,8 @@
 #include "orchestrator/search/campaign/campaign.h"
 
 #include <algorithm>
+#include <utility>
 
-#include "orchestrator/search/campaign/failure.h"
 #include "raft/random.h"
 
 namespace search {
@@ -12,8 +12,9 @@ namespace {
 constexpr std::uint64_t kRecentScenarios = 32;
 
 Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
-  const auto group = std::find_if(groups.begin(), groups.end(), [&](const Group& known) {
-    return known.verdict == more.verdict && known.signature == more.signature;
+  const auto group = std::find_if(groups.begin(), groups.end(), [&](const Group& old) {
+    return old.verdict == more.verdict && old.signature == more.signature &&
+           old.is_known == more.is_known;
   });
   if (group == groups.end()) return groups.emplace_back(more);
   group->count += more.count;
@@ -22,6 +23,9 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
   group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
   std::erase_if(group->faults,
                 [&](const auto& fault) { return std::ranges::count(more.faults, fault) == 0; });
+  for (const checks::BrokenRule& rule : more.broken) {
+    if (std::ranges::count(group->broken, rule) == 0) group->broken.push_back(rule);
+  }
   return *group;
 }
 
@@ -42,11 +46,8 @@ void add_to_documented(std::vector<Documented>& sums, const Documented& more) {
 
 }  // namespace
 
-bool Trial::fails_with(const std::string& signature) const {
-  const auto has_its_rule = [&](const auto& own) {
-    return anomaly_of(own) == anomaly_of(signature);
-  };
-  return verdict == TrialVerdict::fail && std::ranges::any_of(signatures, has_its_rule);
+bool Trial::fails_with(const checks::BrokenRule& rule) const {
+  return verdict == TrialVerdict::fail && std::ranges::count(broken, rule) > 0;
 }
 
 Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
@@ -72,7 +73,9 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
                                    trial.folder,
                                    "",
                                    trial.message,
-                                   trial.faults});
+                                   trial.faults,
+                                   trial.broken,
+                                   trial.is_known});
   }
   if (coverage.size() > known) corpus[place] = lineage;
   if (corpus.size() > kRecentScenarios + kLag) corpus.erase(corpus.begin());
@@ -94,6 +97,13 @@ void Campaign::merge(const Campaign& other) {
     add_to_groups(groups, group);
 }
 
+void Campaign::mark_known(const commands::KnownFailures& known) {
+  for (Group& group : std::exchange(groups, {})) {
+    group.is_known = known.covers(group.broken);
+    add_to_groups(groups, group);
+  }
+}
+
 Lineage Campaign::guide(std::uint64_t place, std::uint64_t seed) const {
   raft::Random random(~seed);
   if (place < kLag || random.below(2) == 0) return {seed};
@@ -113,6 +123,25 @@ std::uint64_t Campaign::count(TrialVerdict verdict) const {
   for (const Group& group : groups)
     sum += group.verdict == verdict ? group.count : 0;
   return sum;
+}
+
+std::uint64_t Campaign::known_failures() const {
+  std::uint64_t sum = 0;
+  for (const Group& group : groups)
+    sum += group.is_known && group.verdict == TrialVerdict::fail ? group.count : 0;
+  return sum;
+}
+
+std::uint64_t Campaign::unfinished() const {
+  const auto group = std::ranges::find(groups, kUnfinished, &Group::check);
+  return group == groups.end() ? 0 : group->count;
+}
+
+commands::BrokenRules Campaign::broken_rules() const {
+  commands::BrokenRules all;
+  for (const Group& group : groups)
+    all.insert(all.end(), group.broken.begin(), group.broken.end());
+  return all;
 }
 
 std::vector<std::string> Campaign::never_reached() const {

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/engine/rules.h"
+#include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "proxy/wire/json.h"
@@ -34,15 +36,22 @@ struct Documented {
   std::uint64_t most_seed = 0;  // the lowest seed with that count
 };
 
+// Stands for the check of an `unknown` run that the soak ended because its time was up.
+inline constexpr std::string_view kUnfinished = "unfinished";
+
 // The result of one run, small enough to pass between processes.
 struct Trial {
   TrialVerdict verdict = TrialVerdict::unknown;
-  std::string check;                    // that decided the verdict
-  std::string reason;                   // one line
-  std::string where;                    // the first wrong line: "nodes/n2.jsonl:15"
-  std::string account;                  // for people
-  std::string folder;                   // empty if it was deleted
-  std::vector<std::string> signatures;  // that of `check`, then those of other failed checks
+  std::string check;    // that decided the verdict
+  std::string reason;   // one line
+  std::string where;    // the first wrong line: "nodes/n2.jsonl:15"
+  std::string account;  // for people
+  std::string folder;   // empty if it was deleted
+  // That of `check`, then those of the other checks with the same verdict.
+  std::vector<std::string> signatures;
+  commands::BrokenRules broken;        // by a failure, in the same order
+  bool is_known = false;               // the user has listed all of them
+  std::vector<commands::Waits> stuck;  // of each node that was stuck at the end of a failure
   std::uint64_t nodes = 0;
   double seconds = 0;  // by the run's clock
   Activity activity;
@@ -54,8 +63,7 @@ struct Trial {
   std::vector<Documented> documented;
   double wall_seconds = 0;
 
-  // Whatever the faults were: a smaller scenario has fewer of them.
-  bool fails_with(const std::string& signature) const;
+  bool fails_with(const checks::BrokenRule& rule) const;
 };
 
 // Runs that did not pass and look alike.
@@ -74,6 +82,9 @@ struct Group {
   std::string message{};
   // That began before the failure, in every one of its runs.
   std::vector<std::string> faults{};
+  // That any of its runs broke, that of the signature first. The files of the releases have none.
+  commands::BrokenRules broken{};
+  bool is_known = false;
 };
 
 // Shard `index` of `count`, from 1, takes every count-th seed of a campaign.
@@ -107,10 +118,15 @@ struct Campaign {
   Group* add(const Lineage& lineage, const Trial& trial);
   // Adds the seeds of another shard.
   void merge(const Campaign& other);
+  // Judges the groups by this list, whichever their soak had.
+  void mark_known(const commands::KnownFailures& known);
   // The scenario for the seed at this place, from 0: a new one, or a variation of a recent one of
   // the corpus. Precondition: place < seeds + kLag.
   Lineage guide(std::uint64_t place, std::uint64_t seed) const;
   std::uint64_t count(TrialVerdict verdict) const;
+  std::uint64_t known_failures() const;  // a part of those that failed
+  std::uint64_t unfinished() const;      // a part of those that are unknown
+  commands::BrokenRules broken_rules() const;
   std::vector<std::string> never_reached() const;
 };
 

@@ -12,7 +12,13 @@ namespace search {
 namespace {
 
 template <class T>
-concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented>;
+concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
+    std::is_same_v<T, checks::BrokenRule>;
+
+template <class Io>
+void list_fields(Io& io, checks::BrokenRule& b) {
+  io("rule", b.rule)("detail", b.detail);
+}
 
 template <class Io>
 void list_fields(Io& io, Documented& d) {
@@ -27,6 +33,7 @@ void list_fields(Io& io, Trial& t) {
   io("seconds", t.seconds)("activity", t.activity)("points", t.points)("signal", t.signal);
   io("message", t.message)("workload", t.workload)("faults", t.faults);
   io("documented", t.documented)("wall_seconds", t.wall_seconds);
+  io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
 }
 
 template <class Io>
@@ -34,6 +41,7 @@ void list_fields(Io& io, Group& g) {
   io("verdict", g.verdict)("signature", g.signature)("check", g.check)("count", g.count);
   io("seeds", g.seeds)("reason", g.reason)("folder", g.folder)("run_again", g.run_again);
   io.optional("message", g.message).optional("faults", g.faults);
+  io.optional("broken", g.broken).optional("known", g.is_known);
 }
 
 template <class Io>
@@ -67,6 +75,10 @@ struct FieldWriter {
         line.begin_object();
         T record = value;
         list_fields(*this, record);
+        line.end_object();
+      } else if constexpr (std::is_same_v<T, commands::Waits>) {
+        line.begin_object();
+        (*this)("waits", value);
         line.end_object();
       } else {
         line.element(value);
@@ -130,6 +142,12 @@ struct FieldReader {
   static bool get(json::JsonValue in, std::vector<T>& values) {
     for (json::JsonValue item = in.first(); item; item = item.next()) {
       if (!get(item, values.emplace_back())) return false;
+    }
+    return in.is_array();
+  }
+  static bool get(json::JsonValue in, std::vector<commands::Waits>& nodes) {
+    for (json::JsonValue item = in.first(); item; item = item.next()) {
+      if (!get(item.field("waits"), nodes.emplace_back())) return false;
     }
     return in.is_array();
   }

@@ -1,13 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/campaign/confirmation.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/text/printable.h"
 
 namespace commands {
+namespace {
+
+// Another failure confirms nothing, since it may have ended the run before the old one could show.
+std::string comparison_with(const std::filesystem::path& file, const search::Trial& failure) {
+  const std::string old = search::find_signature(text_of_file(file).value_or(""));
+  if (old.empty()) return {};
+  const auto is_old = [&](const std::string& signature) {
+    return report::printable(signature) == old;
+  };
+  return report::indented(
+      std::ranges::any_of(failure.signatures, is_old)
+          ? "The failure is still there: " + old
+          : fmt::format("This is another failure: {}\nThe file was written for {}",
+                        failure.signatures.at(0), old),
+      0);
+}
+
+}  // namespace
 
 int run_until_confirmed(const SearchOptions& options, const std::filesystem::path& file,
                         const scenario::Scenario& scenario, const search::Rate& rate,
@@ -46,6 +68,7 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
     console.prose(run_again_text(reproduces(scenario, options.simulate),
                                  run_command(options, file, seed_at(place)), options.commit));
     if (exit_code == kHarnessError) console.warn(trial.reason);
+    if (exit_code == kFail) console.prose(comparison_with(file, trial));
     return false;
   };
   series.progress = [&](const TrialProgress&) {

@@ -1,32 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares failures, and computes how many clean runs confirm a fix.
+// What a shrunk file says about its failure, and how many clean runs confirm a fix.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace search {
 
-// The words of the first line, without nodes, numbers and values.
-std::vector<std::string> rule_words_of(std::string_view message);
-// The check and the first words of its message, without nodes, numbers and values. Failures with
-// equal signatures broke the same rule.
-std::string signature_of(std::string_view check, std::string_view message);
-
-// How far the gravest of these faults goes: 0 without a fault, and the most for a damaged file.
-unsigned gravity_of(const std::vector<std::string>& faults);
-// Adds the kind of the gravest fault: "... [after power_loss]". So a failure that needs a grave
-// fault hides none that came with milder ones. All kinds together would split a bug into as many
-// signatures as there are combinations.
-std::string with_faults(const std::string& signature, const std::vector<std::string>& faults);
-// The signature without that addition.
-std::string_view rule_of(std::string_view signature);
-// The same. But one bug breaks the check of a set or a watch in several ways, depending on which
-// client looks when. So such a signature is cut after its heading: "set: Lost write".
-std::string_view anomaly_of(std::string_view signature);
+// The comment by which a shrunk file names its failure, with a newline.
+std::string signature_comment(std::string_view signature);
+// The signature in that comment, as printable text; empty if the file has none.
+std::string find_signature(std::string_view file);
 
 struct Rate {
   std::uint64_t failed = 0;

@@ -12,7 +12,9 @@
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
@@ -45,6 +47,7 @@ std::string drawing_flags(const SoakOptions& options) {
   if (!limits.kind.empty()) flags += fmt::format("--kind {} ", shell_quoted(limits.kind));
   if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
   flags += flag_with_words("--without", limits.without);
+  if (options.disk_faults == false) flags += "--disk-faults no ";
   flags += flag_with_words("--workload", limits.workloads);
   if (!limits.nodes.empty()) flags += fmt::format("--nodes {} ", fmt::join(limits.nodes, ","));
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
@@ -67,13 +70,15 @@ class Soak {
  public:
   Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
       : options_(options), grammar_(grammar), console_(console) {
-    campaign_.id = campaign_id(options, grammar);
+    spare_disks_if_needed();
+    campaign_.id = campaign_id(options_, grammar);
     campaign_.commit = options.commit;
     campaign_.shard = options.shard;
     if (!options.seeds && !options.until_fail && !time_) time_ = kSoakTime;
   }
 
   int run_all() {
+    make_folders_of_outputs();
     if (const auto problem = output_problem(options_.coverage)) {
       console_.warn("--coverage: " + problem->text);
       return problem->exit_code;
@@ -86,7 +91,6 @@ class Soak {
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
                     setting_text(scenario_of({options_.seed}), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
-    spare_disks_if_needed();
     if (const int exit_code = fit_to_time_scale()) {
       note_trouble(exit_code, "The time scale of the kind was not measured; the console says why.");
       exit_code_ = exit_code;
@@ -99,12 +103,19 @@ class Soak {
     series.request = [&](std::uint64_t place) { return request(first + place); };
     series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
     series.report_early = [&](std::uint64_t place, const search::Trial& trial) {
-      on_failure_out_of_turn(lineages_.at(first + place), trial);
+      on_failure_out_of_turn(seeds_.at(first + place), trial);
     };
-    series.progress = [&](const TrialProgress& running) { show_status(running); };
+    series.progress = [&](const TrialProgress& running) { show_status(running, first); };
+    series.lateness = [&](std::uint64_t place, raft::Duration age) {
+      return lateness_of(first + place, age);
+    };
+    series.preview = [&](std::uint64_t place, const search::Trial& trial) {
+      preview(first + place, trial);
+    };
     if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
+    make_folders_of_outputs();  // a run removes its folder if it is empty
     status_.erase();
-    campaign_.finished = used_up_ && lineages_.empty() && exit_code_ == kPass;
+    campaign_.finished = used_up_ && seeds_.empty() && exit_code_ == kPass;
     save();
     if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
     if (exit_code_ >= kSignalled) note_trouble(exit_code_, "A signal interrupted the soak.");
@@ -113,12 +124,12 @@ class Soak {
     for (const auto& [scenario, trial] : to_shrink_) {
       if (exit_code_ >= kSignalled) break;
       report_once();  // shrinking takes minutes, and a job may be killed at its time limit
-      if (trial.folder.empty()) continue;
       if (const int signal = investigate(scenario, trial, options_, console_))
         exit_code_ = kSignalled + signal;
     }
     const int verdict = summarize(campaign_, options_.coverage, console_);
     report_once();
+    console_.prose(options_.known.unused_text(campaign_.broken_rules()));
     for (const std::uint64_t seed : failed_out_of_turn_)
       console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
                                  exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
@@ -130,6 +141,18 @@ class Soak {
   }
 
  private:
+  // From its request to its report.
+  struct OpenSeed {
+    search::Lineage lineage;
+    raft::Duration expected{};
+    bool is_shown = false;  // before its turn
+  };
+
+  void make_folders_of_outputs() const {
+    for (const auto& file : {options_.coverage, options_.reports.junit, options_.reports.markdown})
+      make_folder_among_runs(file, options_.out);
+  }
+
   int exit_code_with(int verdict) const {
     const int code = worse(exit_code_, verdict);
     return has_mistake_ && (code == kPass || code == kUnknown) ? kUsage : code;
@@ -151,11 +174,15 @@ class Soak {
   }
 
   void spare_disks_if_needed() {
+    if (options_.disk_faults == false) options_.limits.spares_disks = true;
+    if (options_.disk_faults) return;
     const std::string& name = options_.limits.kind;
     const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
     if (kind == nullptr || !kind->program.has_disk) return;
     const std::string why = why_no_disk_faults(*kind, options_.simulate);
+    // In the simulator the kind decides this, not the machine.
+    if (!options_.simulate) options_.disk_faults = why.empty();
     if (why.empty()) return;
     options_.limits.spares_disks = true;
     console_.warn("This soak draws no disk faults: " + why);
@@ -195,47 +222,39 @@ class Soak {
     }
     campaign_ = *earlier;
     campaign_.finished = false;
+    campaign_.mark_known(options_.known);
     began_ -= std::chrono::duration_cast<raft::Duration>(
         std::chrono::duration<double>(campaign_.seconds));
     console_.warn(fmt::format("Resuming after {}. --seeds and --for include that work.",
                               evidence::count(campaign_.seeds, "seed")));
-    for (const search::Group& group : campaign_.groups)
+    for (const search::Group& group : campaign_.groups) {
+      shown_.insert(group.signature);
       resume_shrinking(group);
+    }
     return true;
   }
 
   void resume_shrinking(const search::Group& group) {
-    if (group.verdict != search::TrialVerdict::fail || !may_shrink(group.folder)) return;
+    if (group.broken.empty() || group.is_known || !may_shrink(group.folder)) return;
+    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
+    const auto scenario = read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_);
+    if (!scenario) return;
     search::Trial trial;
     trial.check = group.check;
-    trial.faults = group.faults;
-    trial.signatures = {group.signature};
-    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or("")))
-      return plan_to_shrink({}, trial);
+    trial.broken = group.broken;
     trial.folder = group.folder;
-    if (const auto scenario =
-            read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_))
-      plan_to_shrink(*scenario, trial);
+    StuckNodes stuck;
+    evidence::RunReader(group.folder).read(stuck);
+    trial.stuck = stuck.waits();
+    plan_to_shrink(*scenario, trial);
   }
 
   bool may_shrink(const std::string& folder) const {
     return !options_.no_shrink && !folder.empty();
   }
 
-  // Of the failures that broke one rule, that with the mildest faults says the most. A trial
-  // without a folder was shrunk before the soak was resumed.
   void plan_to_shrink(const scenario::Scenario& scenario, const search::Trial& trial) {
-    const auto rival = std::ranges::find_if(to_shrink_, [&](const auto& planned) {
-      return search::rule_of(planned.second.signatures.at(0)) ==
-             search::rule_of(trial.signatures.at(0));
-    });
-    if (rival == to_shrink_.end()) {
-      const auto is_open = [](const auto& planned) { return !planned.second.folder.empty(); };
-      if (std::ranges::count_if(to_shrink_, is_open) < kGroupsShrunk)
-        to_shrink_.emplace_back(scenario, trial);
-    } else if (search::gravity_of(trial.faults) < search::gravity_of(rival->second.faults)) {
-      *rival = {scenario, trial};
-    }
+    if (std::ssize(to_shrink_) < kGroupsShrunk) to_shrink_.emplace_back(scenario, trial);
   }
 
   // A soak of one seed repeats a failure. It must not overwrite the campaign that found it.
@@ -279,9 +298,37 @@ class Soak {
     return std::min(left.value_or(by_seeds), by_seeds);
   }
 
-  void show_status(const TrialProgress& running) {
-    if (status_.is_due())
-      status_.show(soak_status(campaign_, running, elapsed(), seconds_left(), last_violation_));
+  void show_status(const TrialProgress& running, std::uint64_t first) {
+    std::map<std::uint64_t, raft::Duration> slow;
+    for (const auto& [place, age] : running.slow)
+      slow[seeds_.at(first + place).lineage.back()] = age;
+    // In a log, the next status may be minutes away.
+    const bool is_news = !slow.empty() && slow.rbegin()->first != last_slow_seed_;
+    if (is_news) last_slow_seed_ = slow.rbegin()->first;
+    if (!is_news && !status_.is_due()) return;
+    std::vector<std::string> lines =
+        soak_status(campaign_, running, elapsed(), seconds_left(), last_violation_);
+    if (!slow.empty()) lines.push_back(slow_seeds_line(slow));
+    status_.show(lines);
+  }
+
+  search::Lateness lateness_of(std::uint64_t place, raft::Duration age) const {
+    std::optional<raft::Duration> overtime;
+    const raft::Duration since_start = proxy::monotonic_now() - began_;
+    if (time_ && since_start >= *time_) overtime = since_start - *time_;
+    return patience_.lateness_of({age, seeds_.at(place).expected, options_.simulate}, overtime);
+  }
+
+  // A machine without disk faults would otherwise draw another scenario from the same command.
+  bool insists_on_disk_faults(const search::Lineage& lineage) const {
+    if (options_.disk_faults != true) return false;
+    search::Limits spared = options_.limits;
+    spared.spares_disks = true;
+    try {
+      return search::generate(grammar_, lineage, spared) != scenario_of(lineage);
+    } catch (const search::GrammarError&) {  // the grammar has only disk faults
+      return true;
+    }
   }
 
   std::string run_again(const search::Lineage& lineage) const {
@@ -291,8 +338,9 @@ class Soak {
         lineage.size() == 1
             ? ""
             : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
-    return fmt::format("{} soak {}{}{}--seed {} --seeds 1", program(), grammar,
-                       drawing_flags(options_), vary, lineage.back());
+    return fmt::format(
+        "{} soak {}{}{}{}--seed {} --seeds 1", program(), grammar, drawing_flags(options_),
+        insists_on_disk_faults(lineage) ? "--disk-faults yes " : "", vary, lineage.back());
   }
 
   scenario::Scenario scenario_of(const search::Lineage& lineage) const {
@@ -300,6 +348,7 @@ class Soak {
   }
 
   std::optional<TrialRequest> request(std::uint64_t place) {
+    if (is_ending_) return std::nullopt;
     const std::uint64_t offset = place * options_.shard.count + options_.shard.index - 1;
     const std::uint64_t seed = options_.seed + offset;
     used_up_ = seed < options_.seed || (options_.seeds && offset >= *options_.seeds) ||
@@ -308,9 +357,12 @@ class Soak {
     search::Lineage lineage = options_.vary;
     lineage.push_back(seed);
     if (options_.guided) lineage = campaign_.guide(place, seed);
-    lineages_[place] = lineage;
+    seeds_[place] = {lineage};
     try {
-      return TrialRequest{scenario_of(lineage), run_options(options_, run_again(lineage))};
+      TrialRequest request{scenario_of(lineage), run_options(options_, run_again(lineage)),
+                           &options_.known};
+      seeds_[place].expected = run::expected_time(scenario::in_real_time(request.scenario));
+      return request;
     } catch (const search::GrammarError& error) {
       if (place == 0) throw;
       status_.erase();
@@ -325,7 +377,8 @@ class Soak {
 
   // Returns false if the soak ends with this run.
   bool on_finished(search::Trial& trial) {
-    const search::Lineage lineage = lineages_.extract(campaign_.seeds).mapped();
+    const OpenSeed seed = seeds_.extract(campaign_.seeds).mapped();
+    const search::Lineage& lineage = seed.lineage;
     if (trial.verdict == search::TrialVerdict::harness_error ||
         trial.verdict == search::TrialVerdict::interrupted) {
       status_.erase();
@@ -340,18 +393,47 @@ class Soak {
     }
     search::Group* group = campaign_.add(lineage, trial);
     if (group && group->count == 1) on_new_group(*group, lineage, trial);
-    if (group && group->count > kFoldersPerGroup && is_dispensable(lineage, trial)) {
+    if (group && group->count > kFoldersPerGroup && !seed.is_shown &&
+        is_dispensable(lineage, trial)) {
       std::error_code ignored;
       std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
     }
     if (!options_.reports.junit.empty())
       outcome_.seeds.add(record_of(lineage.back(), trial, run_again(lineage)), group);
     if (!trial.folder.empty()) last_kept_ = trial.folder;
-    if (trial.verdict == search::TrialVerdict::fail)
-      last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
-    console_.json(soaked_json(lineage.back(), trial));
+    if (!seed.is_shown) show(lineage, trial);
     if (group || proxy::monotonic_now() >= saved_at_ + kSaveInterval) save();
-    return trial.verdict != search::TrialVerdict::fail || options_.keep_going;
+    return !ends_soak(trial);
+  }
+
+  bool ends_soak(const search::Trial& trial) const {
+    return trial.verdict == search::TrialVerdict::fail && !trial.is_known && !options_.keep_going;
+  }
+
+  // Once for each seed with a verdict.
+  void show(const search::Lineage& lineage, const search::Trial& trial) {
+    if (trial.check == search::kUnfinished) {
+      status_.erase();
+      console_.prose(fmt::format("\nseed {} is {}\nrun it again: {}\n", lineage.back(),
+                                 trial.reason, run_again(lineage)));
+    } else {
+      patience_.on_finished(std::chrono::duration_cast<raft::Duration>(
+          std::chrono::duration<double>(trial.wall_seconds)));
+    }
+    if (trial.verdict == search::TrialVerdict::fail) {
+      last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
+      if (shown_.insert(trial.signatures.at(0)).second) show_failure(lineage, trial);
+    }
+    console_.json(soaked_json(lineage.back(), trial));
+  }
+
+  // The campaign counts the seed only in its turn, so that it has no gaps.
+  void preview(std::uint64_t place, const search::Trial& trial) {
+    if (exit_code_of(trial.verdict) == kHarnessError) return;
+    OpenSeed& seed = seeds_.at(place);
+    seed.is_shown = true;
+    show(seed.lineage, trial);
+    is_ending_ = is_ending_ || ends_soak(trial);
   }
 
   // A failure in real time may never come again.
@@ -362,9 +444,12 @@ class Soak {
   }
 
   // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
-  void on_failure_out_of_turn(const search::Lineage& lineage, const search::Trial& trial) {
-    show_failure(lineage, trial);
-    console_.json(soaked_json(lineage.back(), trial));
+  void on_failure_out_of_turn(const OpenSeed& seed, const search::Trial& trial) {
+    const search::Lineage& lineage = seed.lineage;
+    if (!seed.is_shown) {
+      show_failure(lineage, trial);
+      console_.json(soaked_json(lineage.back(), trial));
+    }
     failed_out_of_turn_.push_back(lineage.back());
     outcome_.seeds.add_uncounted(record_of(lineage.back(), trial, run_again(lineage)));
     // OUT/latest stays with the failure that ended the soak.
@@ -374,21 +459,26 @@ class Soak {
 
   void show_failure(const search::Lineage& lineage, const search::Trial& trial) {
     status_.erase();
+    if (trial.is_known) {
+      return console_.prose('\n' +
+                            report::indented(fmt::format("seed {} has a known failure: {}",
+                                                         lineage.back(), trial.signatures.at(0)),
+                                             0));
+    }
     console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
                                      fmt::format("\nseed {} fails\n", lineage.back())));
-    console_.prose(failure_text(trial, options_));
+    console_.prose(failure_text(trial, options_) + options_.known.unlisted_text(trial.broken));
     console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
                                   run_again(lineage), options_.commit));
+    if (!options_.no_shrink && options_.keep == Keep::never)
+      console_.prose("With --keep never, squall does not shrink.\n");
   }
 
   void on_new_group(search::Group& group, const search::Lineage& lineage,
                     const search::Trial& trial) {
     group.run_again = run_again(lineage);
-    if (trial.verdict != search::TrialVerdict::fail) return;
-    show_failure(lineage, trial);
+    if (trial.verdict != search::TrialVerdict::fail || trial.is_known) return;
     if (may_shrink(trial.folder)) plan_to_shrink(scenario_of(lineage), trial);
-    if (!options_.no_shrink && options_.keep == Keep::never)
-      console_.prose("With --keep never, squall does not shrink.\n");
   }
 
   SoakOptions options_;
@@ -401,13 +491,17 @@ class Soak {
   raft::Time saved_at_ = began_;
   search::Campaign campaign_;
   SoakOutcome outcome_{campaign_, ""};
-  std::optional<bool> reports_written_;                // nothing before the attempt
-  std::map<std::uint64_t, search::Lineage> lineages_;  // of the unreported trials, by place
+  std::optional<bool> reports_written_;      // nothing before the attempt
+  std::map<std::uint64_t, OpenSeed> seeds_;  // by place
+  search::SeedPatience patience_{options_.grace};
+  std::optional<std::uint64_t> last_slow_seed_;
+  std::set<std::string> shown_;  // the signatures of failures
   std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
   std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
   std::string last_kept_;
   std::string last_violation_ = "none";
   bool used_up_ = false;      // the seeds or the time
+  bool is_ending_ = false;    // a failure that ends the soak waits for its turn
   bool has_mistake_ = false;  // a seed has drawn an invalid scenario
   bool warned_ = false;
   int exit_code_ = kPass;  // apart from the verdicts

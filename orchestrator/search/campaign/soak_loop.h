@@ -18,6 +18,9 @@ struct SoakOptions : SearchOptions {
   std::uint64_t seed = 1;                          // the first one
   std::optional<std::uint64_t> seeds;              // their number, in all shards together
   std::optional<scenario::Duration> for_duration;  // start no further seed after this time
+  std::optional<scenario::Duration> grace;         // for the seeds that run then
+  std::optional<bool> disk_faults;                 // nullopt: if the machine allows them
+  KnownFailures known;
   bool until_fail = false;
   bool keep_going = false;  // after a failure
   bool guided = false;      // by coverage

@@ -19,7 +19,8 @@ namespace {
 constexpr const char* kSoakClass = "soak";
 
 std::string key_of_group(const search::Group* group) {
-  return group ? fmt::format("{} {}", name_of(group->verdict), group->signature) : "";
+  return group ? fmt::format("{} {} {}", name_of(group->verdict), group->is_known, group->signature)
+               : "";
 }
 
 // The campaigns of the releases have only the reason.
@@ -38,6 +39,8 @@ RunRecord case_of_group(const search::Group& group, std::uint64_t seeds) {
   RunRecord record =
       shared_case(fmt::format("{} like this: {}", evidence::count(seeds, "seed"), group.signature),
                   exit_code_of(group.verdict));
+  record.figures.is_known = group.is_known;
+  record.broken = group.broken;
   record.check = group.check;
   record.message = fmt::format("{}\nseeds: {}", message_of(group), seeds_text(group));
   record.run_again = group.run_again;
@@ -69,11 +72,14 @@ std::string without_markup(std::string_view raw) {
 
 std::string section_of(const search::Group& group) {
   std::string details = fmt::format("signature: {}\nseeds: {}", group.signature, seeds_text(group));
+  for (std::size_t i = 1; i < group.broken.size(); ++i)
+    details += "\nalso: " + signature_of(group.broken[i]);
   if (!group.faults.empty())
     details += fmt::format("\nfaults in all of them: {}", fmt::join(group.faults, ", "));
   if (!group.folder.empty()) details += "\nevidence: " + group.folder;
   details += "\nrun it again: " + group.run_again;
-  return fmt::format("\n### {} {} in {}\n{}{}", word_for(exit_code_of(group.verdict)),
+  return fmt::format("\n### {} {} in {}\n{}{}",
+                     group.is_known ? "KNOWN" : word_for(exit_code_of(group.verdict)),
                      without_markup(group.check), evidence::count(group.count, "seed"),
                      fenced_block(message_of(group)), fenced_block(details));
 }
@@ -96,6 +102,8 @@ RunRecord record_of(std::uint64_t seed, const search::Trial& trial, std::string 
   RunRecord record{kSoakClass, kSoakClass, seed, std::move(run_again)};
   record.figures.exit_code = exit_code_of(trial.verdict);
   record.figures.wall_seconds = trial.wall_seconds;
+  record.figures.is_known = trial.is_known;
+  record.broken = trial.broken;
   record.check = trial.check;
   record.message = trial.message.empty() ? trial.reason : trial.message;
   record.folder = trial.folder;
@@ -133,13 +141,13 @@ std::string soak_markdown(const SoakOutcome& outcome) {
   if (!outcome.trouble.empty()) text += "\n### Not complete\n" + fenced_block(outcome.trouble);
   for (const RunRecord& late : outcome.seeds.uncounted()) {
     text += fmt::format(
-        "\n### FAIL {} in seed {}, not counted\n{}{}", without_markup(late.check), late.seed,
-        fenced_block(late.message),
+        "\n### {} {} in seed {}, not counted\n{}{}", late.figures.is_known ? "KNOWN" : "FAIL",
+        without_markup(late.check), late.seed, fenced_block(late.message),
         fenced_block(fmt::format("evidence: {}\nrun it again: {}", late.folder, late.run_again)));
   }
   std::vector<search::Group> groups = campaign.groups;
   std::stable_partition(groups.begin(), groups.end(), [](const auto& group) {
-    return group.verdict == search::TrialVerdict::fail;
+    return group.verdict == search::TrialVerdict::fail && !group.is_known;
   });
   for (std::size_t i = 0; i < std::min(groups.size(), kMostSections); ++i)
     text += section_of(groups[i]);

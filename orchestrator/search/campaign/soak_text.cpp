@@ -11,7 +11,6 @@
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/search/campaign/failure.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
@@ -85,15 +84,19 @@ std::string documented_fact(const search::Documented& sum, std::uint64_t seeds) 
                      evidence::count(seeds, "seed"), sum.most_seed);
 }
 
-// "[after power_loss], in every seed: kill, power_loss". Empty if the signature has none.
-std::string faults_line(const search::Group& group) {
-  const std::string_view added =
-      std::string_view(group.signature).substr(search::rule_of(group.signature).size());
-  if (added.empty()) return {};
-  return report::indented(
-      fmt::format("{}{}{}", added.substr(1),
-                  group.faults.empty() ? "" : ", in every seed: ", fmt::join(group.faults, ", ")),
-      2);
+// The signature is whole, while the reason has only one line.
+std::string rules_and_faults(const search::Group& group) {
+  if (group.verdict != search::TrialVerdict::fail) return {};
+  std::string text = report::indented(group.signature, 2);
+  for (std::size_t i = 1; i < group.broken.size(); ++i)
+    text += report::indented("also: " + signature_of(group.broken[i]), 2);
+  if (group.faults.empty()) return text;
+  return text + report::indented(
+                    fmt::format("faults in every seed: {}", fmt::join(group.faults, ", ")), 2);
+}
+
+bool is_new_failure(const search::Group& group) {
+  return group.verdict == search::TrialVerdict::fail && !group.is_known;
 }
 
 std::string coverage_table(const search::Campaign& campaign) {
@@ -129,17 +132,19 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
   // Failures come last, where the reader's eye is.
   std::sort(groups.begin(), groups.end(), [](const search::Group& a, const search::Group& b) {
     if (a.verdict != b.verdict) return b.verdict == search::TrialVerdict::fail;
+    if (a.is_known != b.is_known) return a.is_known;
     return std::tie(a.check, a.seeds) < std::tie(b.check, b.seeds);
   });
   std::string text = fmt::format("\n{:<9}{:<29}{:>6}  seeds\n", "verdict", "check", "runs");
   for (const search::Group& group : groups) {
-    text +=
-        console.coloured(group.verdict == search::TrialVerdict::fail ? Colour::bad : Colour::plain,
-                         report::printable(fmt::format("{:<9}{:<29}{:>6}  ", name_of(group.verdict),
-                                                       group.check, group.count)));
+    text += console.coloured(
+        is_new_failure(group) ? Colour::bad : Colour::plain,
+        report::printable(fmt::format("{:<9}{:<29}{:>6}  ",
+                                      group.is_known ? "known" : name_of(group.verdict),
+                                      group.check, group.count)));
     text += report::hanging(seeds_text(group), 46) + '\n';
-    text +=
-        report::indented(group.reason.substr(group.reason.find(' ') + 1), 2) + faults_line(group);
+    text += report::indented(group.reason.substr(group.reason.find(' ') + 1), 2) +
+            rules_and_faults(group);
     if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
     text += "  " + report::printable(group.run_again) + '\n';
   }
@@ -154,6 +159,8 @@ std::string totals_json(const search::Campaign& campaign) {
       .field("passed", campaign.count(search::TrialVerdict::pass))
       .field("failed", campaign.count(search::TrialVerdict::fail))
       .field("unknown", campaign.count(search::TrialVerdict::unknown))
+      .field("known", campaign.known_failures())
+      .field("unfinished", campaign.unfinished())
       .field("points", campaign.coverage.size())
       .begin_object("workloads");
   for (const std::string_view workload : search::kWorkloads) {
@@ -162,6 +169,14 @@ std::string totals_json(const search::Campaign& campaign) {
       line.field(workload, seeds->second);
   }
   line.end_object();
+  line.begin_array("failures");
+  for (const search::Group& group : campaign.groups) {
+    if (group.verdict != search::TrialVerdict::fail) continue;
+    line.begin_object().field("signature", group.signature).field("count", group.count);
+    add_rules(line, group.broken, group.is_known);
+    line.end_object();
+  }
+  line.end_array();
   search::write_documented(line, campaign.documented);
   line.end_line();
   return json;
@@ -201,12 +216,22 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
     activity[name] += number;
   const std::array<std::string, 2> counts = activity_lines(activity);
   const std::set<std::string>& faults = running.faults;
+  const std::uint64_t done = campaign.seeds + running.finished;
   return {fmt::format("{} elapsed{}, {} done ({} a minute)", stopwatch(elapsed),
-                      left ? ", " + stopwatch(*left) + " left" : "",
-                      evidence::count(campaign.seeds, "seed"), per_minute(campaign.seeds, elapsed)),
+                      left ? ", " + stopwatch(*left) + " left" : "", evidence::count(done, "seed"),
+                      per_minute(done, elapsed)),
           "  " + counts[0], "  " + counts[1],
           fmt::format("  last violation: {}{}{}", last_violation,
                       faults.empty() ? "" : "; in force: ", fmt::join(faults, ", "))};
+}
+
+std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages) {
+  std::vector<std::string> seeds;
+  seeds.reserve(ages.size());
+  for (const auto& [seed, age] : ages)
+    seeds.push_back(
+        fmt::format("seed {} for {}", seed, stopwatch(std::chrono::duration<double>(age).count())));
+  return fmt::format("  slow: {}", fmt::join(seeds, ", "));
 }
 
 std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
@@ -223,7 +248,10 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
   const int exit_code =
       trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal) : exit_code_of(trial.verdict);
-  line.field("exit_code", exit_code).field("workload", trial.workload).begin_array("faults_before");
+  add_rules(line, trial.broken, trial.is_known);
+  line.field("exit_code", trial.is_known ? kPass : exit_code)
+      .field("workload", trial.workload)
+      .begin_array("faults_before");
   for (const std::string& fault : trial.faults)
     line.element(fault);
   line.end_array();
@@ -250,10 +278,15 @@ std::string totals_text(const search::Campaign& campaign) {
   const auto with = [&](search::TrialVerdict verdict) {
     return evidence::grouped(campaign.count(verdict));
   };
-  return fmt::format("{} in {} ({} a minute): {} passed, {} failed, {} unknown",
+  const auto part = [](std::uint64_t number, std::string_view word) {
+    return number == 0 ? "" : fmt::format(" ({} {})", evidence::grouped(number), word);
+  };
+  return fmt::format("{} in {} ({} a minute): {} passed, {} failed{}, {} unknown{}",
                      evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
                      per_minute(campaign.seeds, campaign.seconds), with(search::TrialVerdict::pass),
-                     with(search::TrialVerdict::fail), with(search::TrialVerdict::unknown));
+                     with(search::TrialVerdict::fail), part(campaign.known_failures(), "known"),
+                     with(search::TrialVerdict::unknown),
+                     part(campaign.unfinished(), search::kUnfinished));
 }
 
 std::vector<std::string> facts_of(const search::Campaign& campaign) {
@@ -273,13 +306,14 @@ std::string seeds_text(const search::Group& group) {
 }
 
 int exit_code_of(const search::Campaign& campaign) {
-  if (campaign.count(search::TrialVerdict::fail) > 0) return kFail;
+  if (std::ranges::any_of(campaign.groups, is_new_failure)) return kFail;
   return campaign.count(search::TrialVerdict::unknown) > 0 ? kUnknown : kPass;
 }
 
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
               report::ConsoleLog& console) {
-  console.prose(console.coloured(Colour::strong, fmt::format("\n{}\n", totals_text(campaign))));
+  console.prose(
+      console.coloured(Colour::strong, '\n' + report::indented(totals_text(campaign), 0)));
   for (const std::string& fact : facts_of(campaign))
     console.prose(report::indented(fact, 2));
   if (campaign.seeds > 0)

@@ -30,6 +30,9 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation);
 
+// "  slow: seed 7 for 0:45". The ages are by seed.
+std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages);
+
 std::string soaked_json(std::uint64_t seed, const search::Trial& trial);
 
 // The account of a run that did not pass, and where its evidence is.
@@ -42,7 +45,7 @@ std::vector<std::string> facts_of(const search::Campaign& campaign);
 // "3 7 8 12 20 ..."
 std::string seeds_text(const search::Group& group);
 
-// The exit code for the seeds that the campaign counts.
+// The exit code for the seeds that the campaign counts. Known failures do not change it.
 int exit_code_of(const search::Campaign& campaign);
 
 // Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path

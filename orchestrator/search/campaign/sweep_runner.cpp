@@ -148,6 +148,7 @@ class Sweep {
         .field("role", point.type.role)
         .field("all_nodes", point.type.all_nodes)
         .field("verdict", verdict ? name_of(*verdict) : kNotReached)
+        .field("rule", trial.broken.empty() ? "" : trial.broken.front().rule)
         .field("reason", trial.reason)
         .field("folder", last_kept_ == trial.folder ? trial.folder : "")
         .end_line();

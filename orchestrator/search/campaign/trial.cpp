@@ -7,11 +7,11 @@
 
 #include <sys/resource.h>
 
+#include "node/protocol/crash_identity.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/search/campaign/failure.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/utf8.h"
 
@@ -47,7 +47,55 @@ std::vector<search::Documented> documented_sums(const checks::Result& result) {
   return all;
 }
 
-search::Trial trial_of(const FinishedRun& run) {
+// A run has room for one observer.
+class TrialObservers final : public evidence::Observer {
+ public:
+  explicit TrialObservers(search::Coverage* coverage) : coverage_(coverage) {}
+  void on_node(const evidence::NodeEvent& event) override {
+    stuck_.on_node(event);
+    if (coverage_) coverage_->on_node(event);
+  }
+  void on_operation(const evidence::Operation& operation) override {
+    if (coverage_) coverage_->on_operation(operation);
+  }
+  void on_fault(const evidence::FaultEvent& event) override {
+    if (coverage_) coverage_->on_fault(event);
+  }
+  void on_network(const evidence::NetworkEvent& event) override {
+    if (coverage_) coverage_->on_network(event);
+  }
+  void on_caught_up() override {
+    if (coverage_) coverage_->on_caught_up();
+  }
+  const StuckNodes& stuck() const { return stuck_; }
+
+ private:
+  evidence::Observer* coverage_;
+  StuckNodes stuck_;
+};
+
+// No rule is broken, so only the first words tell the reasons of one check apart.
+std::string signature_of_unknown(const checks::CheckResult& check) {
+  constexpr int kWords = 12;
+  const std::string words = node::without_values(check.message);
+  std::size_t end = 0;
+  for (int word = 0; word < kWords && end != std::string::npos; ++word)
+    end = words.find(' ', end + 1);
+  return fmt::format("{}: {}", check.name, words.substr(0, end));
+}
+
+// A run with known and new failures counts, and is shrunk, as the first of the new ones.
+report::Reason reason_to_report(const FinishedRun& run, const KnownFailures& known) {
+  checks::Result news = run.result;
+  std::erase_if(news.checks, [&](const checks::CheckResult& check) {
+    return check.verdict != checks::Verdict::fail || known.covers(check.broken);
+  });
+  const bool has_reason =
+      std::ranges::count(news.checks, run.reason.check, &checks::CheckResult::name) > 0;
+  return has_reason || news.checks.empty() ? run.reason : report::reason_for(news, run.folder);
+}
+
+search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   constexpr std::size_t kMessageBytes = 2000;
   search::Trial trial;
   trial.folder = run.folder.string();
@@ -65,18 +113,23 @@ search::Trial trial_of(const FinishedRun& run) {
   trial.documented = documented_sums(run.result);
   if (run.exit_code == kPass) return trial;
   if (run.faults) trial.faults = *run.faults;
-  trial.check = run.reason.check;
-  trial.reason = run.reason.line;
-  trial.where = run.reason.where;
+  const report::Reason reason = reason_to_report(run, known);
+  trial.check = reason.check;
+  trial.reason = reason.line;
+  trial.where = reason.where;
   trial.account = report::short_account(run.result, run.folder, false) + run.stuck;
+  trial.broken = rules_broken_in(run.result, trial.check);
+  trial.is_known = known.covers(trial.broken);
+  std::ranges::stable_partition(trial.broken, [&](const auto& rule) { return !known.lists(rule); });
+  for (const checks::BrokenRule& rule : trial.broken)
+    trial.signatures.push_back(signature_of(rule));
   for (const checks::CheckResult& check : run.result.checks) {
     if (check.verdict != run.result.verdict) continue;
-    const auto place =
-        check.name == trial.check ? trial.signatures.begin() : trial.signatures.end();
-    const std::string rule = search::signature_of(check.name, check.message);
-    trial.signatures.insert(place, run.faults ? search::with_faults(rule, *run.faults) : rule);
-    if (check.name == trial.check)
-      trial.message = squall::first_bytes(check.message, kMessageBytes);
+    const bool decides = check.name == trial.check;
+    if (decides) trial.message = squall::first_bytes(check.message, kMessageBytes);
+    if (check.verdict == checks::Verdict::fail) continue;
+    trial.signatures.insert(decides ? trial.signatures.begin() : trial.signatures.end(),
+                            signature_of_unknown(check));
   }
   return trial;
 }
@@ -100,14 +153,19 @@ std::string abandoned_folder(const TrialRequest& request) {
 search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage) {
   if (request.options.simulate) limit_processor_time(request.scenario);
   ScenarioRunOptions options = request.options;
-  options.observer = coverage;
+  TrialObservers observers(coverage);
+  options.observer = &observers;
   options.reads_ahead = !options.simulate;  // other trials use the other processors
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   const raft::Time began = proxy::monotonic_now();
-  search::Trial trial = trial_of(run_scenario(request.scenario, options, silent));
+  search::Trial trial = trial_of(run_scenario(request.scenario, options, silent),
+                                 request.known ? *request.known : KnownFailures{});
   trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
   trial.workload = workload_of(request.scenario);
-  if (trial.verdict == search::TrialVerdict::fail) trial.account += caveats_text(request.scenario);
+  if (trial.verdict == search::TrialVerdict::fail) {
+    trial.account += caveats_text(request.scenario);
+    trial.stuck = observers.stuck().waits();
+  }
   trial.nodes = request.scenario.cluster.nodes;
   if (!coverage) return trial;
   trial.activity = coverage->activity();
@@ -137,30 +195,40 @@ int exit_code_of(search::TrialVerdict verdict) {
   return kHarnessError;
 }
 
-// Only the signals of a program's own faults accuse the nodes.
+// The worker is squall's process, so its crash accuses no node. The host of a library catches the
+// crashes within that, and programs have processes of their own.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash) {
-  const auto by = [&](int signal) { return crash.starts_with(fmt::format("signal {} ", signal)); };
   search::Trial trial;
   trial.folder = abandoned_folder(request);
   trial.workload = workload_of(request.scenario);
-  if (request.options.simulate && !scenario::has_scheduled_kind(request.scenario) &&
-      (by(SIGSEGV) || by(SIGABRT) || by(SIGBUS) || by(SIGFPE) || by(SIGILL))) {
-    trial.verdict = search::TrialVerdict::fail;
-    trial.check = "no_crash";
-    trial.reason = fmt::format("no_crash: {} ended the process of the nodes", crash);
-  } else if (by(SIGXCPU)) {
+  if (crash.starts_with(fmt::format("signal {} ", SIGXCPU))) {
     trial.verdict = search::TrialVerdict::unknown;
     trial.check = "evidence";
     trial.reason = "evidence: the run used up its processor time; a node may loop for ever";
   } else {
     trial.verdict = search::TrialVerdict::harness_error;
-    trial.reason = "a run ended without a result" + (crash.empty() ? "" : ": " + crash);
+    trial.reason = "a run ended without a result" +
+                   (crash.empty() ? "" : ": squall's own process ended with " + crash);
   }
   trial.account = report::indented(trial.reason, 2);
   trial.signatures = {trial.reason};
   if (request.options.keep == Keep::never && !trial.folder.empty()) {
     std::filesystem::remove_all(std::exchange(trial.folder, ""));
   }
+  return trial;
+}
+
+search::Trial unfinished_trial(const TrialRequest& request, const std::string& folder,
+                               double seconds) {
+  search::Trial trial;
+  trial.check = search::kUnfinished;
+  trial.message = fmt::format("the time was up, and squall ended the run after {:.0f} s", seconds);
+  trial.reason = fmt::format("{}: {}", trial.check, trial.message);
+  trial.signatures = {trial.check};
+  trial.folder = folder;
+  trial.nodes = request.scenario.cluster.nodes;
+  trial.workload = workload_of(request.scenario);
+  trial.wall_seconds = seconds;
   return trial;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/campaign/trials.h"
 
-#include <csignal>
+#include <algorithm>
 #include <fstream>
 #include <map>
 #include <sstream>
@@ -122,15 +122,17 @@ class SeriesRun {
       keep_pace(proxy::monotonic_now() - due);
       pipe_.receive(unreported_);
       if (done) on_done(*done);
+      look_for_slow_trials();
       report();
     }
     for (const auto& [place, trial] : finished_) {
       const bool may_be_unique = is_in_real_time_ && series_.report_early;
-      if ((workers_.signal() != 0 || may_be_unique) &&
+      if ((workers_.signal() != 0 || may_be_unique || previewed_.contains(place)) &&
           trial.verdict == search::TrialVerdict::fail) {
         if (series_.report_early) series_.report_early(place, trial);
         continue;
       }
+      if (previewed_.contains(place)) continue;
       if (workers_.signal() != 0 && trial.verdict != search::TrialVerdict::interrupted) continue;
       std::error_code ignored;
       std::filesystem::remove_all(trial.folder, ignored);
@@ -143,6 +145,7 @@ class SeriesRun {
   struct Batch {
     std::vector<std::uint64_t> places;
     raft::Time began{};
+    bool is_stopped = false;  // it was overdue
   };
 
   unsigned jobs() const { return pace_ ? pace_->jobs() : std::max(series_.jobs, 1U); }
@@ -221,38 +224,49 @@ class SeriesRun {
     return {};
   }
 
+  void look_for_slow_trials() {
+    slow_.clear();
+    if (!series_.lateness) return;
+    for (auto& [task, batch] : batches_) {
+      const auto done =
+          static_cast<std::size_t>(std::ranges::count(workers_.early_output(task), '\n'));
+      if (done >= batch.places.size()) continue;
+      const raft::Duration age = proxy::monotonic_now() - batch.began;
+      const search::Lateness lateness = series_.lateness(batch.places[done], age);
+      if (lateness != search::Lateness::in_time) slow_[batch.places[done]] = age;
+      if (lateness == search::Lateness::overdue && !std::exchange(batch.is_stopped, true))
+        workers_.stop(task);
+    }
+  }
+
   void on_done(const Workers::Done& done) {
     const Batch batch = std::move(batches_.extract(done.task).mapped());
     std::istringstream lines(done.output);
     auto place = batch.places.begin();
     bool ended_early = false;
+    const auto unfinished = [&](std::uint64_t at, const std::string& folder) {
+      const std::chrono::duration<double> age = proxy::monotonic_now() - batch.began;
+      return unfinished_trial(requests_.at(at), folder, age.count());
+    };
     for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
       auto trial = search::trial_from(line);
       if (!trial) break;
       ended_early = trial->verdict != search::TrialVerdict::pass;
-      finish(*place, *std::move(trial));
+      const bool is_unfinished =
+          batch.is_stopped && trial->verdict == search::TrialVerdict::interrupted;
+      finish(*place, is_unfinished ? unfinished(*place, trial->folder) : *std::move(trial));
     }
-    if (place != batch.places.end() && !ended_early) on_crash(*place++, done.crash);
+    if (place != batch.places.end() && !ended_early) {
+      search::Trial trial = trial_without_result(requests_.at(*place), done.crash);
+      finish(*place, batch.is_stopped ? unfinished(*place, trial.folder) : std::move(trial));
+      ++place;
+    }
     time_per_trial_ =
         (proxy::monotonic_now() - batch.began) / (place - batch.places.begin()) + raft::Duration(1);
     waiting_.insert(place, batch.places.end());
   }
 
-  // A crash in memory leaves no evidence, so that trial runs again with files.
-  void on_crash(std::uint64_t place, const std::string& crash) {
-    TrialRequest& request = requests_.at(place);
-    search::Trial trial = trial_without_result(request, crash);
-    if (trial.verdict != search::TrialVerdict::fail || !is_in_memory(place) ||
-        request.options.keep == Keep::never)
-      return finish(place, std::move(trial));
-    request.options.needs_files = true;
-    crashed_.emplace(place, std::move(trial));
-    waiting_.insert(place);
-  }
-
   void finish(std::uint64_t place, search::Trial trial) {
-    if (auto first = crashed_.extract(place); first && trial.verdict != search::TrialVerdict::fail)
-      trial = std::move(first.mapped());
     if (pace_ && trial.verdict == search::TrialVerdict::unknown)
       pace_->on_unknown_verdict(proxy::monotonic_now());
     unreported_[place] = {trial.activity, {}};
@@ -266,7 +280,17 @@ class SeriesRun {
       is_wanted_ = series_.report(reported_, std::move(finished_.extract(reported_).mapped()));
     if (!is_wanted_ && workers_.signal() == 0) ended_.raise();
     unreported_.erase(unreported_.begin(), unreported_.lower_bound(reported_));
-    if (is_wanted_ && series_.progress) series_.progress(sum_of(unreported_));
+    previewed_.erase(previewed_.begin(), previewed_.lower_bound(reported_));
+    if (!is_wanted_) return;
+    for (const auto& [place, trial] : finished_) {
+      if (!series_.preview || !slow_.contains(reported_)) break;
+      if (previewed_.insert(place).second) series_.preview(place, trial);
+    }
+    if (!series_.progress) return;
+    TrialProgress progress = sum_of(unreported_);
+    progress.finished = finished_.size();
+    progress.slow = slow_;
+    series_.progress(progress);
   }
 
   static constexpr raft::Duration kBatchTime{400'000};
@@ -276,7 +300,8 @@ class SeriesRun {
   std::map<std::uint64_t, TrialRequest> requests_;  // of the trials that have not finished
   std::set<std::uint64_t> waiting_;                 // for a worker
   std::map<std::uint64_t, Batch> batches_;
-  std::map<std::uint64_t, search::Trial> crashed_;
+  std::map<std::uint64_t, raft::Duration> slow_;
+  std::set<std::uint64_t> previewed_;
   std::map<std::uint64_t, search::Trial> finished_;
   std::map<std::uint64_t, TrialProgress> unreported_;
   std::uint64_t requested_ = 0;

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// The many runs of `soak`, `shrink` and `confirm`. They run in workers, because a simulated
-// node that crashes takes its process with it. Runs in memory share a worker, many in a row.
+// The many runs of `soak`, `shrink` and `confirm`. They run in workers, so that a crash
+// loses one run. Runs in memory share a worker, many in a row.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "orchestrator/engine/output_file.h"
+#include "orchestrator/search/campaign/lateness.h"
 #include "orchestrator/search/campaign/trial.h"
 
 namespace commands {
 
 struct TrialProgress {
   search::Activity activity;
-  std::set<std::string> faults;  // in force
+  std::set<std::string> faults;                    // in force
+  std::uint64_t finished = 0;                      // they wait for an earlier one
+  std::map<std::uint64_t, raft::Duration> slow{};  // the age of each slow trial, by its place
 };
 
 // As many clusters of processes as the machine has room for: see search/pace.h.
@@ -34,6 +38,11 @@ struct TrialSeries {
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};
+  // If set, it is asked about each running trial. An overdue one ends as `unknown`.
+  std::function<search::Lateness(std::uint64_t place, raft::Duration age)> lateness{};
+  // Gets, once, each result that waits behind a slow trial. `report` gets it later, if at all, and
+  // its folder remains.
+  std::function<void(std::uint64_t place, const search::Trial& trial)> preview{};
 };
 
 // Returns the signal that interrupted the series, or 0.

@@ -35,6 +35,7 @@ class Inquiry {
   // As the user gave them. `simulate` says where the failure was found.
   const SearchOptions& options() const { return options_; }
   const std::string& check() const { return failure_.check; }
+  std::string signature() const { return signature_of(failure_.broken.at(0)); }
   bool fails_alike(const search::Trial& trial) const {
     return search::is_same_bug(failure_, trial);
   }

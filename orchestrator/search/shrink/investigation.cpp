@@ -14,13 +14,20 @@ namespace {
 
 // Returns whether the run reproduces.
 bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario) {
-  const std::optional<TwinRuns> twins = simulated.compare_with_failure(scenario);
-  if (!twins) return false;
-  simulated.inquiry().say(twins->have_same_history
-                              ? "It reproduces: a second run had the same history, to the byte."
-                              : fmt::format("It does not reproduce: a second run differs at {}.",
-                                            twins->first_difference));
-  return twins->have_same_history;
+  const std::optional<Repetition> second = simulated.compare_with_failure(scenario);
+  if (!second) return false;
+  const bool is_equal = second->twins.have_same_history;
+  if (!is_equal) {
+    simulated.inquiry().say(fmt::format("It does not reproduce: a second run differs at {}.",
+                                        second->twins.first_difference));
+  } else if (!second->fails_alike) {
+    simulated.inquiry().say(
+        "It does not reproduce: a second run had the same history, but not this failure.");
+  } else {
+    simulated.inquiry().say(
+        "It reproduces: a second run had the same history, to the byte, and broke the same rule.");
+  }
+  return is_equal && second->fails_alike;
 }
 
 void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {

@@ -55,16 +55,17 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
   return failing;
 }
 
-std::optional<TwinRuns> Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
-  std::optional<TwinRuns> twins;
+std::optional<Repetition> Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
+  std::optional<Repetition> second;
   repeat(
       scenario, 1,
       [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
       [&](const search::Trial& trial) {
-        twins = compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes);
+        second = {inquiry_.fails_alike(trial),
+                  compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes)};
         return false;
       });
-  return twins;
+  return second;
 }
 
 std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario) const {

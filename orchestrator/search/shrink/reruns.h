@@ -20,6 +20,11 @@ struct ShrinkInterrupted {
 
 struct ShrinkTimeIsUp {};
 
+struct Repetition {
+  bool fails_alike = false;
+  TwinRuns twins;
+};
+
 class Reruns {
  public:
   static Reruns simulated(Inquiry& inquiry) { return {inquiry, true}; }
@@ -43,7 +48,7 @@ class Reruns {
                                            unsigned least) const;
 
   // Runs the scenario of the investigated failure once more. Nullopt if the time is up.
-  std::optional<TwinRuns> compare_with_failure(const scenario::Scenario& scenario) const;
+  std::optional<Repetition> compare_with_failure(const scenario::Scenario& scenario) const;
   // Null if the run passes this time, crashes before it has written its evidence, or has no time.
   std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
 

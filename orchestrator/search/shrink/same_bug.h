@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the shrinker from exchanging one failure for another. A signature names only the broken
-// rule: all panics have the same one, and so have all reasons for which a cluster stands still.
+// Keeps the shrinker from exchanging one failure for another. All reasons for which a cluster
+// stands still break the same rule, so the places at which its nodes are stuck count too.
 #pragma once
 
 #include "orchestrator/scenario/scenario.h"
@@ -8,8 +8,8 @@
 
 namespace search {
 
-// Whether `other` has the signature of `failure`, and also its crash, its expectation and the place
-// at which a node is stuck.
+// Whether `other` broke the first rule of `failure` with the same detail. If that rule is about
+// progress, its nodes must also be stuck at the same place.
 bool is_same_bug(const Trial& failure, const Trial& other);
 
 // The shrinker goes no lower. A program may count its majority only when a reply arrives, as many

@@ -120,8 +120,8 @@ TEST_F(ResultTest, shows_the_neighbours_of_a_wrong_line_once) {
   run_.history("invoke c2/2 get k1");
   run_.history("ok c2/2 get k1", R"("value":"","log_index":1,"term":1,"node":"n3")");
   const std::string text = table();
-  EXPECT_THAT(text, AllOf(HasSubstr("  fail     no_stale_read, at "),
-                          HasSubstr("  fail     monotonic_sessions, at ")));
+  EXPECT_THAT(text, AllOf(HasSubstr("  fail     no_stale_read.old_state, at "),
+                          HasSubstr("  fail     monotonic_sessions.went_back, at ")));
   std::set<std::string> neighbours;
   for (const std::string& line : lines_of(text)) {
     if (line.starts_with("       ") && line.find("invokes") != line.npos) {
@@ -144,9 +144,9 @@ TEST_F(ResultTest, short_account_begins_with_the_first_wrong_step) {
   run_.node(2).lead({"n2", "n3"});
   run_.node(1).append({15}).persist().commit(5, R"("n1":5,"n2":0,"n3":5)");
   const std::string text = short_account(run_.judge(), run_.write(), false, kLeastAccount);
-  EXPECT_THAT(text, testing::StartsWith("  fail     election_safety, at "));
+  EXPECT_THAT(text, testing::StartsWith("  fail     election_safety.two_leaders, at "));
   EXPECT_LE(lines_of(text).size() - 1, kLeastAccount) << text;
-  EXPECT_THAT(text, HasSubstr("\n  fail     acknowledged_when_durable, at "));
+  EXPECT_THAT(text, HasSubstr("\n  fail     acknowledged_when_durable.early_ack, at "));
   EXPECT_EQ(reason_for(run_.judge(), run_.write()).where, "nodes/n2.jsonl:15");
 }
 

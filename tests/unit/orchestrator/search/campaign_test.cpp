@@ -10,33 +10,10 @@
 namespace search {
 namespace {
 
-TEST(Signature, ignores_nodes_numbers_and_values_but_not_the_rule) {
-  const std::string one = signature_of("c", "Rule: n1 and n2 lack 1 entry, \"abc\".");
-  EXPECT_EQ(one, signature_of("c", "Rule: n5 lacks 17 entries, \"x\"."));
-  EXPECT_NE(one, signature_of("c", "Rule: n5 repeats 17 entries."));
-  EXPECT_NE(one, signature_of("d", "Rule: n5 lacks 17 entries."));
-}
-
-TEST(Signature, has_the_gravest_fault_and_no_other) {
-  const auto after = [](const std::vector<std::string>& faults) {
-    return with_faults("c: x", faults);
-  };
-  EXPECT_EQ(after({}), "c: x [without faults]");
-  EXPECT_EQ(after({"delay", "kill", "power_loss"}), "c: x [after power_loss]");
-  EXPECT_EQ(after({"kill", "pause"}), after({"loss", "partition", "terminate"}));
-  unsigned milder = 0;
-  for (const char* fault : {"reset", "partition", "slow_disk", "kill", "clock", "disk_full",
-                            "power_loss", "wipe", "corrupt_file"})
-    EXPECT_EQ(gravity_of({fault, "delay"}), ++milder) << fault;
-}
-
-TEST(Signature, a_run_with_fewer_faults_fails_alike) {
-  Trial trial;
-  trial.verdict = TrialVerdict::fail;
-  trial.signatures = {with_faults("c: x", {"kill"})};
-  EXPECT_TRUE(trial.fails_with(with_faults("c: x", {"power_loss"})));
-  EXPECT_TRUE(trial.fails_with("c: x"));
-  EXPECT_FALSE(trial.fails_with(with_faults("c: y", {"kill"})));
+TEST(Signature, is_found_in_a_comment) {
+  const std::string signature = "no_crash.crashed: panic: " + std::string(200, 'x');
+  EXPECT_EQ(find_signature(signature_comment(signature) + "version: 1\n"), signature);
+  EXPECT_EQ(find_signature("# Breaks the check liveness at commit a.\nversion: 1\n"), "");
 }
 
 TEST(FailureRate, is_found_in_a_comment) {
@@ -138,14 +115,38 @@ TEST(Campaign, guides_alike_however_many_seeds_are_still_running) {
   EXPECT_NEAR(varied, 140, 30);
 }
 
-TEST(Signature, of_a_lost_write_is_alike_wherever_the_loss_shows) {
+TEST(Campaign, is_judged_by_the_list_of_its_reader) {
+  const checks::BrokenRule leaders{"election_safety.two_leaders"};
+  const checks::BrokenRule entries{"state_machine_safety.entries_differ"};
+  Campaign campaign;
   Trial trial;
   trial.verdict = TrialVerdict::fail;
-  trial.signatures = {signature_of("set", "Lost write: in the end every node has every write."),
-                      signature_of("no_crash", "No crash: n1 ended with a panic")};
-  EXPECT_TRUE(trial.fails_with(signature_of("set", "Lost write: an element stays in the set.")));
-  EXPECT_FALSE(trial.fails_with(signature_of("set", "Stale read: a read sees every write.")));
-  EXPECT_FALSE(trial.fails_with(signature_of("no_crash", "No crash: n1 ended with a signal")));
+  trial.signatures = {leaders.rule};
+  trial.broken = {leaders};
+  campaign.add({1}, trial);
+  trial.broken = {leaders, entries};
+  campaign.add({2}, trial);
+  auto stored = campaign_from(to_json(campaign));
+  ASSERT_TRUE(stored);
+  commands::KnownFailures known;
+  ASSERT_TRUE(known.add_rule(leaders.rule));
+  stored->mark_known(known);
+  EXPECT_EQ(stored->known_failures(), 0U);
+  ASSERT_TRUE(known.add_rule(entries.rule));
+  stored->mark_known(known);
+  EXPECT_EQ(stored->known_failures(), 2U);
+  stored->mark_known({});
+  EXPECT_EQ(stored->known_failures(), 0U);
+}
+
+TEST(Trial, keeps_its_rules_and_stuck_nodes_between_processes) {
+  Trial trial;
+  trial.broken = {{"no_crash.crashed", "panic: \"x\""}};
+  trial.stuck = {{"a.go:1", "b.go:2"}, {"c.go:3"}};
+  const auto passed_on = trial_from(to_json(trial));
+  ASSERT_TRUE(passed_on);
+  EXPECT_EQ(passed_on->broken, trial.broken);
+  EXPECT_EQ(passed_on->stuck, trial.stuck);
 }
 
 }  // namespace

@@ -3,40 +3,37 @@
 
 #include <gtest/gtest.h>
 
-#include "orchestrator/search/campaign/failure.h"
-
 namespace search {
 namespace {
 
-Trial failed(const std::string& check, const std::string& message, const std::string& stuck = "") {
+Trial failed(const checks::BrokenRule& broken, const std::string& stuck = "") {
   Trial trial;
   trial.verdict = TrialVerdict::fail;
-  trial.check = check;
-  trial.message = message;
-  trial.signatures = {signature_of(check, message)};
-  trial.account = "  fail     " + check + "\n           " + message + "\n" + stuck;
+  trial.check = broken.rule.substr(0, broken.rule.find('.'));
+  trial.broken = {broken};
+  if (!stuck.empty()) trial.stuck = {commands::waits_in(stuck)};
   return trial;
 }
 
-Trial panicked(const std::string& cause) {
-  return failed("no_crash",
-                "No crash: n1 (incarnation 1) ended unexpectedly, with exit code 1: the program "
-                "ended with exit code 2: panic: runtime error: " +
-                    cause);
-}
-
 Trial stuck_at(const std::string& waits) {
-  return failed("convergence", "The nodes did not converge.",
-                "  n2 is stuck: Start has not returned. Its goroutines wait:\n" + waits);
+  return failed({"convergence.timed_out"},
+                "Start has not returned. Its goroutines wait:\n" + waits);
 }
 
-TEST(SameBug, is_a_panic_with_the_same_words_at_the_same_line) {
-  const Trial first = panicked("index out of range [7] with length 3, at /a/raft.go:12");
-  EXPECT_TRUE(
-      is_same_bug(first, panicked("index out of range [2] with length 1, at /a/raft.go:12")));
+TEST(SameBug, has_the_same_rule_and_detail_whatever_its_message) {
+  const Trial first = failed({"no_crash.crashed", "panic: a, at raft.go:12"});
+  Trial reworded = first;
+  reworded.message = "Other words.";
+  EXPECT_TRUE(is_same_bug(first, reworded));
+  EXPECT_FALSE(is_same_bug(first, failed({"no_crash.crashed", "panic: a, at raft.go:90"})));
   EXPECT_FALSE(
-      is_same_bug(first, panicked("index out of range [7] with length 3, at /a/raft.go:90")));
-  EXPECT_FALSE(is_same_bug(first, panicked("slice bounds out of range [:7], at /a/raft.go:12")));
+      is_same_bug(failed({"election_safety.two_votes"}), failed({"election_safety.term_fell"})));
+}
+
+TEST(SameBug, may_show_after_another_rule_has_broken) {
+  Trial other = failed({"election_safety.two_votes"});
+  other.broken.push_back({"election_safety.two_leaders"});
+  EXPECT_TRUE(is_same_bug(failed({"election_safety.two_leaders"}), other));
 }
 
 TEST(SameBug, is_stuck_at_the_same_place_whoever_else_waits) {
@@ -49,7 +46,7 @@ TEST(SameBug, is_stuck_at_the_same_place_whoever_else_waits) {
 }
 
 TEST(SameBug, is_stuck_only_if_the_first_run_was) {
-  const Trial moving = failed("convergence", "The nodes did not converge.");
+  const Trial moving = failed({"convergence.timed_out"});
   const Trial stuck = stuck_at("    for a lock at raft.go:134 ticker\n");
   EXPECT_TRUE(is_same_bug(moving, moving));
   EXPECT_FALSE(is_same_bug(stuck, moving));
@@ -57,21 +54,8 @@ TEST(SameBug, is_stuck_only_if_the_first_run_was) {
 }
 
 TEST(SameBug, of_safety_does_not_depend_on_a_stuck_node) {
-  const std::string message = "n1 and n2 both led term 3.";
-  EXPECT_TRUE(is_same_bug(failed("election_safety", message, "  n3 is stuck: for good\n"),
-                          failed("election_safety", message)));
-}
-
-TEST(SameBug, misses_the_same_expectation) {
-  const auto missed = [](const std::string& end) {
-    return failed("expectations",
-                  "Expected: a node leads, all others follow it, no node is down "
-                  "or paused, and " +
-                      end);
-  };
-  const Trial first = missed("n1 has applied entry 7. Observed: it has 3");
-  EXPECT_TRUE(is_same_bug(first, missed("n2 has applied entry 4. Observed: it has 1")));
-  EXPECT_FALSE(is_same_bug(first, missed("n1 has a snapshot. Observed: it has 3")));
+  const checks::BrokenRule broken{"election_safety.two_leaders"};
+  EXPECT_TRUE(is_same_bug(failed(broken, "for good"), failed(broken)));
 }
 
 }  // namespace

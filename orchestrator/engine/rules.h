@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules that a run can break, and the failures that a user already knows of. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/checks/judge.h"
+#include "proxy/wire/json.h"
+#include "proxy/wire/result.h"
+
+namespace commands {
+
+using BrokenRules = std::vector<checks::BrokenRule>;
+
+// A row of docs/reference/rules.md.
+struct RuleRow {
+  std::string id;
+  std::string meaning;  // Markdown
+};
+const std::vector<RuleRow>& rule_rows();
+
+// The rules that the failed checks have broken, those of `first_check` first.
+BrokenRules rules_broken_in(const checks::Result& result, std::string_view first_check);
+
+// "no_crash.crashed: panic: no owner, at lease.go:12"; the id alone if there is no detail.
+std::string signature_of(const checks::BrokenRule& broken);
+
+// Adds the fields `rule`, `detail`, `rules` and `known`.
+void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known);
+
+class KnownFailures {
+ public:
+  squall::Result<void> add_rule(std::string_view id);
+  squall::Result<void> add_panic(std::string_view text);
+  // Each line is an id, "panic: TEXT", a comment that begins with '#', or blank.
+  squall::Result<void> add_lines(std::string_view text);
+
+  bool empty() const { return entries_.empty(); }
+  bool lists(const checks::BrokenRule& broken) const;
+  // A known failure must not hide a new one, and nothing proves that one rule broke because another
+  // did. So a run is known only if it has broken listed rules alone.
+  bool covers(const BrokenRules& broken) const;
+  // A line that names the rules to add to the list; empty if there are none, or no list.
+  std::string unlisted_text(const BrokenRules& broken) const;
+  // A line for each entry that matches none of these: it is mistyped, or its bug is rare or fixed.
+  std::string unused_text(const BrokenRules& seen) const;
+
+ private:
+  struct Entry {
+    std::string text;
+    bool is_panic = false;
+
+    bool matches(const checks::BrokenRule& broken) const;
+  };
+  std::vector<Entry> entries_;
+};
+
+}  // namespace commands
