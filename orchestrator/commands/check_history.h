@@ -21,7 +21,7 @@ struct CheckHistoryOptions {
 
 // Prints an account of one history, or a table of several. Returns the exit code: 0 all are
 // linearizable, 1 one is not, 4 one cannot be read, 2 one is unknown (a budget is spent, or the
-// history has no completed operation). If several apply, the first of these.
+// history has nothing to judge). If several apply, the first of these.
 int check_history(const CheckHistoryOptions& options);
 
 }  // namespace commands

@@ -48,21 +48,18 @@ void add_history_meaning(CLI::App* check,
       ->type_name("MEANING")
       ->default_str("no-effect, except in Jepsen's logs before 2015");
   const auto set_consistency = [options](const std::string& text) {
-    if (text != "serializable" && text != "strict-serializable") {
-      throw CLI::ValidationError("--consistency", text +
-                                                      " is not serializable or "
-                                                      "strict-serializable");
+    options->read.consistency = linearizability::consistency_from(text);
+    if (!options->read.consistency) {
+      throw CLI::ValidationError("--consistency",
+                                 text + " is not " + linearizability::consistency_names());
     }
-    options->read.consistency = text == "serializable"
-                                    ? linearizability::Consistency::serializable
-                                    : linearizability::Consistency::strict_serializable;
   };
   check
       ->add_option_function<std::string>(
           "--consistency", set_consistency,
-          "for list-append: serializable, or strict-serializable, which also respects real time")
+          "the isolation level of transactions: " + linearizability::consistency_names())
       ->type_name("LEVEL")
-      ->default_str("strict-serializable");
+      ->default_str("strict-serializable, or what the kind of a run promises");
 }
 
 }  // namespace

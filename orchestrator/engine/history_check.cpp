@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/own_history.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/evidence/log_bytes.h"
@@ -86,23 +87,31 @@ squall::Result<ReadHistory> read_history_at(const std::filesystem::path& path,
   if (const auto readable = evidence::format_of(path).readable(); !readable) {
     return squall::Error{fmt::format("{}: {}", path.string(), readable.error())};
   }
+  // With these options the user asks about a model, whatever the kind promises.
+  if (const auto run = workload_run_at(path);
+      run && !options.read.model && !options.read.initial &&
+      !(options.read.consistency && run->workload == "transactions")) {
+    return judged_by_its_check(*run);
+  }
   std::error_code none;
   const auto log =
       std::filesystem::is_directory(path, none) ? evidence::RunFolder{path}.history_log() : path;
-  const auto files = proxy::is_log_part_finished(log.string(), 1)
-                         ? open_parts(log, most)
-                         : linearizability::open_history(path, most);
+  auto files = proxy::is_log_part_finished(log.string(), 1)
+                   ? open_parts(log, most)
+                   : linearizability::open_history(path, most);
   if (!files) return squall::Error{files.error()};
   linearizability::ReadOptions meaning = options.read;
   // A step of the replay takes about as long as five configurations of the search.
   meaning.replay_budget = options.check.configurations / 5;
+  auto& [name, text] = files->front();
+  const auto damage = damage_in(text);
+  const auto missing = log != path ? lines_missing(path, text) : std::nullopt;
+  const auto left_out = rewrite_for_models(text);
+  if (!left_out) return squall::Error{fmt::format("{}:{}", name, left_out.error())};
   auto history = linearizability::read_history(*files, meaning);
-  const auto damage = damage_in(files->front().text);
   if (history && damage) history->notes.push_back(*damage);
-  if (history && log != path) {
-    if (const auto missing = lines_missing(path, files->front().text))
-      history->doubts.push_back(*missing);
-  }
+  if (history && !left_out->empty()) history->doubts.push_back(*left_out);
+  if (history && missing) history->doubts.push_back(*missing);
   return history;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads one recorded history, which may be that of a run, and checks it for linearizability.
+// Reads one recorded history, which may be that of a run, and judges it.
 #pragma once
 
 #include <filesystem>

@@ -296,6 +296,9 @@ HistoryBuilder::Built HistoryBuilder::finish() {
     if (operation.kind == Kind::read) operation.call = kDiscarded;
   }
   Built built;
+  built.has_only_writes = std::ranges::all_of(history_.operations, [](const Operation& o) {
+    return o.kind == Kind::write || o.kind == Kind::append;
+  });
   built.left_out =
       std::erase_if(history_.operations, [](const Operation& o) { return o.call == kDiscarded; });
   built.found_another = found_another_;

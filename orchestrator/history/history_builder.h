@@ -44,6 +44,7 @@ class HistoryBuilder {
     // without a result.
     std::uint64_t left_out = 0;
     std::uint64_t found_another = 0;  // failed compare-and-sets read as FailedCas::found_another
+    bool has_only_writes = false;     // no client even tried a read or a cas
     std::vector<std::uint32_t> unordered_keys;  // their versions are not judged, see versions.h
     std::optional<Anomaly> stale_version;
   };

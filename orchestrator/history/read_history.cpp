@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/history/read_history.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -100,8 +101,30 @@ template <class Builder, class... Arguments>
 Result<void> judge(std::string_view text, ReadHistory& read, const Arguments&... arguments) {
   std::optional<Builder> builder;
   Result<void> built = build(text, read.notes, builder, arguments...);
-  if (built) read.judgement = builder->judge();
-  return built;
+  if (!built) return built;
+  if (std::string doubt = builder->unjudged(); !doubt.empty())
+    read.doubts.push_back(std::move(doubt));
+  read.judgement = builder->judge();
+  return {};
+}
+
+// Writes that nothing reads afterwards are linearizable whatever the store did with them, unless
+// they return versions.
+bool has_only_unread_writes(const History& history) {
+  std::vector<Timestamp> first_write(history.keys.size(), kNever);  // its call
+  for (const Operation& operation : history.operations) {
+    if (operation.kind != Kind::read && operation.outcome == Outcome::ok)
+      first_write[operation.key] = std::min(first_write[operation.key], operation.call);
+  }
+  const auto observes = [&](const Operation& operation) {
+    if (!operation.completed()) return false;
+    return operation.kind == Kind::cas ||
+           (operation.kind == Kind::read &&
+            (operation.output != history.initial || operation.ret > first_write[operation.key]));
+  };
+  return !history.versioned &&
+         std::ranges::any_of(first_write, [](Timestamp call) { return call != kNever; }) &&
+         std::ranges::none_of(history.operations, observes);
 }
 
 Result<void> read_register(std::string_view text, const ReadOptions& options, ReadHistory& read) {
@@ -112,6 +135,13 @@ Result<void> read_register(std::string_view text, const ReadOptions& options, Re
   read.history = std::move(built.history);
   read.left_out = built.left_out;
   read.anomaly = std::move(built.stale_version);
+  if (has_only_unread_writes(read.history)) {
+    // A test that never tried to read has lost no evidence. But adds alone may be those of a set.
+    const bool is_as_planned = built.has_only_writes && read.model != Model::counter;
+    (is_as_planned ? read.notes : read.doubts)
+        .emplace_back(
+            "no read completed after a write, so nothing shows what became of the writes");
+  }
   if (!built.unordered_keys.empty()) {
     read.doubts.push_back(fmt::format(
         "the versions of key {}{} are not judged, only the values: squall cannot tell which "
@@ -136,7 +166,8 @@ Result<void> read_model(std::string_view text, const ReadOptions& options, ReadH
     case Model::unique_ids:
       return judge<UniqueIdsBuilder>(text, read);
     case Model::list_append:
-      return judge<TransactionBuilder>(text, read, options.consistency);
+      return judge<TransactionBuilder>(
+          text, read, options.consistency.value_or(Consistency::strict_serializable));
     default:
       return read_register(text, options, read);
   }

@@ -24,13 +24,15 @@ struct ReadOptions {
   std::optional<Model> model{};  // by default the functions of the history choose it
   std::optional<std::string>
       initial{};  // the value of every key before its first write: 0, "a", nil
-  std::optional<FailedCas> failed_cas{};  // by default the format of the history decides
-  Consistency consistency = Consistency::strict_serializable;  // of the model list-append
+  std::optional<FailedCas> failed_cas{};     // by default the format of the history decides
+  std::optional<Consistency> consistency{};  // of the model list-append; by default the strongest
   std::uint64_t replay_budget = 20'000'000;  // of an etcd report, see etcd_replay.h
 };
 
 struct ReadHistory {
   Model model{};
+  std::string
+      workload{};  // of a run that squall's check of that name has judged, in place of a model
   History history;
   // The result for the other models. They need no search, so the history is judged at once.
   std::optional<ModelResult> judgement{};

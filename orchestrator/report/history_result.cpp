@@ -83,6 +83,11 @@ std::string key_name(const HistoryResult& result, const KeyResult& key) {
   return brief(result.read.history.keys.at(key.key));
 }
 
+std::string model_name(const HistoryResult& result) {
+  const linearizability::ReadHistory& read = result.read;
+  return read.workload.empty() ? linearizability::name_of(read.model) : printable(read.workload);
+}
+
 // The size of a history of any model.
 linearizability::ModelResult size_of(const HistoryResult& result) {
   if (result.read.judgement) return *result.read.judgement;
@@ -99,7 +104,7 @@ linearizability::ModelResult size_of(const HistoryResult& result) {
 std::string head(const HistoryResult& result) {
   const linearizability::ModelResult size = size_of(result);
   std::string text = fmt::format(
-      "{}, {} by {} on {}, {} of unknown outcome", linearizability::name_of(result.read.model),
+      "{}, {} by {} on {}, {} of unknown outcome", model_name(result),
       evidence::count(size.operations, "operation"), evidence::count(size.clients, "client"),
       evidence::count(size.keys, "key"), evidence::grouped(size.unknown_outcomes));
   if (size.left_out > 0) {
@@ -200,7 +205,7 @@ Verdict verdict_of(const HistoryResult& result) {
   if (result.read.judgement && !result.read.judgement->anomalies.empty()) return Verdict::fail;
   if (result.read.anomaly) return Verdict::fail;
   if (no_known_outcome(result)) return Verdict::unknown;
-  if (result.read.judgement) return Verdict::pass;
+  if (result.read.judgement) return result.read.doubts.empty() ? Verdict::pass : Verdict::unknown;
   switch (result.checked.verdict) {
     case KeyVerdict::linearizable:
       return result.read.doubts.empty() ? Verdict::pass : Verdict::unknown;
@@ -248,7 +253,7 @@ std::string history_json(const HistoryResult& result) {
   proxy::JsonLine line(out);
   line.field("verdict", checks::name_of(verdict_of(result)))
       .field("file", result.file)
-      .field("model", linearizability::name_of(result.read.model))
+      .field("model", model_name(result))
       .field("operations", size.operations)
       .field("clients", size.clients)
       .field("keys", size.keys)
@@ -293,23 +298,26 @@ HistoryRow history_row(const HistoryResult& result) {
   return {.file = result.file,
           .error = {},
           .verdict = verdict_of(result),
-          .model = linearizability::name_of(result.read.model),
+          .model = model_name(result),
           .operations = size.operations,
           .keys = size.keys,
           .time = result.reading + result.checking};
 }
 
 std::string history_table(const std::vector<HistoryRow>& rows, bool colour) {
-  std::string text = fmt::format("{:<8} {:<8} {:>10} {:>7} {:>9}  {}\n", "verdict", "model",
+  std::size_t width = 8;
+  for (const HistoryRow& row : rows)
+    width = std::max(width, row.model.size());
+  std::string text = fmt::format("{:<8} {:<{}} {:>10} {:>7} {:>9}  {}\n", "verdict", "model", width,
                                  "operations", "keys", "ms", "file");
   std::map<Verdict, std::size_t> counts;
   for (const HistoryRow& row : rows) {
     if (!row.error.empty()) continue;
     ++counts[row.verdict];
     text +=
-        fmt::format("{} {:<8} {:>10} {:>7} {:>9.1f}  {}\n", verdict_text(row.verdict, 8, colour),
-                    row.model, evidence::grouped(row.operations), evidence::grouped(row.keys),
-                    in_milliseconds(row.time), printable(row.file));
+        fmt::format("{} {:<{}} {:>10} {:>7} {:>9.1f}  {}\n", verdict_text(row.verdict, 8, colour),
+                    row.model, width, evidence::grouped(row.operations),
+                    evidence::grouped(row.keys), in_milliseconds(row.time), printable(row.file));
   }
   std::size_t read = 0;
   std::string summary;

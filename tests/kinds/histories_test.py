@@ -173,3 +173,61 @@ class NothingIsDropped(Case):
         for name, text in ("h.txt", f"{{{self.READ}}}"), ("ops.json", '{"Input":{},"Call":1}'):
             self.squall(USAGE, "run", "--simulate", self.scenario("squall-node"), "--junit",
                         self.write(name, text), says="it is a history")
+
+
+class NothingJudged(Case):
+    def judge(self, exit_code, operations, *options, says=""):
+        """Each operation is `f value -> type value`, and ends before the next one begins."""
+        lines = []
+        for operation in operations:
+            asked, outcome = operation.split(" -> ")
+            how, got = outcome.split(" ", 1)
+            lines += [f"[0 :invoke :{asked}]", f"[0 :{how} :{asked.split()[0]} {got}]"]
+        self.squall(exit_code, "check-history", self.write("h", "\n".join(lines)), *options,
+                    says=says)
+
+    def test_a_set_needs_a_read_after_an_add(self):
+        add, failed, empty = "add 1 -> ok 1", "read nil -> fail nil", "read nil -> ok []"
+        for options in ([], ["--model", "set"]):
+            self.judge(UNKNOWN, [add, failed], *options, says="no read")
+            self.judge(UNKNOWN, [empty, add], *options, says="after the add of line 3")
+            self.judge(FAIL, [add, empty], *options)
+            self.judge(PASS, [add, "read nil -> ok [1]", "add 2 -> ok 2"], *options)
+        self.judge(UNKNOWN, ["add :a -> ok :a", failed])
+
+    def test_each_of_several_sets_needs_one(self):
+        self.judge(UNKNOWN, ["add [0 1] -> ok [0 1]", "add [1 1] -> ok [1 1]",
+                             "read [0 nil] -> ok [0 [1]]"], says="add of line 3")
+
+    def test_an_add_an_append_or_an_id_alone_does_not_pass(self):
+        for operation in ["add 1 -> ok 1", "txn [[:append 1 1]] -> ok [[:append 1 1]]",
+                          "generate nil -> ok 7"]:
+            self.judge(UNKNOWN, [operation])
+
+    def test_a_register_needs_a_read_after_a_write(self):
+        write = "write 1 -> ok 1"
+        self.judge(UNKNOWN, ["read nil -> ok nil", write])
+        self.judge(UNKNOWN, [write, "read nil -> fail nil"])
+        self.judge(PASS, [write], says="no read completed")
+        self.judge(PASS, [write, "read nil -> ok 1"])
+        self.judge(PASS, [write, "cas [1 2] -> ok [1 2]"])
+
+
+class Levels(Case):
+    def test_each_level_allows_only_its_anomalies(self):
+        def both(first, second):
+            asked = [steps.replace("[]", "nil") for steps in (first, second)]
+            return (f"[0 :invoke :txn [{asked[0]}]]\n[1 :invoke :txn [{asked[1]}]]\n"
+                    f"[0 :ok :txn [{first}]]\n[1 :ok :txn [{second}]]\n")
+
+        write_skew = both("[:r 1 []] [:append 2 5]", "[:r 2 []] [:append 1 6]")
+        lost_update = (both("[:r 1 []] [:append 1 5]", "[:r 1 []] [:append 1 6]") +
+                       "[0 :invoke :txn [[:r 1 nil]]]\n[0 :ok :txn [[:r 1 [5 6]]]]\n")
+        garbage = "[0 :invoke :txn [[:r 1 nil]]]\n[0 :ok :txn [[:r 1 [9]]]]\n"
+        for level, exit_codes in [("serializable", (FAIL, FAIL, FAIL)),
+                                  ("snapshot-isolation", (PASS, FAIL, FAIL)),
+                                  ("read_committed", (PASS, PASS, FAIL)),
+                                  ("repeatable-read", (USAGE,))]:
+            for text, exit_code in zip((write_skew, lost_update, garbage), exit_codes):
+                self.squall(exit_code, "check-history", "--consistency", level,
+                            self.write("h", text))

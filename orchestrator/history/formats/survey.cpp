@@ -63,7 +63,9 @@ Survey survey(std::string_view text) {
   while (reader.next(event)) {
     if (event.function == "add") {
       wrapped = event.value.is_list();
-      result.lists = result.lists || event.value.scalar().kind == Scalar::Kind::text;
+      const Scalar added = (wrapped ? event.value.first().next() : event.value).scalar();
+      result.lists =
+          result.lists || added.kind == Scalar::Kind::text || added.text.starts_with(':');
     }
     if (event.function == "read" && event.type == "ok") {
       const Form& value = event.value;

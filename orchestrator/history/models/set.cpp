@@ -294,6 +294,35 @@ Result<void> SetBuilder::take_result(const Form& found, SetOperation& read) {
   return {};
 }
 
+// A read tests an add if it has the element, or began after the add had returned.
+std::string SetBuilder::unjudged() const {
+  struct Key {
+    const SetOperation* first_add = nullptr;  // the first that returned
+    Timestamp last_read = 0;                  // its call
+    bool has_shown_element = false;
+  };
+  std::map<std::uint32_t, Key> keys;
+  for (const SetOperation& operation : history_.operations) {
+    if (!operation.completed) continue;
+    Key& key = keys[operation.key];
+    if (operation.reads) {
+      key.last_read = operation.call;
+      key.has_shown_element = key.has_shown_element || !operation.found.empty();
+    } else if (key.first_add == nullptr || operation.ret < key.first_add->ret) {
+      key.first_add = &operation;
+    }
+  }
+  for (const auto& [number, key] : keys) {
+    if (key.first_add == nullptr || key.has_shown_element || key.last_read > key.first_add->ret)
+      continue;
+    return fmt::format(
+        "no read of the set completed after the add of line {}, so nothing shows whether it has "
+        "kept its elements",
+        key.first_add->line);
+  }
+  return {};
+}
+
 ModelResult SetBuilder::judge() {
   ModelResult judgement;
   history_.keys = keys_.release();

@@ -48,6 +48,8 @@ std::vector<Anomaly> check_sets(const SetHistory& history);
 class SetBuilder {
  public:
   squall::Result<void> add(const Event& event);
+  // Why the history is too poor to pass even without an anomaly; empty if it is not.
+  std::string unjudged() const;
   // Checks the history. The builder is empty afterwards.
   ModelResult judge();
 

@@ -2,9 +2,11 @@
 #include "orchestrator/history/models/transactions.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "orchestrator/history/models/list_append.h"
 #include "orchestrator/linearizability/flat_map.h"
@@ -14,6 +16,27 @@ namespace linearizability {
 
 using squall::Error;
 using squall::Result;
+
+namespace {
+
+// In the order of Consistency.
+constexpr std::array<std::string_view, 4> kConsistencyNames{"strict-serializable", "serializable",
+                                                            "snapshot-isolation", "read-committed"};
+
+}  // namespace
+
+std::optional<Consistency> consistency_from(std::string name) {
+  std::ranges::replace(name, '_', '-');
+  const auto found = std::ranges::find(kConsistencyNames, name);
+  if (found == kConsistencyNames.end()) return std::nullopt;
+  return static_cast<Consistency>(found - kConsistencyNames.begin());
+}
+
+std::string consistency_names() {
+  return fmt::format("{} or {}",
+                     fmt::join(kConsistencyNames.begin(), kConsistencyNames.end() - 1, ", "),
+                     kConsistencyNames.back());
+}
 
 Result<void> TransactionBuilder::add(const Event& event) {
   if (event.function != "txn") {
@@ -101,6 +124,16 @@ Result<void> TransactionBuilder::complete(const Event& event) {
   transaction.steps = std::move(*steps);
   transaction.ret = now_;
   return {};
+}
+
+std::string TransactionBuilder::unjudged() const {
+  const auto reads = [](const Transaction& transaction) {
+    return std::ranges::any_of(transaction.steps, &Transaction::Step::answered);
+  };
+  if (std::ranges::none_of(history_.transactions, &Transaction::completed) ||
+      std::ranges::any_of(history_.transactions, reads))
+    return {};
+  return "no committed transaction read a list, so nothing shows what became of the appends";
 }
 
 ModelResult TransactionBuilder::judge() {

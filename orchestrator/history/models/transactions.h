@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -22,6 +23,9 @@ enum class Consistency : std::uint8_t {
   snapshot_isolation,
   read_committed,
 };
+// Reads "snapshot-isolation", or "snapshot_isolation" as in a kind's file.
+std::optional<Consistency> consistency_from(std::string name);
+std::string consistency_names();  // "strict-serializable, ... or read-committed"
 
 struct Transaction {
   struct Step {
@@ -52,6 +56,8 @@ class TransactionBuilder {
   explicit TransactionBuilder(Consistency consistency) : consistency_(consistency) {}
 
   squall::Result<void> add(const Event& event);
+  // Why the history is too poor to pass even without an anomaly; empty if it is not.
+  std::string unjudged() const;
   // Checks the history. The builder is empty afterwards.
   ModelResult judge();
 

@@ -41,6 +41,10 @@ squall::Result<void> UniqueIdsBuilder::add(const Event& event) {
   return {};
 }
 
+std::string UniqueIdsBuilder::unjudged() const {
+  return judgement_.operations == 1 ? "only one id was generated, so none could be compared" : "";
+}
+
 ModelResult UniqueIdsBuilder::judge() {
   judgement_.left_out += pairing_.pending().size();
   judgement_.clients = pairing_.release_names().size();
