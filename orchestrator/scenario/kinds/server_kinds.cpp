@@ -194,7 +194,8 @@ std::vector<std::string> caveats_for(const Scenario& scenario) {
         const bool is_one_way = cut != nullptr && cut->direction != PartitionFault::Direction::both;
         return name_of_fault(*one) == name || (is_one_way && name == "one_way_partition");
       };
-      if (std::ranges::any_of(all_steps(scenario.steps), has_it))
+      if (fault == "even_cluster" ? scenario.cluster.nodes % 2 == 0
+                                  : std::ranges::any_of(all_steps(scenario.steps), has_it))
         found.push_back(fmt::format("Note on {} and {}: {}", kind->name, fault, caveat));
     }
   }
