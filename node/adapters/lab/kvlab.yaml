@@ -22,15 +22,16 @@ serves: [message_types, terms]
 evidence: [roles, applied, sizes]
 time_scale: 3  # the lab's own scenarios then keep their times
 caveats:
-  delay: The lab's network holds no request back for long, so the grader may not notice this bug.
-  reorder: The lab's network holds no request back for long, so the grader may not notice this bug.
-  hold: The lab's network holds no request back for long, so the grader may not notice this bug.
-  clog: The lab's network holds no request back for long, so the grader may not notice this bug.
-  bandwidth: The lab's network holds no request back for long, so the grader may not notice this bug.
-  duplicate: The lab's network never copies an RPC of Raft, so the grader may not notice this bug.
-  pause: The lab never pauses a server, so the grader may not notice this bug.
-  slow: The lab never slows a server down, so the grader may not notice this bug.
-  one_way_partition: The lab always cuts both directions of a link, so the grader may not notice this bug.
+  even_cluster: Each cluster of the grader has an odd size. If the failure needs an even number of servers, the grader cannot notice this bug.
+  delay: The lab's network holds no request back for long. If the failure needs that, the grader may not notice this bug.
+  reorder: The lab's network holds no request back for long. If the failure needs that, the grader may not notice this bug.
+  hold: The lab's network holds no request back for long. If the failure needs that, the grader may not notice this bug.
+  clog: The lab's network holds no request back for long. If the failure needs that, the grader may not notice this bug.
+  bandwidth: The lab's network holds no request back for long. If the failure needs that, the grader may not notice this bug.
+  duplicate: The lab's network never copies an RPC of Raft. If the failure needs that, the grader may not notice this bug.
+  pause: The lab never pauses a server. If the failure needs that, the grader may not notice this bug.
+  slow: The lab never slows a server down. If the failure needs that, the grader may not notice this bug.
+  one_way_partition: The lab always cuts both directions of a link. If the failure needs a cut of one, the grader may not notice this bug.
   election_safety: This is stricter than the grader of this lab, which looks at no terms.
   state_machine_safety: This is stricter than the grader of this lab, which sees only what the clerks get.
   convergence: This is stricter than the grader, which does not ask that all servers agree in the end.

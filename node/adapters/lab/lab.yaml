@@ -20,31 +20,36 @@ serves: [message_types, log_indexes, terms]
 evidence: [roles, applied, sizes]
 time_scale: 3  # the lab's own scenarios then keep their times
 caveats:
+  even_cluster: >-
+    Each cluster of the grader has an odd size. If the failure needs an even number of servers, the
+    grader cannot notice this bug.
   delay: >-
-    The lab's network delays a request by less than 27 ms. Raft must survive any delay, but the
-    grader may not notice this bug.
+    The lab's network delays a request by less than 27 ms, but Raft must survive any delay. If the
+    failure needs a longer one, the grader may not notice this bug.
   reorder: >-
-    The lab's network reorders requests only within 27 ms. Raft must survive any order, but the
-    grader may not notice this bug.
+    The lab's network reorders requests only within 27 ms, but Raft must survive any order. If the
+    failure needs more, the grader may not notice this bug.
   hold: >-
-    The lab's network never holds a request back for long. Raft must survive that, but the grader
-    may not notice this bug.
+    The lab's network never holds a request back for long, but Raft must survive that. If the
+    failure needs it, the grader may not notice this bug.
   duplicate: >-
-    The lab's network never delivers a request twice. Raft must survive that, but the grader may
-    not notice this bug.
+    The lab's network never delivers a request twice, but Raft must survive that. If the failure
+    needs it, the grader may not notice this bug.
   pause: >-
-    The lab never pauses a server. Raft must survive that, but the grader may not notice this bug.
+    The lab never pauses a server, but Raft must survive that. If the failure needs it, the grader
+    may not notice this bug.
   slow: >-
-    The lab never slows a server down. Raft must survive that, but the grader may not notice this
-    bug.
+    The lab never slows a server down, but Raft must survive that. If the failure needs it, the
+    grader may not notice this bug.
   bandwidth: >-
-    The lab's network has no limit of bandwidth, so the grader may not notice this bug.
+    The lab's network has no limit of bandwidth. If the failure needs one, the grader may not notice
+    this bug.
   clog: >-
-    The lab's network never holds a request back for long. Raft must survive that, but the grader
-    may not notice this bug.
+    The lab's network never holds a request back for long, but Raft must survive that. If the
+    failure needs it, the grader may not notice this bug.
   one_way_partition: >-
-    The lab always cuts both directions of a link. Raft must survive a cut of one, but the grader
-    may not notice this bug.
+    The lab always cuts both directions of a link, but Raft must survive a cut of one. If the
+    failure needs that, the grader may not notice this bug.
   election_safety: >-
     This is stricter than the grader, which looks at terms and leaders only now and then. Raft must
     keep this rule at all times.

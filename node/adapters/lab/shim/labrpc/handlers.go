@@ -36,8 +36,29 @@ func (h Handlers) find(request *wire.Body) reflect.Value {
 	return handler
 }
 
+// hasValues looks through pointers and empty containers, as gob does. depth bounds a cycle.
+func hasValues(value reflect.Value, depth int) bool {
+	if !value.IsValid() || depth == 0 {
+		return false
+	}
+	switch value.Kind() {
+	case reflect.Ptr, reflect.Interface:
+		return hasValues(value.Elem(), depth-1)
+	case reflect.Slice, reflect.Map:
+		return value.Len() > 0
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			if value.Type().Field(i).IsExported() && hasValues(value.Field(i), depth-1) {
+				return true
+			}
+		}
+		return false
+	}
+	return !value.IsZero()
+}
+
 func noteUsedReply(method string, reply reflect.Value) {
-	if reply = reflect.Indirect(reply); reply.IsValid() && !reply.IsZero() {
+	if hasValues(reply, 8) {
 		wire.Note("A Call of %s was given a reply that already had values. gob sends no 0 or false, "+
 			"so the old values stay in their place.", method)
 	}

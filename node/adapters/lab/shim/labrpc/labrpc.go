@@ -17,13 +17,14 @@ import (
 type ClientEnd struct {
 	peer       string
 	beforeCall func() (operation string) // nil for a Raft
+	backlog    *backlog                  // nil for a clerk, which has one call open
 }
 
-func EndOf(peer string) *ClientEnd { return &ClientEnd{peer: peer} }
+func EndOf(peer string) *ClientEnd { return &ClientEnd{peer: peer, backlog: new(backlog)} }
 
 // EndOfClerk traces each Call as a part of the operation that beforeCall returns.
 func EndOfClerk(server string, beforeCall func() string) *ClientEnd {
-	return &ClientEnd{server, beforeCall}
+	return &ClientEnd{peer: server, beforeCall: beforeCall}
 }
 
 var calls = struct {
@@ -66,8 +67,11 @@ func (end *ClientEnd) exchange(request *wire.Body, shown string, reply interface
 
 	body := <-answer
 	if body.Type == "lost" {
-		time.Sleep(failureDelay(body.Unreachable, time.Since(sent)))
+		end.awaitFailure(body.Unreachable, sent, shown)
 		return false
+	}
+	if end.backlog != nil {
+		end.backlog.onReply()
 	}
 	noteUsedReply(method, reflect.ValueOf(reply))
 	decode(body.Data, reflect.ValueOf(reply), "the reply of "+method)

@@ -119,6 +119,12 @@ func Fail(format string, parts ...interface{}) {
 	os.Exit(1)
 }
 
+// FailInLivelock ends the node with the two texts of node/protocol/rpc_texts.h, so that the check
+// no_livelock fails, and no_crash does not.
+func FailInLivelock(format string, parts ...interface{}) {
+	Fail("squall: livelock: %s\nsquall ended the program in a livelock", fmt.Sprintf(format, parts...))
+}
+
 func Check(err error) {
 	if err != nil {
 		Fail("%v", err)
