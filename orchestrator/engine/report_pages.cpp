@@ -11,6 +11,7 @@
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/server_errors.h"
 
 namespace commands {
 namespace {
@@ -43,6 +44,7 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     report::PageData data(result_line_of(folder), options);
     while (const auto event = merge.next())
       data.add(*event);
+    data.quote(report::server_errors(folder));
     all.push_back(data.json(merge.damage()));
   }
   return all;

@@ -17,23 +17,28 @@ namespace {
 constexpr std::size_t kShownItems = 3;
 constexpr std::size_t kItemColumns = 20;
 
-// "[... c1.2 c3.5 c2.9]"
-std::string last_items(const std::vector<std::string>& items) {
+std::string quoted_item(std::string_view item) {
+  return '"' + brief(item, kItemColumns) + '"';
+}
+
+// [... "c1.2" "c3.5" "c2.9"]. `show` quotes an item.
+template <class Item, class Show>
+std::string last_items(const std::vector<Item>& items, const Show& show) {
   std::vector<std::string> shown;
   if (items.size() > kShownItems) shown.emplace_back("...");
   for (std::size_t i = items.size() - std::min(items.size(), kShownItems); i < items.size(); ++i)
-    shown.push_back(brief(items[i], kItemColumns));
+    shown.push_back(show(items[i]));
   return fmt::format("[{}]", fmt::join(shown, " "));
 }
 
 std::string steps_text(const std::vector<node::TxnStep>& steps, bool is_reply) {
   std::vector<std::string> parts;
   for (const node::TxnStep& step : steps) {
-    const std::string key = brief(step.key, kItemColumns);
+    const std::string key = quoted_item(step.key);
     if (step.appends) {
-      parts.push_back(fmt::format("append {} {}", key, brief(step.element, kItemColumns)));
+      parts.push_back(fmt::format("append {} to {}", quoted_item(step.element), key));
     } else {
-      parts.push_back("read " + key + (is_reply ? ' ' + last_items(step.list) : ""));
+      parts.push_back("read " + key + (is_reply ? ' ' + last_items(step.list, quoted_item) : ""));
     }
   }
   return fmt::format("{}", fmt::join(parts, ", "));
@@ -55,12 +60,11 @@ std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
   if (op == OpKind::txn) return steps_text(reply.txn, true);
   if (op == OpKind::acquire) return fmt::format("token {}", reply.token);
   if (op != OpKind::watch) return {};
-  std::vector<std::string> events;
-  events.reserve(reply.events.size());
-  for (const node::WatchEvent& event : reply.events)
-    events.push_back(fmt::format("{}:{}", event.revision, event.value));
-  if (events.empty()) return "no event";
-  return evidence::count(events.size(), "event") + ' ' + last_items(events);
+  if (reply.events.empty()) return "no event";
+  const auto show = [](const node::WatchEvent& event) {
+    return fmt::format("{}:{}", event.revision, quoted_item(event.value));
+  };
+  return evidence::count(reply.events.size(), "event") + ' ' + last_items(reply.events, show);
 }
 
 }  // namespace

@@ -8,8 +8,8 @@
 
 namespace report {
 
-// Of an invocation: "token 17", "append t2 c3.17, read t1". Of a success: "3 elements", "read t1
-// [c1.2 c3.5]". Empty if the line has nothing to add. The text is not yet printable.
+// Of an invocation: `token 17`, `append "c3.17" to "t2", read "t1"`. Of a success: `3 elements`,
+// `read "t1" ["c1.2" "c3.5"]`. Empty if the line has nothing to add. The text is not yet printable.
 // Precondition: the operation is not one of a register.
 std::string fields_text(const evidence::Operation& event);
 

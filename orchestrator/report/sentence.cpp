@@ -154,7 +154,8 @@ struct NodeSentence {
   }
   std::string operator()(const evidence::ReadServed& e) const {
     return fmt::format("serves read {} of {} at index {}",
-                       evidence::request_name(e.client, e.request), e.key, e.log_index.value);
+                       evidence::request_name(e.client, e.request), evidence::in_quotes(e.key),
+                       e.log_index.value);
   }
   std::string operator()(const evidence::SnapshotTaken& e) const {
     return fmt::format("takes a snapshot up to {}, {} bytes", e.last.index.value,
@@ -198,6 +199,20 @@ std::string end_of(const std::string& value) {
   constexpr std::size_t kLongest = 20;
   const std::string_view end = squall::last_bytes(value, kLongest);
   return fmt::format("\"{}{}\"", end.size() < value.size() ? "..." : "", end);
+}
+
+// What an operation on a register writes, or has found.
+std::string values_text(const evidence::Operation& event) {
+  using node::OpKind;
+  using Phase = evidence::Operation::Phase;
+  if (event.phase == Phase::invoke && event.op != OpKind::get) {
+    if (event.op != OpKind::cas) return end_of(event.value);
+    return fmt::format("from {} to {}", end_of(event.expected), end_of(event.value));
+  }
+  if (event.phase != Phase::ok) return {};
+  const std::string found = event.value.empty() ? "no value" : end_of(event.value);
+  if (event.op == OpKind::cas) return event.swapped ? "swapped" : "not swapped, found " + found;
+  return event.op == OpKind::get ? found : "";
 }
 
 const char* refusal_of(node::OpKind op) {
@@ -304,7 +319,8 @@ std::string error_text(const evidence::Operation& event, unsigned offers) {
 std::string sentence(const evidence::Operation& event, unsigned offers) {
   using Phase = evidence::Operation::Phase;
   std::string text = node::name_of(event.op);
-  if (event.op != node::OpKind::txn) text += " of " + event.key;  // its steps name the keys
+  // The steps of a transaction name its keys.
+  if (event.op != node::OpKind::txn) text += " of " + evidence::in_quotes(event.key);
   if (event.node != raft::NodeId{}) text += " on " + node::node_name(event.node);
   switch (event.phase) {
     case Phase::invoke:
@@ -322,12 +338,9 @@ std::string sentence(const evidence::Operation& event, unsigned offers) {
   }
   if (event.log_index) text += fmt::format(" at {}", event.log_index->value);
   if (event.error) text += ": " + error_text(event, offers);
-  if (!node::is_of_register(event.op)) {
-    const std::string fields = fields_text(event);
-    return fields.empty() ? text : text + ", " + fields;
-  }
-  if (!event.value.empty()) text += ", " + end_of(event.value);
-  return text;
+  const std::string fields =
+      node::is_of_register(event.op) ? values_text(event) : fields_text(event);
+  return fields.empty() ? text : text + ", " + fields;
 }
 
 }  // namespace report

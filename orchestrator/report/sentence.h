@@ -15,7 +15,7 @@ namespace report {
 std::string sentence(const evidence::NodeEvent& event, const NodeContext& context = {});
 // "n3 killed"
 std::string sentence(const evidence::FaultEvent& event);
-// "invokes cas of k3 on n2", without the client. `offers` is that of the run's RunStarted.
+// `invokes get of "k3" on n2`, without the client. `offers` is that of the run's RunStarted.
 std::string sentence(const evidence::Operation& event, unsigned offers = evidence::offer::kAll);
 // "not leader", of an operation that has an error. A kind with a store of its own gives no reasons,
 // and the history has this error for each of its refusals: then "refused".

@@ -175,7 +175,8 @@ class Servers(Case):
 
     def test_verify_quotes_the_answers(self):
         self.squall(FAIL, "kinds", "--verify", self.store("forgets"),
-                    says="FAILED step 2.*put of k1 on n. succeeds get of k1 on n. succeeds, absent")
+                    says='FAILED step 2.*put of "k1" on n. succeeds get of "k1" on n. succeeds, '
+                         "no value")
 
     def test_a_crash_after_a_refused_call_is_unknown(self):
         steps = "put: {key: wake, value: a}, sleep: 10s, " + self.OUTAGE % ""

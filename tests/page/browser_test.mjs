@@ -53,7 +53,8 @@ await pageTest("a server: the page opens with its output, and shows no entries",
   rmSync(`${folder}/runs/server_failing`, {recursive: true});
   assert.match((await t.texts(".output li")).at(-1), /^n1 prints: listening with/);
   assert.deepEqual(await t.texts(".film td"), ["leader", "7", "follower", "7"]);
-  assert.doesNotMatch((await t.texts("main")).join(), /term 0|entries committed|Each cell/);
+  assert.doesNotMatch((await t.texts("main")).join(), /term 0|entries committed|Each cell|stopped logging/);
+  assert.match((await t.texts(".title .soft"))[0], /^toy · seed/);
   await t.accessible();
 });
 

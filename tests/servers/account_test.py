@@ -40,7 +40,7 @@ class Account(Case):
         invoked, ended, *others = self.events("history.jsonl")
         self.assertEqual((invoked["node"], ended["event"], ended["node"]), ("n2", "fail", "n2"))
         self.assertEqual([event for event in others if "node" not in event], [])
-        self.assertIn("put of x on n2 fails: refused", self.lines("logs", "--node", "n2"))
+        self.assertIn('put of "x" on n2 fails: refused', self.lines("logs", "--node", "n2"))
         operations = json.loads(self.lines("report", "--json"))["operations"]
         self.assertEqual((operations["sent_to"][0], operations["node"][0]), (2, 0))
 

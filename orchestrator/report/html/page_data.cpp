@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/html/table.h"
 #include "orchestrator/report/html/workload_picture.h"
@@ -29,7 +30,7 @@ std::string quoted_end(const std::string& value) {
 
 std::string invocation_text(const evidence::Operation& event) {
   std::string text = node::name_of(event.op);
-  if (event.op != node::OpKind::txn) text += ' ' + printable(event.key);
+  if (event.op != node::OpKind::txn) text += ' ' + printable(evidence::in_quotes(event.key));
   if (!node::is_of_register(event.op)) {
     const std::string fields = fields_text(event);
     return fields.empty() ? text : text + ' ' + printable(fields);
@@ -155,12 +156,14 @@ void PageData::on(const evidence::Operation& event) {
   }
   const bool reads =
       event.op == node::OpKind::get || (event.op == node::OpKind::cas && !event.swapped);
-  if (event.phase == Phase::ok && reads) row.text += " finds " + quoted_end(event.value);
+  if (event.phase == Phase::ok && reads)
+    row.text += " finds " + (event.value.empty() ? "no value" : quoted_end(event.value));
   const std::string reply = node::is_of_register(event.op) ? "" : printable(fields_text(event));
   // The reply of a transaction repeats its steps.
   if (!reply.empty())
     row.text = event.op == node::OpKind::txn ? "txn " + reply : row.text + " gets " + reply;
-  if (event.error) row.text += " (" + error_text(event, narrator_.offers()) + ')';
+  if (event.error)
+    row.text += " (" + error_text(event, narrator_.offers()) + narrator_.driver_text(event) + ')';
   if (event.log_index) row.log_index = static_cast<std::int64_t>(event.log_index->value);
   row.took = now_ - row.at;
   row.outcome = event.phase;
@@ -175,16 +178,21 @@ void PageData::on(const evidence::NetworkEvent& event) {
   if (message && !details_to_ && message->src != raft::NodeId{} && message->dst != raft::NodeId{}) {
     messages_.on_network(now_, event.name, printable(narrator_.type_of(*message)), *message);
   }
+  const auto* capped = std::get_if<evidence::Capped>(&event.detail);
+  const bool ends_deliveries =
+      capped && capped->lines == "forwarded" && narrator_.has_seen_delivery();
   if (const auto* stalled = std::get_if<evidence::Stalled>(&event.detail)) {
     begin_mark(&event).field("late_us", stalled->late_us).end_line();
-  } else if (std::holds_alternative<evidence::Capped>(event.detail) ||
-             proof_.contains(event.where)) {
+  } else if (ends_deliveries || proof_.contains(event.where)) {
     begin_mark(&event).end_line();
   }
 }
 
 void PageData::on(const evidence::FaultEvent& event) {
-  if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) nodes_ = run->nodes;
+  if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
+    nodes_ = run->nodes;
+    if (!run->is_squall_node()) system_ = printable(run->kind);
+  }
   proxy::JsonLine mark = begin_mark(&event);
   std::visit(
       [&](const auto& detail) {
@@ -287,10 +295,14 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   std::string out;
   proxy::JsonLine line(out);
   line.field("squall", 1).raw("result", result_).field("nodes", nodes_).field("duration", duration);
+  line.field("system", system_);
   line.begin_array("details").element(details_from_).element(details_to_.value_or(duration));
   line.end_array().begin_array("damage");
   for (const std::string& text : damage)
     line.element(printable(text));
+  line.end_array().begin_array("server_errors");
+  for (const std::string& text : server_errors_)
+    line.element(text);
   line.end_array().raw("marks", '[' + marks_.substr(0, marks_.rfind('\n')) + ']');
   write_terms(line);
   write_events(line, packed);

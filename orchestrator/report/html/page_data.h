@@ -38,6 +38,8 @@ class PageData {
   void add(const LogEvent& event);
   // The run has reached this time, even if nothing has happened.
   void extend_to(raft::Time now);
+  // Sentences for the head of the page, see server_errors.h.
+  void quote(std::vector<std::string> server_errors) { server_errors_ = std::move(server_errors); }
   // `damage` names the logs that could not be read to their ends.
   std::string json(const std::vector<std::string>& damage = {}) const;
 
@@ -86,6 +88,7 @@ class PageData {
 
   PageOptions options_;
   std::string result_ = "null";
+  std::vector<std::string> server_errors_;
   std::set<evidence::Where> proof_;        // the lines that the checks name
   std::set<evidence::Where> wrong_steps_;  // the first line of each
   Narrator narrator_;
@@ -97,6 +100,7 @@ class PageData {
   std::size_t kept_ = 0;  // rows before details_from_
 
   unsigned nodes_ = 0;
+  std::string system_;  // under test; empty for squall's own Raft
   std::map<raft::NodeId, NodePicture> pictures_;
   std::deque<EventRow> events_;
   std::deque<OperationRow> operations_;         // that have ended

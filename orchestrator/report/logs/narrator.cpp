@@ -5,6 +5,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/sentence.h"
+#include "orchestrator/report/server_errors.h"
 #include "orchestrator/text/printable.h"
 
 namespace report {
@@ -13,6 +14,7 @@ namespace {
 using evidence::MessageEvent;
 
 constexpr std::size_t kMostTypes = 100'000;
+constexpr std::size_t kDriverTextColumns = 200;
 
 // An end of a link.
 std::string end_name(raft::NodeId node) {
@@ -88,7 +90,14 @@ void Narrator::fill(const evidence::Operation& event, LogLine& line) const {
   // The node has no part in the operation yet, and its column has the outcome.
   if (event.phase != evidence::Operation::Phase::invoke) line.node = event.node;
   line.topic = Topic::client;
-  line.text = sentence(event, offers_);
+  line.text = sentence(event, offers_) + driver_text(event);
+}
+
+std::string Narrator::driver_text(const evidence::Operation& event) const {
+  const auto errors = driver_errors_.find(event.client);
+  if (!event.error || errors == driver_errors_.end()) return {};
+  const auto error = errors->second.find(event.node);
+  return error == errors->second.end() ? "" : fmt::format(": \"{}\"", error->second);
 }
 
 void Narrator::fill(const evidence::NetworkEvent& event, LogLine& line) const {
@@ -110,7 +119,9 @@ void Narrator::fill(const evidence::NetworkEvent& event, LogLine& line) const {
     line.text = fmt::format("the proxy ran {} ms late", stalled->late_us / 1000);
   } else if (const auto* capped = std::get_if<evidence::Capped>(&event.detail)) {
     line.text =
-        fmt::format("the proxy's log is full: it has no further {} messages", capped->lines);
+        capped->lines == "forwarded" && !has_seen_delivery_
+            ? "the proxy logs only the messages that a fault touches"
+            : fmt::format("the proxy's log is full: it has no further {} messages", capped->lines);
   } else {
     line.text = evidence::words(event.name);
   }
@@ -143,12 +154,22 @@ void Narrator::note(const evidence::NodeEvent& event) {
   if (!std::holds_alternative<evidence::Persisted>(event.detail)) node.term = event.term;
   const auto* changed = std::get_if<evidence::ConfigChanged>(&event.detail);
   if (changed) node.configuration = changed->log_index;
+  if (const auto* printed = std::get_if<evidence::Printed>(&event.detail)) {
+    const auto error = driver_error_in(printed->text);
+    const auto open = error ? driver_errors_.find(error->client) : driver_errors_.end();
+    if (open != driver_errors_.end())
+      open->second[event.node] = brief(error->text, kDriverTextColumns);
+  }
   const auto* sent = std::get_if<evidence::MessageSent>(&event.detail);
   if (!sent || sent->number == 0 || sent->type.empty()) return;
   types_[typed_.emplace_back(event.node, event.incarnation, sent->number, 0)] = sent->type;
   if (typed_.size() <= kMostTypes) return;
   types_.erase(typed_.front());
   typed_.pop_front();
+}
+
+void Narrator::note(const evidence::Operation& event) {
+  if (event.phase == evidence::Operation::Phase::invoke) driver_errors_[event.client].clear();
 }
 
 void Narrator::note(const evidence::FaultEvent& event) {
@@ -165,6 +186,7 @@ void Narrator::note(const evidence::NetworkEvent& event) {
   silence_.on_message(*message);
   const Message id{message->src, message->incarnation, message->number, message->copy};
   using Fate = MessageEvent::Fate;
+  has_seen_delivery_ = has_seen_delivery_ || message->fate == Fate::forwarded;
   if (message->fate == Fate::forwarded || message->fate == Fate::dropped) {
     held_.erase(id);
   } else if (message->fate != Fate::corrupted && !capped_) {

@@ -40,6 +40,11 @@ class Narrator {
   raft::Term term_of(raft::NodeId node) const;
   // "append_entries_reply", or the type in the body of a program's message.
   std::string type_of(const evidence::MessageEvent& message) const;
+  // `: "no space left"`, if the operation has an error and the node's driver gave a text; else
+  // empty.
+  std::string driver_text(const evidence::Operation& event) const;
+  // Whether the proxy has logged a delivery. It logs none of a server's packets by default.
+  bool has_seen_delivery() const { return has_seen_delivery_; }
 
  private:
   struct Node {
@@ -59,7 +64,7 @@ class Narrator {
 
   void note(const evidence::NodeEvent& event);
   void note(const evidence::FaultEvent& event);
-  void note(const evidence::Operation&) {}
+  void note(const evidence::Operation& event);
   void note(const evidence::NetworkEvent& event);
 
   std::optional<raft::Time> start_;
@@ -69,7 +74,10 @@ class Narrator {
   std::map<Message, raft::Time> held_;    // messages that the network holds, and since when
   std::map<Message, std::string> types_;  // of the latest messages of programs
   std::deque<Message> typed_;             // their order
-  bool capped_ = false;                   // the proxy logs no more arrivals
+  // By client: the latest error of each node's driver during the open operation.
+  std::map<std::string, std::map<raft::NodeId, std::string>, std::less<>> driver_errors_;
+  bool has_seen_delivery_ = false;
+  bool capped_ = false;  // the proxy logs no more arrivals
 };
 
 }  // namespace report

@@ -6,6 +6,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/clients/clerks.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {
 namespace {
@@ -275,25 +276,30 @@ std::string describe(const node::MachineFault& fault) {
   return parameters_of(fault);
 }
 
+bool hides_reason(node::ClientError error, const scenario::Scenario& scenario) {
+  return error == node::ClientError::not_leader && !scenario::offers(scenario, "store");
+}
+
 std::string describe(const scenario::OperationStep& step) {
   const std::string value = step.value ? value_text(*step.value) : "a value";
+  const std::string key = value_text(step.key);
   std::string text = step.client;
   switch (step.kind) {
     case node::OpKind::get:
-      text += fmt::format(" gets {} from {}", value, step.key);
+      text += fmt::format(" gets {} from {}", value, key);
       break;
     case node::OpKind::put:
-      text += fmt::format(" puts {} into {}", value, step.key);
+      text += fmt::format(" puts {} into {}", value, key);
       break;
     case node::OpKind::append:
-      text += fmt::format(" appends {} to {}", value, step.key);
+      text += fmt::format(" appends {} to {}", value, key);
       break;
     case node::OpKind::cas:
       text += fmt::format(" {} {} from {} to {}",
                           !step.swapped   ? "tries to change"
                           : *step.swapped ? "changes"
                                           : "fails to change",
-                          step.key, value_text(step.from), value);
+                          key, value_text(step.from), value);
       break;
     default:  // steps have only registers
       break;

@@ -19,4 +19,7 @@ std::string describe(const scenario::Condition& condition);      // "no connecte
 std::string describe(const scenario::OperationStep& step);
 std::string describe(const scenario::Step& step);  // "cut it off: partition ..."
 
+// Whether the error's name would mislead: `not_leader` stands for each refusal of a foreign kind.
+bool hides_reason(node::ClientError error, const scenario::Scenario& scenario);
+
 }  // namespace run

@@ -124,7 +124,9 @@ class RunningAgree final : public RunningStep {
     const std::string detail =
         submission.error
             ? fmt::format("{} answered: {}", node::node_name(submission.to),
-                          node::name_of(*submission.error))
+                          hides_reason(*submission.error, context.scenario())
+                              ? "refused"
+                              : node::name_of(*submission.error))
             : fmt::format(
                   "{} of {} nodes applied it within {}",
                   submission.applied_at ? context.view().applied_by(*submission.applied_at) : 0,

@@ -34,6 +34,12 @@ bool has_met_disk_error(const ClusterView& view) {
                              [&](raft::NodeId node) { return view.at(node).met_disk_error; });
 }
 
+std::string state_of(const Clerk& clerk, const RunContext& context) {
+  if (!clerk.end || !clerk.end->error || !hides_reason(*clerk.end->error, context.scenario()))
+    return clerk.state();
+  return "it was refused";
+}
+
 Running without_receiver(const scenario::Target& at) {
   return ended_with(
       impossible(fmt::format("'{}' matches a node", describe(at)), "it matches none"));
@@ -51,20 +57,22 @@ class RunningOperation final : public RunningStep {
       return true;
     }
     if (invoked_ > 0 && (!is_as_expected() || invoked_ == step_.times)) {
-      outcome = StepResult{is_as_expected(), describe(step_), clerk_.state(),
+      outcome = StepResult{is_as_expected(), describe(step_), state_of(clerk_, context),
                            Expectation::About::time, !clerk_.succeeded()};
       if (!outcome->met && !clerk_.succeeded() && asks_in_vain(context.view())) {
-        outcome = impossible(describe(step_), "`at` names no connected leader; " + clerk_.state());
+        outcome = impossible(describe(step_),
+                             "`at` names no connected leader; " + state_of(clerk_, context));
       } else if (!outcome->met && !context.clerks().have_sessions() &&
                  step_.kind == node::OpKind::cas &&
                  clerk_.end->phase == evidence::Operation::Phase::info) {
-        outcome = impossible(describe(step_), "it cannot be repeated; " + clerk_.state());
+        outcome =
+            impossible(describe(step_), "it cannot be repeated; " + state_of(clerk_, context));
       } else if (!outcome->met && !clerk_.succeeded() && !context.clerks().have_sessions() &&
                  has_met_disk_error(context.view())) {
         outcome = impossible(describe(step_),
                              "a server may refuse clients after an error of its disk, until it is "
                              "restarted; " +
-                                 clerk_.state());
+                                 state_of(clerk_, context));
       }
       return true;
     }
@@ -164,9 +172,10 @@ class RunningReadAll final : public RunningStep {
     if (has_expired && ++expiries_ <= kMostExpiries) {
       --asked_;
     } else if (asked_ > 0 && (!reader_.succeeded() || asked_ == reads_.size())) {
-      outcome = StepResult{reader_.succeeded(), "every key can be read",
-                           fmt::format("{}: {}", reads_[asked_ - 1].key, reader_.state()),
-                           Expectation::About::time, true};
+      outcome = StepResult{
+          reader_.succeeded(), "every key can be read",
+          fmt::format("{}: {}", value_text(reads_[asked_ - 1].key), state_of(reader_, context)),
+          Expectation::About::time, true};
       give_up(context);
       return true;
     }

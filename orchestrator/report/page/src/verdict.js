@@ -21,7 +21,8 @@ function violationCard(panel) {
   function show(violation) {
     const {rule, finding, drawing} = partsOf(violation.message);
     tabs.forEach((tab, i) => tab.setAttribute("aria-pressed", run.violations[i] === violation));
-    fill(body, element("div", element("p.finding", finding), rule && element("blockquote", rule),
+    fill(body, element("div", element("p.finding", finding), violation.rule && element("p.soft", "Rule ", element("code", violation.rule)),
+      rule && element("blockquote", rule),
       drawing && element("details", element("summary", "The operations in their order"), scrolling("Operations", element("pre", drawing)))),
     element("ol.items.proof", violation.proof.map((one) => itemLine(run, one, () => panel.select(one)))));
   }
@@ -34,11 +35,12 @@ function violationCard(panel) {
 export function verdictOf(panel) {
   const {result, data, violations, marks, duration: length} = panel.run;
   const {numbers, checks = []} = result;
-  const facts = [`seed ${result.seed}`, result.cluster, `${data.nodes} ${data.nodes === 1 ? "node" : "nodes"}`, duration(length),
+  const facts = [data.system, `seed ${result.seed}`, result.cluster, `${data.nodes} ${data.nodes === 1 ? "node" : "nodes"}`, duration(length),
     numbers && `${grouped(numbers.messages)} messages`, numbers?.committed > 0 && `${grouped(numbers.committed)} entries committed`];
   const capped = marks.find(({event}) => event === "capped");
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
+    ...data.server_errors ?? [],
     ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>
       `As documented: ${grouped(count)} of ${grouped(of)} ${what}${detail && `, ${detail}`}`),
     data.details[1] - data.details[0] < data.duration && `The run is long. The page has messages and entries from ${clock(data.details[0], 1)} s ` +

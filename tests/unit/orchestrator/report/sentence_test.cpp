@@ -139,7 +139,7 @@ TEST(Sentence, describes_snapshots_and_reads) {
   EXPECT_EQ(text(evidence::Restored{{5000}, 0, 0}),
             "restores its state from the snapshot up to 5000");
   EXPECT_EQ(text(evidence::ReadServed{"c1", 7, "k1", {16}, {17}, 0}),
-            "serves read c1/7 of k1 at index 17");
+            "serves read c1/7 of \"k1\" at index 17");
 }
 
 TEST(Sentence, exists_for_every_event_of_a_run) {
