@@ -32,6 +32,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/failing_rpcs.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -399,6 +400,10 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
       run.stuck += report::indented(
           fmt::format("Note on {} and {}: {}", kind.name, check.name, caveat->second), 2);
     }
+  }
+  if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
+    for (const std::string& quote : report::server_errors(run.folder))
+      run.stuck += report::indented(quote, 2);
   }
   console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);

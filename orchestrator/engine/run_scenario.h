@@ -64,7 +64,7 @@ struct FinishedRun {
   std::optional<std::vector<std::string>> faults;
   run::Tally tally;
   std::filesystem::path page;  // report.html of a failed run that is kept; else empty
-  std::string stuck;           // see stuck_nodes.h; only after a failure
+  std::string stuck;           // see stuck_nodes.h and report/server_errors.h
   std::string error;           // the harness error; empty if there was none
   int unmet_line = 0;          // in the scenario file, of an expectation that was not met; 0: none
 };
