@@ -119,12 +119,7 @@ class Witness final : public evidence::Observer {
   void on_operation(const evidence::Operation& event) override {
     using Phase = evidence::Operation::Phase;
     if (event.phase == Phase::invoke) return;
-    std::string text = report::sentence(event);
-    const bool is_ok = event.phase == Phase::ok;
-    if (is_ok && event.op == node::OpKind::get && event.value.empty()) text += ", absent";
-    if (is_ok && event.op == node::OpKind::cas)
-      text += event.swapped ? ", swapped" : ", not swapped";
-    keep(answers_, text);
+    keep(answers_, report::sentence(event));
   }
 
   void on_node(const evidence::NodeEvent& event) override {
