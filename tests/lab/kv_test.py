@@ -62,7 +62,8 @@ class Services(KvCase):
     def test_a_repeated_append_is_followed_through_its_calls_and_entries(self):
         self.run_mistake(
             "no_duplicate_detection", self.steps(LOST_REPLIES),
-            "The service broke its promise.* append of k1:.* calls n\\d: Do {Op:Append.* "
+            "The service broke its promise.* append of \"k1\":.* "
+            "calls n\\d: Do {Op:Append.* "
             "n\\d: Start returns index (\\d+) .* applyCh delivers this command at index \\1 .* "
             "the call to n\\d fails.* Start returns index")
 
