@@ -93,8 +93,6 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
   findings.violations.insert(findings.violations.begin(),
                              std::make_move_iterator(violations_.begin()),
                              std::make_move_iterator(violations_.end()));
-  for (Violation& violation : findings.violations)
-    if (violation.broken.rule.empty()) violation.broken.rule = name;
   return rule_on(std::move(name), findings, run(), ending);
 }
 
@@ -102,11 +100,6 @@ void Check::report(Violation violation) {
   std::erase_if(violation.lines, [](evidence::Where where) { return where.line == 0; });
   failed_ = failed_ || ends_the_run(violation, run());
   violations_.push_back(std::move(violation));
-}
-
-void Check::violated(std::string message, std::vector<evidence::Where> lines,
-                     std::vector<Involved> involved) {
-  violated({}, std::move(message), std::move(lines), std::move(involved));
 }
 
 void Check::violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,

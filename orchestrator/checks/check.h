@@ -49,8 +49,6 @@ class Check : public evidence::Observer {
   // n3 proves it, but n3's log helps the reader.
   void violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
                 std::vector<Involved> involved = {});
-  void violated(std::string message, std::vector<evidence::Where> lines,
-                std::vector<Involved> involved = {});
 
   // The result if there was no violation. conclude() may still report one.
   using Conclusion = Findings;

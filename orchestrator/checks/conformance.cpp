@@ -52,9 +52,8 @@ class Conformance final : public Check {
   Conclusion conclude(const Ending& ending) override {
     std::string unknown;
     if (ending.whole) {
-      reliances_.judge(run(), [&](const spec::Reliances::Wrong& step) {
-        if (step.stall.empty()) return violated({step.rule}, step.message, {step.where});
-        unknown = fmt::format("{} But {}, which may be the reason.", step.message, step.stall);
+      reliances_.judge(run(), [this](Violation wrong) {
+        if (!failed()) report(std::move(wrong));
       });
     }
     std::uint64_t transitions = 0;

@@ -107,11 +107,12 @@ class Convergence final : public Check {
           "{} But the election timeouts of the nodes hardly differ, so votes can split for ever.",
           message));
     }
-    const std::string late = run().lateness().worst_stall_at(end);
-    if (!late.empty())
-      return cannot_tell(fmt::format("{} But {}, which may be the reason.", message, late));
-    violated({leaderless.holds() ? "convergence.no_leader" : "convergence.timed_out"},
-             std::move(message), std::move(lines), first_and_last(end));
+    report({.broken = {leaderless.holds() ? "convergence.no_leader" : "convergence.timed_out"},
+            .account = std::move(message),
+            .lines = std::move(lines),
+            .seen = end,
+            .nodes = first_and_last(end),
+            .late = Timing{end}});
     return {};
   }
 

@@ -25,17 +25,20 @@ class Expectations final : public Check {
     if (!expectation) return;
     ++seen_;
     if (expectation->met) return;
-    Unmet unmet{rule_of(*expectation),
-                fmt::format("Expected: {}. Observed: {}", expectation->text, expectation->observed),
-                event.at, event.where, raft::Duration(expectation->span_us)};
+    Violation unmet{.broken = rule_of(*expectation),
+                    .account = fmt::format("Expected: {}. Observed: {}", expectation->text,
+                                           expectation->observed),
+                    .lines = {event.where},
+                    .seen = event.at,
+                    .server_said = expectation->observed};
     switch (expectation->about) {
       case evidence::Expectation::About::safety:
-        return violated(std::move(unmet.rule), std::move(unmet.message), {unmet.where});
+        return report(std::move(unmet));
       case evidence::Expectation::About::time:
-        if (!unmet_) unmet_ = std::move(unmet);
-        return;
+        unmet.late = Timing{event.at - raft::Duration(expectation->span_us)};
+        return report(std::move(unmet));
       case evidence::Expectation::About::scenario:
-        if (impossible_.empty()) impossible_ = std::move(unmet.message);
+        if (impossible_.empty()) impossible_ = std::move(unmet.account);
         return;
     }
   }
@@ -47,28 +50,11 @@ class Expectations final : public Check {
     if (!impossible_.empty()) {
       conclusion.unknown = fmt::format("The scenario could not go on. {}.", impossible_);
     }
-    if (!unmet_) return conclusion;
-    const std::string late = run().lateness().worst_stall_at(unmet_->at, unmet_->span);
-    if (late.empty()) {
-      violated(unmet_->rule, unmet_->message, {unmet_->where});
-    } else {
-      conclusion.unknown =
-          fmt::format("{}. But {}, which may be the reason.", unmet_->message, late);
-    }
     return conclusion;
   }
 
  private:
-  struct Unmet {
-    BrokenRule rule;
-    std::string message;
-    raft::Time at{};
-    evidence::Where where;
-    raft::Duration span{};
-  };
-
-  std::optional<Unmet> unmet_;  // the first one about time
-  std::string impossible_;      // the first one about the scenario
+  std::string impossible_;  // the first one about the scenario
   std::uint64_t seen_ = 0;
 };
 

@@ -110,7 +110,6 @@ class Liveness final : public Check {
     conclusion.saw =
         fmt::format("{} with a connected quorum, {}, the slowest after {}", seconds(connected_),
                     evidence::count(elections_, "election"), seconds(slowest_));
-    conclusion.unknown = busy_;
     return conclusion;
   }
 
@@ -345,16 +344,15 @@ class Liveness final : public Check {
     const bool alive = std::all_of(nodes.begin(), nodes.end(),
                                    [&](raft::NodeId node) { return wrote_after(node, at); });
     if (!alive || failed()) return;
-    const std::string late = run().lateness().worst_stall_at(at);
-    if (!late.empty()) {  // a later time may still be beyond doubt
-      if (busy_.empty())
-        busy_ = fmt::format("{} But {}: the machine was too busy for a verdict.", message, late);
-      return;
-    }
     std::vector<Involved> involved;
     for (std::size_t i = 0; i < std::min(nodes.size(), kShownNodes); ++i)
       involved.push_back({nodes[i], at});
-    violated(std::move(rule), std::move(message), std::move(lines), std::move(involved));
+    report({.broken = std::move(rule),
+            .account = std::move(message),
+            .lines = std::move(lines),
+            .seen = at,
+            .nodes = std::move(involved),
+            .late = Timing{at}});
   }
 
   Waits waits_;
@@ -373,7 +371,6 @@ class Liveness final : public Check {
   raft::Time judged_to_{};
   Leaderless leaderless_;
   std::vector<const Wait*> waiting_;
-  std::string busy_;  // a violation that a busy machine may explain
 
   bool judged_ = false;  // there was a time in which a rule could have been broken
   raft::Duration connected_{};

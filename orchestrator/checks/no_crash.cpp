@@ -48,33 +48,36 @@ class NoCrash final : public Check {
     ++ends_;
     if (exited.expected && is_orderly(exited)) return;
     if (exited.reason.ends_with(node::kEndedInLivelock)) return;  // no_livelock reports it
-    if (run().disks().reason_to_stop(exited.node, exited.disk, event.at)) {
-      ++by_disks_;
-      return;
-    }
-    ++unexpected_;
+    ++(exited.disk == node::DiskExcuse::none ? unexpected_ : by_disks_);
     const std::string name =
         fmt::format("{} (incarnation {})", node::node_name(exited.node), exited.incarnation);
     const std::string how =
         fmt::format("{}{}{}", evidence::how_ended(exited.exit_code, exited.signal),
                     exited.reason.empty() ? "" : ": ", exited.reason);
-    // The last lines of a foreign node are its stderr.
-    std::vector<Involved> involved;
-    if (!run().offers(evidence::offer::kCauses)) involved.push_back({exited.node, event.at});
-    if (exited.hung) {
-      violated({"no_crash.hung"},
-               fmt::format("No crash: {} did not stop when asked to, and was killed.", name),
-               {event.where});
-    } else if (!exited.expected && !exited.crashed &&
-               node::ended_by_environment(exited.exit_code, exited.signal)) {
+    const bool is_by_environment = !exited.expected && !exited.crashed &&
+                                   exited.disk == node::DiskExcuse::none &&
+                                   node::ended_by_environment(exited.exit_code, exited.signal);
+    if (is_by_environment && !exited.hung) {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
-    } else {
-      violated({"no_crash.crashed",
-                node::identity_of_crash(exited.reason, exited.exit_code, exited.signal)},
-               fmt::format("No crash: {} ended {} with {}.", name,
-                           exited.expected ? "while it was being stopped," : "unexpectedly,", how),
-               {event.where}, std::move(involved));
+      return;
     }
+    Violation violation{
+        .broken = {"no_crash.crashed",
+                   node::identity_of_crash(exited.reason, exited.exit_code, exited.signal)},
+        .account =
+            fmt::format("No crash: {} ended {} with {}.", name,
+                        exited.expected ? "while it was being stopped," : "unexpectedly,", how),
+        .lines = {event.where},
+        .seen = event.at,
+        .nodes = {{exited.node, event.at}},
+        .stopped_by = exited.disk,
+        .server_said = exited.reason};
+    if (exited.hung) {
+      violation.broken = {"no_crash.hung"};
+      violation.account =
+          fmt::format("No crash: {} did not stop when asked to, and was killed.", name);
+    }
+    report(std::move(violation));
   }
 
   bool is_foreign_ = false;

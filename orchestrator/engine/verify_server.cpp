@@ -210,7 +210,7 @@ void explain_failure(const Trying& trying, const FinishedRun& run, const Witness
                      Page& page) {
   page.print(report::indented(whole_cause(run), kIndent));
   if (run.folder.empty()) return;
-  page.print(witness.quotes());
+  page.print(witness.quotes() + run.stuck);
   if (run.reason.check != "no_crash")
     page.print(report::indented(std::string(trying.advice), kIndent));
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),

@@ -74,7 +74,7 @@ void Incidents::on_node(const evidence::NodeEvent& event) {
   if (event.role == raft::Role::leader &&
       std::holds_alternative<evidence::RoleChanged>(event.detail)) {
     elections_.insert(std::ranges::upper_bound(elections_, event.at, {}, &Election::at),
-                      {event.at, event.where, event.node});
+                      {event.at, event.where, event.node, event.term});
   }
 }
 

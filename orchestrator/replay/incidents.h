@@ -43,6 +43,7 @@ class Incidents {
     raft::Time at{};
     evidence::Where where;
     raft::NodeId winner;
+    raft::Term term;
   };
 
   void on_fault(const evidence::FaultEvent& event);

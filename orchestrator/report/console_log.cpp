@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "node/protocol/exit_codes.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_lines.h"
 #include "orchestrator/report/account.h"
@@ -293,6 +294,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeKilled& killed) {
 
 ConsoleLog::Line ConsoleLog::line_for(const run::NodeExited& ended) {
   if (ended.expected && !ended.hung) return {};
+  // That is the exit code of squall's host. The reason has the program's own.
+  if (ended.exit_code == node::kCannotRun && !ended.crashed && !ended.reason.empty())
+    return {fmt::format("{} cannot run: {}", node::node_name(ended.node), ended.reason),
+            Colour::bad};
   return {fmt::format("{} ended{}, {}{}{}", node::node_name(ended.node), why_ended(ended),
                       evidence::how_ended(ended.exit_code, ended.signal),
                       ended.reason.empty() ? "" : ": ", ended.reason),

@@ -97,6 +97,13 @@ class WeakerPromises(Toy):
         sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
         self.side_by_side(self.check, [(cell,) for cell in dict.fromkeys(sample)], 2)
 
+    def test_the_finish_waits_for_a_lagging_key_and_fails_a_node_that_stays_empty(self):
+        self.side_by_side(self.check, [(matrix.Cell(plant, "stale_reads"),) for plant in
+                                       ("sets_lag", "values_lag", "replica_emptied")], 2)
+
+    def test_a_late_release_shows_a_release_that_ignores_its_owner(self):
+        self.check(matrix.Cell("release_ignores_owner", None))
+
     def test_a_server_that_takes_every_liberty_passes(self):
         for promise in ("weak", "weakest"):
             runs = soak(SQUALL, self.folder / promise, kind("liberties", promise), "--simulate",

@@ -44,8 +44,7 @@ void Reliances::add(Reliance reliance, const evidence::NodeEvent& event, const S
   steps_.push_back(step);
 }
 
-void Reliances::judge(const replay::Replay& run,
-                      const std::function<void(const Wrong&)>& on_wrong) {
+void Reliances::judge(const replay::Replay& run, const std::function<void(Violation)>& on_wrong) {
   std::sort(steps_.begin(), steps_.end(), [](const Step& a, const Step& b) {
     return std::tuple(a.at, a.where.file, a.where.line) <
            std::tuple(b.at, b.where.file, b.where.line);
@@ -61,12 +60,13 @@ void Reliances::judge(const replay::Replay& run,
     if (step.reliance == Reliance::lease) {
       const raft::Time answered = std::max(now.answered_until(step.node), clock);
       if (step.at < answered + step.limit + kHandling) continue;
-      on_wrong({kLeaseLimit.id,
+      on_wrong({{kLeaseLimit.id},
                 fmt::format("{} {} served a read by its lease {} ms after a quorum could answer it "
                             "for the last time. The minimum election timeout is {} ms.",
                             kLeaseLimit.text, node, (step.at - answered).count() / 1000,
                             step.limit.count() / 1000),
-                step.where});
+                {step.where},
+                step.at});
       continue;
     }
     const raft::Time steady = network.steady_since(step.node);
@@ -75,12 +75,16 @@ void Reliances::judge(const replay::Replay& run,
         step.leads ? now.answered_until(step.node) : now.heard_until(step.node, step.candidate),
         steady);
     if (step.at < heard + step.limit + kHandling) continue;
-    on_wrong({kDenial.id,
-              fmt::format("{} {} denied its vote to {} because it had heard from a leader, but no "
-                          "leader could reach it for {} ms. The minimum election timeout is {} ms.",
-                          kDenial.text, node, node::node_name(step.candidate),
-                          (step.at - heard).count() / 1000, step.limit.count() / 1000),
-              step.where, run.lateness().worst_stall_at(step.at, step.limit + kHandling)});
+    // A stall may have delayed a message of the leader.
+    on_wrong({.broken = {kDenial.id},
+              .account = fmt::format(
+                  "{} {} denied its vote to {} because it had heard from a leader, but no "
+                  "leader could reach it for {} ms. The minimum election timeout is {} ms.",
+                  kDenial.text, node, node::node_name(step.candidate),
+                  (step.at - heard).count() / 1000, step.limit.count() / 1000),
+              .lines = {step.where},
+              .seen = step.at,
+              .late = Timing{step.at - step.limit - kHandling}});
   }
 }
 

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/checks/violation.h"
 #include "orchestrator/replay/replay.h"
 #include "orchestrator/replay/surroundings.h"
 
@@ -25,15 +26,8 @@ class Reliances {
   // Remembers a step of a node. `state` is the node's state.
   void add(Reliance reliance, const evidence::NodeEvent& event, const State& state);
 
-  struct Wrong {
-    const char* rule = nullptr;  // its id
-    std::string message;
-    evidence::Where where;
-    // Unless empty, this stall may have delayed a leader's message, and the step may be right.
-    std::string stall{};
-  };
   // Calls `on_wrong` for each wrong step. All evidence must have been read.
-  void judge(const replay::Replay& run, const std::function<void(const Wrong&)>& on_wrong);
+  void judge(const replay::Replay& run, const std::function<void(Violation)>& on_wrong);
 
  private:
   struct Step {

@@ -2,6 +2,7 @@
 #include "orchestrator/checks/policy/losses.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace checks {
 namespace {
@@ -60,12 +61,16 @@ class LossFinder {
   void add_failovers() {
     const raft::Time first_step = incidents_.first_step().value_or(raft::Time::max());
     raft::NodeId leader{};
+    raft::Term term{};
     for (const Incidents::Election& election : incidents_.elections()) {
       const raft::NodeId before = std::exchange(leader, election.winner);
-      if (before == raft::NodeId{} || before == leader || election.at < first_step) continue;
+      // Another node may have led a term in between, too briefly for squall to see it.
+      const bool skips_term = election.term.value > std::exchange(term, election.term).value + 1;
+      if (before == raft::NodeId{} || (before == leader && !skips_term) || election.at < first_step)
+        continue;
       PermittedLoss& loss = add(false, "the failover to " + node::node_name(leader), election.where,
                                 start_of_failover(election.at), election.at);
-      loss.deposed = before;
+      loss.deposed = before == leader ? raft::NodeId{} : before;
       loss.deposed_until = saturated_sum(loss.until, kDeposedLeaderTime);
     }
   }

@@ -191,7 +191,7 @@ void PageData::on(const evidence::NetworkEvent& event) {
 void PageData::on(const evidence::FaultEvent& event) {
   if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
     nodes_ = run->nodes;
-    if (!run->is_squall_node()) system_ = printable(run->kind);
+    if (!run->is_squall_node()) system_ = printable(run->system.empty() ? run->kind : run->system);
   }
   proxy::JsonLine mark = begin_mark(&event);
   std::visit(

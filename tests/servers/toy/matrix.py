@@ -10,7 +10,7 @@ from cases import PLANTS, Run, kind
 
 # The promise allows exactly this behaviour. The run passes, and counts it.
 ALLOWED = {
-    "stale_reads": {"stale_reads", "stale_value", "set_resurrected"},
+    "stale_reads": {"stale_reads", "stale_value", "set_resurrected", "sets_lag", "values_lag"},
     "loses_at_power_loss": {"lost_at_power_loss"},
     "loses_at_failover": {"lost_at_power_loss", "lost_at_failover"},
     "writes_at_least_once": {"set_duplicated", "set_keeps_failed_add", "aborted_read",
@@ -30,7 +30,8 @@ UNDECIDABLE = {
 # Just after a permitted loss, a forgotten write would look the same. They must fail later.
 LIKE_A_LOSS = {
     "set_lost", "set_resurrected", "replica_emptied", "write_dropped", "stale_value",
-    "cas_repeated", "cas_never_compares", "append_dropped", "stale_transaction",
+    "sets_lag", "values_lag", "cas_repeated", "cas_never_compares", "append_dropped",
+    "stale_transaction",
     "lease_ends_early", "token_goes_back", "outdated_token", "release_ignores_owner",
     "event_missing", "event_missing_at_reconnection", "events_reordered",
     "events_reordered_at_reconnection", "watchers_disagree", "stream_stalls"}

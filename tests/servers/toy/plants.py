@@ -160,6 +160,39 @@ class ReplicaEmptied(AfterFailover):
         return {"elements": []} if self.is_empty and node_of(op) == "n2" else super().read_set(op)
 
 
+class SetsLag(AfterFailover):
+    """After a failover, reads come from a cache that is a second old. The probe is not cached."""
+    lags = False
+
+    def __init__(self):
+        super().__init__()
+        self.written_at = {}  # by element or value
+
+    def fail_over(self):
+        self.lags = True
+
+    def is_cached(self, key, item):
+        return not self.lags or key in ("probe", "cue") or self.written_at[item] < self.now - 1
+
+    def add(self, op):
+        self.written_at[op["element"]] = self.now
+        return super().add(op)
+
+    def read_set(self, op):
+        return {"elements": [one for one in self.sets[op["key"]] if self.is_cached(op["key"], one)]}
+
+
+class ValuesLag(SetsLag):
+    def write(self, op):
+        self.written_at[op["value"]] = self.now
+        return super().write(op)
+
+    def read(self, op):
+        values = [change["value"] for change in self.changes[op["key"]]
+                  if self.is_cached(op["key"], change["value"])]
+        return {"value": values[-1] if values else None}
+
+
 class SetNeverWritten(Node):
     """A restarted node has taken the torn end of its journal for an element."""
     is_shown = False

@@ -344,7 +344,7 @@ TEST_F(LivenessTest, expects_nothing_shortly_after_a_fault) {
 TEST_F(LivenessTest, is_unknown_if_a_node_ran_late) {
   LiveCluster c("liveness", 3);
   c.elect_nobody({1, 2, 3}, 3600).log(2, evidence::Stalled{400'000});
-  expect(Verdict::unknown, c, HasSubstr("too busy for a verdict"));
+  expect(Verdict::unknown, c, HasSubstr("The machine stalled"));
 }
 
 TEST_F(LivenessTest, does_not_accuse_a_process_that_wrote_nothing_afterwards) {

@@ -31,8 +31,9 @@ class ReliancesTest : public testing::Test {
   }
   std::vector<std::string> judge() {
     std::vector<std::string> messages;
-    reliances_.judge(cluster_.replay(), [&](const spec::Reliances::Wrong& wrong) {
-      if (wrong.stall.empty()) messages.push_back(wrong.message);
+    const Policy policy(cluster_.replay(), {});
+    reliances_.judge(cluster_.replay(), [&](const Violation& wrong) {
+      if (!policy.excuse_for(wrong)) messages.push_back(wrong.account);
     });
     return messages;
   }

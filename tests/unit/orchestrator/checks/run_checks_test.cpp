@@ -63,7 +63,7 @@ TEST_F(Convergence, is_unknown_if_a_process_ran_late) {
   run_.fault("not_converged", "\"observed\":\"n3 has applied up to 1\"");
   run_.fault("run_ended", "\"reason\":\"completed\"");
   expect(Verdict::unknown, "convergence",
-         HasSubstr("But the network ran 250 ms too late, which may be the reason"));
+         HasSubstr("the network ran 250 ms too late. That may explain this"));
 }
 
 TEST_F(Convergence, is_unknown_if_the_members_were_still_catching_up) {
@@ -236,7 +236,8 @@ TEST_F(Expectations, are_unknown_if_one_about_time_failed_and_a_process_ran_late
   run_.fault("expectation",
              "\"number\":1,\"text\":\"a leader\",\"met\":false,\"observed\":\"none\","
              "\"about\":\"time\"");
-  expect(Verdict::unknown, "expectations", HasSubstr("But n2 ran 160 ms too late"));
+  expect(Verdict::unknown, "expectations",
+         HasSubstr("The machine stalled: n2 ran 160 ms too late"));
   run_.fault("expectation",
              "\"number\":2,\"text\":\"one leader\",\"met\":false,\"observed\":\"two\","
              "\"about\":\"safety\"");

@@ -94,6 +94,23 @@ options:
     EXPECT_FALSE(kind(keys, other).promises.survives_failover) << other;
 }
 
+TEST_F(DeploymentKeys, options_combine_their_promises) {
+  const std::string keys = kOne + R"(promises: {survives: [failover], clocks: [jump, rate]}
+options:
+  READS=local: {promises: {survives: [failover], stale: [read], isolation: snapshot_isolation}}
+  SYNC=always: {promises: {isolation: serializable, events: at_least_once, clocks: [jump, rate]}}
+  WATCH=merged: {promises: {events: at_most_once}})";
+  const node::Promises both{.fresh_reads = false,
+                            .isolation = node::Isolation::snapshot_isolation,
+                            .events = node::Delivery::at_least_once};
+  for (const char* order : {":READS=local SYNC=always", ":SYNC=always READS=local"}) {
+    EXPECT_EQ(kind(keys, order).promises, both) << order;
+    EXPECT_THAT(kind(keys, order).tolerated_clocks, IsEmpty()) << order;
+  }
+  EXPECT_THAT(std::get<Errors>(find(keys, ":SYNC=always WATCH=merged")).at(0).message,
+              HasSubstr("the promises of the options do not combine"));
+}
+
 const std::string kThresholds = R"(command: [db, "{SNAP}"]
 ready: {port: 1}
 thresholds: {SNAP: [1, 10], --batch: [2]}

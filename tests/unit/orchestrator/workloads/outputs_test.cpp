@@ -65,9 +65,9 @@ TEST(WorkloadOutputs, the_page_gets_a_picture_and_readable_operations) {
   const WrittenRun run = run_that_loses_a_write({});
   for (const WrittenRun::Event& event : run.events)
     std::visit([&](const auto& one) { data.add(&one); }, event);
-  EXPECT_THAT(data.json(),
-              AllOf(HasSubstr(R"("lanes":["lost: 1"])"), HasSubstr(R"("tone":[4])"),
-                    HasSubstr(R"("label":["<b>\\n"])"), HasSubstr("read_set s1 gets 0 elements")));
+  EXPECT_THAT(data.json(), AllOf(HasSubstr(R"("lanes":["lost: 1"])"), HasSubstr(R"("tone":[4])"),
+                                 HasSubstr(R"("label":["<b>\\n"])"),
+                                 HasSubstr(R"(read_set \"s1\" gets 0 elements)")));
 }
 
 TEST(WorkloadOutputs, the_logs_have_a_sentence_for_each_operation) {
@@ -85,12 +85,13 @@ TEST(WorkloadOutputs, the_logs_have_a_sentence_for_each_operation) {
     if (const auto* operation = std::get_if<evidence::Operation>(&event))
       sentences.push_back(report::sentence(*operation));
   }
-  EXPECT_THAT(sentences, ElementsAre("invokes txn, append t1 e, read t2",
-                                     "txn on n1 succeeds, append t1 e, read t2 [... b c d]",
-                                     "invokes acquire of l1, for 1000 ms",
-                                     "acquire of l1 fails: the lock is held",
-                                     "invokes watch of w1, stream 2 after revision 6",
-                                     "watch of w1 on n1 succeeds, 1 event [7:v]"));
+  EXPECT_THAT(sentences,
+              ElementsAre(R"(invokes txn, append "e" to "t1", read "t2")",
+                          R"(txn on n1 succeeds, append "e" to "t1", read "t2" [... "b" "c" "d"])",
+                          R"(invokes acquire of "l1", for 1000 ms)",
+                          R"(acquire of "l1" fails: the lock is held)",
+                          R"(invokes watch of "w1", stream 2 after revision 6)",
+                          R"(watch of "w1" on n1 succeeds, 1 event [7:"v"])"));
 }
 
 }  // namespace

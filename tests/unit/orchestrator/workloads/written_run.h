@@ -38,6 +38,7 @@ class WrittenRun {
     started.promises = promises;
     happen(started);
     evidence::Started process;
+    process.first_configuration.voters = {{1}, {2}, {3}};
     process.election_timeout_max = std::chrono::milliseconds(100);
     of_node(1, process);
     happen(evidence::StepFired{1, "workload"});
