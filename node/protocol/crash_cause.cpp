@@ -89,6 +89,18 @@ std::string cause_above_stack(const Lines& lines) {
   return cause;
 }
 
+// A server may write a long report after its failed assertion, as Redis does. Go prints its stacks
+// after an assertion of C code.
+std::string_view last_assertion(const Lines& lines) {
+  const auto found = std::find_if(lines.rbegin(), lines.rend(), [](std::string_view line) {
+    return (has_part(line, ": Assertion ") && line.ends_with(" failed.")) ||
+           (has_part(line, "==> ") && line.ends_with(" is not true")) ||
+           has_part(line, "Guru Meditation: ") || line.starts_with("TRAP: ") ||
+           has_part(line, " PANIC:  ");
+  });
+  return found == lines.rend() ? std::string_view{} : *found;
+}
+
 constexpr std::string_view kGoRace = "WARNING: DATA RACE";
 
 // A program may panic through its logger, whose frames all its panics would share.
@@ -200,7 +212,10 @@ std::string cause_of_crash(std::string_view tail) {
   if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";
   const std::size_t summary = line_before(lines, lines.size(), kLongestMemoryMap, {"SUMMARY: "});
   const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
-  const std::string cause = by_sanitizer ? std::string(lines[summary]) : cause_above_stack(lines);
+  std::string cause = by_sanitizer ? std::string(lines[summary]) : cause_above_stack(lines);
+  const bool is_panic = by_sanitizer || begins_with_any(cause, {"panic: ", "fatal error: "});
+  if (const std::string_view assertion = last_assertion(lines); !is_panic && !assertion.empty())
+    cause = assertion;
   return std::string(squall::first_bytes(cause, kLongestCause));
 }
 

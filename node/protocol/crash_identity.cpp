@@ -55,7 +55,7 @@ std::string without_folders(const std::string& word) {
 
 bool tells_of_a_crash(const std::string& text) {
   static const std::regex kSign(R"([Pp]anic|PANIC|[Ff]atal|FATAL|[Aa]ssert|ASSERT|Sanitizer)"
-                                R"(|SIG[A-Z]|[Ss]egmentation|, at \S+:\d)");
+                                R"(|SIG[A-Z]| is not true|[Ss]egmentation|, at \S+:\d)");
   return std::regex_search(text, kSign);
 }
 
@@ -63,7 +63,11 @@ bool tells_of_a_crash(const std::string& text) {
 
 std::string without_values(std::string_view text) {
   std::string line;
-  std::istringstream words{std::string(squall::first_bytes(text, kLongestIdentifiedText))};
+  // Which thread meets a bug is chance.
+  static const std::regex kByChance(
+      R"(^squall-node error: |thread '[^']*' (?:\(\d+\) )?|Exception in thread "[^"]*" )");
+  std::istringstream words{std::regex_replace(
+      std::string(squall::first_bytes(text, kLongestIdentifiedText)), kByChance, "")};
   for (std::string word; words >> word;)
     line += (line.empty() ? "" : " ") + without_folders(word);
   static const std::regex kSourceLine(R"(([\w-]+\.(?:go|c|cc|cpp|cxx|h|hh|hpp|rs|py|java)"
@@ -87,10 +91,7 @@ std::string identity_of_crash(std::string_view reason, int exit_code, int signal
     signal = end.str(1) == "signal" ? exit_code : 0;
     cause = end.suffix();
   }
-  // Which thread meets a bug is chance.
-  static const std::regex kByChance(
-      R"(^squall-node error: |thread '[^']*' (?:\(\d+\) )?|Exception in thread "[^"]*" )");
-  cause = without_values(std::regex_replace(cause, kByChance, ""));
+  cause = without_values(cause);
   // A process that aborts or exits says why. After another signal, its last line is any line.
   if (!cause.empty() && (signal == 0 || signal == SIGABRT || tells_of_a_crash(cause))) return cause;
   return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit code {}", exit_code);

@@ -5,6 +5,7 @@
 // If that order doesn't fit, it searches for another one, because only the clients' history
 // decides.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <unordered_map>
 #include <utility>
@@ -87,6 +88,11 @@ class Linearizable final : public Check {
     if (2 * void_calls_.size() > history_.operations.size()) remove_void();
   }
 
+  void on_fault(const evidence::FaultEvent& event) override {
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    if (killed != nullptr && node::changes_disk(killed->how)) blows_.emplace(now_, event.at);
+  }
+
   void on_node(const evidence::NodeEvent& event) override {
     if (std::holds_alternative<evidence::Applied>(event.detail)) read_log();
   }
@@ -157,6 +163,16 @@ class Linearizable final : public Check {
     return result;
   }
 
+  void mark_settled(std::vector<from_clients::Circumstances>& circumstances) const {
+    std::set<std::pair<std::uint32_t, raft::NodeId>> read_later;
+    for (std::size_t place = circumstances.size(); place-- > 0;) {
+      const linearizability::Operation& operation = history_.operations[place];
+      if (operation.kind != Kind::read || history_.clients[operation.client] != "final") continue;
+      circumstances[place].is_settled =
+          read_later.emplace(operation.key, circumstances[place].began.node).second;
+    }
+  }
+
   void judge_by_weaker_model(const linearizability::CheckOptions& options, Conclusion& conclusion) {
     std::vector<from_clients::Circumstances> circumstances;
     for (const linearizability::Operation& operation : history_.operations) {
@@ -167,6 +183,7 @@ class Linearizable final : public Check {
                                has_ended && operation.outcome != Outcome::ok &&
                                    operation.outcome != Outcome::cas_failed});
     }
+    if (run().end().converged()) mark_settled(circumstances);
     const std::vector<Epoch> epochs = epochs_of(run().incidents());
     std::size_t judged = 0;
     std::set<std::uint32_t> unjudged;
@@ -345,6 +362,9 @@ class Linearizable final : public Check {
     if (last && !sees_store()) {
       violation.seen = moment(last->ret).began;
       violation.nodes = {{moment(last->ret).node, violation.seen}};
+    } else if (const auto blow = blows_.lower_bound(last ? last->ret : now_ + 1);
+               blow != blows_.end()) {
+      violation.seen = blow->second - raft::Duration(1);
     }
     report(std::move(violation));
   }
@@ -365,6 +385,9 @@ class Linearizable final : public Check {
   }
 
   std::vector<Write> moments_;  // of the timestamps from 1, unless squall sees the store
+  // Otherwise these date a violation: the faults that hit a disk, by the last timestamp before
+  // each.
+  std::map<linearizability::Timestamp, raft::Time> blows_;
   linearizability::History history_;
   std::vector<linearizability::Timestamp> void_calls_;  // of operations that restrict nothing
   std::uint64_t settled_ = 0;  // operations that are not in history_ any more

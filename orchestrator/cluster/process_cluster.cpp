@@ -394,6 +394,14 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
                     .reason = last_line,
                     .hung = hung,
                     .disk = excuse};
+  if (is_crash_of_host && !expected && !hung &&
+      !node::ended_by_environment(exit.exit_code, exit.signal)) {
+    // A later `squall check` must not take it for the program's either.
+    exited.reason =
+        "squall's own host ended with " + evidence::how_ended(exit.exit_code, exit.signal);
+    exited.exit_code = node::kCannotRun;
+    exited.signal = 0;
+  }
   if (use_own_exit(folder_.node_state(node.id), node.killed_after, node.stop_timeout, exited) &&
       node.disk)
     exited.disk = node.disk->excuse(/*copes=*/false);

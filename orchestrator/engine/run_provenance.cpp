@@ -10,11 +10,9 @@
 #include <fmt/ranges.h>
 #include <sys/utsname.h>
 
-#include "node/encoding/digest.h"
 #include "node/hosts/binary/server_machine.h"
 #include "orchestrator/engine/installed_kind.h"
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/siphash.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/terminal.h"
@@ -47,16 +45,6 @@ std::vector<const scenario::NodeKind*> foreign_kinds_of(const scenario::Scenario
   std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(scenario);
   std::erase(kinds, &scenario::default_kind());
   return kinds;
-}
-
-// The kernel draws it at boot. So later commands have it too, and no file has to keep it.
-std::optional<SipKey> key_of_this_boot() {
-  std::string digits = text_of_small_file("/proc/sys/kernel/random/boot_id");
-  std::erase(digits, '-');
-  if (digits.size() < 32) return std::nullopt;
-  const auto first = node::digest_from_text(digits.substr(0, 16));
-  const auto second = node::digest_from_text(digits.substr(16, 16));
-  return first && second ? std::optional(SipKey{*first, *second}) : std::nullopt;
 }
 
 node::Variables inherited_by(const scenario::NodeKind& kind) {
@@ -146,11 +134,6 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
   evidence::Provenance found;
   if (utsname system{}; ::uname(&system) == 0)
     found.kernel = fmt::format("{} {} {}", system.sysname, system.release, system.machine);
-  const std::optional<SipKey> key = key_of_this_boot();
-  const auto keyed_hash = [&key](std::string_view text) {
-    return key ? node::digest_text(siphash(*key, text)) : "";
-  };
-  found.key_id = keyed_hash("");
   for (const scenario::NodeKind* kind : kinds) {
     std::string name = kind->name;
     for (unsigned number = 2; found.kinds.contains(name); ++number)
@@ -158,7 +141,7 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
     found.kinds[name] = {kind->source, version_of_kind(*kind), kind->file, text_of_kind(*kind)};
     found.files.merge(files_of_kind(*kind));
     for (const auto& [variable, value] : inherited_by(*kind))
-      found.variables[variable] = keyed_hash(fmt::format("{}={}", variable, value));
+      found.variables.insert(variable);
   }
   return found;
 }

@@ -285,6 +285,17 @@ FinishedRun run_once(const scenario::Scenario& scenario, const ScenarioRunOption
   return run;
 }
 
+// The last lines of a server that never got ready may not have its complaint.
+std::string repeated_error_of_servers(const fs::path& folder) try {
+  std::string text;
+  if (folder.empty()) return text;
+  for (const std::string& quote : report::server_errors(folder))
+    text += '\n' + quote;
+  return text;
+} catch (const std::exception&) {  // the harness error may have left no readable evidence
+  return {};
+}
+
 // The account of a run quotes its files. A failure stands even if the second run differs.
 FinishedRun repeated_with_files(FinishedRun first, const scenario::Scenario& scenario,
                                 ScenarioRunOptions options) {
@@ -377,6 +388,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     run = repeated_with_files(std::move(run), scenario, options);
   }
   if (!run.error.empty()) {
+    run.error += repeated_error_of_servers(run.folder);
     pack_kept_folder(run, interrupts);
     return run;
   }

@@ -61,17 +61,10 @@ void compare_kinds(const std::string& name, const Provenance::Kind& kept,
                               std::count(kept.text.begin(), first, '\n') + 1));
 }
 
-void compare_variables(const Provenance& kept, const Provenance& now, Phrases& found) {
-  const bool is_comparable = !now.key_id.empty() && kept.key_id == now.key_id;
+Phrases names_only_in(const std::set<std::string>& one, const std::set<std::string>& other) {
   Phrases names;
-  compare_maps("inherited variables", kept.variables, now.variables, found,
-               [&](const std::string& name, const std::string& before, const std::string& after) {
-                 if (!is_comparable || before != after) names.push_back(name);
-               });
-  add_names(is_comparable ? "inherited variables with another value"
-                          : "inherited variables whose values cannot be compared on another "
-                            "machine or after a reboot",
-            names, found);
+  std::ranges::set_difference(one, other, std::back_inserter(names));
+  return names;
 }
 
 }  // namespace
@@ -91,9 +84,9 @@ std::string encode_provenance(const Provenance& provenance) {
     line.end_object();
   }
   line.end_array().begin_array("variables");
-  for (const auto& [name, hash] : provenance.variables)
-    line.begin_object().field("name", name).field("keyed_hash", hash).end_object();
-  line.end_array().field("key_id", provenance.key_id).end_line();
+  for (const std::string& name : provenance.variables)
+    line.element(name);
+  line.end_array().end_line();
   return text;
 }
 
@@ -104,7 +97,7 @@ std::optional<Provenance> decode_provenance(std::string_view text) {
   for (const char* list : {"kinds", "files", "variables"}) {
     if (!root.field(list).is_array()) return std::nullopt;
   }
-  Provenance read{.kernel = text_field(root, "kernel"), .key_id = text_field(root, "key_id")};
+  Provenance read{.kernel = text_field(root, "kernel")};
   for (json::JsonValue one = root.field("kinds").first(); one; one = one.next()) {
     read.kinds[text_field(one, "name")] = {text_field(one, "source"), text_field(one, "version"),
                                            text_field(one, "path"), text_field(one, "text")};
@@ -112,7 +105,7 @@ std::optional<Provenance> decode_provenance(std::string_view text) {
   for (json::JsonValue one = root.field("files").first(); one; one = one.next())
     read.files[text_field(one, "word")] = {text_field(one, "path"), text_field(one, "xxh64")};
   for (json::JsonValue one = root.field("variables").first(); one; one = one.next())
-    read.variables[text_field(one, "name")] = text_field(one, "keyed_hash");
+    read.variables.emplace(one.text().value_or(""));
   return read;
 }
 
@@ -129,7 +122,10 @@ std::vector<std::string> differences(const Provenance& kept, const Provenance& n
                  if (before.xxh64 != after.xxh64)
                    found.push_back(fmt::format("the file {} has another content", after.path));
                });
-  compare_variables(kept, now, found);
+  add_names("inherited variables that only the kept run had",
+            names_only_in(kept.variables, now.variables), found);
+  add_names("inherited variables that only this run has",
+            names_only_in(now.variables, kept.variables), found);
   return found;
 }
 

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,9 +27,8 @@ struct Provenance {
   std::string kernel{};
   std::map<std::string, Kind> kinds{};  // by their name, to which a second one adds " #2"
   std::map<std::string, File> files{};  // by the word that names them in a kind's commands
-  // The inherited ones, each with a hash under a secret key that is not in the folder.
-  std::map<std::string, std::string> variables{};
-  std::string key_id{};  // hashes can be compared only if this is the same; empty: there are none
+  // The names of the inherited ones. Even a hash would let others test guesses of a value.
+  std::set<std::string> variables{};
 };
 
 std::string encode_provenance(const Provenance& provenance);

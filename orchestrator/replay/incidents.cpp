@@ -9,6 +9,15 @@
 #include "orchestrator/evidence/describe.h"
 
 namespace replay {
+namespace {
+
+bool only_delays(const evidence::FaultStarted& fault) {
+  return fault.rule && (std::holds_alternative<proxy::Delay>(fault.rule->fault) ||
+                        std::holds_alternative<proxy::Duplicate>(fault.rule->fault) ||
+                        std::holds_alternative<proxy::Reorder>(fault.rule->fault));
+}
+
+}  // namespace
 
 void Incidents::on_fault(const evidence::FaultEvent& event) {
   const auto& detail = event.detail;
@@ -50,7 +59,8 @@ void Incidents::begin_fault(const evidence::FaultStarted& fault,
        fault.rule || fault.targets.empty() ? "" : evidence::names_of_nodes(fault.targets),
        lasts,
        !fault.process.empty(),
-       clock == nullptr ? std::nullopt : std::optional(*clock)});
+       clock == nullptr ? std::nullopt : std::optional(*clock),
+       clock != nullptr || only_delays(fault)});
 }
 
 void Incidents::end_fault(const std::string& id, raft::Time at) {
@@ -78,30 +88,18 @@ void Incidents::on_node(const evidence::NodeEvent& event) {
   }
 }
 
-template <class Visit>
-void Incidents::each_disturbance(const Visit& visit) const {
-  for (const Fault& fault : faults_) {
-    // Of the wrong clocks, only a slow one makes timers fire late.
-    if (!fault.clock || fault.clock->rate < squall::Rate{}) visit(fault);
-  }
-  for (const Outage& outage : outages_)
-    visit(outage);
-  for (const Election& election : elections_)
-    visit(Interval{election.at, election.at});
-}
-
-std::vector<Interval> Incidents::disturbances() const {
-  std::vector<Interval> all;
-  each_disturbance([&all](const Interval& one) { all.push_back(one); });
-  std::ranges::sort(all, {}, &Interval::from);
-  return all;
-}
-
 raft::Time Incidents::calm_since(raft::Time at) const {
   raft::Time since = start_;
-  each_disturbance([&](const Interval& one) {
+  const auto consider = [&](const Interval& one) {
     if (one.from <= at) since = std::max(since, std::min(one.to, at));
-  });
+  };
+  for (const Fault& fault : faults_) {
+    // Of the wrong clocks, only a slow one makes timers fire late.
+    if (!fault.clock || fault.clock->rate < squall::Rate{}) consider(fault);
+  }
+  std::ranges::for_each(outages_, consider);
+  for (const Election& election : elections_)
+    consider({election.at, election.at});
   return since;
 }
 

@@ -30,6 +30,7 @@ class Incidents {
     bool lasts = false;
     bool hits_one_process = false;  // of a node with several
     std::optional<node::SetClock> clock;
+    bool cuts_off_nobody = false;  // all nodes run, and all messages arrive
   };
   // From the end of a process, or from an error of its disk, until the next one is ready. A server
   // may refuse writes after such an error.
@@ -62,9 +63,7 @@ class Incidents {
   const std::vector<Outage>& outages() const { return outages_; }
   const std::vector<Election>& elections() const { return elections_; }
 
-  // The times in which a correct cluster may be late with anything, sorted by their starts.
-  std::vector<Interval> disturbances() const;
-  // The start of the undisturbed time that ends at `at`.
+  // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
   raft::Time calm_since(raft::Time at) const;
   // "4.1 s", since the start of the run.
   std::string clock(raft::Time at, int digits = 1) const;
@@ -73,8 +72,6 @@ class Incidents {
   void begin_fault(const evidence::FaultStarted& fault, const evidence::FaultEvent& event);
   void end_fault(const std::string& id, raft::Time at);
   void begin_outage(Outage outage);
-  template <class Visit>
-  void each_disturbance(const Visit& visit) const;
 
   node::Promises promises_;
   raft::Time start_{};

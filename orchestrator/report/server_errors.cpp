@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/exit_codes.h"
 #include "node/protocol/rpc_texts.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
@@ -35,6 +36,13 @@ struct VainWait {
   bool quotes_output = true;  // false: the step was impossible, which a server's log won't explain
 };
 
+// The host of a server that never gets ready gives up.
+bool is_unready(const evidence::FaultEvent& event) {
+  const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
+  return exited != nullptr && !exited->expected && !exited->crashed &&
+         exited->disk == node::DiskExcuse::none && exited->exit_code == node::kCannotRun;
+}
+
 std::optional<VainWait> vain_wait_in(const std::filesystem::path& folder) {
   using About = evidence::Expectation::About;
   std::optional<VainWait> wait;
@@ -45,6 +53,7 @@ std::optional<VainWait> vain_wait_in(const std::filesystem::path& folder) {
         if (std::holds_alternative<evidence::Finishing>(event.detail)) finish = event.at;
         if (const auto* step = std::get_if<evidence::StepFired>(&event.detail))
           steps[step->number] = event.at;
+        if (is_unready(event)) wait = {raft::Time::min(), event.at, {}};
         const auto* expected = std::get_if<evidence::Expectation>(&event.detail);
         const bool is_unmet = expected && !expected->met && expected->about != About::safety;
         if (!is_unmet && !std::holds_alternative<evidence::NotConverged>(event.detail)) return true;

@@ -101,6 +101,8 @@ class Crashes(RulesCase):
                      if pathlib.Path(f"/proc/{pid}/comm").read_text() == "squall-node\n")
             os.kill(int(host), signal.SIGSEGV)
         self.assertEqual(run.returncode, HARNESS_ERROR)
+        folder, = (self.folder / "runs/s").iterdir()
+        self.squall(2, "check", folder, says="own host ended with")
 
 
 class Known(RulesCase):

@@ -160,27 +160,25 @@ class KeptRuns(Server):
                          [("1.2.3", (self.folder / "kind.yaml").read_text())])
         self.assertEqual({pathlib.Path(file["path"]).name for file in kept["files"]},
                          {"db", "driver.py", "python3"})
-        self.assertEqual([variable["name"] for variable in kept["variables"]], ["DB_PASSWORD"])
+        self.assertEqual(kept["variables"], ["DB_PASSWORD"])
         self.assertIn('"system":"mine 1.2.3"', (self.folder / "moved/faults.jsonl").read_text())
-        boot = pathlib.Path("/proc/sys/kernel/random/boot_id").read_bytes().strip()
         for file in filter(pathlib.Path.is_file, (self.folder / "moved").rglob("*")):
-            for secret in (SECRET.encode(), boot):
-                self.assertNotIn(secret, file.read_bytes(), file)
+            self.assertNotIn(SECRET.encode(), file.read_bytes(), file)
 
     def test_a_replay_names_each_difference(self):
-        with exported(DB_GONE="1", DB_CHANGED="a", DB_SAME="1"):
+        with exported(DB_GONE="1", DB_SAME="1"):
             self.keep()
         self.install("1.3.0")
         self.server(**self.keys, description="edited")
         self.write("driver.py", DRIVER + "# edited\n")
         record = self.folder / "moved/provenance.json"
         record.write_text(record.read_text().replace(os.uname().release, "2.6"))
-        with exported(DB_NEW="1", DB_CHANGED="b", DB_SAME="1"):
+        with exported(DB_NEW="1", DB_SAME="1"):
             said = self.again()
         for difference in ("version of mine was 1.2.3, and is 1.3.0", "db has another content",
                            "driver.py has another content", "kind.yaml has changed",
                            "kernel was Linux 2.6", "only the kept run had: DB_GONE",
-                           "only this run has: DB_NEW", "another value: DB_CHANGED"):
+                           "only this run has: DB_NEW"):
             self.assertIn(difference, said)
         self.assertNotIn("DB_SAME", said)
 
@@ -191,14 +189,10 @@ class KeptRuns(Server):
             self.assertIn("only this run has: OTHER", self.again())
         self.squall(PASS, "run", "moved/scenario.yaml", says="was simulated, and this one lacks")
 
-    def test_values_from_another_boot_and_a_damaged_record_are_not_taken_for_equal(self):
-        with exported(DB_A="1"):
-            self.keep()
-            record = self.folder / "moved/provenance.json"
-            record.write_text(json.dumps(json.loads(record.read_text()) | {"key_id": "other"}))
-            self.assertRegex(self.again(), "cannot be compared .*: DB_A")
-            record.write_text('{"kinds": 1')
-            self.assertIn("provenance.json is damaged", self.again())
+    def test_a_damaged_record_is_not_taken_for_equal(self):
+        self.keep()
+        (self.folder / "moved/provenance.json").write_text('{"kinds": 1')
+        self.assertIn("provenance.json is damaged", self.again())
 
     def test_a_soak_names_the_version_of_its_binary_and_asks_once(self):
         self.install("2.0-rc.1", "other")
@@ -252,6 +246,14 @@ class SharedMemory(Server):
                   steps="sleep: 1ms")
         self.assert_isolated()
         self.assertEqual(self.kept("nodes/n2/work/file"), "data\n")
+
+    def test_a_file_in_dev_shm_that_the_kind_names_stays_visible(self):
+        given = pathlib.Path(f"{self.name}.conf")
+        given.write_text("")
+        self.addCleanup(given.unlink)
+        self.play(self.server(f"cat {given} || exit; " + self.script,
+                              environment={"CONF": str(given)}), nodes=3)
+        self.assert_isolated()
 
 
 @needs_namespaces

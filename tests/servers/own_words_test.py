@@ -61,6 +61,12 @@ class Errors(Case):
         complains = 'print("waiting for a licence", file=sys.stderr, flush=True); raise OSError'
         self.run_server(UNKNOWN, (IS_WRITE, complains), says='"waiting for a licence"')
 
+    def test_a_server_that_never_gets_ready_has_its_complaint_quoted(self):
+        self.write("server.py", 'import signal\nprint("ERROR no licence\\n" * 50 + '
+                                '"INFO waiting\\n" * 9, flush=True)\nsignal.pause()')
+        self.squall(3, "run", "--simulate", self.scenario("toy.yaml", cluster="nodes: 1"),
+                    says=r"most frequent error in the servers' output \(50 times.*no licence")
+
     def test_a_pass_quotes_no_error_but_shows_each_value(self):
         steps = ("put: {key: early, may_fail: true, timeout: 200ms}, get: {key: asked}, "
                  "put: {key: asked, value: a}, get: {key: asked}, "

@@ -5,6 +5,7 @@ speaks: maelstrom
 package: golang-go
 # The switches that solutions commonly read.
 inherits: ["*DEBUG*", "*VERBOSE*", "*VARIANT*", "RAFT_*", "LAB_*"]
+warns_about: [LOG, "LOG_*", "*_LOG", "*_LOGS", "TRACE*", GOMAXPROCS, GOGC, GODEBUG, GOTRACEBACK]
 argument: the folder of your solution
 build: [env, SQUALL_LAB=service, sh, "{here}/lab/build.sh"]
 command: ["false"]  # the build replaces both

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/server_host.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <exception>
 
 #include <fmt/format.h>
@@ -23,10 +25,22 @@ constexpr unsigned kFoundingBit = 8;
 
 std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
   std::vector<std::string> paths{work, spec.here};
-  for (const ServerProcess& process : spec.processes) {
-    if (!process.command.empty()) paths.push_back(process.command.front());
-  }
-  if (!spec.driver.empty()) paths.push_back(spec.driver.front());
+  // Any word may be a path, also after the = of a flag.
+  const auto add = [&paths](const ServerProcess::Command& command) {
+    for (const std::string& word : command)
+      paths.push_back(word.starts_with('-') ? word.substr(word.find('=') + 1) : word);
+  };
+  for (const ServerProcess& process : spec.processes)
+    add(process.command);
+  add(spec.driver);
+  for (const auto& [name, value] : spec.environment)
+    paths.push_back(value);
+  if (const char* folder = std::getenv("TMPDIR")) paths.emplace_back(folder);
+  // A server that is told to use /dev/shm itself gets its own.
+  const auto is_shm = [](const std::string& path) {
+    return path == "/dev/shm" || path == "/dev/shm/";
+  };
+  paths.erase(std::remove_if(paths.begin() + 2, paths.end(), is_shm), paths.end());
   return paths;
 }
 

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -87,13 +89,16 @@ class AnswersCome final : public Check {
     Change sum;
     raft::Duration waited{};
     raft::Duration longest{};
+    std::optional<evidence::Where> overdue;  // the line at which this wait became too long
     for (const Change& change : changes_) {
       if (sum.disturbances == 0 && sum.open_operations > 0) waited += change.at - sum.at;
-      if (waited > patience) return too_long(waited, change);
       longest = std::max(longest, waited);
       sum = {change.at, sum.disturbances + change.disturbances,
              sum.open_operations + change.open_operations};
-      if (change.served || sum.disturbances > 0) waited = {};
+      if (waited > patience && !overdue) overdue = change.where;
+      const bool is_over = change.served || sum.disturbances > 0 || &change == &changes_.back();
+      if (is_over && overdue) too_long(waited, patience, change.at, *std::exchange(overdue, {}));
+      if (is_over) waited = {};
     }
     const bool served =
         std::any_of(changes_.begin(), changes_.end(), [](const Change& c) { return c.served; });
@@ -102,17 +107,17 @@ class AnswersCome final : public Check {
                                    std::chrono::duration<double>(longest).count()));
   }
 
-  Conclusion too_long(raft::Duration waited, const Change& last) {
+  void too_long(raft::Duration waited, raft::Duration patience, raft::Time end,
+                evidence::Where line) {
     const std::string message = fmt::format(
         "Availability (section 2): a cluster works as long as a majority of its servers can "
         "communicate. For {:.1f} s no operation succeeded, although all nodes ran without a fault.",
         std::chrono::duration<double>(waited).count());
     report({.broken = {std::string(rules::kUnavailable)},
             .account = message,
-            .lines = {last.where},
-            .seen = last.at,
-            .late = Timing{last.at}});
-    return {};
+            .lines = {line},
+            .seen = end,
+            .late = Timing{end - waited, waited - patience}});
   }
 
   std::set<std::string> disturbances_;  // faults in force, and nodes that are down

@@ -234,8 +234,15 @@ class NothingMissed final : public ByValues {
   Conclusion conclude(const Ending&) override {
     Conclusion conclusion = judged_reads();
     // Without its end, the finish may not have waited for long enough.
-    for (auto& [place, wait] : waits_)
-      if (wait.miss && run().end().converged()) report(*std::move(wait.miss));
+    for (auto& [place, wait] : waits_) {
+      if (!wait.miss || !run().end().converged()) continue;
+      if (wait.miss->late) {
+        report(*std::move(wait.miss));
+      } else {
+        conclusion.unknown =
+            "The node was read only once, so it may just lag: " + wait.miss->account;
+      }
+    }
     const bool may_be_stale = !at_the_end_ && !model().fresh_reads;
     // With another workload, the only register is the probe.
     const bool shows_zero =
@@ -310,6 +317,7 @@ class SameEverywhere final : public ByValues {
     evidence::Operation read;
     const ValueWrite* write = nullptr;  // the last one in its value
     raft::Time since{};                 // the node's first answer for this key
+    bool is_unchanged = false;          // since the node's answer before
   };
 
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
@@ -323,24 +331,23 @@ class SameEverywhere final : public ByValues {
     } else if (read.key != "probe") {
       const auto [place, is_first] = repeated_reads_[read.key].try_emplace(read.node, answer);
       answer.since = place->second.since;
+      answer.is_unchanged = !is_first && place->second.read.value == read.value;
       place->second = std::move(answer);
     }
   }
 
   void compare(const Answer& before, const Answer& after) {
+    if (before.read.value == after.read.value) return;
     // A write without an answer may take effect between two reads.
-    if (before.read.value == after.read.value || after.write == nullptr ||
-        after.write->acknowledged == kNever) {
-      return;
-    }
+    const bool is_answered = after.write != nullptr && after.write->acknowledged != kNever;
+    if (!is_answered && !after.is_unchanged) return;
     Violation violation = wrong_answer(
         kDiffer, after.read,
         fmt::format("{} But {}, and {}.", kRule, answer_of(before.read), answer_of(after.read)),
         {before.read.where});
     // One of the nodes lacks the later write.
-    violation.missing = after.write->as_write();
-    if (before.write != nullptr)
-      violation.missing = std::max(*violation.missing, before.write->as_write());
+    for (const ValueWrite* write : {before.write, after.write})
+      if (write != nullptr) violation.missing = std::max(violation.missing, {write->as_write()});
     if (after.since < after.read.at)
       violation.late = Timing{after.since, (after.read.at - after.since) / 2};
     report(std::move(violation));
@@ -351,7 +358,7 @@ class SameEverywhere final : public ByValues {
     for (const auto& [key, by_node] : repeated_reads_) {
       std::vector<const Answer*> answers;
       for (const auto& [node, answer] : by_node)
-        if (answer.since < answer.read.at) answers.push_back(&answer);
+        if (answer.is_unchanged) answers.push_back(&answer);
       std::ranges::sort(answers, {}, [](const Answer* one) { return one->read.where; });
       for (std::size_t i = 1; i < answers.size(); ++i)
         compare(*answers[i - 1], *answers[i]);

@@ -38,6 +38,7 @@ class KeyReducer {
     if (operation.kind != Kind::read)
       values_.add(history_.values.at(operation.argument), operation.kind == Kind::append, place);
     has_appends_ = has_appends_ || operation.kind == Kind::append;
+    overwrites_ = overwrites_ || operation.kind == Kind::write || operation.kind == Kind::cas;
     if (epoch_.has(facts_[place].began)) places_.push_back(place);
   }
 
@@ -54,6 +55,12 @@ class KeyReducer {
   bool needs_names() const { return !writes_once_ || !epoch_.is_first(); }
   bool has_ended(Place place) const { return facts_[place].ended < epoch_.until; }
 
+  bool is_refused(Place place) const {
+    return facts_[place].failed || at(place).outcome == Outcome::cas_failed;
+  }
+  // Nobody saw an effect of the write, so the reduced history has none.
+  bool is_dropped(Place place) const { return is_refused(place) && !seen_writes_.contains(place); }
+
   // The value that the answer shows, if any.
   std::optional<Value> seen_by(Place place) const {
     const Operation& operation = at(place);
@@ -69,8 +76,10 @@ class KeyReducer {
       const std::optional<Value> seen = seen_by(place);
       if (!seen) continue;
       if (fresh_reads_ || at(place).kind != Kind::read) last_seen_[*seen] = at(place).call;
+      std::set<Place> parts;
       for (const Place* write : values_.parts_of(history_.values.at(*seen)).writes)
-        seen_writes_.insert(*write);
+        has_copies_ = !parts.insert(*write).second || has_copies_;
+      seen_writes_.merge(parts);
     }
   }
 
@@ -89,7 +98,7 @@ class KeyReducer {
         // An old put that was still under way may have landed on a write of the epoch.
         const bool was_over = at(*write).ret != kNever && facts_[*write].ended <= epoch_.from;
         if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
-      } else if (!writes_once_ && at(*write).ret >= call) {
+      } else if (!writes_once_ && (at(*write).ret >= call || is_dropped(*write))) {
         return std::nullopt;
       } else if (writes_once_ || kept.insert(*write).second) {
         text.insert(0, history_.values.at(at(*write).argument));
@@ -100,27 +109,31 @@ class KeyReducer {
 
   std::optional<Operation> reduce(Place place) {
     Operation operation = at(place);
-    const bool is_refused = facts_[place].failed || operation.outcome == Outcome::cas_failed;
     if (!has_ended(place) || operation.ret == kNever) {
       if (operation.kind == Kind::read) return std::nullopt;
       operation.ret = kNever;
       operation.outcome = Outcome::unknown;
       return as_write(operation);
     }
-    if (is_refused && !writes_once_ && seen_writes_.contains(place)) {
+    if (is_refused(place) && !writes_once_ && seen_writes_.contains(place)) {
       operation.outcome = Outcome::ok;
       return as_write(operation);
     }
-    if (is_refused) return as_refusal(operation);
+    if (is_refused(place)) return as_refusal(operation);
     if (operation.kind != Kind::read) return as_write(operation);
-    if (!fresh_reads_) {
-      // Only appends give an old value an order to contradict, and only if each has one effect.
-      if (!has_appends_ || !writes_once_ || values_.is_ambiguous()) return std::nullopt;
-      operation.call = 0;
-    }
+    if (!fresh_reads_ && !can_contradict()) return std::nullopt;
     const std::optional<Value> output = reduce_value(operation.output, operation.call);
     operation.output = output.value_or(linearizability::kNil);
+    // Where values are not unique, no other check finds a lost write.
+    if (!fresh_reads_ && !(values_.is_ambiguous() && facts_[place].is_settled)) operation.call = 0;
     return output ? std::optional(operation) : std::nullopt;
+  }
+
+  // Whether an old value can show more than values.cpp finds in it. Appends give it an order, but
+  // not if it may be a state between two effects of one write.
+  bool can_contradict() const {
+    if (writes_once_) return has_appends_ || values_.is_ambiguous();
+    return !overwrites_ && !has_copies_;
   }
 
   // A compare-and-set that can't be held to its comparison is a plain write.
@@ -145,6 +158,10 @@ class KeyReducer {
     const std::optional<Value> value =
         reduce_value(shows_value ? operation.output : operation.expected, operation.call);
     if (!value) return std::nullopt;
+    if (shows_value && operation.output == operation.expected) {
+      operation.output = operation.expected = *value;  // no order explains this refusal
+      return operation;
+    }
     if (shows_value) {
       operation.kind = Kind::read;
       operation.outcome = Outcome::ok;
@@ -163,6 +180,8 @@ class KeyReducer {
   bool writes_once_;
   bool fresh_reads_;
   bool has_appends_ = false;
+  bool overwrites_ = false;
+  bool has_copies_ = false;  // a value has an append twice
   WrittenValues<Place> values_{kInitial};
   std::vector<Place> places_;  // of the epoch's operations
   std::set<Place> seen_writes_;

@@ -15,7 +15,8 @@ namespace checks::from_clients {
 struct Circumstances {
   Write began;
   raft::Time ended = raft::Time::max();
-  bool failed = false;  // by an error or a refusal; its `ret` is then set
+  bool failed = false;      // by an error or a refusal; its `ret` is then set
+  bool is_settled = false;  // the last read of its key and node, after the finish has waited
 };
 
 struct Reduced {

@@ -24,11 +24,22 @@ raft::Time saturated_sum(raft::Time time, raft::Duration more) {
   return time > raft::Time::max() - more ? raft::Time::max() : time + more;
 }
 
+// The times in which a node may not hear from the leader, sorted by their starts.
+std::vector<Interval> separations_in(const Incidents& incidents) {
+  std::vector<Interval> all(incidents.outages().begin(), incidents.outages().end());
+  for (const Incidents::Fault& fault : incidents.faults())
+    if (!fault.cuts_off_nobody) all.push_back(fault);
+  for (const Incidents::Election& election : incidents.elections())
+    all.push_back({election.at, election.at});
+  std::ranges::sort(all, {}, &Interval::from);
+  return all;
+}
+
 class LossFinder {
  public:
   explicit LossFinder(const Incidents& incidents)
       : incidents_(incidents),
-        disturbances_(incidents.disturbances()),
+        separations_(separations_in(incidents)),
         failover_time_(kTimeToFailOver * incidents.election_timeout() + kFailoverDetectionDelay) {}
 
   std::vector<PermittedLoss> find() {
@@ -75,7 +86,7 @@ class LossFinder {
     }
   }
 
-  // It may have begun with any fault that led to it, since a fault may also delay the news.
+  // It may have begun with any fault that led to it, since a fault may delay the news for a while.
   raft::Time start_of_failover(raft::Time noticed) const {
     raft::Time start = raft::Time::max();
     const auto consider = [&](const Interval& cause) {
@@ -84,7 +95,8 @@ class LossFinder {
     };
     std::ranges::for_each(incidents_.faults(), consider);
     std::ranges::for_each(incidents_.outages(), consider);
-    return start == raft::Time::max() ? noticed - kFailoverDetectionDelay : start;
+    if (start == raft::Time::max()) return noticed - kFailoverDetectionDelay;
+    return std::max(start, noticed - failover_time_);
   }
 
   PermittedLoss& add(bool is_power_loss, std::string fault, evidence::Where where, raft::Time from,
@@ -104,15 +116,15 @@ class LossFinder {
   // The first time after `at` at which the cluster has been undisturbed for `settling`.
   raft::Time settled_after(raft::Time at, raft::Duration settling) const {
     raft::Time settled = at + settling;
-    for (const Interval& disturbance : disturbances_) {
-      if (disturbance.from > settled) break;
-      settled = std::max(settled, saturated_sum(disturbance.to, settling));
+    for (const Interval& separation : separations_) {
+      if (separation.from > settled) break;
+      settled = std::max(settled, saturated_sum(separation.to, settling));
     }
     return settled;
   }
 
   const Incidents& incidents_;
-  const std::vector<Interval> disturbances_;
+  const std::vector<Interval> separations_;
   const raft::Duration failover_time_;
   std::vector<PermittedLoss> losses_;
 };

@@ -110,11 +110,13 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
 
 std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {
   if (!violation.missing || !is_among(violation.broken.rule, kByLostWrites)) return std::nullopt;
+  const Involved answer =
+      violation.nodes.empty() ? Involved{{}, raft::Time::max()} : violation.nodes.front();
   // The first loss after the write tells the reader most, or else the last one before it.
   const PermittedLoss* cause = nullptr;
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
-    if (loss.can_take(*violation.missing)) cause = &loss;
+    if (loss.can_hide(*violation.missing, answer)) cause = &loss;
   }
   if (cause == nullptr) return std::nullopt;
   return Excuse{.id = cause->is_power_loss ? "power_loss" : "failover",

@@ -303,7 +303,11 @@ class WatchDecision {
     if (const Arrival* rival = key.rival_of(arrival)) return differs(kDisagreement, *rival);
     if (const auto own = received.by_value.find(arrival.event->value);
         own != received.by_value.end()) {
-      return differs(kRepeatedWrite, own->second);
+      const char* word = differs(kRepeatedWrite, own->second);
+      // Only a loss during the call can have made the server execute it again.
+      Violation& violation = findings_.violations.back();
+      if (write->ok()) violation.seen = std::min(violation.seen, write->ended.at);
+      return word;
     }
     // Where a write may take effect twice, another watcher may have got the other event first.
     const Arrival& of_value = key.by_value.at(arrival.event->value);
@@ -407,8 +411,13 @@ class WatchDecision {
   // revision that the watcher had passed by then.
   const Call* loss_behind(const WatchedKey& key, const Received& received, const Gap& gap) const {
     if (gap.elsewhere != nullptr) {
-      const auto passed = received.in_order.begin() + static_cast<std::ptrdiff_t>(gap.next);
-      if (passed != received.in_order.end()) return earlier_of(gap.write, key.write_of(*passed));
+      // The first arrival with that revision or a higher one.
+      std::size_t passed = gap.next;
+      if (passed > 0 &&
+          received.in_order[passed - 1].event->revision == gap.elsewhere->event->revision)
+        --passed;
+      if (passed < received.in_order.size())
+        return earlier_of(gap.write, key.write_of(received.in_order[passed]));
     }
     const auto passed = std::find_if(
         received.in_order.rend() - static_cast<std::ptrdiff_t>(gap.next), received.in_order.rend(),
@@ -418,10 +427,10 @@ class WatchDecision {
     const auto acknowledged_by = [this](std::uint32_t line) {
       return std::ranges::upper_bound(acknowledged_, line);
     };
-    const std::int64_t least_revision =
-        gap.elsewhere != nullptr
-            ? gap.elsewhere->event->revision
-            : 1 + (acknowledged_by(gap.write->began.line) - acknowledged_by(passed->call->ended.line));
+    const std::int64_t least_revision = gap.elsewhere != nullptr
+                                            ? gap.elsewhere->event->revision
+                                            : 1 + (acknowledged_by(gap.write->began.line) -
+                                                   acknowledged_by(passed->call->ended.line));
     return least_revision <= passed->event->revision ? key.write_of(*passed) : gap.write;
   }
 

@@ -55,6 +55,16 @@ bool may_lag(const node::Operation& read, const node::Promises& promises) {
   return !promises.fresh_reads && read.key != "probe";
 }
 
+// A node has ended or a leader has changed, and the kind does not promise to survive that.
+bool may_have_lost_writes(const RunContext& context) {
+  const node::Promises promises = scenario::promises_of(context.scenario());
+  const ClusterView& view = context.view();
+  const bool has_restarted = std::ranges::any_of(
+      view.all(), [&view](raft::NodeId node) { return view.at(node).incarnation > 1; });
+  if (promises.survives_failover) return has_restarted && !promises.survives_power_loss;
+  return has_restarted || view.leaders().size() > 1;
+}
+
 // Equal for equal states. A set has no order.
 std::string state_in(const evidence::Operation& answer) {
   if (answer.op != node::OpKind::read_set) return answer.value;
@@ -148,9 +158,7 @@ bool FinalReads::begins_next_round(const RunContext& context) {
   if (waited >= context.finish_timeout()) return false;
   const raft::Duration part = context.finish_timeout() / kPartsOfTimeout;
   // Where writes may be lost, waiting for each would cost most runs the whole timeout.
-  const node::Promises promises = scenario::promises_of(context.scenario());
-  const bool gives_up_skipped =
-      waited >= part && (!promises.survives_failover || !promises.survives_power_loss);
+  const bool gives_up_skipped = waited >= part && may_have_lost_writes(context);
   const KnownWrites::Lag tolerated =
       gives_up_skipped ? KnownWrites::Lag::skipped : KnownWrites::Lag::none;
   std::vector<node::Operation> unsettled;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 #include <map>
+#include <memory>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -145,7 +146,10 @@ class SeriesRun {
   struct Batch {
     std::vector<std::uint64_t> places;
     raft::Time began{};
-    bool is_stopped = false;  // it was overdue
+    // An overdue trial is asked to stop, so that it can still report a violation.
+    std::shared_ptr<SharedFlag> overdue = std::make_shared<SharedFlag>();
+    std::optional<raft::Time> stopped_at{};
+    bool is_terminated = false;
   };
 
   unsigned jobs() const { return pace_ ? pace_->jobs() : std::max(series_.jobs, 1U); }
@@ -216,6 +220,12 @@ class SeriesRun {
   std::string work(std::uint64_t task) {
     for (const std::uint64_t place : batches_.at(task).places) {
       CoverageInProgress coverage(pipe_, place);
+      std::function<bool()>& is_unwanted = requests_.at(place).options.is_unwanted;
+      if (series_.lateness && !is_in_memory(place)) {
+        is_unwanted = [overdue = batches_.at(task).overdue, own = std::move(is_unwanted)] {
+          return overdue->is_raised() || (own && own());
+        };
+      }
       const search::Trial trial =
           run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
       Workers::send_early(search::to_json(trial));
@@ -234,8 +244,13 @@ class SeriesRun {
       const raft::Duration age = proxy::monotonic_now() - batch.began;
       const search::Lateness lateness = series_.lateness(batch.places[done], age);
       if (lateness != search::Lateness::in_time) slow_[batch.places[done]] = age;
-      if (lateness == search::Lateness::overdue && !std::exchange(batch.is_stopped, true))
-        workers_.stop(task);
+      if (lateness != search::Lateness::overdue) continue;
+      const raft::Time now = proxy::monotonic_now();
+      batch.stopped_at = batch.stopped_at.value_or(now);
+      batch.overdue->raise();
+      const bool has_had_time =
+          is_in_memory(batch.places[done]) || now >= *batch.stopped_at + kTimeToReport;
+      if (has_had_time && !std::exchange(batch.is_terminated, true)) workers_.stop(task);
     }
   }
 
@@ -253,12 +268,13 @@ class SeriesRun {
       if (!trial) break;
       ended_early = trial->verdict != search::TrialVerdict::pass;
       const bool is_unfinished =
-          batch.is_stopped && trial->verdict == search::TrialVerdict::interrupted;
+          batch.stopped_at && (trial->verdict == search::TrialVerdict::interrupted ||
+                               trial->verdict == search::TrialVerdict::unknown);
       finish(*place, is_unfinished ? unfinished(*place, trial->folder) : *std::move(trial));
     }
     if (place != batch.places.end() && !ended_early) {
       search::Trial trial = trial_without_result(requests_.at(*place), done.crash);
-      finish(*place, batch.is_stopped ? unfinished(*place, trial.folder) : std::move(trial));
+      finish(*place, batch.stopped_at ? unfinished(*place, trial.folder) : std::move(trial));
       ++place;
     }
     time_per_trial_ =
@@ -293,6 +309,7 @@ class SeriesRun {
     series_.progress(progress);
   }
 
+  static constexpr raft::Duration kTimeToReport = std::chrono::seconds(10);
   static constexpr raft::Duration kBatchTime{400'000};
 
   const TrialSeries& series_;

@@ -17,6 +17,7 @@ ALLOWED = {
                              "cas_repeated"},
     "serializable": {"stale_transaction"},
     "snapshot_isolation": {"stale_transaction", "write_skew"},
+    "read_committed": {"stale_transaction", "write_skew", "lost_update"},
     "events_at_least_once": {"event_repeated", "event_repeated_at_reconnection"},
     "events_at_most_once": {"event_missing", "event_missing_at_reconnection"},
 }

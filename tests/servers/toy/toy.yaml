@@ -26,6 +26,7 @@ options:
   PROMISE=writes_at_least_once: {promises: {writes: at_least_once}}
   PROMISE=serializable: {promises: {isolation: serializable}}
   PROMISE=snapshot_isolation: {promises: {isolation: snapshot_isolation}}
+  PROMISE=read_committed: {promises: {isolation: read_committed}}
   PROMISE=events_at_least_once: {promises: {events: at_least_once}}
   PROMISE=events_at_most_once: {promises: {events: at_most_once}}
   PROMISE=weak:

@@ -139,7 +139,13 @@ TEST(Promises, a_stale_read_fails_unless_the_kind_documents_it) {
 }
 
 TEST(Promises, stale_reads_excuse_no_lost_write) {
-  EXPECT_THAT(PromisedRun(kStaleReads).put("a").put("b").get("a", "final").converge().findings(),
+  EXPECT_THAT(PromisedRun(kStaleReads)
+                  .put("a")
+                  .put("b")
+                  .get("a", "final")
+                  .get("a", "final")
+                  .converge()
+                  .findings(),
               Contains("acknowledged_writes_survive"));
 }
 
@@ -156,6 +162,20 @@ TEST(Promises, a_stale_read_still_shows_a_state_that_existed) {
   EXPECT_THAT(findings("ab"), ElementsAre("1 of 1 reads were stale"));
   EXPECT_THAT(findings("ac"), Contains("linearizable"));
   EXPECT_THAT(findings("??c"), Contains("only_written_values"));
+}
+
+TEST(Promises, weaknesses_together_hide_no_lost_append) {
+  PromisedRun run({.fresh_reads = false, .writes_once = false});
+  EXPECT_THAT(run.append("a").append("b").append("c").get("ac").findings(),
+              Contains("linearizable"));
+}
+
+TEST(Promises, a_value_that_is_written_twice_hides_no_loss) {
+  for (const char* last : {"a", ""}) {
+    PromisedRun run(kStaleReads);
+    run.put("a").put("a").get("", "final").get(last, "final").converge();
+    EXPECT_EQ(run.findings(), std::vector<std::string>(*last == 0 ? 1 : 0, "linearizable"));
+  }
 }
 
 TEST(Promises, a_cas_that_may_be_repeated_must_still_compare) {

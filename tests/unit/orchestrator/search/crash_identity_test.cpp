@@ -29,6 +29,22 @@ TEST(CrashIdentity, of_go_has_the_first_frame_below_the_logger) {
             "panic: N lost, at log.go:237");
 }
 
+TEST(CrashIdentity, is_the_assertion_although_a_report_follows_it) {
+  EXPECT_EQ(
+      identity_of_output("7:M 01 Jan 2000 00:00:01.5 # ==> db.c:190 'de != NULL' is not true\n"
+                         "\n=== REDIS BUG REPORT END ===\n\n       Please report it\n",
+                         SIGABRT),
+      "N:M N # ==> db.c:190 'de != NULL' is not true");
+  EXPECT_EQ(identity_of_output("app: src/log.c:12: f: Assertion `a' failed.\nSIGABRT: abort\n"
+                               "PC=0x7f m=0\n\ngoroutine 0 [idle]:\n"),
+            "app: log.c:12: f: Assertion `a' failed.");
+}
+
+TEST(CrashIdentity, equals_the_line_that_a_user_pastes) {
+  const std::string line = "thread 'main' panicked at src/a.rs:3:5:";
+  EXPECT_EQ(identity_of_output(line + "\nboom\n"), without_values(line) + " boom");
+}
+
 TEST(CrashIdentity, of_c_and_rust_has_the_place_that_they_print) {
   EXPECT_EQ(identity_of_output("db: ../src/log.c:88: append: Assertion `n > 0' failed.\n", SIGABRT),
             "db: log.c:88: append: Assertion `n > N' failed.");

@@ -205,6 +205,40 @@ TEST(SetCheck, a_power_loss_can_take_writes_until_the_cluster_has_settled) {
   }
 }
 
+TEST(SetCheck, a_wrong_clock_keeps_no_loss_open_and_dates_no_failover) {
+  SetRun power({.survives_power_loss = false});
+  power.begin_fault("clock", node::SetClock{.rate = {999'000}});
+  power.power_loss();
+  power.wait(5000);
+  power.add("a");
+  power.finish({});
+  EXPECT_THAT(power.broken(), ElementsAre("set.lost_write"));
+
+  SetRun failover({.survives_failover = false});
+  failover.elect(1);
+  failover.begin_fault("clock", node::SetClock{.rate = {1'001'000}});
+  failover.add("a");
+  failover.read({});
+  failover.wait(30'000);
+  failover.elect(2);
+  failover.finish({});
+  EXPECT_THAT(failover.broken(), ElementsAre("set.lost_write"));
+}
+
+TEST(SetCheck, only_the_deposed_leader_may_lack_the_writes_of_its_successor) {
+  for (const unsigned node : {1U, 3U}) {
+    SetRun run({.survives_failover = false});
+    run.elect(1);
+    run.elect(2);
+    run.wait(10'000);
+    run.begin_add("a");
+    run.answer("c1", {}, 2);
+    run.read({}, node);
+    run.finish({"a"});
+    EXPECT_THAT(run.verdict(), StartsWith(node == 1 ? "pass" : "Stale read: "));
+  }
+}
+
 TEST(SetCheck, a_permitted_loss_is_counted_beside_a_later_one_that_fails) {
   SetRun run({.survives_power_loss = false});
   run.add("a");

@@ -218,6 +218,9 @@ TEST(WatchCheck, a_permitted_loss_explains_no_repeated_event_and_no_later_gap) {
   WatchRun repeats = run;
   repeats.get({{3, "c"}});
   EXPECT_THAT(repeats.broken(), ElementsAre("watch.repeated_event"));
+  WatchRun writes_again = run;
+  writes_again.get({{4, "c"}});
+  EXPECT_THAT(writes_again.broken(), ElementsAre("watch.repeated_write"));
   run.get({{4, "d"}, {6, "f"}});
   EXPECT_THAT(run.broken(), ElementsAre("watch.missing_event"));
 }
