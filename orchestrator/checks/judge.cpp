@@ -20,7 +20,9 @@ class Judge::Impl final : public evidence::Observer {
  public:
   Impl(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
       : reader_(folder), replay_(remembered) {
-    if (depth == Depth::files) mandatory_.push_back({"files", files(folder)});
+    if (depth != Depth::files) return;
+    mandatory_.push_back({"files", files(folder)});
+    mandatory_.back().check->attach(replay_);
   }
 
   explicit Impl(evidence::MemoryLogs& logs) : reader_(logs), replay_(replay::kRemembered) {}

@@ -295,7 +295,8 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeKilled& killed) {
 ConsoleLog::Line ConsoleLog::line_for(const run::NodeExited& ended) {
   if (ended.expected && !ended.hung) return {};
   // That is the exit code of squall's host. The reason has the program's own.
-  if (ended.exit_code == node::kCannotRun && !ended.crashed && !ended.reason.empty())
+  if (ended.exit_code == node::kCannotRun && !ended.crashed &&
+      ended.disk == node::DiskExcuse::none && !ended.reason.empty())
     return {fmt::format("{} cannot run: {}", node::node_name(ended.node), ended.reason),
             Colour::bad};
   return {fmt::format("{} ended{}, {}{}{}", node::node_name(ended.node), why_ended(ended),

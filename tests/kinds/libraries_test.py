@@ -90,7 +90,7 @@ class WrongServers(Case):
 
     def test_nodes_with_their_own_data_do_not_converge(self):
         self.play(FAIL, self.single("ON_REQUEST=s->self=1"), "sleep: 1ms", "")
-        self.assertRegex(self.checks("fail")["convergence"], "n. answered '.*' and n. answered")
+        self.assertRegex(self.checks("fail")["convergence"], "n. answered .*, and n. answered")
 
     def test_a_kind_that_answers_nothing_is_not_live(self):
         self.play(FAIL, self.single("ON_REQUEST=return"), "sleep: 10s")

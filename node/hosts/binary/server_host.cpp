@@ -2,7 +2,6 @@
 #include "node/hosts/binary/server_host.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <exception>
 
 #include <fmt/format.h>
@@ -35,7 +34,6 @@ std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::stri
   add(spec.driver);
   for (const auto& [name, value] : spec.environment)
     paths.push_back(value);
-  if (const char* folder = std::getenv("TMPDIR")) paths.emplace_back(folder);
   // A server that is told to use /dev/shm itself gets its own.
   const auto is_shm = [](const std::string& path) {
     return path == "/dev/shm" || path == "/dev/shm/";

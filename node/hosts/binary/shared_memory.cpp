@@ -68,6 +68,8 @@ void enter_own_shared_memory(std::vector<std::string> needed) {
   ::unshare(CLONE_NEWIPC);
   needed.emplace_back("/proc/self/exe");
   if (const char* sockets = std::getenv("XDG_RUNTIME_DIR")) needed.emplace_back(sockets);
+  if (const char* folder = std::getenv("TMPDIR"); folder && !entries_of_shm({folder}).contains("."))
+    needed.emplace_back(folder);
   std::istringstream folders(search_path_with({}));
   for (std::string folder; std::getline(folders, folder, ':');)
     needed.push_back(folder);

@@ -23,8 +23,8 @@ struct PermittedLoss {
   raft::Time deposed_until{};
 
   // The deposed leader also lacks the writes that its successor has taken meanwhile.
-  bool can_hide(const Write& write, const Involved& answer) const {
-    return can_take(write) || (answer.node == deposed && answer.at <= deposed_until);
+  bool has_deposed(const Involved& answer) const {
+    return answer.node == deposed && answer.at <= deposed_until;
   }
   bool can_take(const Write& write) const {
     const bool may_be_deposed = deposed == raft::NodeId{} || deposed == write.node;

@@ -38,6 +38,8 @@ constexpr std::array kByLostWrites{
     rules::kOutdatedToken,      rules::kLeaseEndsEarly,    rules::kReleaseIgnored,
     rules::kWatchersDisagree,   rules::kEventOutOfOrder,   rules::kEventOfRepeatedWrite,
     rules::kSilentWatch,        rules::kMissingEvent};
+// No node has the write in the end, so it does not matter which one showed that first.
+constexpr std::array kLostEverywhere{rules::kLostElement, rules::kLostAppend};
 // A refused acquire that took effect holds the lock, unknown to all clients.
 constexpr std::array kPerhapsByRepeatedWrites{rules::kLeaseNeverEnds};
 // A wiped node forgets. It invents nothing.
@@ -110,13 +112,15 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
 
 std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {
   if (!violation.missing || !is_among(violation.broken.rule, kByLostWrites)) return std::nullopt;
-  const Involved answer =
-      violation.nodes.empty() ? Involved{{}, raft::Time::max()} : violation.nodes.front();
+  const bool is_of_one_node =
+      !violation.nodes.empty() && !is_among(violation.broken.rule, kLostEverywhere);
   // The first loss after the write tells the reader most, or else the last one before it.
   const PermittedLoss* cause = nullptr;
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
-    if (loss.can_hide(*violation.missing, answer)) cause = &loss;
+    if (loss.can_take(*violation.missing) ||
+        (is_of_one_node && loss.has_deposed(violation.nodes.front())))
+      cause = &loss;
   }
   if (cause == nullptr) return std::nullopt;
   return Excuse{.id = cause->is_power_loss ? "power_loss" : "failover",

@@ -178,12 +178,15 @@ class WatchDecision {
     }
     // Steps may use other keys as registers, whose values need not be unique.
     for (const Call& call : record_.calls) {
-      if (call.op == node::OpKind::put && call.ok()) acknowledged_.push_back(call.ended.line);
+      if (call.op == node::OpKind::put && call.ok()) {
+        write_starts_.push_back(call.began.at);
+        write_ends_.push_back(call.ended.at);
+      }
       if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
       if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
     }
-    std::ranges::sort(acknowledged_);
+    std::ranges::sort(write_ends_);
     std::ranges::sort(answers, {}, [](const Call* call) { return call->ended.line; });
     for (const Call* call : answers) {
       WatchedKey& key = keys_[call->key];
@@ -423,14 +426,15 @@ class WatchDecision {
         received.in_order.rend() - static_cast<std::ptrdiff_t>(gap.next), received.in_order.rend(),
         [&](const Arrival& arrival) { return is_before(key, arrival, *gap.write); });
     if (passed == received.in_order.rend()) return gap.write;
-    // Each write takes a revision, which bounds for how long they can stay below that one.
-    const auto acknowledged_by = [this](std::uint32_t line) {
-      return std::ranges::upper_bound(acknowledged_, line);
-    };
-    const std::int64_t least_revision = gap.elsewhere != nullptr
-                                            ? gap.elsewhere->event->revision
-                                            : 1 + (acknowledged_by(gap.write->began.line) -
-                                                   acknowledged_by(passed->call->ended.line));
+    // Each write of an undisturbed time takes a new revision, which bounds for how long they can
+    // stay below that one.
+    const raft::Time began = gap.write->began.at;
+    const raft::Time since = std::max(passed->call->ended.at, record_.incidents.calm_since(began));
+    const std::int64_t writes_between =
+        (std::ranges::lower_bound(write_ends_, began) - write_ends_.begin()) -
+        (std::ranges::upper_bound(write_starts_, since) - write_starts_.begin());
+    const std::int64_t least_revision =
+        gap.elsewhere != nullptr ? gap.elsewhere->event->revision : 1 + writes_between;
     return least_revision <= passed->event->revision ? key.write_of(*passed) : gap.write;
   }
 
@@ -513,7 +517,7 @@ class WatchDecision {
   const Record& record_;
   const Model& model_;
   std::map<std::string, WatchedKey> keys_;
-  std::vector<std::uint32_t> acknowledged_;  // the lines that acknowledge writes, sorted
+  std::vector<raft::Time> write_starts_, write_ends_;  // of the acknowledged ones, sorted
   std::uint64_t events_ = 0;
   std::uint64_t due_ = 0;  // events without their copies, and those that are missing
   std::uint64_t watchers_ = 0;

@@ -103,7 +103,8 @@ TEST(OutputTail, QuotesTheLinesAboveTheCauseAndNotItsStack) {
   tail.add("no quorum\n");
   EXPECT_EQ(tail.cause_in_context(), "no quorum");
   tail.add("rolls back\npanic: lost\n\ngoroutine 1 [running]:\nmain.f()\n\t/db/f.go:3 +0x1\n");
-  EXPECT_EQ(tail.cause_in_context(), "panic: lost; before that: no quorum | rolls back");
+  EXPECT_EQ(tail.cause_in_context(),
+            "panic: lost, at /db/f.go:3; before that: no quorum | rolls back");
   EXPECT_TRUE(tail.has_go_crash());
 }
 

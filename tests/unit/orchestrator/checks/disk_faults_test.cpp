@@ -61,7 +61,8 @@ TEST_F(DiskFaults, idle_nodes_matter_if_they_must_hold_an_acknowledged_write) {
 TEST_F(DiskFaults, a_failure_after_a_difference_from_linux_is_unknown) {
   report(1, "differed");
   EXPECT_EQ(after_crash("oops"), Verdict::unknown);
-  EXPECT_THAT(run_.check("no_crash").message, testing::StartsWith("n1's disk is odd. This foll"));
+  EXPECT_THAT(run_.check("no_crash").message,
+              testing::StartsWith("n1's disk is odd. That may explain"));
 }
 
 TEST_F(DiskFaults, a_refusal_that_the_node_has_outlived_excuses_nothing) {

@@ -27,9 +27,10 @@ TEST_F(Linearizable, passes_by_the_order_of_the_log) {
 
 TEST_F(Linearizable, fails_for_a_stale_read_and_draws_it) {
   read("", 1);
-  expect_fail("linearizable",
-              AllOf(HasSubstr("Herlihy and Wing"), HasSubstr("The operations on k1 violate this: "),
-                    HasSubstr("|--append \"c1.1 \"--|"), HasSubstr("|--read \"\"--|")));
+  expect_fail(
+      "linearizable",
+      AllOf(HasSubstr("Herlihy and Wing"), HasSubstr(R"(The operations on "k1" violate this: )"),
+            HasSubstr("|--append \"c1.1 \"--|"), HasSubstr("|--read \"\"--|")));
 }
 
 TEST_F(Linearizable, fails_for_a_value_that_no_client_wrote) {
@@ -63,7 +64,7 @@ TEST_F(Linearizable, fails_if_only_the_log_has_the_wrong_order) {
   run_.history("ok c2/2 put k2", "\"log_index\":5,\"term\":1,\"node\":\"n1\"");
   commit_everywhere("c2/2");
   commit_everywhere("c1/2");
-  expect_fail("linearizable", AllOf(HasSubstr("The clients' answers for k2 are linearizable"),
+  expect_fail("linearizable", AllOf(HasSubstr(R"(The clients' answers for "k2" are linearizable)"),
                                     HasSubstr("returned before line")));
   expect_fail("no_stale_read",
               HasSubstr("c2/2 was answered by n1 as the entry at index 5, but c1/2 "
