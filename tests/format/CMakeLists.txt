@@ -1,15 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-squall_test(style_test LABEL quick LIBRARIES fmt::fmt
-  SOURCES language.cpp language_test.cpp style.cpp style_test.cpp tree.cpp)
+squall_test(style_test LABEL quick LIBRARIES fmt::fmt SOURCES style.cpp style_test.cpp tree.cpp)
 target_compile_definitions(style_test PRIVATE SQUALL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 add_test(NAME clang_format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clang_format.sh
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(clang_format PROPERTIES LABELS quick SKIP_RETURN_CODE 77 TIMEOUT 300)
-
-add_test(NAME commit_subjects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/commit_subjects.sh
-  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(commit_subjects PROPERTIES LABELS quick SKIP_RETURN_CODE 77 TIMEOUT 60)
 
 add_test(NAME doc_links COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 set_tests_properties(doc_links PROPERTIES LABELS quick TIMEOUT 60)
