@@ -2,6 +2,7 @@
 #include "orchestrator/search/campaign/trial.h"
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <ctime>
 
@@ -195,13 +196,25 @@ int exit_code_of(search::TrialVerdict verdict) {
   return kHarnessError;
 }
 
-// The worker is squall's process, so its crash accuses no node. The host of a library catches the
-// crashes within that, and programs have processes of their own.
+// The worker is squall's process, so its crash accuses only squall's own Raft, which runs in it.
+// The host of a library catches the crashes within that, and programs have processes of their own.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash) {
   search::Trial trial;
   trial.folder = abandoned_folder(request);
   trial.workload = workload_of(request.scenario);
-  if (crash.starts_with(fmt::format("signal {} ", SIGXCPU))) {
+  const auto by = [&](int signal) { return crash.starts_with(fmt::format("signal {} ", signal)); };
+  const auto is_own = [](const scenario::NodeKind* kind) {
+    return *kind == scenario::default_kind();
+  };
+  if (request.options.simulate &&
+      std::ranges::all_of(scenario::kinds_of(request.scenario), is_own) &&
+      std::ranges::any_of(std::array{SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}, by)) {
+    trial.verdict = search::TrialVerdict::fail;
+    trial.check = "no_crash";
+    trial.reason = fmt::format("no_crash: {} ended the process of the nodes", crash);
+    trial.broken = {{"no_crash.crashed", crash.substr(0, crash.find(" ("))}};
+    trial.is_known = request.known && request.known->covers(trial.broken);
+  } else if (by(SIGXCPU)) {
     trial.verdict = search::TrialVerdict::unknown;
     trial.check = "evidence";
     trial.reason = "evidence: the run used up its processor time; a node may loop for ever";
@@ -211,7 +224,7 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
                    (crash.empty() ? "" : ": squall's own process ended with " + crash);
   }
   trial.account = report::indented(trial.reason, 2);
-  trial.signatures = {trial.reason};
+  trial.signatures = {trial.broken.empty() ? trial.reason : signature_of(trial.broken.front())};
   if (request.options.keep == Keep::never && !trial.folder.empty()) {
     std::filesystem::remove_all(std::exchange(trial.folder, ""));
   }
