@@ -35,13 +35,15 @@ set(repetitive_cases Writer.random* Writer.generated* *RandomRuns*/1 *RandomRuns
   *shipped_ones*)
 
 # Adds one GoogleTest program:
-#   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] [SLOW filter]
+#   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] [SLOW filter] [LONG filter]
 #     LIBRARIES ... SOURCES ...)
 # Each GoogleTest case is a ctest case of that label; a program of the tier `all` is one ctest case.
 # PROCESSES says that the cases start clusters: each then runs alone, so that none starves another.
-# The cases that match the GoogleTest filter SLOW belong to the tier `suite`.
+# The cases that match the GoogleTest filter SLOW belong to the tier `suite`. Those of them that
+# also match LONG belong to the tier `all`.
 function(squall_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PROCESSES;OPTIMIZED" "LABEL;SLOW" "LIBRARIES;SOURCES")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PROCESSES;OPTIMIZED" "LABEL;SLOW;LONG"
+    "LIBRARIES;SOURCES")
   if(NOT arg_LABEL MATCHES "^(quick|suite|all)$" OR NOT arg_SOURCES OR arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "squall_test(${name}): LABEL quick|suite|all and SOURCES are needed, "
       "and nothing is meant by '${arg_UNPARSED_ARGUMENTS}'")
@@ -76,7 +78,12 @@ function(squall_test name)
     gtest_discover_tests(${name} TEST_FILTER "*-${arg_SLOW}" ${discovery} LABELS ${arg_LABEL})
   endif()
   if(arg_SLOW)
-    gtest_discover_tests(${name} TEST_FILTER "${arg_SLOW}" ${discovery} LABELS suite)
+    gtest_discover_tests(${name} TEST_FILTER "${arg_SLOW}-${arg_LONG}" ${discovery} LABELS suite)
+  endif()
+  if(arg_LONG)
+    add_test(NAME ${name}.long CONFIGURATIONS all
+      COMMAND ${name} "--gtest_filter=${arg_LONG}" --gtest_brief=1)
+    set_tests_properties(${name}.long PROPERTIES LABELS all TIMEOUT 1800 COST 1000)
   endif()
 endfunction()
 

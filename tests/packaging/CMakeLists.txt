@@ -7,9 +7,10 @@ set_tests_properties(packaging.manual packaging.install PROPERTIES LABELS quick 
 squall_script_test(packaging packages_test Packages quick)
 
 if(NOT SQUALL_SANITIZE)
-  add_test(NAME packaging.deb COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deb.sh ${CMAKE_BINARY_DIR})
+  add_test(NAME packaging.deb CONFIGURATIONS all
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/deb.sh ${CMAKE_BINARY_DIR})
   set_tests_properties(packaging.deb PROPERTIES
-    LABELS suite RUN_SERIAL ON SKIP_RETURN_CODE 77 TIMEOUT 300)
+    LABELS all RUN_SERIAL ON SKIP_RETURN_CODE 77 TIMEOUT 300)
   add_test(NAME packaging.clone CONFIGURATIONS all
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clone.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(packaging.clone PROPERTIES

@@ -2,8 +2,13 @@
 # Every shipped scenario must pass: simulated, and on processes, one at a time. On processes an
 # unknown verdict, of a machine too busy to judge times on, is tried again; simulated it is a
 # failure. The long suites take minutes of real time, so only the tier `all` runs them on processes,
-# several scenarios at a time.
+# several scenarios at a time. Of the others, the tier `suite` runs a sample on processes.
 set(long_suites blackbox guide lab production)
+set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
+  faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart
+  membership/grow_three_to_five network/crash_at_a_message network/minority network/votes_wait
+  reads/lease_on_a_slow_clock sessions/retry_after_a_snapshot snapshots/lagging_follower
+  transfer/transfer_to_partitioned_target)
 
 function(scenario_test name label)
   cmake_parse_arguments(PARSE_ARGV 2 arg "PROCESSES" "" "COMMAND")
@@ -37,7 +42,11 @@ foreach(file ${files})
     scenario_test(scenario.simulated.${name} suite COMMAND run --simulate ${path})
   else()
     scenario_test(scenario.simulated.${name} quick COMMAND run --simulate ${path})
-    scenario_test(scenario.processes.${name} suite PROCESSES COMMAND run ${path})
+    set(tier all)
+    if(name IN_LIST sample)
+      set(tier suite)
+    endif()
+    scenario_test(scenario.processes.${name} ${tier} PROCESSES COMMAND run ${path})
   endif()
 endforeach()
 foreach(suite ${long_suites})

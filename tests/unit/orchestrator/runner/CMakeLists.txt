@@ -1,7 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(confirm|long_run)_test\\.cpp$")
+# Of the shipped scenarios, those of `faults`, `snapshots` and some smaller folders stay in `suite`.
+set(long "*availability_*yaml" "*blackbox_*yaml" "*guide_*yaml"
+  "*lab_*yaml" "*network_*yaml" "*production_*yaml"
+  Determinism.separate_processes_write_the_same_bytes)
+list(JOIN long ":" long)
 squall_test(unit_runner LABEL quick OPTIMIZED SLOW "Determinism*:Checks/AnyOrder*:EveryCheck.*"
+  LONG ${long}
   LIBRARIES commands SOURCES ${sources})
 target_compile_definitions(unit_runner PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SQUALL_BINARY="$<TARGET_FILE:squall>")

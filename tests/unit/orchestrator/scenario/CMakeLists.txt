@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 squall_test(unit_scenario LABEL quick SLOW "DamagedFiles.*"
+  LONG "DamagedFiles.*truncated_anywhere:DamagedFiles.*random_changes"
   LIBRARIES commands fmt::fmt allocation_meter
   random_scenarios
   SOURCES ${sources})
