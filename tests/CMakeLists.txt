@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three tiers, each a ctest label:
 #   quick   unit, golden, format and naming; a minute at most in all
-#   suite   scenarios on processes and simulated; fifteen minutes at most with quick
+#   suite   scenarios simulated, and a sample on processes; twelve minutes with quick
 #   all     sanitizers, sweeps, long properties; eighty minutes at most with the others
 # `ctest` runs quick and suite; `ctest -C all` runs everything; `ctest -L quick` one tier.
 
