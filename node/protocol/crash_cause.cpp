@@ -37,6 +37,16 @@ bool has_part(std::string_view line, std::string_view part) {
   return line.find(part) != std::string_view::npos;
 }
 
+// A Java server catches the exception, prints it, and then logs that it exits. That last line is
+// the same for all its crashes.
+Lines lines_up_to_crash(std::string_view text) {
+  Lines lines = lines_with_text(text);
+  if (lines.size() > 1 && begins_with_any(lines[lines.size() - 2], {"\tat ", "\t... "}) &&
+      !lines.back().starts_with('\t') && has_part(lines.back(), "Exiting "))
+    lines.pop_back();
+  return lines;
+}
+
 // "rax    0x0"
 bool is_register(std::string_view line) {
   const std::size_t value = line.find(" 0x");
@@ -198,7 +208,7 @@ std::string place_of_go_crash(std::string_view tail) {
 }
 
 std::string place_of_crash(std::string_view tail) {
-  const Lines lines = lines_with_text(tail);
+  const Lines lines = lines_up_to_crash(tail);
   std::string place = place_of_go_crash(tail);
   for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
     if (place.empty() && !lines.empty()) place = find(lines);
@@ -207,7 +217,7 @@ std::string place_of_crash(std::string_view tail) {
 }
 
 std::string cause_of_crash(std::string_view tail) {
-  const Lines lines = lines_with_text(tail);
+  const Lines lines = lines_up_to_crash(tail);
   if (lines.empty()) return {};
   if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";
   const std::size_t summary = line_before(lines, lines.size(), kLongestMemoryMap, {"SUMMARY: "});

@@ -48,8 +48,7 @@ CLI::Option* add_simulate(CLI::App& app, Options& options) {
       app.get_footer());
   CLI::Option* simulate =
       app.add_flag("--simulate", options.simulate,
-                   "run all nodes in this process and in virtual time: the same seed gives the "
-                   "same run");
+                   "run the cluster in virtual time: the same seed gives the same run");
   app.add_flag("--encoded", options.encoded,
                "with --simulate: nodes serialize their messages, as real ones do")
       ->needs(simulate);

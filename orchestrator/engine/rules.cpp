@@ -106,8 +106,9 @@ squall::Result<void> KnownFailures::add_panic(std::string_view text) {
 
 squall::Result<void> KnownFailures::add_lines(std::string_view text) {
   std::istringstream lines{std::string(text)};
+  const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
   int number = 0;
-  for (std::string line; std::getline(lines, line);) {
+  for (std::string line; std::getline(lines, line, line_end);) {
     ++number;
     line.erase(line.find_last_not_of(" \t\r") + 1).erase(0, line.find_first_not_of(" \t"));
     if (line.empty() || line.starts_with('#')) continue;

@@ -126,6 +126,7 @@ std::optional<DiskHistory::Effect> DiskHistory::fatal_damage(std::size_t members
     std::erase_if(damaged, [&](const auto& one) { return was_wiped(*one.second, harm.at); });
     if (2 * damaged.size() <= members) continue;
     std::vector<raft::NodeId> nodes;
+    nodes.reserve(damaged.size());
     for (const auto& [node, latest] : damaged)
       nodes.push_back(node);
     return Effect{

@@ -121,7 +121,8 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   trial.account = report::short_account(run.result, run.folder, false) + run.stuck;
   trial.broken = rules_broken_in(run.result, trial.check);
   trial.is_known = known.covers(trial.broken);
-  std::ranges::stable_partition(trial.broken, [&](const auto& rule) { return !known.lists(rule); });
+  std::stable_partition(trial.broken.begin(), trial.broken.end(),
+                        [&](const auto& rule) { return !known.lists(rule); });
   for (const checks::BrokenRule& rule : trial.broken)
     trial.signatures.push_back(signature_of(rule));
   for (const checks::CheckResult& check : run.result.checks) {

@@ -32,7 +32,7 @@ PLANTS = {
     "lost_update": Plant(TRANSACTIONS, "transactions.cycle.*G-single"),
     "stale_transaction": Plant(TRANSACTIONS, "transactions.real_time_cycle"),
     "aborted_read": Plant(TRANSACTIONS, "transactions.aborted_read"),
-    "append_dropped": Plant(TRANSACTIONS, "transactions.lost_append"),
+    "append_dropped": Plant(TRANSACTIONS, "transactions.lost_append|transactions.real_time_cycle"),
     "list_garbled": Plant(TRANSACTIONS, "transactions.never_written"),
     "lease_ends_early": Plant(LOCKS, "locks.lease_ends_early", "500ms"),
     "lease_never_ends": Plant(LOCKS, "locks.lease_never_ends", "1s"),

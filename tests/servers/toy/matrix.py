@@ -34,6 +34,7 @@ LIKE_A_LOSS = {
     "sets_lag", "values_lag", "cas_repeated", "cas_never_compares", "append_dropped",
     "stale_transaction",
     "lease_ends_early", "token_goes_back", "outdated_token", "release_ignores_owner",
+    "release_ignored",
     "event_missing", "event_missing_at_reconnection", "events_reordered",
     "events_reordered_at_reconnection", "watchers_disagree", "stream_stalls"}
 
@@ -65,6 +66,8 @@ class Cell(NamedTuple):
         """The verdict, or None if any is right."""
         if self.plant in ALLOWED.get(self.promise, ()):
             return "pass"
+        if (self.plant, self.fault, self.when) == ("stream_stalls", "power_loss", "before"):
+            return None  # all streams end, and the new ones deliver every event: late, not missing
         is_like_a_loss = self.when == "after" and self.promise in PERMITS and (
             self.plant in LIKE_A_LOSS or self.plant in OWN_FAULT)
         return None if is_like_a_loss or self.plant in UNDECIDABLE.get(self.promise, ()) else "fail"

@@ -73,18 +73,18 @@ class SetLost(AfterFailover):
 
 
 class SetResurrected(AfterFailover):
-    """After a failover, a node's oldest element of a set is gone for one read."""
+    """After a failover, the newest element that a node has shown is gone for one read."""
 
     def __init__(self):
         super().__init__()
-        self.shown = set()  # nodes and keys
+        self.shown = {}  # by node and key
 
     def read_set(self, op):
         reply, place = super().read_set(op), (node_of(op), op["key"])
         if place in self.shown and op["client"] != "final" and self.strikes(op):
-            reply["elements"].pop()
+            reply["elements"].remove(self.shown[place])
         elif reply["elements"] and self.is_awaited(op):
-            self.shown.add(place)
+            self.shown[place] = reply["elements"][0]
         return reply
 
 

@@ -68,6 +68,13 @@ TEST(CrashIdentity, of_python_and_java_has_the_innermost_own_frame) {
       "a.Outer: x; Caused by: a.Inner: N, at B.java:2");
 }
 
+TEST(CrashIdentity, of_java_is_the_exception_although_a_line_on_the_exit_follows_it) {
+  EXPECT_EQ(identity_of_output("a.Outer: cannot run\n\tat A.f(A.java:1)\n"
+                               "Caused by: a.Inner: no snapshot\n\tat B.g(B.java:2)\n\t... 4 more\n"
+                               "ERROR ServiceUtils - Exiting JVM with code 1\n"),
+            "a.Outer: cannot run; Caused by: a.Inner: no snapshot, at B.java:2");
+}
+
 TEST(CrashIdentity, of_a_bare_end_is_not_the_last_line_of_the_log) {
   EXPECT_EQ(identity_of_output("became follower\n", SIGSEGV), "signal 11");
   EXPECT_EQ(identity_of_output(""), "exit code 2");

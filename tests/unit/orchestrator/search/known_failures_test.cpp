@@ -31,6 +31,12 @@ TEST(KnownFailures, hide_no_other_rule_and_no_pass) {
   EXPECT_FALSE(known.covers({}));
 }
 
+TEST(KnownFailures, are_read_from_lines_that_end_with_a_carriage_return_alone) {
+  KnownFailures known;
+  ASSERT_TRUE(known.add_lines("# old\rno_crash.hung\r"));
+  EXPECT_TRUE(known.covers({{"no_crash.hung"}}));
+}
+
 TEST(KnownFailures, refuse_what_could_match_anything_or_nothing) {
   for (const char* line :
        {"panic:", "panic: 17", "panic: : ", "no_crash", "no_crash.crashd", "a hole"})
