@@ -101,9 +101,18 @@ TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
   EXPECT_EQ(without_values("No I/O and/or NULL"), "No I/O and/or NULL");
 }
 
-TEST(CrashOfSquall, accuses_no_node) {
+TEST(CrashOfSquall, is_a_failure_of_its_own_raft_which_runs_in_that_process) {
   commands::TrialRequest request;
   request.options.simulate = true;
+  const search::Trial trial = commands::trial_without_result(request, "signal 6 (Aborted)");
+  EXPECT_EQ(trial.verdict, search::TrialVerdict::fail);
+  EXPECT_EQ(trial.check, "no_crash");
+}
+
+TEST(CrashOfSquall, accuses_no_node_of_another_kind) {
+  commands::TrialRequest request;
+  request.options.simulate = true;
+  request.scenario.cluster.settings.kind = scenario::NodeKind{.source = "lab:solution"};
   for (const char* crash : {"signal 11 (Segmentation fault)", "signal 6 (Aborted)"})
     EXPECT_EQ(commands::trial_without_result(request, crash).verdict,
               search::TrialVerdict::harness_error);
