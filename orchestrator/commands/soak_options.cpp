@@ -32,7 +32,7 @@ void add_soak(CLI::App& app, Command& chosen) {
                "start no further seed after this time (default: 1m, or no limit with --seeds)");
   add_duration(
       *soak, "--grace", o->grace,
-      "end the seeds that still run so long after --for (default: 30s, more for long ones)");
+      "stop seeds still running this long after --for (default: 30s, more for long scenarios)");
   soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
   soak->add_flag("--keep-going", o->keep_going, "go on after a failure")->excludes("--until-fail");
   soak->add_flag("--resume", o->resume, "go on where the same command stopped");
@@ -42,9 +42,9 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->delimiter(',');
   soak->add_option_function<std::string>(
           "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
-          "draw faults of disks: yes or no (default: if this machine allows them)")
+          "include disk faults (default: if this machine allows them)")
       ->check(CLI::IsMember({"yes", "no"}).description(""))
-      ->type_name("WHETHER");
+      ->type_name("yes|no");
   add("--workload", only.workloads, "LIST",
       "only these workloads: register, set, transactions, locks, watch")
       ->delimiter(',');

@@ -2,7 +2,6 @@
 #include "orchestrator/engine/run_provenance.h"
 
 #include <algorithm>
-#include <fstream>
 #include <set>
 #include <vector>
 
@@ -12,6 +11,7 @@
 
 #include "node/hosts/binary/server_machine.h"
 #include "orchestrator/engine/installed_kind.h"
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -22,22 +22,11 @@
 namespace commands {
 namespace {
 
-// Empty unless it is a regular file: a folder from somebody else may have a pipe in its place.
-std::string text_of_small_file(const std::filesystem::path& path) {
-  constexpr std::streamsize kMaxBytes = 16 << 20;
-  std::string text;
-  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return text;
-  std::ifstream file(path, std::ios::binary);
-  for (char byte = 0; std::ssize(text) < kMaxBytes && file.get(byte);)
-    text += byte;
-  return text;
-}
-
 // The kind was read once, so a later edit of its file concerns no run of this command.
 const std::string& text_of_kind(const scenario::NodeKind& kind) {
   static std::map<std::string, std::string> known;
   const auto [entry, is_new] = known.try_emplace(kind.file);
-  if (is_new) entry->second = text_of_small_file(kind.file);
+  if (is_new) entry->second = text_of_file(kind.file).value_or("");
   return entry->second;
 }
 
@@ -165,7 +154,7 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
         return false;
       });
   if (std::filesystem::exists(folder.provenance(), ignored)) {
-    const auto kept = evidence::decode_provenance(text_of_small_file(folder.provenance()));
+    const auto kept = evidence::decode_provenance(text_of_file(folder.provenance()).value_or(""));
     // JSON replaces bytes that are no UTF-8, so both sides pass through it.
     const auto now = evidence::decode_provenance(
         evidence::encode_provenance(provenance_of(scenario).value_or(evidence::Provenance{})));

@@ -120,7 +120,7 @@ std::vector<std::string> differences(const Provenance& kept, const Provenance& n
                [&](const std::string& word, const auto& before, const auto& after) {
                  compare_texts("the path of " + word, before.path, after.path, found);
                  if (before.xxh64 != after.xxh64)
-                   found.push_back(fmt::format("the file {} has another content", after.path));
+                   found.push_back(fmt::format("the file {} has changed", after.path));
                });
   add_names("inherited variables that only the kept run had",
             names_only_in(kept.variables, now.variables), found);

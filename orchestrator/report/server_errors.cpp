@@ -106,7 +106,8 @@ Severity severity_of(std::string_view line) {
   return error < info ? Severity::error : Severity::info;
 }
 
-// The text without its words that have a digit: times, ids and addresses differ in each line.
+// The text without its words that have a digit: times, ids and addresses differ in each line. It
+// runs on every log line, so it avoids the regexes of node::without_values().
 std::string pattern_of(std::string_view text) {
   const auto is_alnum = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };

@@ -175,8 +175,8 @@ class KeptRuns(Server):
         record.write_text(record.read_text().replace(os.uname().release, "2.6"))
         with exported(DB_NEW="1", DB_SAME="1"):
             said = self.again()
-        for difference in ("version of mine was 1.2.3, and is 1.3.0", "db has another content",
-                           "driver.py has another content", "kind.yaml has changed",
+        for difference in ("version of mine was 1.2.3, and is 1.3.0", "db has changed",
+                           "driver.py has changed", "kind.yaml has changed",
                            "kernel was Linux 2.6", "only the kept run had: DB_GONE",
                            "only this run has: DB_NEW"):
             self.assertIn(difference, said)

@@ -285,9 +285,9 @@ class OnlyWrittenValues final : public ByValues {
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
     if (parts.is_garbage || !parts.writes.empty()) ++reads_;
     if (parts.is_garbage) {
-      Violation garbage = wrong_answer(
-          {rules::kUnwrittenValue, {}, {}}, read,
-          fmt::format("Unwritten value: {}, which no client's writes make.", answer_of(read)));
+      Violation garbage =
+          wrong_answer({rules::kUnwrittenValue, {}, {}}, read,
+                       fmt::format("Unwritten value: {}, which no client wrote.", answer_of(read)));
       garbage.needs_whole_evidence = true;
       return report(std::move(garbage));
     }

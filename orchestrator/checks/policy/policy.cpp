@@ -76,7 +76,8 @@ const Liberty* liberty_for(std::string_view rule, const Promises& promises) {
   return found == kLiberties.end() ? nullptr : &*found;
 }
 
-// A server logs no stalls. So it may have lost twice the time of the latest of squall's processes.
+// A server logs no stalls, so assume that it lost up to twice as much time as the most delayed of
+// squall's own processes.
 std::optional<Excuse> stall_for(const Violation& violation, const replay::Lateness& lateness) {
   if (!violation.late) return std::nullopt;
   const raft::Duration waited = violation.seen - violation.late->since;

@@ -106,8 +106,8 @@ class Soak {
       on_failure_out_of_turn(seeds_.at(first + place), trial);
     };
     series.progress = [&](const TrialProgress& running) { show_status(running, first); };
-    series.lateness = [&](std::uint64_t place, raft::Duration age) {
-      return lateness_of(first + place, age);
+    series.status = [&](std::uint64_t place, raft::Duration age) {
+      return status_of(first + place, age);
     };
     series.preview = [&](std::uint64_t place, const search::Trial& trial) {
       preview(first + place, trial);
@@ -312,11 +312,11 @@ class Soak {
     status_.show(lines);
   }
 
-  search::Lateness lateness_of(std::uint64_t place, raft::Duration age) const {
+  search::SeedStatus status_of(std::uint64_t place, raft::Duration age) const {
     std::optional<raft::Duration> overtime;
     const raft::Duration since_start = proxy::monotonic_now() - began_;
     if (time_ && since_start >= *time_) overtime = since_start - *time_;
-    return patience_.lateness_of({age, seeds_.at(place).expected, options_.simulate}, overtime);
+    return patience_.status_of({age, seeds_.at(place).expected, options_.simulate}, overtime);
   }
 
   // A machine without disk faults would otherwise draw another scenario from the same command.

@@ -221,7 +221,7 @@ class SeriesRun {
     for (const std::uint64_t place : batches_.at(task).places) {
       CoverageInProgress coverage(pipe_, place);
       std::function<bool()>& is_unwanted = requests_.at(place).options.is_unwanted;
-      if (series_.lateness && !is_in_memory(place)) {
+      if (series_.status && !is_in_memory(place)) {
         is_unwanted = [overdue = batches_.at(task).overdue, own = std::move(is_unwanted)] {
           return overdue->is_raised() || (own && own());
         };
@@ -236,15 +236,15 @@ class SeriesRun {
 
   void look_for_slow_trials() {
     slow_.clear();
-    if (!series_.lateness) return;
+    if (!series_.status) return;
     for (auto& [task, batch] : batches_) {
       const auto done =
           static_cast<std::size_t>(std::ranges::count(workers_.early_output(task), '\n'));
       if (done >= batch.places.size()) continue;
       const raft::Duration age = proxy::monotonic_now() - batch.began;
-      const search::Lateness lateness = series_.lateness(batch.places[done], age);
-      if (lateness != search::Lateness::in_time) slow_[batch.places[done]] = age;
-      if (lateness != search::Lateness::overdue) continue;
+      const search::SeedStatus status = series_.status(batch.places[done], age);
+      if (status != search::SeedStatus::in_time) slow_[batch.places[done]] = age;
+      if (status != search::SeedStatus::overdue) continue;
       const raft::Time now = proxy::monotonic_now();
       batch.stopped_at = batch.stopped_at.value_or(now);
       batch.overdue->raise();
@@ -274,7 +274,8 @@ class SeriesRun {
     }
     if (place != batch.places.end() && !ended_early) {
       search::Trial trial = trial_without_result(requests_.at(*place), done.crash);
-      finish(*place, batch.stopped_at ? unfinished(*place, trial.folder) : std::move(trial));
+      const bool is_unfinished = batch.stopped_at && trial.verdict != search::TrialVerdict::fail;
+      finish(*place, is_unfinished ? unfinished(*place, trial.folder) : std::move(trial));
       ++place;
     }
     time_per_trial_ =

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "orchestrator/engine/output_file.h"
-#include "orchestrator/search/campaign/lateness.h"
+#include "orchestrator/search/campaign/slow_seeds.h"
 #include "orchestrator/search/campaign/trial.h"
 
 namespace commands {
@@ -39,7 +39,7 @@ struct TrialSeries {
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};
   // If set, it is asked about each running trial. An overdue one ends as `unknown`.
-  std::function<search::Lateness(std::uint64_t place, raft::Duration age)> lateness{};
+  std::function<search::SeedStatus(std::uint64_t place, raft::Duration age)> status{};
   // Gets, once, each result that waits behind a slow trial. `report` gets it later, if at all, and
   // its folder remains.
   std::function<void(std::uint64_t place, const search::Trial& trial)> preview{};

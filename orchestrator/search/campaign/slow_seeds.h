@@ -9,7 +9,7 @@
 
 namespace search {
 
-enum class Lateness : std::uint8_t {
+enum class SeedStatus : std::uint8_t {
   in_time,
   slow,     // it is named, and later results do not wait for it
   overdue,  // it is ended
@@ -29,7 +29,7 @@ class SeedPatience {
 
   void on_finished(raft::Duration took);
   // `overtime` has passed since the end of --for; nullopt before that, and without a limit.
-  Lateness lateness_of(const RunningSeed& seed, std::optional<raft::Duration> overtime) const;
+  SeedStatus status_of(const RunningSeed& seed, std::optional<raft::Duration> overtime) const;
 
  private:
   std::optional<raft::Duration> grace_;
