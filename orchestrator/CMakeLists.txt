@@ -3,11 +3,10 @@
 # scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> search, web ->
 # commands.
 function(squall_part name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE
-    REGEX "/commands/[a-z_]*options\\.cpp$|/cluster/supervisor/|/history/traces/")
-  squall_library(${name} FOLDERS orchestrator/${name} SOURCES ${sources}
+  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
+  squall_library(${name} FOLDERS orchestrator/${name} ${arg_HEADERS} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
 
@@ -17,18 +16,14 @@ squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS cluster/supervisor/*.cpp)
-squall_library(supervisor FOLDERS orchestrator/cluster/supervisor orchestrator/evidence
-  SOURCES ${sources} PUBLIC node_server proxy_edge
+squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
   PRIVATE raft_assert PkgConfig::SECCOMP Threads::Threads)
 squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(run PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PUBLIC replay history PRIVATE scenario node_server)
-file(GLOB sources CONFIGURE_DEPENDS history/traces/*.cpp)
-squall_library(traces FOLDERS orchestrator/history/traces SOURCES ${sources}
-  PUBLIC checks json scenario PRIVATE text)
+squall_part(traces PUBLIC checks json scenario PRIVATE text)
 squall_part(report PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
 # The default kind needs no file at run time.

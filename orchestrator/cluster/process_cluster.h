@@ -17,9 +17,9 @@
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/cluster/process_tree.h"
 #include "orchestrator/cluster/socket_folder.h"
-#include "orchestrator/cluster/supervisor/supervisor.h"
 #include "orchestrator/evidence/cluster_log.h"
 #include "orchestrator/scenario/scenario.h"
+#include "orchestrator/supervisor/supervisor.h"
 #include "proxy/edge/descriptor.h"
 
 namespace cluster {

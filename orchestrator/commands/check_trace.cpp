@@ -7,10 +7,10 @@
 #include "orchestrator/commands/kinds.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/page.h"
-#include "orchestrator/history/traces/judge_trace.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/text/printable.h"
+#include "orchestrator/traces/judge_trace.h"
 
 namespace commands {
 

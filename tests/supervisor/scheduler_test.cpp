@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two values that decide which thread runs, without any process.
-#include "orchestrator/cluster/supervisor/serial/scheduler.h"
+#include "orchestrator/supervisor/serial/scheduler.h"
 
 #include <set>
 

@@ -10,7 +10,7 @@
 
 #include <gmock/gmock.h>
 
-#include "orchestrator/cluster/supervisor/supervisor.h"
+#include "orchestrator/supervisor/supervisor.h"
 #include "proxy/edge/descriptor.h"
 #include "tests/unit/node/temporary_folder.h"
 

@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "node/hosts/site.h"
-#include "orchestrator/cluster/supervisor/serial/serial_supervisor.h"
+#include "orchestrator/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {
 

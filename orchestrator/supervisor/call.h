@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+// One trapped system call on its way through the disk model.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "node/disk/disk.h"
+#include "orchestrator/supervisor/caller.h"
+#include "orchestrator/supervisor/filter.h"
+#include "orchestrator/supervisor/signal_tracer.h"
+#include "orchestrator/supervisor/state_folder.h"
+
+namespace cluster::supervision {
+
+// The calls of one started process and of its descendants arrive here.
+struct Listener {
+  proxy::Descriptor descriptor;
+  SignalTracer tracer;
+  bool guards_answers = false;  // see Request::guard_answer()
+  bool may_see_eintr = false;   // a process that needs the tracer has none
+  bool is_cut_off = false;      // by a power loss
+  bool maps_files = false;      // of the folder, in a way that mprotect could make writable
+  std::optional<std::uint64_t> next_id{};      // of a notification, if the kernel withdraws none
+  std::optional<FileStatus> synced_outside{};  // the file of the last sync outside the folder
+  std::set<std::string> reported{};            // the texts of report_once()
+};
+
+// The first half of a synchronous write, whose sync is still to come.
+struct Written {
+  std::int64_t bytes = 0;
+  std::optional<off_t> moved_from{};  // the offset of the descriptor before, if the write used it
+};
+
+// All that is kept of a call while it waits. It is decoded anew for each attempt, because its
+// descriptors and paths may lead elsewhere by then.
+struct Request {
+  // Whether the caller still waits. If so, its thread id has not been reused.
+  bool is_alive() const;
+  // Makes sure that the caller gets the answer, whatever signal arrives. Returns false if the
+  // kernel does not react as expected.
+  bool guard_answer() const;
+  // Returns the number of the caller's new descriptor for this file, or a negative errno value.
+  std::int64_t hand_over(int file, bool closes_on_exec) const;
+  // The next part of the call has a delay of its own.
+  void begin_next_part() {
+    *this = {.listener = listener, .notification = notification, .served_blocks = served_blocks};
+  }
+  std::chrono::microseconds wake_at() const { return std::min(due, looks_again); }
+
+  Listener* listener = nullptr;
+  seccomp_notif notification{};
+  std::chrono::microseconds due = node::kHangs;  // on the monotonic clock
+  bool needs_delay = true;                       // from the disk; it can only bring `due` forward
+  bool has_waited = false;
+  bool is_guarded = false;
+  std::chrono::microseconds looks_again = node::kHangs;  // for the data of an empty pipe
+  std::optional<Written> written{};
+  std::int64_t served_blocks = 0;  // of an io_submit
+};
+
+struct Answer {
+  enum class Kind : std::uint8_t { pass, hold, result };
+
+  static Answer pass() { return {Kind::pass}; }  // the kernel performs the call
+  static Answer hold() { return {Kind::hold}; }  // until it is due, or the next order
+  static Answer error(int number) { return {Kind::result, -number}; }
+  // From the result of a system call, and errno. Throws if the machine's own disk is full.
+  static Answer of(std::int64_t result);
+
+  Kind kind = Kind::pass;
+  std::int64_t value = 0;  // negative: an errno value
+};
+
+// Ends the caller's wait for the supervisor.
+void send_answer(const Request& request, const Answer& answer);
+// Lets caller and supervisor take turns on one core, so that neither needs to wake another.
+void wake_in_turns(const proxy::Descriptor& listener);
+
+struct InsideFile {
+  Handle handle;
+  std::string path;  // within the state folder
+  int flags = 0;     // O_*
+};
+
+// One attempt to serve a request.
+struct Call {
+  std::uint64_t argument(std::size_t index) const { return request.notification.data.args[index]; }
+  int integer(std::size_t index) const { return static_cast<int>(argument(index)); }
+  off_t offset(std::size_t index) const { return static_cast<off_t>(argument(index)); }
+
+  // Nothing for a file that the disk model does not cover. `path` is absolute.
+  std::optional<std::string> path_inside(node::FileId file, const std::string& path) const;
+  // The caller's descriptor, if it is a regular file or a folder that the model covers.
+  std::optional<InsideFile> file_inside(int fd) const;
+  // The same, if it is open for writing.
+  std::optional<InsideFile> writable_inside(int fd) const;
+  // Whether the caller's RLIMIT_FSIZE forbids this new size. The kernel then rejects the call, and
+  // sends SIGXFSZ.
+  bool is_too_large(const Handle& file, off_t size) const;
+
+  // These return nothing if the call may go on now. The second one also waits, and sets `bytes` to
+  // the number admitted.
+  std::optional<Answer> wait(node::DiskCall call, const std::string& path);
+  std::optional<Answer> admit(node::DiskCall call, const std::string& path,
+                              std::uint64_t* bytes = nullptr);
+
+  // Returns nothing if the sync has succeeded in the model.
+  std::optional<Answer> sync(const Handle& file, const std::string& path);
+  void note_sync(const Handle& file);
+
+  // Passes a call after which the file changes in a way that the model cannot follow.
+  Answer let_write_unseen(const InsideFile& file, const char* how);
+  // Reports each text once for all processes of the listener.
+  void report_once(node::DiskEffect effect, const std::string& path, const std::string& text);
+  // Fails a call that the model cannot follow, as a system without that feature does.
+  Answer refuse(const std::string& name, int error);
+
+  // Changes the size of a regular file by `act`, which returns the result of its system call.
+  template <class Act>
+  Answer resize(const Handle& file, const std::string& path, off_t size, const Act& act) {
+    const node::FileId id = folder.hold(file);
+    disk.undo().before_resize(folder, id, path, static_cast<std::uint64_t>(size));
+    const Answer answer = Answer::of(act());
+    // A crash image must not repeat a change that never happened.
+    if (answer.value < 0) disk.undo().file_synced(id);
+    return answer;
+  }
+
+  node::Disk& disk;
+  StateFolder& folder;
+  Request& request;
+  Syscall syscall = Syscall::foreign;
+  Caller caller{0};
+  std::chrono::microseconds now{};
+  std::chrono::microseconds sync_latency{};  // in virtual time, where no real sync takes any
+};
+
+// These throw Unreachable and std::system_error. The first one chooses among the others.
+Answer serve_call(Call& call);
+Answer serve_write_call(Call& call);
+Answer serve_descriptor_call(Call& call);
+Answer serve_mapping_call(Call& call);
+Answer serve_path_call(Call& call);
+Answer serve_io_submit(Call& call);
+
+// Writes the caller's buffers as pwritev2 does. Without an offset it uses that of the descriptor.
+// After a synchronous write the request has `written`, and the sync is still to come.
+Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> parts,
+                     std::optional<off_t> offset, int flags);
+// The caller's array of `count` buffers; empty if it is invalid.
+std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count);
+
+}  // namespace cluster::supervision

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// The memory, descriptors and paths of a thread that waits in a system call.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include <sys/uio.h>
+
+#include "orchestrator/supervisor/handle.h"
+#include "orchestrator/supervisor/identity.h"
+
+namespace cluster::supervision {
+
+// The caller has died, or the kernel does not let this process look into it.
+class Unreachable : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+// Where a path leads.
+struct Place {
+  // The folder with the last name, or the one in which `error` arose. None if the path ends in a
+  // descriptor, as /proc/self/fd/3 does.
+  std::optional<Handle> folder{};
+  std::string name{};
+  bool ends_in_slash = false;
+  std::optional<Handle> file{};  // none: it does not exist
+  int error = 0;
+
+  // For a system call relative to `folder`, which then judges the slash as the caller's would.
+  std::string spelled() const { return ends_in_slash ? name + "/" : name; }
+};
+
+// A mapping of a file with MAP_SHARED.
+struct SharedFile {
+  std::string path;
+  node::FileId id = 0;       // as /proc has it, which on some file systems is not that of stat()
+  bool is_writable = false;  // the file was opened so, whatever the rights of the pages are
+};
+
+// The functions throw Unreachable. It reads the thread's status once, so make one for each look.
+class Caller {
+ public:
+  // With the `pidfd` of its process, fetch() is faster.
+  explicit Caller(pid_t thread, int pidfd = -1) : thread_(thread), pidfd_(pidfd) {}
+
+  pid_t thread() const { return thread_; }
+  pid_t process() const;
+  // The ids in the thread's own PID namespace.
+  pid_t own_thread_id() const;
+  pid_t own_process_id() const;
+  std::string name() const;
+  char state() const;  // as in proc_pid_stat(5)
+  pid_t parent() const;
+  pid_t tracer() const;  // 0: none
+  mode_t umask() const;
+  Identity identity() const;
+  // RLIMIT_FSIZE
+  std::uint64_t file_size_limit() const;
+  // Whether a signal has woken the thread, and waits for the end of its call.
+  bool is_signalled() const;
+  // Sets with one bit for each signal.
+  struct Signals {
+    std::uint64_t for_thread = 0;  // pending
+    std::uint64_t for_process = 0;
+    std::uint64_t blocked = 0;
+  };
+  Signals signals() const;
+  // The text of a file in the thread's folder in /proc; empty if it is gone.
+  std::string text_of(const std::string& entry) const;
+
+  // Returns the number of bytes that could be read, from the first part on.
+  std::size_t read(std::span<const iovec> parts, void* into, std::size_t bytes) const;
+  // Returns whether all bytes could be read.
+  bool read(std::uint64_t address, void* into, std::size_t bytes) const;
+  // Returns whether all bytes could be written.
+  bool write(std::uint64_t address, const void* from, std::size_t bytes) const;
+  template <class Value>
+  std::optional<Value> load(std::uint64_t address) const {
+    Value value{};
+    return read(address, &value, sizeof value) ? std::optional(value) : std::nullopt;
+  }
+  template <class Value>
+  bool store(std::uint64_t address, const Value& value) const {
+    return write(address, &value, sizeof value);
+  }
+  // Nothing if the kernel would reject it as a path.
+  std::optional<std::string> read_path(std::uint64_t address) const;
+
+  // Nothing if it is not open.
+  std::optional<FileStatus> status_of(int fd) const;
+  std::string path_of(int fd) const;
+  // The same open file description, with its offset, flags and locks. Drop it before the answer.
+  std::optional<Handle> fetch(int fd) const;
+
+  // Resolves the path at `address` as the caller would. An empty path is `folder` itself, if
+  // allowed.
+  Place locate(int folder, std::uint64_t address, bool follows, bool may_be_empty = false) const;
+  std::vector<SharedFile> shared_files(std::uint64_t address, std::uint64_t length) const;
+
+ private:
+  std::string proc(const std::string& entry) const;
+  std::optional<Handle> open_proc(const std::string& entry) const;
+  std::string status_line(std::string_view key) const;
+  pid_t last_id_of(std::string_view key) const;
+  std::uint64_t status_field(std::string_view key, int base) const;
+  std::optional<Handle> look_up(const Handle& folder, const std::string& name) const;
+  Place walk(Place place, std::string rest, bool follows) const;
+  std::optional<std::string> target_of(const Place& link) const;
+
+  pid_t thread_;
+  int pidfd_;
+  mutable std::string status_;  // from /proc; empty until it is needed
+};
+
+// Throws Unreachable.
+proxy::Descriptor open_pidfd(pid_t process);
+// Returns false if the process is gone. The signal 0 only asks that.
+bool send_signal(const proxy::Descriptor& pidfd, int signal);
+
+// An address in the caller's memory.
+iovec remote_part(std::uint64_t address, std::size_t bytes);
+
+}  // namespace cluster::supervision

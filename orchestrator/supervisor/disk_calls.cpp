@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/disk_calls.h"
+
+namespace cluster::supervision {
+namespace {
+
+// The frequent calls.
+bool moves_data(Syscall call) {
+  return call == Syscall::write || call == Syscall::pwrite || call == Syscall::writev ||
+         call == Syscall::pwritev || call == Syscall::pwritev2 || call == Syscall::read;
+}
+
+Answer serve_if_reachable(Call& call) {
+  const char* how = "by a program for another architecture";
+  try {
+    if (call.syscall != Syscall::foreign) return serve_call(call);
+  } catch (const Unreachable&) {
+    how = "by a process that forbids tracing";
+  }
+  const Request& request = call.request;
+  if (request.is_alive()) call.disk.undo().lose_sight(how);
+  return request.written ? Answer::of(request.written->bytes) : Answer::pass();
+}
+
+}  // namespace
+
+Answer DiskCalls::serve(Request& request, Syscall syscall, std::chrono::microseconds now,
+                        std::chrono::microseconds sync_latency) {
+  const std::size_t held_files = folder.held();
+  request.looks_again = node::kHangs;
+  const Caller caller(static_cast<pid_t>(request.notification.pid));
+  Call call{model, folder, request, syscall, caller, now, sync_latency};
+  const Answer answer = serve_if_reachable(call);
+  // Pruning searches the log, and a plain write ends no mention.
+  const bool is_plain = moves_data(syscall) && !request.written;
+  if (!is_plain || folder.held() != held_files) folder.prune(model.undo());
+  return answer;
+}
+
+bool DiskCalls::process_ended() {
+  const bool has_lost_power = model.process_ended(folder);
+  folder.prune(model.undo());
+  return has_lost_power;
+}
+
+void DiskCalls::wipe() {
+  model.wiped();
+  folder.wipe();
+}
+
+}  // namespace cluster::supervision

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The disk of one node as its supervisor serves it: the model, and the real folder behind it.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <string>
+
+#include "orchestrator/supervisor/call.h"
+
+namespace cluster::supervision {
+
+struct DiskCalls {
+  // One attempt. After Answer::hold(), try again at request.wake_at(), and after each order.
+  Answer serve(Request& request, Syscall syscall, std::chrono::microseconds now,
+               std::chrono::microseconds sync_latency = {});
+  // Returns whether the power was lost.
+  bool process_ended();
+  void wipe();
+
+  StateFolder folder;
+  node::Disk model;
+};
+
+}  // namespace cluster::supervision

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds out whether this machine allows a supervisor, by trying each step on a child.
+#include <cerrno>
+#include <csignal>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/utsname.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "orchestrator/supervisor/call.h"
+#include "orchestrator/supervisor/supervisor.h"
+#include "orchestrator/supervisor/time/vdso.h"
+
+namespace cluster {
+namespace supervision {
+namespace {
+
+// Ends and reaps the child.
+struct ProbedChild {
+  ~ProbedChild() {
+    if (pid <= 0) return;
+    ::kill(pid, SIGKILL);
+    while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
+    }
+  }
+  pid_t pid;
+};
+
+void await_either(int first, int second) {
+  constexpr int kPatienceMs = 30'000;
+  pollfd watched[] = {{first, POLLIN, 0}, {second, POLLIN, 0}};
+  while (::poll(watched, 2, kPatienceMs) < 0 && errno == EINTR) {
+  }
+}
+
+void try_supervision(bool with_clock) {
+  Filter filter(Traps{});
+  int ends[2] = {-1, -1};
+  checked(::pipe2(ends, O_CLOEXEC | O_NONBLOCK), "pipe");
+  const proxy::Descriptor errors(ends[0], "pipe");
+  const proxy::Descriptor errors_in_child(ends[1], "pipe");
+  int error = ETIMEDOUT;
+  const ProbedChild child{checked(::fork(), "fork")};
+  if (child.pid == 0) {
+    // With the filter in place this write is trapped, and waits until the child is killed.
+    if (!filter.enter()) error = errno;
+    ::_exit(::write(errors_in_child.get(), &error, sizeof error) < 0 ? 1 : 0);
+  }
+  await_either(filter.descriptor(), errors.get());
+  std::optional<proxy::Descriptor> listener = filter.take_listener();
+  if (!listener) {
+    [[maybe_unused]] const ssize_t got = ::read(errors.get(), &error, sizeof error);
+    throw std::system_error(error, std::generic_category(), "seccomp");
+  }
+  await_either(listener->get(), errors.get());
+  seccomp_notif call{};
+  while (::ioctl(listener->get(), SECCOMP_IOCTL_NOTIF_RECV, &call) < 0) {
+    if (errno != EINTR) checked(-1, "receive a seccomp notification");
+  }
+  const Caller caller(static_cast<pid_t>(call.pid));
+  caller.status_of(errors_in_child.get());
+  caller.fetch(errors_in_child.get());
+  caller.read(reinterpret_cast<std::uintptr_t>(&error), &error, sizeof error);
+  if (with_clock) patch_vdso(caller, ClockUse::real_time);
+  Listener guarded{std::move(*listener), SignalTracer(filter)};
+  if (kernel_may_drop_answers() && !Request{&guarded, call}.guard_answer())
+    checked(-1, "guard an answer against signals");
+}
+
+std::string probe_machine(bool with_clock) {
+  try {
+    try_supervision(with_clock);
+    return {};
+  } catch (const PatchRefused& error) {
+    return error.what();
+  } catch (const Unreachable& error) {
+    return std::string("squall may not look into its own child processes (") + error.what() +
+           "); in Docker add --cap-add SYS_PTRACE, and elsewhere set kernel.yama.ptrace_scope to "
+           "0 or 1";
+  } catch (const std::system_error& error) {
+    return std::string("the kernel refuses seccomp user notification (") + error.what() +
+           "); it needs Linux 5.19 or later, and no outer sandbox that forbids it or uses it "
+           "itself";
+  }
+}
+
+}  // namespace
+}  // namespace supervision
+
+// The race is too narrow to provoke within a probe. Linux 6.18 has the commit, and so have the
+// stable kernels from October 2025 on, but distributions number those in their own ways.
+bool may_drop_answers(std::string_view release) {
+  std::pair version(0, 0);
+  char dot = 0;
+  std::istringstream(std::string(release)) >> version.first >> dot >> version.second;
+  return version < std::pair(6, 18);
+}
+
+bool kernel_may_drop_answers() {
+  utsname system{};
+  return ::uname(&system) != 0 || may_drop_answers(system.release);
+}
+
+const std::string& why_no_supervisor() {
+  static const std::string kReason = supervision::probe_machine(false);
+  return kReason;
+}
+
+const std::string& why_no_own_clock() {
+  static const std::string kReason = supervision::probe_machine(true);
+  return kReason;
+}
+
+}  // namespace cluster

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Changes the instructions of a supervised process. The process gets its own copy of each changed
+// page, so no file and no other process sees the change.
+#pragma once
+
+#include <cstdint>
+#include <stdexcept>
+#include <string_view>
+
+#include "orchestrator/supervisor/caller.h"
+
+namespace cluster::supervision {
+
+// This kernel or processor does not allow it. what() says why.
+class PatchRefused : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+// The functions throw PatchRefused and Unreachable.
+class ProcessCode {
+ public:
+  explicit ProcessCode(const Caller& caller);
+
+  void write(std::uint64_t address, std::string_view bytes) const;
+  // Looks at the first 2 MiB of the first code whose path contains `file`.
+  void replace(std::string_view file, std::string_view found, std::string_view replacement) const;
+
+ private:
+  const Caller& caller_;
+  proxy::Descriptor memory_;  // unlike process_vm_writev, it also changes pages of code
+};
+
+}  // namespace cluster::supervision

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which of a node's ready threads runs next, as a value. Its seed decides everything.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "orchestrator/supervisor/time/wait_queue.h"
+#include "raft/random.h"
+
+namespace cluster::supervision {
+
+class Scheduler {
+ public:
+  // Now and then a ready thread has to wait for up to this time, as on a busy machine.
+  static constexpr std::chrono::milliseconds kLongestHold{64};
+
+  explicit Scheduler(std::uint64_t seed);
+  void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
+
+  // Precondition: the thread is not ready yet.
+  void make_ready(ThreadId id, int program, Nanos now);
+  void remove(ThreadId id);
+  // The threads of a paused program stay ready.
+  void pause(int program, bool is_paused);
+
+  // Nothing if none can run now.
+  std::optional<ThreadId> take_next(Nanos now);
+  // Whether the running thread gives way at its present call.
+  bool preempts(Nanos now);
+  // The processor time between two calls of a thread.
+  Nanos draw_cost();
+  // When take_next() has a thread; it may be in the past.
+  std::optional<Nanos> next_turn() const;
+
+ private:
+  struct Ready {
+    ThreadId id = 0;
+    int program = 0;
+    Nanos from{};
+  };
+
+  bool can_run(const Ready& one, Nanos now) const;
+  Nanos draw_hold(Nanos now);
+
+  raft::Random random_;
+  std::uint64_t calls_per_switch_;
+  std::optional<Nanos> next_hold_;
+  std::vector<Ready> ready_;
+  std::set<int> paused_;
+};
+
+}  // namespace cluster::supervision

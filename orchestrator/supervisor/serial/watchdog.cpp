@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/serial/watchdog.h"
+
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/filter.h"
+
+namespace cluster::supervision {
+namespace {
+
+constexpr std::chrono::seconds kMostProcessorTime{5};  // between two calls
+constexpr int kMostLooksAtSleep = 10;
+constexpr int kMostLooksForNewThread = 150;
+constexpr const char* kAdvice = "That is no verdict on it. Run it in real time, without --simulate";
+
+// "PID (NAME) STATE", ten more fields, and the ticks in the program and in the kernel.
+std::chrono::milliseconds processor_time_of(const Caller& caller) {
+  const std::string text = caller.text_of(fmt::format("task/{}/stat", caller.thread()));
+  std::istringstream fields(text.substr(text.rfind(')') + 1));
+  std::string ignored;
+  for (int field = 0; field < 11; ++field)
+    fields >> ignored;
+  long own = 0;
+  long in_kernel = 0;
+  fields >> own >> in_kernel;
+  return std::chrono::milliseconds((own + in_kernel) * 1000 / ::sysconf(_SC_CLK_TCK));
+}
+
+}  // namespace
+
+void refuse_to_simulate(const Caller& caller, const std::string& what) {
+  throw evidence::HarnessError(fmt::format("thread {} ({}) of the program {} {}. {}",
+                                           caller.own_thread_id(), caller.name(),
+                                           Caller(caller.process()).name(), what, kAdvice));
+}
+
+void Watchdog::look_at(pid_t tid, int last_call) try {
+  if (tid == 0) {
+    if (++looks_ < kMostLooksForNewThread) return;
+    throw evidence::HarnessError(fmt::format(
+        "a program has called clone, but no new thread has made a system call. The call has "
+        "probably failed at a limit of the machine. {}",
+        kAdvice));
+  }
+  const Caller caller(tid);
+  const std::chrono::milliseconds busy = processor_time_of(caller);
+  if (busy - busy_before_.value_or(busy) > kMostProcessorTime) {
+    refuse_to_simulate(caller, fmt::format("has computed for {} s since its system call {}. It "
+                                           "probably spins until another thread acts, and in the "
+                                           "simulator none runs meanwhile",
+                                           kMostProcessorTime.count(), name_of_call(last_call)));
+  }
+  if (!busy_before_) busy_before_ = busy;
+  const std::string call = caller.state() == 'S' ? caller.text_of("syscall") : "";
+  looks_ = std::exchange(sleeps_in_, call) == call ? looks_ + 1 : 0;
+  int number = 0;
+  if (looks_ >= kMostLooksAtSleep && std::istringstream(call) >> number) {
+    refuse_to_simulate(caller, fmt::format("waits in the system call {}, in a way that squall "
+                                           "does not model",
+                                           name_of_call(number)));
+  }
+} catch (const Unreachable&) {  // it is ending
+}
+
+}  // namespace cluster::supervision

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/signal_tracer.h"
+
+#include <algorithm>
+#include <atomic>
+#include <csignal>
+#include <cstddef>
+#include <filesystem>
+#include <future>
+#include <thread>
+#include <utility>
+
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <poll.h>
+#include <sys/ptrace.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace cluster::supervision {
+namespace {
+
+// It interrupts the wait of a tracing thread. A process ignores it by default.
+constexpr int kWakeSignal = SIGURG;
+
+long trace_request(__ptrace_request request, pid_t thread, long data) {
+  return ::ptrace(request, thread, nullptr, data);
+}
+
+#ifdef __x86_64__
+constexpr bool kRestartsCalls = true;
+
+bool blocks_on(const Caller& caller, std::uint64_t fd, short events) {
+  const std::optional<Handle> file = caller.fetch(static_cast<int>(fd));
+  if (!file || (::fcntl(file->get(), F_GETFL) & O_NONBLOCK) != 0) return false;
+  pollfd watched{file->get(), events, 0};
+  return ::poll(&watched, 1, 0) == 0;
+}
+
+bool opening_blocks(const Caller& caller, int folder, std::uint64_t path) {
+  const Place place = caller.locate(folder, path, true);
+  return place.file && S_ISFIFO(place.file->status().st_mode);
+}
+
+// If a call would not block now, its restart is what Linux does when the signal comes a moment
+// before the call. True for the calls that no filter traps.
+bool may_block(const Caller& caller, Syscall call, const user_regs_struct& registers) {
+  const std::uint64_t first = registers.rdi;
+  const std::uint64_t second = registers.rsi;
+  switch (call) {
+    case Syscall::foreign:
+      return true;
+    case Syscall::write:
+    case Syscall::pwrite:
+    case Syscall::writev:
+    case Syscall::pwritev:
+    case Syscall::pwritev2:
+      return blocks_on(caller, first, POLLOUT);
+    case Syscall::read:
+      return blocks_on(caller, first, POLLIN);
+    case Syscall::sendfile:
+      return blocks_on(caller, first, POLLOUT) || blocks_on(caller, second, POLLIN);
+    case Syscall::splice:
+      return blocks_on(caller, first, POLLIN) || blocks_on(caller, registers.rdx, POLLOUT);
+    case Syscall::ioctl:
+      return !is_file_request(static_cast<std::uint32_t>(second));
+    case Syscall::open:
+    case Syscall::creat:
+      return opening_blocks(caller, AT_FDCWD, first);
+    case Syscall::openat:
+      return opening_blocks(caller, static_cast<int>(first), second);
+    default:
+      return false;
+  }
+}
+
+// Whether a seccomp wait may have caused the interruption.
+bool is_spurious(const Filter& filter, pid_t thread, const user_regs_struct& registers) {
+  seccomp_data call{};
+  call.nr = static_cast<int>(registers.orig_rax);
+  call.arch = AUDIT_ARCH_X86_64;
+  try {
+    return !may_block(Caller(thread), filter.syscall_of(call), registers);
+  } catch (const std::runtime_error&) {
+    return false;  // the thread was killed, or hides its descriptors
+  }
+}
+
+// The thread is about to get a signal. The result of its call is still one of the kernel's own.
+void restart_call(const Filter& filter, pid_t thread, int signal) {
+  constexpr long long kRestartByHandler = -512;       // ERESTARTSYS
+  constexpr long long kRestartAlways = -513;          // ERESTARTNOINTR
+  constexpr long long kRestartWithoutHandler = -514;  // ERESTARTNOHAND
+  constexpr unsigned kSegmentOf64Bits = 0x33;
+  user_regs_struct registers{};
+  if (::ptrace(PTRACE_GETREGS, thread, nullptr, &registers) != 0 ||
+      registers.cs != kSegmentOf64Bits || static_cast<long long>(registers.orig_rax) < 0)
+    return;
+  const auto replace_result = [thread](long long result) {
+    ::ptrace(PTRACE_POKEUSER, thread, offsetof(user_regs_struct, rax), result);
+  };
+  const auto result = static_cast<long long>(registers.rax);
+  if (result == kRestartByHandler && is_spurious(filter, thread, registers))
+    replace_result(kRestartAlways);
+  // Only under a tracer does an ignored signal end a wait such as epoll_wait. A pause always does.
+  if (result == -EINTR && signal != SIGSTOP && signal != SIGCONT)
+    replace_result(kRestartWithoutHandler);
+}
+#else
+// Other kernels decide on the restart before a tracer can look.
+constexpr bool kRestartsCalls = false;
+void restart_call(const Filter&, pid_t, int) {}
+#endif
+
+// Does not stop the threads. Returns whether it got any.
+bool seize(pid_t process) {
+  constexpr long kOptions =
+      PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
+  const std::string tasks = "/proc/" + std::to_string(process) + "/task";
+  bool has_any = false;
+  // A thread that is not seized yet may start another one meanwhile.
+  for (bool has_new = true; std::exchange(has_new, false);) {
+    std::error_code ended;
+    for (std::filesystem::directory_iterator task(tasks, ended), end; task != end;
+         task.increment(ended)) {
+      if (trace_request(PTRACE_SEIZE, std::stoi(task->path().filename()), kOptions) == 0)
+        has_any = has_new = true;
+    }
+  }
+  return has_any;
+}
+
+// Lets a stopped thread do what it would do without a tracer.
+void resume(const Filter& filter, pid_t thread, int status) {
+  const int event = status >> 16;
+  const int signal = WSTOPSIG(status);
+  if (event == 0) {
+    restart_call(filter, thread, signal);
+    trace_request(PTRACE_CONT, thread, signal);
+  } else if (event == PTRACE_EVENT_EXEC) {
+    trace_request(PTRACE_DETACH, thread, 0);  // its handlers are gone
+  } else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) {
+    trace_request(PTRACE_LISTEN, thread, 0);  // it stays stopped until SIGCONT
+  } else {
+    trace_request(PTRACE_CONT, thread, 0);
+  }
+}
+
+void accept_wake_signal() {
+  struct sigaction action {};
+  action.sa_handler = [](int) {};
+  ::sigaction(kWakeSignal, &action, nullptr);
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  ::sigaddset(&signals, kWakeSignal);
+  ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+}
+
+}  // namespace
+
+// The kernel takes requests only from the thread that has seized, and releases its tracees when
+// that thread ends.
+class SignalTracer::Thread {
+ public:
+  Thread(const Filter& filter, pid_t process) {
+    std::promise<pid_t> seized;
+    std::future<pid_t> id = seized.get_future();
+    thread_ = std::thread([this, &filter, process, seized = std::move(seized)]() mutable {
+      accept_wake_signal();
+      has_seized_ = seize(process);
+      seized.set_value(::gettid());
+      run(filter);
+    });
+    id_ = id.get();
+  }
+
+  ~Thread() {
+    constexpr std::chrono::microseconds kPause{100};
+    const bool was_tracing = !has_ended();
+    shall_end_ = true;
+    // A signal that comes just before the thread's wait does not end that wait.
+    while (!has_ended()) {
+      ::tgkill(::getpid(), id_, kWakeSignal);
+      end_.wait_for(kPause);
+    }
+    thread_.join();
+    // join() returns before the tracees are free. The id of a thread that ended long ago may be
+    // reused.
+    while (was_tracing && ::tgkill(::getpid(), id_, 0) == 0)
+      std::this_thread::yield();
+  }
+
+  Thread(const Thread&) = delete;
+  Thread& operator=(const Thread&) = delete;
+
+  pid_t id() const { return id_; }
+  bool has_seized() const { return has_seized_; }
+  bool has_ended() const {
+    return end_.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  }
+
+ private:
+  void run(const Filter& filter) {
+    while (!shall_end_) {
+      int status = 0;
+      const pid_t thread = ::waitpid(-1, &status, __WALL | __WNOTHREAD);
+      if (thread < 0 && errno != EINTR) break;  // no tracee is left
+      if (thread > 0 && WIFSTOPPED(status)) resume(filter, thread, status);
+    }
+    ended_.set_value();
+  }
+
+  pid_t id_ = 0;
+  bool has_seized_ = false;
+  std::atomic<bool> shall_end_ = false;
+  std::promise<void> ended_;
+  std::future<void> end_ = ended_.get_future();
+  std::thread thread_;
+};
+
+SignalTracer::SignalTracer(const Filter& filter) : filter_(filter) {}
+SignalTracer::~SignalTracer() = default;
+SignalTracer::SignalTracer(SignalTracer&& other) noexcept = default;
+
+bool SignalTracer::trace(const Caller& caller) {
+  std::erase_if(threads_, [](const auto& thread) { return thread->has_ended(); });
+  const auto is_its_tracer = [&](const auto& thread) { return thread->id() == caller.tracer(); };
+  if (std::ranges::any_of(threads_, is_its_tracer)) return true;
+  // The main thread waits for its own children, and would take their events from the tracer.
+  if (!kRestartsCalls || caller.tracer() != 0 || caller.parent() == ::getpid()) return false;
+  return threads_.emplace_back(std::make_unique<Thread>(filter_, caller.process()))->has_seized();
+}
+
+bool SignalTracer::release_all() {
+  const auto is_tracing = [](const auto& thread) { return !thread->has_ended(); };
+  return std::ranges::any_of(std::exchange(threads_, {}), is_tracing);
+}
+
+}  // namespace cluster::supervision

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The clocks of one node, in a page of memory that its processes share with the supervisor. The
+// code of vdso_code.cpp reads it.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+#include "orchestrator/supervisor/time/wait_queue.h"
+#include "proxy/edge/descriptor.h"
+
+namespace cluster::supervision {
+
+enum class ClockUse : std::uint8_t { real_time, virtual_time };
+
+// Nanoseconds. In real time the clock shows mono + (true time - since) * rate / 2^20. In virtual
+// time it shows `mono`, and each reading adds a little, so that a loop over it ends.
+struct ClockData {
+  static constexpr unsigned kRateShift = 20;
+
+  std::atomic<std::int64_t> version{};  // odd during a change
+  std::atomic<std::int64_t> rate{};     // 0: virtual time
+  std::atomic<std::int64_t> mono{};
+  std::atomic<std::int64_t> wall_offset{};
+  std::atomic<std::int64_t> since{};
+  std::atomic<std::int64_t> end_of_turn{};  // a later reading gives way to the scheduler
+  std::atomic<std::int64_t> per_reading{};
+};
+
+// Of the machine.
+ClockReading true_time();
+
+class ClockPage {
+ public:
+  // It begins in virtual time, at 0. Throws std::system_error.
+  ClockPage();
+  ~ClockPage();
+  ClockPage(const ClockPage&) = delete;
+
+  int descriptor() const { return file_.get(); }
+  ClockReading read() const;
+
+  // Virtual time. The monotonic clock never goes back.
+  void advance_to(ClockReading time);
+  void advance_by(Nanos time) { data_->mono += time.count(); }
+  void end_turn_at(Nanos mono) { data_->end_of_turn = mono.count(); }
+  void add_per_reading(Nanos time) { data_->per_reading = time.count(); }
+
+  // Real time: from now on the clock runs at this rate, from `from` if that is ahead of it.
+  void run(ClockReading from, double rate);
+  // Real time: forgets the past, so that the clock may go back.
+  void reset();
+  bool has_true_rate() const { return data_->rate == std::int64_t{1} << ClockData::kRateShift; }
+  // Real time: the true time at which the monotonic clock shows this.
+  Nanos true_time_of(Nanos mono) const;
+
+ private:
+  Nanos shown_at(Nanos true_mono) const;
+
+  proxy::Descriptor file_;
+  ClockData* data_ = nullptr;
+};
+
+}  // namespace cluster::supervision

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/time/node_clock.h"
+
+#include <linux/futex.h>
+
+#include "orchestrator/supervisor/time/vdso.h"
+
+namespace cluster::supervision {
+
+Served NodeClock::serve(const TimedCall& call) {
+  if (Timers::serves(call.syscall)) return timers.serve(call);
+  switch (call.syscall) {
+    case Syscall::from_vdso:
+      if (call.argument(0) != static_cast<std::uint64_t>(VdsoRequest::page)) return result_of(0);
+      return result_of(call.request.hand_over(page.descriptor(), /*closes_on_exec=*/true));
+    case Syscall::clock_gettime:
+    case Syscall::gettimeofday:
+    case Syscall::time:
+      return serve_reading(call);
+    case Syscall::futex: {
+      const int operation = call.integer(1) & FUTEX_CMD_MASK;
+      if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) return serve_wait(call);
+      return held.wake_futexes(call).value_or(Answer::pass());
+    }
+    default:
+      return serve_wait(call);
+  }
+}
+
+std::optional<Nanos> NodeClock::next_deadline() const {
+  const ClockReading now = page.read();
+  const std::optional<Nanos> of_wait = held.next_deadline(now);
+  const std::optional<Nanos> of_timer = timers.next_deadline(now);
+  if (of_wait && of_timer) return std::min(*of_wait, *of_timer);
+  return of_wait ? of_wait : of_timer;
+}
+
+}  // namespace cluster::supervision

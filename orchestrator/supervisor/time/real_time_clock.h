@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// A wrong clock for processes that run in real time. Their threads run freely, and only their timed
+// waits are held. node::Machine decides what the clock shows.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "node/server/machine.h"
+#include "orchestrator/supervisor/time/node_clock.h"
+
+namespace cluster::supervision {
+
+class RealTimeClock {
+ public:
+  // The processes of the program `host` keep the true time.
+  explicit RealTimeClock(const std::filesystem::path& host);
+
+  void set(const node::SetClock& clock);
+  // The processes have ended, and the next ones begin with the true time.
+  void reset();
+  void forget(const Listener& listener);
+
+  // Answers the call, now or later.
+  void serve(const Request& request, Syscall syscall);
+  // Call it at wake_at(), and when a descriptor of watch() is ready.
+  void tend();
+  void notice_signals();
+
+  void watch(std::vector<pollfd>& watched) const { clock_.held.watch(watched); }
+  std::chrono::microseconds wake_at() const;
+
+ private:
+  struct Thread {
+    pid_t process = 0;
+    bool is_of_host = false;
+  };
+  struct Waiting {
+    Request request;
+    Syscall syscall = Syscall::foreign;
+  };
+
+  const Thread& thread_of(const Caller& caller);
+  // Returns Answer::hold() if the call is held.
+  Answer attempt(Waiting& waiting);
+  bool is_left_to_kernel(const Blocking& blocking, ClockReading now) const;
+  void release_woken();
+  void look_at_threads(bool at_all);
+  void steer();
+
+  std::optional<node::FileId> host_;
+  node::Machine machine_;
+  Nanos wall_offset_{};   // the true one
+  Nanos drifts_until_{};  // this and the next three are true times
+  Nanos steer_at_ = Nanos::max();
+  Nanos look_at_{};
+  Nanos signalled_until_{};  // a signal may be on its way to any thread
+  NodeClock clock_;
+  std::map<pid_t, Thread> threads_;
+  std::map<pid_t, Waiting> waiting_;
+  std::set<pid_t> with_signalfd_;  // processes
+};
+
+}  // namespace cluster::supervision

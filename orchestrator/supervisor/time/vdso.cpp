@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/time/vdso.h"
+
+#include <array>
+#include <bit>
+#include <cstring>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include <elf.h>
+#include <sys/auxv.h>
+
+#ifdef __x86_64__
+extern "C" const char squall_vdso_begin[], squall_vdso_clock_gettime[], squall_vdso_gettimeofday[],
+    squall_vdso_time[], squall_vdso_getcpu[], squall_vdso_getrandom[], squall_vdso_go_ticks[],
+    squall_vdso_end[];
+#endif
+
+namespace cluster::supervision {
+
+std::uint64_t auxiliary_value(const Caller& caller, std::uint64_t type) {
+  const std::string bytes = caller.text_of("auxv");
+  for (std::size_t at = 0; at + sizeof(Elf64_auxv_t) <= bytes.size(); at += sizeof(Elf64_auxv_t)) {
+    std::array<std::uint64_t, 2> entry{};
+    std::memcpy(entry.data(), &bytes[at], sizeof entry);
+    if (entry[0] == type) return entry[1];
+  }
+  return 0;
+}
+
+#ifdef __x86_64__
+namespace {
+
+template <class Value>
+std::string bytes_of(Value value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
+
+std::uint64_t offset_in_code(const char* label) {
+  return reinterpret_cast<std::uintptr_t>(label) -
+         reinterpret_cast<std::uintptr_t>(squall_vdso_begin);
+}
+
+// All processes have the same vDSO, so that of this one tells the offsets.
+struct VdsoLayout {
+  std::uint64_t room = 0;  // its table of sections, which no loader reads
+  std::map<std::string, std::uint64_t, std::less<>> functions;
+};
+
+VdsoLayout read_vdso_layout() {
+  const auto* image = std::bit_cast<const char*>(::getauxval(AT_SYSINFO_EHDR));
+  if (image == nullptr) throw PatchRefused("the kernel gives its processes no vDSO");
+  const auto* header = reinterpret_cast<const Elf64_Ehdr*>(image);
+  if (header->e_shnum * sizeof(Elf64_Shdr) < offset_in_code(squall_vdso_end))
+    throw PatchRefused("the vDSO of this kernel has no room for squall's clock");
+  const std::span sections(reinterpret_cast<const Elf64_Shdr*>(image + header->e_shoff),
+                           header->e_shnum);
+  VdsoLayout layout{header->e_shoff, {}};
+  for (const Elf64_Shdr& section : sections) {
+    if (section.sh_type != SHT_DYNSYM) continue;
+    const char* names = image + sections[section.sh_link].sh_offset;
+    const std::span symbols(reinterpret_cast<const Elf64_Sym*>(image + section.sh_offset),
+                            section.sh_size / sizeof(Elf64_Sym));
+    for (const Elf64_Sym& symbol : symbols)
+      layout.functions[names + symbol.st_name] = symbol.st_value;
+  }
+  return layout;
+}
+
+// The kernel leaves a word free at the top of the stack, above the name of the program.
+std::uint64_t top_word_of_stack(const Caller& caller) {
+  const std::uint64_t name = auxiliary_value(caller, AT_EXECFN);
+  const std::optional<std::string> text = caller.read_path(name);
+  if (!text) throw Unreachable("read the name of a program");
+  return name + text->size() + 1;
+}
+
+// Go before 1.22 seeds each thread's random numbers with the instruction rdtsc. Its runtime is at
+// the start of the program's code.
+void replace_go_ticks(const ProcessCode& code, std::uint64_t replacement) {
+  // shl $32, %rdx; add %rdx, %rax; mov %rax, 8(%rsp); ret
+  constexpr std::string_view kEndOfTicks = "\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3";
+  // movabs $replacement, %rax; jmp *%rax
+  code.replace("", kEndOfTicks, "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
+}
+
+}  // namespace
+
+bool patch_vdso(const Caller& caller, ClockUse use) {
+  static const VdsoLayout kLayout = read_vdso_layout();
+  const std::uint64_t base = auxiliary_value(caller, AT_SYSINFO_EHDR);
+  const std::uint64_t room = base + kLayout.room;
+  // A table of sections begins with zeros.
+  const std::optional<std::uint64_t> first_word = caller.load<std::uint64_t>(room);
+  if (!first_word) throw Unreachable("read the vDSO of a process");
+  if (*first_word != 0) return false;
+
+  const ProcessCode code(caller);
+  std::string bytes(squall_vdso_begin, offset_in_code(squall_vdso_end));
+  code.write(room, bytes.replace(0, sizeof room, bytes_of(top_word_of_stack(caller))));
+  const auto redirect = [&](std::string_view name, const char* label) {
+    constexpr std::uint64_t kJumpBytes = 5;
+    const auto function = kLayout.functions.find(name);
+    if (function == kLayout.functions.end()) return;
+    const std::uint64_t way = kLayout.room + offset_in_code(label) - function->second - kJumpBytes;
+    code.write(base + function->second, "\xe9" + bytes_of(static_cast<std::uint32_t>(way)));
+  };
+  redirect("__vdso_clock_gettime", squall_vdso_clock_gettime);
+  redirect("__vdso_gettimeofday", squall_vdso_gettimeofday);
+  redirect("__vdso_time", squall_vdso_time);
+  if (use == ClockUse::real_time) return true;
+  redirect("__vdso_getcpu", squall_vdso_getcpu);
+  redirect("__vdso_getrandom", squall_vdso_getrandom);
+  replace_go_ticks(code, room + offset_in_code(squall_vdso_go_ticks));
+  return true;
+}
+#else
+bool patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
+  throw PatchRefused("squall can replace the clock of a program only on x86-64");
+}
+#endif
+
+}  // namespace cluster::supervision

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions that replace those of the vDSO. They are data here, and run in another process on
+// whatever stack the caller has. So they are written in assembly, and refer to nothing outside.
+#include <cstddef>
+
+#include "orchestrator/supervisor/filter.h"
+#include "orchestrator/supervisor/time/vdso.h"
+
+#ifdef __x86_64__
+namespace cluster::supervision {
+
+static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
+              offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
+              offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
+              ClockData::kRateShift == 20);
+static_assert(kOwnCall == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::give_way) == 1);
+
+}  // namespace cluster::supervision
+
+asm(R"(
+  .pushsection .rodata
+  .irp name, begin, clock_gettime, gettimeofday, time, getcpu, getrandom, go_ticks, end
+  .globl squall_vdso_\name
+  .hidden squall_vdso_\name
+  .endr
+  .set .Lfrom_vdso, 184
+
+  # The address of a word of the process, in which it keeps the address of the page.
+squall_vdso_begin:
+.Lslot:
+  .quad 0
+
+  # Returns the monotonic time in rax and the offset of the wall clock in r8. Keeps rdi and rsi.
+.Lnow:
+  push %rbx
+  push %rdi
+  push %rsi
+  mov .Lslot(%rip), %rbx
+  mov (%rbx), %rbx
+  test %rbx, %rbx
+  jnz .Lhas_page
+  xor %edi, %edi
+  mov $.Lfrom_vdso, %eax
+  syscall
+  mov %rax, %r8                 # mmap(0, 4096, read and write, shared, descriptor, 0)
+  mov $4096, %esi
+  mov $3, %edx
+  mov $1, %r10d
+  xor %r9d, %r9d
+  mov $9, %eax
+  syscall
+  mov %rax, %rbx
+  mov .Lslot(%rip), %rax
+  mov %rbx, (%rax)
+  mov %r8, %rdi                 # close(descriptor)
+  mov $3, %eax
+  syscall
+.Lhas_page:
+  cmpq $0, 8(%rbx)
+  jne .Lreal_time
+  mov 16(%rbx), %rax
+  add 48(%rbx), %rax
+  mov %rax, 16(%rbx)
+  mov 24(%rbx), %r8
+  cmp 40(%rbx), %rax
+  jle .Lreturn
+  mov $1, %edi
+  mov $.Lfrom_vdso, %eax
+  syscall
+  jmp .Lhas_page
+.Lreal_time:
+  mov (%rbx), %r10
+  sub $16, %rsp                 # clock_gettime(CLOCK_MONOTONIC), past the filter
+  mov $1, %edi
+  mov %rsp, %rsi
+  movabs $0x537175616c6c2121, %r9
+  mov $228, %eax
+  syscall
+  xor %r9d, %r9d
+  pop %rax
+  pop %rdx
+  imul $1000000000, %rax
+  add %rdx, %rax
+  sub 32(%rbx), %rax
+  imulq 8(%rbx)
+  shrd $20, %rdx, %rax
+  add 16(%rbx), %rax
+  mov 24(%rbx), %r8
+  test $1, %r10b
+  jnz .Lreal_time
+  cmp (%rbx), %r10
+  jne .Lreal_time
+.Lreturn:
+  pop %rsi
+  pop %rdi
+  pop %rbx
+  ret
+
+  # These two return seconds in rax and nanoseconds in rdx.
+.Lwall:
+  call .Lnow
+  add %r8, %rax
+.Lsplit:
+  xor %edx, %edx
+  mov $1000000000, %ecx
+  div %rcx
+  ret
+
+squall_vdso_clock_gettime:
+  cmp $11, %edi
+  ja .Lother_clock
+  mov $0x921, %eax              # REALTIME, REALTIME_COARSE, REALTIME_ALARM, TAI
+  bt %edi, %eax
+  jnc .Lnot_wall
+  call .Lwall
+  jmp .Lstore
+.Lnot_wall:
+  mov $0x2d2, %eax              # MONOTONIC with RAW and COARSE, BOOTTIME with ALARM
+  bt %edi, %eax
+  jnc .Lother_clock
+  call .Lnow
+  call .Lsplit
+.Lstore:
+  mov %rax, (%rsi)
+  mov %rdx, 8(%rsi)
+  xor %eax, %eax
+  ret
+.Lother_clock:
+  mov $228, %eax
+  syscall
+  ret
+
+squall_vdso_gettimeofday:
+  test %rsi, %rsi
+  jz 1f
+  movq $0, (%rsi)
+1:
+  test %rdi, %rdi
+  jz 2f
+  call .Lwall
+  mov %rax, (%rdi)
+  mov %edx, %eax
+  xor %edx, %edx
+  mov $1000, %ecx
+  div %ecx
+  mov %rax, 8(%rdi)
+2:
+  xor %eax, %eax
+  ret
+
+squall_vdso_time:
+  call .Lwall
+  test %rdi, %rdi
+  jz 1f
+  mov %rax, (%rdi)
+1:
+  ret
+
+squall_vdso_getcpu:
+  test %rdi, %rdi
+  jz 1f
+  movl $0, (%rdi)
+1:
+  test %rsi, %rsi
+  jz 2f
+  movl $0, (%rsi)
+2:
+  xor %eax, %eax
+  ret
+
+  # ENOSYS, after which the C library makes the system call.
+squall_vdso_getrandom:
+  mov $-38, %rax
+  ret
+
+  # The end of runtime.cputicks, which returns its result on the stack.
+squall_vdso_go_ticks:
+  call .Lnow
+  mov %rax, 8(%rsp)
+  ret
+squall_vdso_end:
+  .popsection
+)");
+#endif
