@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts measured amounts into words.
+// Formats measured amounts.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// No program repeats a request to another node for ever, without a pause and with the same answer.
+// No program repeats a request to another node forever, without backoff and with the same reply.
 // Its host sees all of its messages, while the log repeats only a part of them. So the host finds
 // the loop (node/hosts/program/livelock.h), writes a line about it, and ends the program.
 #include <fmt/format.h>
@@ -20,7 +20,7 @@ class NoLivelock final : public Check {
              {event.where});
   }
 
-  // It knows one sort of livelock, so finding none is no pass.
+  // It detects only one kind of livelock, so finding none is not a pass.
   Conclusion conclude(const Ending&) override { return {{}, {}, false}; }
 };
 

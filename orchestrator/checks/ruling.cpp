@@ -27,8 +27,9 @@ struct Cases {
   bool has_statement() const { return tally != nullptr && !tally->rule.statement.empty(); }
 };
 
-// By the gravity of their rule, and then by time. Those that are not counted follow in their order.
-std::vector<std::pair<const Violation*, const Tally*>> in_order_of_gravity(
+// By the severity of their rule, and then by time. Those that are not counted follow in their
+// order.
+std::vector<std::pair<const Violation*, const Tally*>> in_order_of_severity(
     const Findings& findings) {
   std::vector<std::pair<const Violation*, const Tally*>> all;
   for (const Violation& violation : findings.violations) {
@@ -61,7 +62,7 @@ std::vector<Cases> sort_into_cases(const Findings& findings, const Policy& polic
   std::map<std::tuple<const Tally*, std::string_view, std::string_view, std::string_view>,
            std::size_t>
       places;
-  for (const auto& [violation, tally] : in_order_of_gravity(findings)) {
+  for (const auto& [violation, tally] : in_order_of_severity(findings)) {
     std::optional<Excuse> excuse = policy.excuse_for(*violation);
     if (excuse) note_excuse(excused, *violation, *excuse);
     const std::string_view reason = !excuse ? "" : excuse->is_loss ? "loss" : excuse->id;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the findings of a check into its result: it asks the policy about each violation, counts
-// those that are documented, and puts the others into words.
+// those that are documented, and describes the others.
 #pragma once
 
 #include <string>

@@ -43,7 +43,7 @@ struct Violation {
   std::vector<Involved> nodes{};         // that gave the wrong answer, or whose logs help
 
   std::string_view counted{};  // of its Rule; empty if it is not counted
-  raft::Time subject_at{};     // of the write, the grant or the event that suffered
+  raft::Time subject_at{};     // of the affected write, grant or event
   // The violation would follow if the system had forgotten this write, and perhaps earlier ones.
   std::optional<Write> missing{};
   std::optional<Timing> late{};
@@ -67,7 +67,7 @@ struct Findings {
   bool applies = true;             // false: the run has nothing that the check judges
   std::vector<Amount> measured{};  // behaviour that the model allows, and a stronger one would not
   std::vector<Violation> violations{};
-  std::vector<Tally> tallies{};  // the gravest rule first
+  std::vector<Tally> tallies{};  // the most severe rule first
 };
 
 }  // namespace checks

@@ -22,10 +22,10 @@ void add_history_meaning(CLI::App* check,
   check
       ->add_option_function<std::string>(
           "--model", set_model,
-          "the object that the clients used: register, cas (a register with compare-and-set), kv "
-          "(texts under keys), counter, set, unique-ids or list-append (transactions)")
+          "the data model to check against: register, cas (a register with compare-and-set), kv "
+          "(string values by key), counter, set, unique-ids or list-append (transactions)")
       ->type_name("MODEL")
-      ->default_str("the simplest with all functions of the history");
+      ->default_str("the simplest model that covers the history");
   check
       ->add_option("--initial", options->read.initial,
                    "the value of every key before its first write")
@@ -43,8 +43,8 @@ void add_history_meaning(CLI::App* check,
   check
       ->add_option_function<std::string>(
           "--failed-cas", set_failed_cas,
-          "a failed compare-and-set had no effect, for whatever reason (no-effect), or it found "
-          "another value than expected (found-another)")
+          "how to read a failed compare-and-set: it had no effect (no-effect), or it saw "
+          "a value other than the expected one (found-another)")
       ->type_name("MEANING")
       ->default_str("no-effect, except in Jepsen's logs before 2015");
   const auto set_consistency = [options](const std::string& text) {
@@ -71,7 +71,7 @@ void add_check_history(CLI::App& app, Command& chosen) {
   check
       ->add_option(
           "FILE", options->files,
-          "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; several files make a "
+          "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; multiple files print a "
           "table")
       ->required();
   add_history_meaning(check, options);
@@ -81,7 +81,7 @@ void add_check_history(CLI::App& app, Command& chosen) {
       ->check(whole_number(1, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("N")
       ->capture_default_str();
-  check->add_option("--memory", options->check.bytes, "memory for the search, such as 512MB")
+  check->add_option("--memory", options->check.bytes, "memory limit for the search, such as 512MB")
       ->transform(CLI::AsSizeValue(false).description(""))
       ->type_name("SIZE")
       ->default_str(fmt::format("{}MB", options->check.bytes >> 20));

@@ -10,7 +10,8 @@ namespace command_line {
 void add_confirm(CLI::App& app, Command& chosen) {
   auto o = std::make_shared<commands::ConfirmOptions>();
   CLI::App* confirm = add_command(app, "confirm", "show with 99% confidence that a bug is fixed");
-  confirm->add_option("SCENARIO", o->file, "one that failed, such as shrunk.yaml")->required();
+  confirm->add_option("SCENARIO", o->file, "a scenario that failed, such as shrunk.yaml")
+      ->required();
   confirm->add_option("--failed", o->failed, "before the fix, K of N runs failed")
       ->type_name("K/N");
   add_search(*confirm, *o, false);

@@ -10,7 +10,7 @@ namespace command_line {
 void add_explain(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::ExplainOptions>();
   CLI::App* explain =
-      add_command(app, "explain", "explain a check, or a word of a scenario or kind file");
+      add_command(app, "explain", "explain a check, or a keyword of a scenario or kind file");
   explain->add_option("WORD", options->word,
                       "a step, fault, condition, key or check; default: list them");
   explain->add_flag("--schema", options->schema, "print the JSON Schema of scenarios, for editors");

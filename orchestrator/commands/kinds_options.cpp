@@ -10,11 +10,11 @@ namespace command_line {
 void add_kinds(CLI::App& app, Command& chosen) {
   auto sources = std::make_shared<std::vector<std::string>>();
   CLI::App* kinds = add_command(app, "kinds", "list the implementations that squall can test");
-  kinds->add_option("KIND", *sources, "names or YAML files of kinds")
-      ->default_str("all shipped ones");
+  kinds->add_option("KIND", *sources, "kind names or kind files")
+      ->default_str("all built-in kinds");
   CLI::Option* verify =
       kinds->add_flag("--verify")
-          ->description("execute each kind: a server step by step, others twice with one seed");
+          ->description("run each kind: smoke-test a server, check others for determinism");
   kinds->callback(
       [=, &chosen] { chosen = [=] { return commands::kinds(*sources, verify->count() > 0); }; });
 }

@@ -21,29 +21,28 @@ void add_logs(CLI::App& app, Command& chosen) {
   add_list("--event", words.events, "EVENTS", "only these events: role_changed,applied");
   add_list("--just", words.just, "TOPICS",
            fmt::format("only these topics: {}", fmt::join(report::topic_names(), ", ")));
-  add_list("--ignore", words.ignore, "TOPICS", "all topics but these");
-  logs->add_option("--term", words.term, "only this term and the attempts to begin it")
-      ->type_name("N");
+  add_list("--ignore", words.ignore, "TOPICS", "exclude these topics");
+  logs->add_option("--term", words.term, "only this term and the elections for it")->type_name("N");
   logs->add_option("--client", words.client, "only the operations of this client: c3")
       ->type_name("CLIENT");
   logs->add_option("--grep", words.grep, "only events whose text matches, as in grep -E")
       ->type_name("REGEX");
-  logs->add_option("--from", words.from, "only from this time on: 0.8 (seconds) or 800ms")
+  logs->add_option("--from", words.from, "start at this time: 0.8 (seconds) or 800ms")
       ->type_name("TIME");
-  logs->add_option("--to", words.to, "only until this time")->type_name("TIME");
+  logs->add_option("--to", words.to, "stop at this time")->type_name("TIME");
   logs->add_option("--around", words.around,
                    "only the lines around an event (role_changed), a time (0.8) or a line "
                    "(nodes/n2.jsonl:723)")
       ->type_name("PLACE");
-  logs->add_option("--context", options->context, "with --around: so many lines before and after")
+  logs->add_option("--context", options->context, "with --around: show N lines before and after")
       ->type_name("N")
       ->capture_default_str();
   logs->add_flag("--messages", words.messages,
-                 "also all messages between nodes: sent, late, or lost and by which fault");
+                 "include peer messages: sent, delayed, or dropped and by which fault");
   CLI::Option* columns =
-      logs->add_flag("--columns", options->columns, "one column per node, with short words");
+      logs->add_flag("--columns", options->columns, "one column per node, abbreviated");
   CLI::Option* follow =
-      logs->add_flag("--follow", options->follow, "show a running cluster until it ends");
+      logs->add_flag("--follow", options->follow, "follow a running cluster until the run ends");
   CLI::Option* json = logs->add_flag("--json", options->json, "print each event as a JSON object")
                           ->excludes(columns);
   logs->add_option("--why", options->why,
@@ -53,7 +52,7 @@ void add_logs(CLI::App& app, Command& chosen) {
       ->excludes(follow)
       ->excludes(json);
   logs->add_option("--format", options->format,
-                   "write a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
+                   "export a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
                    "(sqlite)")
       ->type_name("TOOL")
       ->check(CLI::IsMember({"shiviz", "perfetto", "sqlite"}).description(""))

@@ -44,11 +44,11 @@ template <class Options>
 CLI::Option* add_simulate(CLI::App& app, Options& options) {
   app.footer(
       "This command executes the program or library of each kind that its input names,\n"
-      "with your rights. Read a stranger's scenario and kind file first.\n\n" +
+      "with your privileges. Review untrusted scenario and kind files first.\n\n" +
       app.get_footer());
   CLI::Option* simulate =
       app.add_flag("--simulate", options.simulate,
-                   "run the cluster in virtual time: the same seed gives the same run");
+                   "run a deterministic simulation in virtual time: same seed, same run");
   app.add_flag("--encoded", options.encoded,
                "with --simulate: nodes serialize their messages, as real ones do")
       ->needs(simulate);
@@ -57,7 +57,7 @@ CLI::Option* add_simulate(CLI::App& app, Options& options) {
 template <class Options>
 void add_output(CLI::App& app, Options& options, const std::string& default_keep) {
   options.commit = commands::built_from();
-  app.add_option("--out", options.out, "folder for the runs")
+  app.add_option("--out", options.out, "output folder for runs")
       ->transform(scenario::with_home)
       ->type_name("DIR")
       ->capture_default_str();
@@ -76,7 +76,7 @@ void add_output(CLI::App& app, Options& options, const std::string& default_keep
       ->default_str(default_keep);
   add_no_color(app, options.no_color);
   app.add_flag("--json", options.json,
-               "print the events as JSON lines on stdout, and the account on stderr");
+               "print events as JSON lines on stdout, and the report on stderr");
 }
 
 }  // namespace
@@ -135,13 +135,13 @@ void add_log_level(CLI::App& app) {
 }
 
 void add_no_color(CLI::App& app, bool& no_color) {
-  app.add_flag("--no-color", no_color, "print no colours; so does NO_COLOR in the environment");
+  app.add_flag("--no-color", no_color, "disable colours (or set NO_COLOR)");
 }
 
 void add_set(CLI::App& command, std::vector<std::string>& overrides) {
   command
       .add_option("--set", overrides,
-                  "set a variable of the scenario, or a key such as cluster.nodes")
+                  "override a scenario variable, or a key such as cluster.nodes")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
   const auto set_kind = [&overrides, &command](const std::string& kind) {
@@ -182,12 +182,12 @@ std::string with_race(const CLI::App& command, const std::string& kind) {
 void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
   add_simulate(app, options);
   app.add_option("--jobs", options.jobs,
-                 "runs in parallel (default: as many as the machine has room for)")
+                 "number of parallel runs (default: adapt to the machine's load)")
       ->check(whole_number(1, 256))
       ->type_name("N");
   if (shrinks) {
     add_duration(app, "--shrink-for", options.shrink_for,
-                 "the time for all that follows a failure (default: 90s for shrinking alone)");
+                 "time budget for investigating a failure (default: 90s for shrinking alone)");
     app.add_option("--confirm", options.confirm, "replay a shrunk failure N times on processes")
         ->check(whole_number(0, 1000))
         ->type_name("N")
@@ -211,7 +211,7 @@ void add_known(CLI::App& command, commands::KnownFailures& known) {
         ->type_name(type)
         ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
   };
-  add_list("--known", "IDS", "failures of these rules are shown, but do not change the exit code",
+  add_list("--known", "IDS", "report failures of these rules, but do not change the exit code",
            [&known](const std::string& ids) {
              squall::Result<void> added;
              std::istringstream list(ids + ',');
@@ -219,9 +219,9 @@ void add_known(CLI::App& command, commands::KnownFailures& known) {
                added = known.add_rule(id);
              return added;
            });
-  add_list("--known-panic", "TEXT", "the same for crashes whose panic or top frame has this text",
+  add_list("--known-panic", "TEXT", "the same for crashes whose panic or top frame contains TEXT",
            [&known](const std::string& text) { return known.add_panic(text); });
-  add_list("--known-file", "FILE", "read known failures: an id or 'panic: TEXT' on each line",
+  add_list("--known-file", "FILE", "read known failures: one id or 'panic: TEXT' per line",
            [&known](const std::string& file) -> squall::Result<void> {
              const auto text = commands::text_of_file(scenario::with_home(file));
              if (!text) return squall::Error{fmt::format("cannot read '{}'", file)};
@@ -255,7 +255,7 @@ void refuse_missing_values(const CLI::App& app, const std::vector<std::string>& 
 }
 
 void add_port(CLI::App& app, std::uint16_t& port) {
-  app.add_option("--port", port, "listen on this port of 127.0.0.1 (default: any free one)")
+  app.add_option("--port", port, "listen on this port of 127.0.0.1 (default: any free port)")
       ->check(whole_number(0, 65535))
       ->type_name("N");
 }

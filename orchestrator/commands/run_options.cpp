@@ -12,7 +12,7 @@ namespace {
 
 void add_suite_options(CLI::App& run, commands::RunOptions& options) {
   using Log = scenario::Scenario::LogNetwork;
-  run.add_option("--jobs", options.jobs, "perform N runs at the same time")
+  run.add_option("--jobs", options.jobs, "number of parallel runs")
       ->check(whole_number(1, 256))
       ->type_name("N");
   run.add_flag("--quiet", options.quiet, "print only the runs that do not pass, and the summary");
@@ -27,7 +27,7 @@ void add_suite_options(CLI::App& run, commands::RunOptions& options) {
       ->type_name("WHICH");
   run.add_flag_callback(
       "--pcap", [&options] { options.log_network = Log::pcap; },
-      "keep the packets of servers as nodes/n1.pcap, ..., for Wireshark");
+      "capture server traffic to nodes/n1.pcap, ..., for Wireshark");
   options.annotate = report::is_on_github_actions();
 }
 
@@ -37,25 +37,24 @@ void add_run(CLI::App& app, Command& chosen) {
   auto options = std::make_shared<commands::RunOptions>();
   CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
   run->add_option("SCENARIO", options->paths,
-                  "scenario files, folders with .yaml files, or names of shipped ones")
+                  "scenario files, folders with .yaml files, or names of built-in scenarios")
       ->transform(or_shipped())
       ->required();
   run->add_option("--filter", options->filter,
-                  "only scenarios with a word in path or name that begins with TEXT")
+                  "only scenarios whose path or name has a word starting with TEXT")
       ->type_name("TEXT");
   run->add_option("--tag", options->tags, "only scenarios with one of these tags: safety,reads")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("TAGS");
-  run->add_option("--seed", options->seed, "use this seed instead of the scenario's")
+  run->add_option("--seed", options->seed, "override the scenario's seed")
       ->check(any_seed())
       ->type_name("N");
-  run->add_option("--repeat", options->repeat, "run each scenario N times, with the next seeds")
+  run->add_option("--repeat", options->repeat, "run each scenario N times, with consecutive seeds")
       ->check(any_count())
       ->type_name("N");
   run->add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
-  add_duration(*run, "--time-limit", options->time_limit,
-               "use this time limit instead of the scenario's");
+  add_duration(*run, "--time-limit", options->time_limit, "override the scenario's time limit");
   add_set(*run, options->overrides);
   add_suite_options(*run, *options);
   add_known(*run, options->known);

@@ -24,21 +24,22 @@ void add_soak(CLI::App& app, Command& chosen) {
   };
   search::Limits& only = o->limits;
   add("GRAMMAR", o->grammar, "",
-      "the scenarios to draw (default: the built-in grammar that fits the kind)")
+      "the grammar that generates scenarios (default: the built-in one for the kind)")
       ->transform(or_shipped());
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
   add_duration(*soak, "--for", o->for_duration,
-               "start no further seed after this time (default: 1m, or no limit with --seeds)");
+               "start no new seeds after this time (default: 1m, or no limit with --seeds)");
   add_duration(
       *soak, "--grace", o->grace,
       "stop seeds still running this long after --for (default: 30s, more for long scenarios)");
   soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
-  soak->add_flag("--keep-going", o->keep_going, "go on after a failure")->excludes("--until-fail");
-  soak->add_flag("--resume", o->resume, "go on where the same command stopped");
-  add("--shard", shard, "I/N", "run the I-th of N shares of the seeds, for 'squall merge'");
+  soak->add_flag("--keep-going", o->keep_going, "continue after a failure")
+      ->excludes("--until-fail");
+  soak->add_flag("--resume", o->resume, "resume where the same command stopped");
+  add("--shard", shard, "I/N", "run shard I of N, for 'squall merge'");
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
-  add("--without", only.without, "LIST", "none of these faults: power_loss,disk_full")
+  add("--without", only.without, "LIST", "exclude these faults: power_loss,disk_full")
       ->delimiter(',');
   soak->add_option_function<std::string>(
           "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
@@ -48,8 +49,10 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--workload", only.workloads, "LIST",
       "only these workloads: register, set, transactions, locks, watch")
       ->delimiter(',');
-  add("--nodes", only.nodes, "LIST", "only these sizes: 3,5")->delimiter(',')->check(any_count());
-  add("--rate", only.rate, "N", "operations per second")->check(whole_number(0, 1'000'000));
+  add("--nodes", only.nodes, "LIST", "only these cluster sizes: 3,5")
+      ->delimiter(',')
+      ->check(any_count());
+  add("--rate", only.rate, "N", "client operations per second")->check(whole_number(0, 1'000'000));
   add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
   soak->add_option_function<std::string>(
           "--kind", [&only, soak](const std::string& kind) { only.kind = with_race(*soak, kind); },
@@ -57,18 +60,19 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->type_name("KIND");
   add_race(*soak);
   add("--time-scale", only.time_scale, "N",
-      "the time scale of a kind that states none (default: measure it)")
+      "the time scale, if the kind declares none (default: measure it)")
       ->check(whole_number(1, scenario::kMostTimeScale));
-  add_duration(*soak, "--length", only.length, "let each scenario run for at least this time");
-  add("--vary", o->vary, "SEEDS", "vary the scenario of this seed")
+  add_duration(*soak, "--length", only.length, "minimum duration of each scenario");
+  add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')
       ->check(any_seed());
-  soak->add_flag("--guided", o->guided, "vary scenarios with new coverage")->excludes("--vary");
+  soak->add_flag("--guided", o->guided, "mutate scenarios that reach new coverage")
+      ->excludes("--vary");
   add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
   add("--junit", o->reports.junit, "FILE", "write a JUnit report");
-  add("--markdown", o->reports.markdown, "FILE", "write a summary in Markdown");
+  add("--markdown", o->reports.markdown, "FILE", "write a Markdown summary");
   add_known(*soak, o->known);
-  soak->add_flag("--no-shrink", o->no_shrink, "only report a failure");
+  soak->add_flag("--no-shrink", o->no_shrink, "report a failure without shrinking it");
   add_search(*soak, *o, true);
   soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall sweep`: runs a scenario again for each call that it makes on a disk, and cuts the power
-// before and after that call.
+// `squall sweep`: runs a scenario again for each of its disk syscalls, and cuts the power before
+// and after that syscall.
 #pragma once
 
 #include <filesystem>

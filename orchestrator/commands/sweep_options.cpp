@@ -9,8 +9,9 @@ namespace command_line {
 
 void add_sweep(CLI::App& app, Command& chosen) {
   auto o = std::make_shared<commands::SweepOptions>();
-  CLI::App* sweep = add_command(app, "sweep", "cut the power at every disk operation of a run");
-  sweep->add_option("SCENARIO", o->file, "a file, or the name of a shipped one")
+  CLI::App* sweep =
+      add_command(app, "sweep", "inject a power loss at every disk operation of a run");
+  sweep->add_option("SCENARIO", o->file, "a file, or the name of a built-in scenario")
       ->required()
       ->transform(or_shipped());
   add_set(*sweep, o->overrides);

@@ -13,7 +13,7 @@ void add_validate(CLI::App& app, Command& chosen) {
       add_command(app, "validate", "check scenario and kind files without running them");
   validate
       ->add_option("SCENARIO", *paths,
-                   "scenario files, folders with .yaml files, or names of shipped ones")
+                   "scenario files, folders with .yaml files, or names of built-in scenarios")
       ->transform(or_shipped())
       ->required();
   auto options = std::make_shared<commands::ValidateOptions>();

@@ -7,7 +7,8 @@
 
 namespace commands {
 
-// Lines for the account if the run restarted a node and no node has stored a byte; else nothing.
+// Lines for the failure report if the run restarted a node and no node has stored a byte; else
+// nothing.
 std::string empty_state_text(const std::filesystem::path& folder);
 
 }  // namespace commands

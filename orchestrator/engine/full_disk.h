@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// A run on a full disk of the machine says nothing about the system under test.
+// A run that fills the host's disk says nothing about the system under test.
 #pragma once
 
 #include "orchestrator/evidence/run_folder.h"
 
 namespace commands {
 
-// Throws HarnessError if the disk of the run has no room left, or if a node has said so: a failed
-// allocation leaves the room free. Under a supervisor the nodes' words may come from disk_full and
-// do not count; the supervisor notices a real lack of room itself.
+// Throws HarnessError if the disk of the run has no space left, or if a node has said so: a failed
+// allocation leaves the space free. Under a supervisor the nodes' messages may come from disk_full
+// and do not count; the supervisor notices a real ENOSPC itself.
 void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool is_supervised);
 
 }  // namespace commands

@@ -19,7 +19,7 @@ struct HistoryCheck {
 };
 
 struct CheckedHistory {
-  std::string text;  // the account, or a line of JSON
+  std::string text;  // the report, or a line of JSON
   report::HistoryRow row;
 };
 

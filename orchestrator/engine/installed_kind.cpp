@@ -27,7 +27,7 @@
 namespace commands {
 namespace {
 
-constexpr std::chrono::seconds kVersionPatience{10};
+constexpr std::chrono::seconds kVersionTimeout{10};
 constexpr std::size_t kMaxVersionOutput = 1 << 16;
 constexpr std::size_t kMaxVersionLength = 40;
 // A smaller file may be a password, which its hash would give away.
@@ -104,14 +104,14 @@ std::string version_in(std::string_view output) {
 }
 
 // Empty unless the command succeeds. A binary that does not know the flag may start its server
-// instead, so it gets a folder and a network of its own.
+// instead, so it gets its own folder and network namespace.
 std::string output_in_isolation(const std::vector<std::string>& command,
                                 const scenario::NodeKind& kind) {
-  const cluster::Interrupts interrupts;  // a signal acts once the folder is removed
+  const cluster::Interrupts interrupts;  // defers signals until the folder is removed
   std::error_code ignored;
   std::string home = std::filesystem::temp_directory_path(ignored) / "squall-version-XXXXXX";
   if (::mkdtemp(home.data()) == nullptr) return {};
-  proxy::diagnostics::info(fmt::format("asks {:?} for its version", command.front()));
+  proxy::diagnostics::info(fmt::format("querying the version of {:?}", command.front()));
   std::string output;
   try {
     node::Program program(command, home + "/work",
@@ -120,7 +120,7 @@ std::string output_in_isolation(const std::vector<std::string>& command,
                            .inherits = kind.inherits,
                            .grace_seconds = 0,
                            .is_offline = true});
-    const auto deadline = std::chrono::steady_clock::now() + kVersionPatience;
+    const auto deadline = std::chrono::steady_clock::now() + kVersionTimeout;
     while (!program.end() && output.size() < kMaxVersionOutput &&
            std::chrono::steady_clock::now() < deadline && !cluster::Interrupts::has_come())
       program.await_exchange(output, std::chrono::milliseconds(50));

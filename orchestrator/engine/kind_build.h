@@ -9,8 +9,8 @@
 
 namespace commands {
 
-// Returns its stdout. Its stderr is that of squall, so that the user reads the compiler's own
-// words.
+// Returns its stdout. It inherits squall's stderr, so that the user sees the compiler's own
+// messages.
 squall::Result<std::string> run_kind_build(const std::vector<std::string>& command);
 
 }  // namespace commands

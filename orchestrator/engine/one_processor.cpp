@@ -18,7 +18,8 @@ OneProcessor::OneProcessor() {
     for (std::size_t one = 0; one < CPU_SETSIZE; ++one) {
       if (CPU_ISSET(one, &allowed_)) processors.push_back(one);
     }
-    // The workers of one squall take different processors, and those of another begin elsewhere.
+    // The workers of one squall take different CPUs, and those of another start at a different
+    // offset.
     chosen = processors[(static_cast<std::size_t>(::getppid()) + *slot) % processors.size()];
   }
   cpu_set_t only{};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps this process, and those that it starts, on one processor while the object lives. Simulated
-// programs and servers take turns with the simulator, so a second processor does no work for them.
-// But waking a process there costs more than most steps do.
+// Pins this process and its children to one CPU for the lifetime of the object. Simulated programs
+// and servers take turns with the simulator, so a second CPU does no work for them. But waking a
+// process there costs more than most steps do.
 #pragma once
 
 #include <sched.h>

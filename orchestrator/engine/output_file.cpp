@@ -24,11 +24,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Follows links, also to a file that does not exist yet.
+// Follows symlinks, even dangling ones.
 fs::path link_target(fs::path path) {
-  constexpr int kMostLinks = 40;  // as in Linux
+  constexpr int kMaxLinks = 40;  // as in Linux
   std::error_code none;
-  for (int links = 0; links < kMostLinks && fs::is_symlink(path, none); ++links)
+  for (int links = 0; links < kMaxLinks && fs::is_symlink(path, none); ++links)
     path = path.parent_path() / fs::read_symlink(path, none);
   return fs::absolute(path, none);
 }
@@ -88,8 +88,8 @@ report::Stream* own_stream(const fs::path& path) {
   return is_open_as(path, STDERR_FILENO) ? &report::standard_error() : nullptr;
 }
 
-// The file is written in place, so that it keeps its owner, its mode and its other names. Returns
-// an errno, or 0.
+// The file is written in place, so that it keeps its owner, its mode and its hard links. Returns an
+// errno, or 0.
 int replace_content(int file, std::string_view text) {
   struct stat before {};
   if (::fstat(file, &before) != 0) return errno;
@@ -169,16 +169,16 @@ squall::Result<void> write_output(const fs::path& path, std::string_view text) {
   const proxy::Descriptor file(opened, path.string());
   const int error = replace_content(file.get(), text);
   if (error == 0) return {};
-  if (is_new) fs::remove(link_target(path), none);  // a reader would take the part for the whole
+  if (is_new) fs::remove(link_target(path), none);  // a partial file would look complete
   return squall::Error{cannot_write(path, error)};
 }
 
 std::optional<std::string> text_of_file(const std::filesystem::path& file) {
-  constexpr std::uintmax_t kMostBytes = 16 << 20;
+  constexpr std::uintmax_t kMaxBytes = 16 << 20;
   std::error_code error;
   const std::uintmax_t size = std::filesystem::file_size(file, error);
   if (error) return std::nullopt;
-  std::string text(std::min(size, kMostBytes), '\0');
+  std::string text(std::min(size, kMaxBytes), '\0');
   std::ifstream in(file, std::ios::binary);
   if (!in.read(text.data(), static_cast<std::streamsize>(text.size()))) return std::nullopt;
   return text;

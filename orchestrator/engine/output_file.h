@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the files that the user names with an option: --junit, --coverage, and --out of `report`.
-// As with a shell's `>`, a link, a FIFO or a device stays what it is and gets the text.
+// As with a shell's `>`, a symlink, a FIFO or a device is written to, not replaced.
 #pragma once
 
 #include <filesystem>
@@ -25,7 +25,7 @@ std::optional<OutputProblem> output_problem(const std::filesystem::path& path);
 void make_folder_among_runs(const std::filesystem::path& file, const std::filesystem::path& out);
 
 // Refuses a file that squall reads, such as a scenario: after `--junit *.yaml` the first scenario
-// is the value of the option. If the disk has no room, an existing file keeps its content.
+// is the value of the option. If the disk is full, an existing file keeps its content.
 squall::Result<void> write_output(const std::filesystem::path& path, std::string_view text);
 
 // Whether the path leads to this open file, as /dev/stdout and "-" do to descriptor 1.

@@ -100,7 +100,7 @@ squall::Result<std::string> jepsen_line(std::string_view text, std::set<std::str
     return std::string();
   }
   if (!op || !has_model(*op))
-    return squall::Error{"this is no operation on a set, and no transaction"};
+    return squall::Error{"this is neither a set operation nor a transaction"};
   const std::string phase = field("event");
   nlohmann::json event{{"process", field("client")},
                        {"type", phase},
@@ -163,9 +163,8 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
   linearizability::Event event;
   std::optional<node::OpKind> op;
   // A watch's writer or a step may come first. A long history of registers is not read twice.
-  constexpr unsigned kMostFirstEvents = 10'000;
-  for (unsigned seen = 0; seen < kMostFirstEvents && reader.next(event) && event.of_squall;
-       ++seen) {
+  constexpr unsigned kMaxFirstEvents = 10'000;
+  for (unsigned seen = 0; seen < kMaxFirstEvents && reader.next(event) && event.of_squall; ++seen) {
     op = node::op_kind_from(event.function);
     if (!op || !node::is_of_register(*op)) break;
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the processor time of this process together with the programs that it has started.
+// Limits the total CPU time of this process and its children.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@ class ProcessorBudget {
     std::function<Duration()> real;
     std::function<Duration()> processor;  // may be slow
   };
-  // A program that sleeps in each of its steps uses no processor, so real time has a limit too.
+  // A program that sleeps in each of its steps uses no CPU, so wall-clock time has a limit too.
   static constexpr int kRealTimeFactor = 10;
 
   explicit ProcessorBudget(Duration budget, Clocks clocks = clocks_of_this_process());

@@ -155,7 +155,7 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
       });
   if (std::filesystem::exists(folder.provenance(), ignored)) {
     const auto kept = evidence::decode_provenance(text_of_file(folder.provenance()).value_or(""));
-    // JSON replaces bytes that are no UTF-8, so both sides pass through it.
+    // JSON replaces invalid UTF-8, so both sides pass through it.
     const auto now = evidence::decode_provenance(
         evidence::encode_provenance(provenance_of(scenario).value_or(evidence::Provenance{})));
     const std::vector<std::string> more =

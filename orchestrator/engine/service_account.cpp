@@ -21,9 +21,9 @@
 namespace commands {
 namespace {
 
-constexpr std::size_t kMostOperationsShown = 3;
-constexpr std::size_t kMomentsAtEnd = 5;
-constexpr std::size_t kMostMomentsOfNodes = 8;
+constexpr std::size_t kMaxOperationsShown = 3;
+constexpr std::size_t kTraceEntriesAtEnd = 5;
+constexpr std::size_t kMaxTraceEntriesOfNodes = 8;
 constexpr std::chrono::seconds kLongWait{2};
 constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
 constexpr std::array<std::string_view, 5> kChecksOfAnswers{
@@ -39,7 +39,7 @@ constexpr std::string_view kReturned = "the clerk's ";
 constexpr std::string_view kDelivered = ": applyCh delivers ";
 
 // "c3/17: text", by the clerks or by a node.
-struct Moment {
+struct TraceEntry {
   raft::Time at{};
   std::string text;
   bool is_of_node = false;
@@ -94,7 +94,7 @@ struct ServiceEvidence final : evidence::Observer {
     note(printed->text, event.at, node + ": ", true);
   }
 
-  // The clerks' log has the lines of a node's log, but is no evidence for any check.
+  // The clerks' log has the lines of a node's log, but is not evidence for any check.
   void read_clerks(const std::filesystem::path& log) {
     std::ifstream lines(log);
     for (std::string text; std::getline(lines, text);) {
@@ -117,7 +117,7 @@ struct ServiceEvidence final : evidence::Observer {
   std::optional<evidence::Expectation> unmet;  // the first
   std::map<std::uint32_t, std::string> names;  // by the line of the history
   std::map<std::string, Call> calls;
-  std::map<std::string, std::vector<Moment>> moments;  // by operation
+  std::map<std::string, std::vector<TraceEntry>> moments;  // by operation
   std::map<std::string, Progress> nodes;
   raft::Index last_index;
   raft::Time last_commit_at{};  // when a node first applied that index
@@ -153,7 +153,7 @@ std::vector<std::string> operations_in(const std::string& message,
   std::vector<std::string> names;
   const auto add = [&](const std::string& name) {
     if (seen.calls.contains(name) && std::ranges::count(names, name) == 0 &&
-        names.size() < kMostOperationsShown)
+        names.size() < kMaxOperationsShown)
       names.push_back(name);
   };
   for (const evidence::Where line : lines) {
@@ -171,34 +171,34 @@ std::string seconds_text(raft::Time at, const ServiceEvidence& seen) {
   return fmt::format("{:.3f}", std::chrono::duration<double>(at - seen.began.value_or(at)).count());
 }
 
-std::vector<Moment> moments_of(const std::string& name, const ServiceEvidence& seen) {
+std::vector<TraceEntry> moments_of(const std::string& name, const ServiceEvidence& seen) {
   const auto found = seen.moments.find(name);
   if (found == seen.moments.end()) return {};
-  std::vector<Moment> moments = found->second;
-  std::ranges::stable_sort(moments, {}, &Moment::at);
+  std::vector<TraceEntry> moments = found->second;
+  std::ranges::stable_sort(moments, {}, &TraceEntry::at);
   return moments;
 }
 
 // A clerk may try hundreds of times. The attempts that reached the log matter, and the end.
-std::vector<bool> worth_showing(const std::vector<Moment>& moments) {
-  std::vector<bool> shown(moments.size(), moments.size() <= kMomentsAtEnd * 2);
+std::vector<bool> worth_showing(const std::vector<TraceEntry>& moments) {
+  std::vector<bool> shown(moments.size(), moments.size() <= kTraceEntriesAtEnd * 2);
   std::size_t of_nodes = 0;
   std::size_t returns = 0;
   for (std::size_t place = 0; place < moments.size(); ++place) {
-    if (moments[place].is_of_node && ++of_nodes <= kMostMomentsOfNodes) {
+    if (moments[place].is_of_node && ++of_nodes <= kMaxTraceEntriesOfNodes) {
       shown[place] = shown[std::max<std::size_t>(place, 1) - 1] = true;
       shown[std::min(place + 1, moments.size() - 1)] = true;
     }
-    if (moments[place].text.starts_with(kReturned) && ++returns <= kMomentsAtEnd)
+    if (moments[place].text.starts_with(kReturned) && ++returns <= kTraceEntriesAtEnd)
       shown[place] = true;
-    if (place == 0 || place + kMomentsAtEnd >= moments.size()) shown[place] = true;
+    if (place == 0 || place + kTraceEntriesAtEnd >= moments.size()) shown[place] = true;
   }
   return shown;
 }
 
-std::string way_of(const std::string& name, const ServiceEvidence& seen) {
+std::string trace_of_operation(const std::string& name, const ServiceEvidence& seen) {
   constexpr std::size_t kIndent = 12;
-  const std::vector<Moment> moments = moments_of(name, seen);
+  const std::vector<TraceEntry> moments = moments_of(name, seen);
   const std::vector<bool> shown = worth_showing(moments);
   std::string text = fmt::format("  {}, {}:\n", report::printable(name),
                                  report::printable(seen.calls.at(name).summary));
@@ -216,7 +216,7 @@ std::string way_of(const std::string& name, const ServiceEvidence& seen) {
     text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kIndent - 2,
                         wrapped.substr(std::min(kIndent, wrapped.size())));
   }
-  if (std::ranges::none_of(moments, &Moment::is_of_node))
+  if (std::ranges::none_of(moments, &TraceEntry::is_of_node))
     text += report::indented("squall saw no call of Start for it", kIndent);
   return text;
 }
@@ -253,7 +253,7 @@ bool is_still_owed(const std::string& start, raft::Time end, const ServiceEviden
 bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
   const raft::Time since = seen.calls.at(name).ended_at - kLongWait;
   std::size_t calls = 0;
-  for (const Moment& moment : moments_of(name, seen)) {
+  for (const TraceEntry& moment : moments_of(name, seen)) {
     if (moment.at < since || !moment.text.starts_with(kCalls)) continue;
     const auto node =
         seen.nodes.find(moment.text.substr(kCalls.size(), moment.text.find(':') - kCalls.size()));
@@ -266,7 +266,7 @@ bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
 std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
   std::string start;          // the last one, until its index is delivered
   bool is_delivered = false;  // that index, and the clerk has done nothing since
-  for (const Moment& moment : moments_of(name, seen)) {
+  for (const TraceEntry& moment : moments_of(name, seen)) {
     if (moment.text.find(kStarted) != std::string::npos) start = moment.text;
     if (!moment.is_of_node) is_delivered = false;
     if (moment.text.find(kDelivered) == std::string::npos) continue;
@@ -286,7 +286,7 @@ std::string why_unanswered(const std::string& name, const ServiceEvidence& seen)
     return "Raft accepted it, and owes its index, unless the service has stopped reading applyCh "
            "or holds Raft up.";
   }
-  return "The log stood still too, so Raft and the service may be waiting for each other.";
+  return "The log made no progress either, so Raft and the service may be waiting for each other.";
 }
 
 std::string blame_for_waiting(const std::string& name, const ServiceEvidence& seen) {
@@ -327,7 +327,7 @@ std::string service_account_text(const std::filesystem::path& folder,
   }
   std::string text = blame.empty() ? "" : report::indented(report::printable(blame), 2);
   for (const std::string& name : names)
-    text += way_of(name, seen);
+    text += trace_of_operation(name, seen);
   for (const std::string& note : seen.notes_of_clerks)
     text += report::indented("Note on the clerk: " + report::printable(note), 2);
   return text;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The account of a failure of a kind with its own clerks: whether Raft or the service on it broke
-// its promise, and the way of the operations that show it.
+// The failure report for a kind with its own clerks: whether Raft or the service on it broke its
+// promise, and a trace of the operations that show it.
 #pragma once
 
 #include <filesystem>

@@ -15,7 +15,7 @@
 namespace commands {
 namespace {
 
-constexpr std::size_t kMostNotes = 10;
+constexpr std::size_t kMaxNotes = 10;
 
 }  // namespace
 
@@ -40,7 +40,7 @@ void StuckNodes::on_node(const evidence::NodeEvent& event) {
   if (printed->text == node::kNoLongerStuck) reports.erase(event.node);
   if (printed->text.starts_with(node::kStuck))
     reports[event.node] = printed->text.substr(node::kStuck.size());
-  if (printed->text.starts_with(node::kNote) && notes.size() < kMostNotes)
+  if (printed->text.starts_with(node::kNote) && notes.size() < kMaxNotes)
     notes.insert(printed->text.substr(node::kNote.size()));
 }
 

@@ -24,8 +24,8 @@ struct StuckNodes final : evidence::Observer {
   std::set<std::string> notes;
 };
 
-// The last report `stuck` of each node that has not taken it back, and each different report
-// `note`, as lines for the terminal.
+// The last report `stuck` of each node that has not retracted it, and each different report `note`,
+// as lines for the terminal.
 std::string stuck_nodes_text(const std::filesystem::path& folder);
 
 }  // namespace commands

@@ -39,7 +39,7 @@ struct RunOptions {
 struct Suite {
   // Path, scenario, seed and command of a run; nullopt after the last one.
   std::function<std::optional<RunRecord>(std::uint64_t task)> plan;
-  // Performs a run and prints its account.
+  // Performs a run and prints its report.
   std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
 };
 
@@ -48,7 +48,7 @@ struct SuiteResult {
   int exit_code = kPass;
 };
 
-// Prints a line for each run as it ends, then the account of the first failure and the summary.
+// Prints a line for each run as it ends, then the report of the first failure and the summary.
 SuiteResult run_suite(const Suite& suite, const RunOptions& options,
                       const report::ConsoleStyle& style);
 

@@ -42,7 +42,7 @@ constexpr const char* kImpureFunctions[] = {
     "getrandom",     "getentropy",   "arc4random", "pthread_create", "thrd_create",
     "socket",        "open",         "open64",     "fopen",          "fopen64"};
 
-// The names of imported functions stand in a shared object as C strings.
+// The names of imported functions are stored in a shared object as C strings.
 std::string suspects_in(const std::string& library) {
   std::ifstream file(library, std::ios::binary);
   std::set<std::string> found;
@@ -115,7 +115,7 @@ int verify_kind(const scenario::NodeKind& kind, Page& page) {
   if (!kind.speaks.has_driver) return verify_repetition(kind, page);
   const auto [exit_code, serves] = verify_server(kind, page);
   if (exit_code > kSignalled || !serves) return exit_code;
-  // Real time is the default for a server, so the simulator has no say in the exit code.
+  // Real time is the default for a server, so the simulator does not affect the exit code.
   const int simulated = verify_repetition(kind, page);
   return simulated > kSignalled ? simulated : exit_code;
 }

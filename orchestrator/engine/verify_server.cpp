@@ -24,7 +24,7 @@ constexpr std::size_t kIndent = 9;  // of the text below a step
 // What a step shows, and others depend on.
 enum Ability : std::uint8_t { kForms = 1, kServes = 2, kNamesLeader = 4, kRestarts = 8 };
 
-struct Trying {
+struct VerifyStep {
   std::string_view title;
   std::string_view
       word;  // the kind must list it among its operations, evidence, services or workloads
@@ -37,7 +37,7 @@ struct Trying {
 };
 
 // The times suit any time scale.
-constexpr Trying kTryings[] = {
+constexpr VerifyStep kVerifySteps[] = {
     {"three nodes get ready, their drivers answer init, and they form a cluster", "",
      "- sleep: 1ms",
      "Check `command`, `setup`, `ready` and `driver`. Do the nodes find each other at their "
@@ -64,7 +64,7 @@ constexpr Trying kTryings[] = {
 - put: {key: k1, value: two, timeout: 1m}
 - get: {key: k1, value: two, timeout: 1m})",
      "A system with a fixed primary cannot pass this step. If yours fails over, do the logs show a "
-     "new leader? If they do, a driver may wait for ever, or talk to the server of another node."},
+     "new leader? If they do, a driver may block forever, or talk to the server of another node."},
     {"all nodes restart from their state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - {fault: kill, target: all}
@@ -156,9 +156,9 @@ class Witness final : public evidence::Observer {
 
  private:
   static void keep(std::vector<std::string>& lines, const std::string& line) {
-    constexpr std::size_t kMostLines = 6;
+    constexpr std::size_t kMaxLines = 6;
     std::erase(lines, line);
-    if (lines.size() == kMostLines) lines.erase(lines.begin());
+    if (lines.size() == kMaxLines) lines.erase(lines.begin());
     lines.push_back(line);
   }
 
@@ -167,38 +167,39 @@ class Witness final : public evidence::Observer {
   bool hides_writes_ = false;
 };
 
-bool applies(const Trying& trying, const scenario::NodeKind& kind) {
-  if (trying.wipes_all && scenario::is_founded_once(kind)) return false;
-  const auto lists_it = [&trying](const scenario::NodeKind::Words* words) {
-    return std::ranges::count(*words, trying.word) > 0;
+bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
+  if (verify_step.wipes_all && scenario::is_founded_once(kind)) return false;
+  const auto lists_it = [&verify_step](const scenario::NodeKind::Words* words) {
+    return std::ranges::count(*words, verify_step.word) > 0;
   };
-  return trying.word.empty() ||
+  return verify_step.word.empty() ||
          std::ranges::any_of(
              std::array{&kind.operations, &kind.evidence, &kind.serves, &kind.workloads}, lists_it);
 }
 
 // The workload's check needs the finish, and times that suit the kind.
-scenario::Scenario scenario_of_workload(const Trying& trying, const scenario::NodeKind& kind) {
+scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
+                                        const scenario::NodeKind& kind) {
   const std::string text = fmt::format(
       "version: 1\nname: verify\nchecks: [no_crash]\nworkload: {{type: register, clients: 6, keys: "
       "2}}\nsteps:\n{}\n",
-      trying.steps);
+      verify_step.steps);
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
   using Type = scenario::WorkloadSpec::Type;
   for (const Type type : {Type::set, Type::transactions, Type::locks, Type::watch}) {
-    if (name_of(type) == trying.word) scenario.workload.value().type = type;
+    if (name_of(type) == verify_step.word) scenario.workload.value().type = type;
   }
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
 }
 
-scenario::Scenario scenario_for(const Trying& trying, const scenario::NodeKind& kind) {
-  if (std::ranges::count(kind.workloads, trying.word) > 0)
-    return scenario_of_workload(trying, kind);
+scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
+  if (std::ranges::count(kind.workloads, verify_step.word) > 0)
+    return scenario_of_workload(verify_step, kind);
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
       "steps:\n{}\n",
-      trying.steps);
+      verify_step.steps);
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
   scenario.scaled_by = kind.time_scale.value_or(10);  // the clerks wait so much longer
@@ -206,24 +207,24 @@ scenario::Scenario scenario_for(const Trying& trying, const scenario::NodeKind& 
 }
 
 // The advice is about the kind file and the driver, which do not explain a crash.
-void explain_failure(const Trying& trying, const FinishedRun& run, const Witness& witness,
+void explain_failure(const VerifyStep& verify_step, const FinishedRun& run, const Witness& witness,
                      Page& page) {
   page.print(report::indented(whole_cause(run), kIndent));
   if (run.folder.empty()) return;
   page.print(witness.quotes() + run.stuck);
   if (run.reason.check != "no_crash")
-    page.print(report::indented(std::string(trying.advice), kIndent));
+    page.print(report::indented(std::string(verify_step.advice), kIndent));
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
                          shell_quoted_path(run.folder)));
 }
 
 // `failed` has the numbers of the failed steps, each with what it should have shown.
-std::string why_left_out(const Trying& trying, const scenario::NodeKind& kind,
-                         const std::map<unsigned, unsigned>& failed) {
+std::string why_step_skipped(const VerifyStep& verify_step, const scenario::NodeKind& kind,
+                             const std::map<unsigned, unsigned>& failed) {
   for (const auto& [number, ability] : failed) {
-    if ((trying.needs & ability) != 0) return fmt::format("It depends on step {}.", number);
+    if ((verify_step.needs & ability) != 0) return fmt::format("It depends on step {}.", number);
   }
-  return trying.needs_supervisor ? why_no_disk_faults(kind, false) : "";
+  return verify_step.needs_supervisor ? why_no_disk_faults(kind, false) : "";
 }
 
 }  // namespace
@@ -246,29 +247,29 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page) {
   VerifiedServer verified;
   std::map<unsigned, unsigned> failed;
   unsigned number = 0;
-  for (const Trying& trying : kTryings) {
-    if (!applies(trying, kind)) continue;
+  for (const VerifyStep& verify_step : kVerifySteps) {
+    if (!applies(verify_step, kind)) continue;
     const auto announce = [&](std::string_view outcome) {
-      page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, trying.title));
+      page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, verify_step.title));
     };
     page.flush();
-    if (const std::string why = why_left_out(trying, kind, failed); !why.empty()) {
+    if (const std::string why = why_step_skipped(verify_step, kind, failed); !why.empty()) {
       announce("skip");
       page.print(report::indented(why, kIndent));
       continue;
     }
     Witness witness;
     options.observer = &witness;
-    const FinishedRun run = run_scenario(scenario_for(trying, kind), options, silent);
+    const FinishedRun run = run_scenario(scenario_for(verify_step, kind), options, silent);
     if (run.exit_code > kSignalled) return {run.exit_code};
     const bool is_ok =
         run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
     announce(is_ok ? "ok" : "FAILED");
-    if (is_ok && trying.shows == kServes) verified.serves = true;
+    if (is_ok && verify_step.shows == kServes) verified.serves = true;
     if (is_ok) continue;
-    explain_failure(trying, run, witness, page);
+    explain_failure(verify_step, run, witness, page);
     if (failed.empty()) verified.exit_code = run.exit_code;
-    failed[number] = trying.shows;
+    failed[number] = verify_step.shows;
   }
   page.flush();
   if (failed.empty() || std::filesystem::is_empty(out)) std::filesystem::remove_all(out);

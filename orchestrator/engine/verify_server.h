@@ -13,10 +13,10 @@ struct VerifiedServer {
   bool serves = false;    // it has written and read a key
 };
 
-// Keeps the run of each step that does not pass, and leaves out the steps that depend on it.
+// Keeps the run of each step that does not pass, and skips the steps that depend on it.
 VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page);
 
-// Why the run did not pass, without the cuts of a summary.
+// Why the run did not pass, untruncated.
 std::string whole_cause(const FinishedRun& run);
 
 }  // namespace commands

@@ -28,8 +28,8 @@ class Watcher final : public run::RunObserver {
   void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
     if (!progress_) return console_.clients(counts, since_start);
-    if (since_start < next_look_) return;
-    next_look_ = since_start + std::chrono::milliseconds(50);
+    if (since_start < next_poll_) return;
+    next_poll_ = since_start + std::chrono::milliseconds(50);
     progress_->leader = view_->leader().value_or(raft::NodeId{}).value;
     if (!is_polled_) progress_->committed = view_->commit_index().value;
     progress_->seconds = std::chrono::duration<double>(since_start).count();
@@ -43,22 +43,21 @@ class Watcher final : public run::RunObserver {
   }
   bool too_costly() override {
     if (programs_) return programs_->is_spent();
-    return affordable_until_ && ++events_ % events_per_look_ == 0 &&
-           std::clock() > *affordable_until_;
+    return cpu_deadline_ && ++events_ % events_per_poll_ == 0 && std::clock() > *cpu_deadline_;
   }
 
-  // Processor time does not depend on the machine's load. A short limit is raised, so that ordinary
+  // CPU time does not depend on the machine's load. A short limit is raised, so that ordinary
   // scenarios never reach it, even in a build with sanitizers.
   void limit_processor_time(raft::Duration limit, bool has_programs) {
-    constexpr std::chrono::seconds kLeast{30};
-    const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kLeast);
-    affordable_until_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
-    // Programs in lockstep spend their own processor time, while this process waits for them.
+    constexpr std::chrono::seconds kMinLimit{30};
+    const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kMinLimit);
+    cpu_deadline_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
+    // Programs in lockstep spend their own CPU time, while this process waits for them.
     if (has_programs) programs_.emplace(seconds);
   }
 
   // For runs in which one event may take long.
-  void look_after_each_event() { events_per_look_ = 1; }
+  void look_after_each_event() { events_per_poll_ = 1; }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
     progress_ = progress;
@@ -105,14 +104,14 @@ class Watcher final : public run::RunObserver {
   report::ConsoleLog& console_;
   RunProgress* progress_ = nullptr;
   const run::ClusterView* view_ = nullptr;
-  raft::Duration next_look_{};
+  raft::Duration next_poll_{};
   int unmet_line_ = 0;
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
-  std::optional<std::clock_t> affordable_until_;
+  std::optional<std::clock_t> cpu_deadline_;
   std::optional<ProcessorBudget> programs_;
   unsigned events_ = 0;
-  unsigned events_per_look_ = 256;  // reading the clock costs more than most events
+  unsigned events_per_poll_ = 256;  // reading the clock costs more than most events
 };
 
 }  // namespace commands

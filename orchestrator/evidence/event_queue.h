@@ -15,7 +15,7 @@ class EventQueue {
   // `file` is a number as in Where.
   explicit EventQueue(std::uint32_t file) : file_(file) {}
 
-  // The place for the next event, with its `where`. Its other members have old values: reusing
+  // The slot for the next event, with its `where` set. Its other members have stale values: reusing
   // their memory is what makes this queue fast.
   Event& add() {
     if (open_.used == open_.events.size()) open_.events.emplace_back();
@@ -24,7 +24,7 @@ class EventQueue {
     return event;
   }
   std::uint32_t lines() const { return lines_; }
-  // Takes back the events after so many. They must not be published yet.
+  // Drops the events after the first `lines`. They must not be published yet.
   void cut_to(std::uint32_t lines) { open_.used -= std::exchange(lines_, lines) - lines; }
 
   // Lets take() see the events added so far. No other call may run meanwhile.

@@ -17,7 +17,7 @@ inline constexpr std::uint64_t kFormatVersion = 2;
 // Facts that not every version records.
 enum class Fact : std::uint8_t {
   confirmed_faults,  // a fault is logged once it is in effect, not when it is asked for
-  end_of_slowness,   // the log has the time at which each slow node was back at its speed
+  end_of_slowness,   // the log has the time at which each slow node was back at full speed
   cluster_number,    // a node logs the number of its cluster
   step_words,        // a step is logged in the words of run::describe()
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The logs of a simulated run that has no folder. Frequent events are never turned into text. The
-// others arrive as their lines, and are decoded as those of a file are. So the checks get the same
-// events either way.
+// The logs of a simulated run that has no folder. Frequent events are never serialized. The others
+// arrive as their lines, and are decoded as those of a file are. So the checks get the same events
+// either way.
 #pragma once
 
 #include <deque>

@@ -24,22 +24,22 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Each piece of a file becomes a frame of its own, so that all holes can share one.
-constexpr off_t kPieceBytes = off_t{1} << 20;
+// Each chunk of a file becomes a frame of its own, so that all holes can share one.
+constexpr off_t kChunkBytes = off_t{1} << 20;
 
-class FrameMaker {
+class FrameCompressor {
  public:
-  FrameMaker() {
+  FrameCompressor() {
     ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_compressionLevel, 1);
     ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_checksumFlag, 1);
-    of_a_hole_ = compressed(std::string(kPieceBytes, '\0'));
+    of_a_hole_ = compressed(std::string(kChunkBytes, '\0'));
   }
 
   // For these bytes of the file. Throws std::system_error.
   std::string frame(int file, off_t from, off_t bytes) {
     const off_t data = ::lseek(file, from, SEEK_DATA);
     const bool is_hole = data < 0 ? errno == ENXIO : data >= from + bytes;
-    if (is_hole && bytes == kPieceBytes) return of_a_hole_;
+    if (is_hole && bytes == kChunkBytes) return of_a_hole_;
     piece_.resize(static_cast<std::size_t>(bytes));
     if (::pread(file, piece_.data(), piece_.size(), from) != bytes)
       throw std::system_error(std::make_error_code(std::errc::io_error));
@@ -55,12 +55,12 @@ class FrameMaker {
   }
 
   std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context_{ZSTD_createCCtx(), ZSTD_freeCCtx};
-  std::string room_ = std::string(ZSTD_compressBound(kPieceBytes), '\0');
+  std::string room_ = std::string(ZSTD_compressBound(kChunkBytes), '\0');
   std::string piece_;
   std::string of_a_hole_;
 };
 
-// Links are not followed: they may lead to files that are not the run's.
+// Symlinks are not followed: they may lead to files that are not the run's.
 std::vector<fs::path> large_files_of(const RunFolder& folder) {
   std::vector<fs::path> files;
   for (const raft::NodeId node : folder.logged_nodes()) {
@@ -87,16 +87,16 @@ bool is_unchanged(const fs::path& file, const struct stat& before) {
          now.st_mtim.tv_nsec == before.st_mtim.tv_nsec;
 }
 
-// Returns whether the copy is whole, on disk, and worth having. Throws std::system_error.
+// Returns whether the copy is complete, synced, and worth having. Throws std::system_error.
 bool write_frames(const fs::path& file, int copy, const std::function<bool()>& is_stopped) {
   const proxy::Descriptor in(::open(file.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC), file);
   struct stat status {};
   if (::fstat(in.get(), &status) != 0) return false;
-  FrameMaker frames;
+  FrameCompressor frames;
   off_t room = status.st_size - status.st_size / 10;
-  for (off_t from = 0; from < status.st_size; from += kPieceBytes) {
+  for (off_t from = 0; from < status.st_size; from += kChunkBytes) {
     const std::string frame =
-        frames.frame(in.get(), from, std::min(kPieceBytes, status.st_size - from));
+        frames.frame(in.get(), from, std::min(kChunkBytes, status.st_size - from));
     room -= std::ssize(frame);
     if (room < 0 || is_stopped()) return false;
     if (::write(copy, frame.data(), frame.size()) != std::ssize(frame)) return false;

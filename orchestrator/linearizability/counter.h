@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counters. A read depends on all adds before it, so no few operations refute it on their own. An
+// Counters. A read depends on all adds before it, so no small set of operations refutes it. An
 // explanation gives sums instead, and shows the operations next to the read.
 #pragma once
 

@@ -33,8 +33,8 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
   }
 }
 
-// Most programs only probe for a call that the supervisor refuses, and go on without it. One that
-// needs the call ends soon after the first refusal.
+// Most programs only probe for a syscall that the supervisor refuses, and go on without it. One
+// that needs the syscall exits soon after the first refusal.
 void DiskHistory::note_difference(const evidence::FaultEvent& event) {
   constexpr std::chrono::seconds kSoon{2};
   if (difference_) return;

@@ -17,7 +17,7 @@ class DiskHistory {
     evidence::Where where;
     raft::Time at{};
   };
-  // Lost or damaged data, or a call that failed.
+  // Lost or damaged data, or a failed syscall.
   struct Harm : Effect {
     raft::NodeId node;
     node::DiskEffect effect{};
@@ -51,13 +51,13 @@ class DiskHistory {
     std::uint64_t round = 0;
   };
   struct Disk {
-    std::vector<Effect> disturbances;  // for each process, its first call that failed or waited
+    std::vector<Effect> disturbances;  // for each process, its first syscall that failed or stalled
     std::uint64_t disturbed_in = 0;    // the round of the last of these
     std::optional<Effect> damage;
     std::optional<Effect> stale_loss;
     bool stopped = false;
     std::optional<std::uint64_t> harmed_in;    // the round of its latest harm
-    std::uint64_t round = 0;                   // counts the ends of its processes
+    std::uint64_t round = 0;                   // counts its process exits
     raft::Time killed_at = raft::Time::max();  // the latest time
     std::map<std::string, Refusal> refusals;   // the first with each text
   };

@@ -67,7 +67,7 @@ void Incidents::end_fault(const std::string& id, raft::Time at) {
   if (const auto open = open_faults_.extract(id)) faults_[open.mapped()].to = at;
 }
 
-// The exit that follows a kill, and a further error of the disk, add nothing.
+// The exit that follows a kill, and a further disk error, add nothing.
 void Incidents::begin_outage(Outage outage) {
   std::vector<std::size_t>& open = open_outages_[outage.node];
   if (!outage.how && !open.empty() &&
@@ -94,7 +94,7 @@ raft::Time Incidents::calm_since(raft::Time at) const {
     if (one.from <= at) since = std::max(since, std::min(one.to, at));
   };
   for (const Fault& fault : faults_) {
-    // Of the wrong clocks, only a slow one makes timers fire late.
+    // Of the clock faults, only a slow one makes timers fire late.
     if (!fault.clock || fault.clock->rate < squall::Rate{}) consider(fault);
   }
   std::ranges::for_each(outages_, consider);

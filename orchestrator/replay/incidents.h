@@ -26,14 +26,14 @@ class Incidents {
   struct Fault : Interval {
     evidence::Where where;
     std::string name;     // "pause"
-    std::string targets;  // "n1 n2"; empty for a fault of the network
+    std::string targets;  // "n1 n2"; empty for a network fault
     bool lasts = false;
     bool hits_one_process = false;  // of a node with several
     std::optional<node::SetClock> clock;
     bool cuts_off_nobody = false;  // all nodes run, and all messages arrive
   };
-  // From the end of a process, or from an error of its disk, until the next one is ready. A server
-  // may refuse writes after such an error.
+  // From a process exit or a disk error until the next process is ready. A server may refuse writes
+  // after such an error.
   struct Outage : Interval {
     evidence::Where where;
     raft::NodeId node;

@@ -13,10 +13,10 @@
 namespace report {
 namespace {
 
-constexpr std::uint64_t kLeastRefusals = 3;
-// Refusals must have gone on until so shortly before the end, and a request must be so old.
+constexpr std::uint64_t kMinRefusals = 3;
+// Refusals must have continued to within this time of the end, and a request must be this old.
 constexpr raft::Duration kRecently{1'000'000};
-constexpr std::size_t kMostRpcs = 3;
+constexpr std::size_t kMaxRpcs = 3;
 
 double as_seconds(raft::Duration time) {
   return std::chrono::duration<double>(time).count();
@@ -107,7 +107,7 @@ bool FailingRpcs::ended_with_a_process(const Key& key, const Series& requests) c
 std::string FailingRpcs::refused_text(const Key& key, const Rpc& rpc) const {
   const auto& [caller, callee, type] = key;
   const Series& refusals = rpc.refusals;
-  if (refusals.count < kLeastRefusals || *end_ - refusals.last > kRecently) return {};
+  if (refusals.count < kMinRefusals || *end_ - refusals.last > kRecently) return {};
   return indented(fmt::format("{} refused {} from {} {} times in a row, over {:.1f} s.", callee,
                               type, caller, evidence::grouped(refusals.count),
                               as_seconds(refusals.last - refusals.first)),
@@ -149,9 +149,9 @@ std::string FailingRpcs::text() const {
   std::string text;
   std::size_t shown = 0;
   for (const auto& [count, lines] : by_count) {
-    if (shown++ < kMostRpcs) text += lines;
+    if (shown++ < kMaxRpcs) text += lines;
   }
-  if (shown > kMostRpcs) text += fmt::format("  And {} more like these.\n", shown - kMostRpcs);
+  if (shown > kMaxRpcs) text += fmt::format("  And {} more like these.\n", shown - kMaxRpcs);
   return text;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the RPCs of programs that kept failing when a run gave up waiting, or met a livelock. It
-// reads the `sent` lines, and knows a reply by its type: that of the request, and more.
+// Finds the RPCs of programs that kept failing when a run gave up waiting, or hit a livelock. It
+// reads the `sent` lines, and recognizes a reply by its type: that of the request plus a suffix.
 #pragma once
 
 #include <map>
@@ -37,7 +37,7 @@ class FailingRpcs final : public evidence::Observer {
   };
   struct Rpc {
     Series unanswered;          // the requests since the last reply
-    Series refusals;            // the replies since the last one that was none
+    Series refusals;            // the replies since the last one that was not a refusal
     std::uint64_t dropped = 0;  // by the network, on the link of the unanswered requests
   };
   using Key = std::tuple<std::string, std::string, std::string>;  // caller, callee, type

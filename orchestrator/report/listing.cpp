@@ -91,7 +91,7 @@ std::string run_table(const std::vector<fs::path>& folders, bool colour) {
     seed = std::max(seed, row.seed.size());
     outcome = std::max(outcome, outcome_of(row, false, kPageWidth).size());
   }
-  // A seed has up to 20 digits. Of the rest, the scenario's name gives way first.
+  // A seed has up to 20 digits. Of the rest, the scenario's name is truncated first.
   const std::size_t room = kPageWidth - (16 + 2 + 2 + seed + 2 + 7 + 2);
   scenario = std::clamp(room - std::min(outcome, room), std::size_t{8}, scenario);
   outcome = room - scenario;

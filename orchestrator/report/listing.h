@@ -8,11 +8,11 @@
 
 namespace report {
 
-// The newest run first. Long names are cut. Empty without runs.
+// The newest run first. Long names are truncated. Empty without runs.
 std::string run_table(const std::vector<std::filesystem::path>& folders, bool colour);
 
 // The files that have one of the tags, or all, under the names of their folders. A name is never
-// cut, so that it can be copied. Empty without such files.
+// truncated, so that it can be copied. Empty without such files.
 std::string scenario_table(const std::filesystem::path& folder,
                            const std::vector<std::string>& tags);
 

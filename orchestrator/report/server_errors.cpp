@@ -29,7 +29,7 @@ constexpr std::string_view kHostPrefix = "squall: ";
 constexpr std::size_t kQuotedErrorColumns = 400;
 
 // The time in which the run waited for something that never came.
-struct VainWait {
+struct FailedWait {
   raft::Time from{};
   raft::Time to{};
   std::string name;           // "the finish"; empty: the whole run
@@ -43,9 +43,9 @@ bool is_unready(const evidence::FaultEvent& event) {
          exited->disk == node::DiskExcuse::none && exited->exit_code == node::kCannotRun;
 }
 
-std::optional<VainWait> vain_wait_in(const std::filesystem::path& folder) {
+std::optional<FailedWait> failed_wait_in(const std::filesystem::path& folder) {
   using About = evidence::Expectation::About;
-  std::optional<VainWait> wait;
+  std::optional<FailedWait> wait;
   std::optional<raft::Time> finish;
   std::map<int, raft::Time> steps;
   evidence::each_event<evidence::FaultEvent>(
@@ -133,7 +133,7 @@ class TextCounts {
     std::set<raft::NodeId> nodes;
   };
 
-  void add(std::string_view text, const evidence::NodeEvent& event, const VainWait& wait) {
+  void add(std::string_view text, const evidence::NodeEvent& event, const FailedWait& wait) {
     Count& count = counts_[pattern_of(text)];
     ++count.in_all;
     if (event.at >= wait.from) ++count.in_wait;
@@ -163,7 +163,7 @@ struct ServerOutput {
   bool lacks_lines = false;
   bool is_of_programs = false;  // failing_rpcs.h explains their waits
 
-  void add(const evidence::NodeEvent& event, const VainWait& wait) {
+  void add(const evidence::NodeEvent& event, const FailedWait& wait) {
     if (std::holds_alternative<evidence::MessageSent>(event.detail)) is_of_programs = true;
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr) return;
@@ -183,7 +183,7 @@ struct ServerOutput {
 };
 
 std::string quote_of(std::string_view what, const TextCounts::Count& count, bool is_lower_bound,
-                     const VainWait& wait) {
+                     const FailedWait& wait) {
   std::string times = (is_lower_bound ? "at least " : "") + evidence::count(count.in_all, "time");
   if (count.in_wait == 0) {
     times += ", before " + wait.name;
@@ -215,7 +215,7 @@ std::optional<DriverError> driver_error_in(std::string_view printed) {
 
 std::vector<std::string> server_errors(const std::filesystem::path& folder) {
   if ((evidence::offers_of(folder) & evidence::offer::kStore) != 0) return {};
-  const std::optional<VainWait> wait = vain_wait_in(folder);
+  const std::optional<FailedWait> wait = failed_wait_in(folder);
   if (!wait) return {};
   ServerOutput output;
   for (const raft::NodeId node : evidence::RunFolder{folder}.logged_nodes()) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the servers' own words for why a cluster did not form, a step timed out, or the final probe
-// failed. They are only quoted: no verdict depends on them.
+// Finds the servers' own messages about why a cluster did not form, a step timed out, or the final
+// probe failed. They are only quoted: no verdict depends on them.
 #pragma once
 
 #include <filesystem>
@@ -19,7 +19,7 @@ struct DriverError {
 std::optional<DriverError> driver_error_in(std::string_view printed);
 
 // Sentences that quote the most frequent error of the drivers and of the servers' output, with
-// their counts. Empty unless the run waited for its servers in vain. The texts are printable().
+// their counts. Empty unless the run gave up waiting for its servers. The texts are printable().
 std::vector<std::string> server_errors(const std::filesystem::path& folder);
 
 }  // namespace report

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Guesses the leader of a kind that reports no roles. A leader sends entries and heartbeats to all
-// other nodes, and gets short replies, so it is the node that sends the most bytes. The guess aims
-// faults; no verdict depends on it.
+// other nodes, and gets short replies, so it is the node that sends the most bytes. The guess only
+// targets faults; no verdict depends on it.
 #pragma once
 
 #include <deque>
@@ -22,7 +22,8 @@ class LeaderGuess {
   // True once in each interval.
   bool is_due(raft::Time now);
   std::optional<raft::Time> wake_at() const { return next_; }
-  // The nodes by the bytes that they sent to one another in the last two intervals, the most first.
+  // The nodes by the bytes that they sent to one another in the last two intervals, in descending
+  // order.
   std::vector<raft::NodeId> rank(const proxy::Sums& totals, std::vector<raft::NodeId> nodes);
 
  private:

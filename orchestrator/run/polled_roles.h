@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The driver of a server says who leads when it is asked. Its answers may be late, and its terms
-// missing or not those of that leader. So squall numbers the leaderships and the configurations
-// itself, in the order in which it sees them. No check judges these numbers.
+// A server's driver is polled for the leader. Its answers may be stale, and its terms missing or
+// not those of that leader. So squall numbers the leaderships and the configurations itself, in the
+// order in which it sees them. No check judges these numbers.
 #pragma once
 
 #include <map>

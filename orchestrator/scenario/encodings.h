@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// YAML allows UTF-16, which PowerShell's `>` writes, and a carriage return alone as a line's end.
+// YAML allows UTF-16, which PowerShell's `>` writes, and a lone CR as a line ending.
 #pragma once
 
 #include <string>

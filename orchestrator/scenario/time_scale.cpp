@@ -22,7 +22,7 @@ unsigned factor_for(const Scenario& scenario, unsigned time_scale) {
       std::min<Duration::rep>((real + assumed - Duration(1)) / assumed, kMostTimeScale));
 }
 
-// A thin line must carry as few operations in the longer time.
+// A throttled link must carry as few operations in the stretched time.
 void divide_bandwidths(std::vector<Step>& steps, unsigned factor) {
   for (Step& step : steps) {
     if (std::vector<Step>* inner = inner_steps(step)) divide_bandwidths(*inner, factor);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The runner of GitHub Actions takes two kinds of printed lines for commands: one that begins with
-// "::" after any white space, and one that has "##[" anywhere. Users' text can get to either place,
-// if only because a line is wrapped, so the guard works on the finished output.
+// The GitHub Actions runner treats two kinds of output lines as commands: one that begins with "::"
+// after any white space, and one that has "##[" anywhere. Users' text can get to either place, if
+// only because a line is wrapped, so the guard works on the finished output.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace report {
 
 class WorkflowGuard {
  public:
-  // The next piece of a stream, with the last character of each such mark as an escape: ":\u003a"
+  // The next chunk of a stream, with the last character of each such mark as an escape: ":\u003a"
   // and "##\u005b". A line of JSON keeps its value.
   std::string guarded(std::string_view text);
 

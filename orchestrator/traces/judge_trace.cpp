@@ -11,7 +11,7 @@
 namespace commands {
 namespace {
 
-constexpr std::size_t kLongestTraceLine = std::size_t{16} << 20;
+constexpr std::size_t kMaxTraceLineBytes = std::size_t{16} << 20;
 
 // What the checks did not see of a trace.
 struct Unjudged {
@@ -27,7 +27,7 @@ struct Unjudged {
 Unjudged read_trace(std::istream& file, const TraceMapping& mapping, checks::ForeignTrace& trace) {
   TraceLines lines(mapping);
   Unjudged unjudged;
-  std::vector<char> buffer(kLongestTraceLine + 1);
+  std::vector<char> buffer(kMaxTraceLineBytes + 1);
   std::uint64_t number = 1;
   bool has_events = false;
   for (; file.getline(buffer.data(), static_cast<std::streamsize>(buffer.size())); ++number) {
@@ -51,7 +51,7 @@ Unjudged read_trace(std::istream& file, const TraceMapping& mapping, checks::For
     unjudged.doubt = fmt::format(
         "line {} {}; the rest of the trace is not judged", number,
         file.bad() ? "cannot be read"
-                   : fmt::format("is longer than the limit of {} MiB", kLongestTraceLine >> 20));
+                   : fmt::format("is longer than the limit of {} MiB", kMaxTraceLineBytes >> 20));
   }
   const std::string unseen = has_events ? lines.unseen_field() : mapping.node;
   if (unjudged.doubt.empty() && !unseen.empty()) unjudged.doubt = "no line has the field " + unseen;

@@ -50,7 +50,7 @@ std::optional<std::string> traced_word(json::JsonValue value) {
   return std::nullopt;
 }
 
-// Protocol Buffers write a number of 64 bits as a string, and some tools write 3 as 3.0.
+// Protocol Buffers write a 64-bit integer as a string, and some tools write 3 as 3.0.
 std::optional<std::uint64_t> traced_number(json::JsonValue value) {
   const auto text = value.text();
   if (!text) {

@@ -22,9 +22,9 @@ class LimitedStream final : public httplib::Stream {
   explicit LimitedStream(httplib::Stream& whole) : whole_(whole) {}
 
   void begin_body() {
-    constexpr std::size_t kMostPerByte = 8;  // a chunk of one byte takes six
+    constexpr std::size_t kMaxPerByte = 8;  // a chunk of one byte takes six
     in_body_ = true;
-    left_ = kMostPerByte * kMostBodyBytes;
+    left_ = kMaxPerByte * kMostBodyBytes;
   }
 
   ssize_t read(char* to, std::size_t size) override {
@@ -72,11 +72,11 @@ class LimitedStream final : public httplib::Stream {
 
 // Closing a socket with unread bytes resets the connection, and the client may lose the answer.
 void discard_some_input(int socket) {
-  constexpr int kMostReads = 64;
+  constexpr int kMaxReads = 64;
   constexpr int kPatienceMs = 20;
   std::array<char, 16384> bytes{};
   pollfd readable{socket, POLLIN, 0};
-  for (int reads = 0; reads<kMostReads&& ::poll(&readable, 1, kPatienceMs)> 0; ++reads) {
+  for (int reads = 0; reads<kMaxReads&& ::poll(&readable, 1, kPatienceMs)> 0; ++reads) {
     if (::recv(socket, bytes.data(), bytes.size(), MSG_DONTWAIT) <= 0) return;
   }
 }

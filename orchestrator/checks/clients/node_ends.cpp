@@ -44,7 +44,7 @@ void NodeEnds::on_fault(const evidence::FaultEvent& event) {
 
 std::optional<NodeEnds::Cause> NodeEnds::cause_in(const Span& span) const {
   std::vector<End> between;
-  // An answer that was under way arrives after the end of its node, but before its restart.
+  // An in-flight reply arrives after its node has exited, but before it restarts.
   std::ranges::copy_if(ends_, std::back_inserter(between), [&](const End& end) {
     return end.at >= span.invoked && end.ready_again > span.known && end.at <= span.missed;
   });

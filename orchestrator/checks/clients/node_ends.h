@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Remembers when processes ended, to name the fault that may have taken an acknowledged write.
+// Records process exits, to name the fault that may have lost an acknowledged write.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A working cluster met the faults, and clients could have seen their damage. The other checks of
-// a black box have only the history to judge, and an empty history contradicts nothing.
+// The faults hit a working cluster, and clients could have observed their damage. The other
+// black-box checks have only the history to judge, and an empty history contradicts nothing.
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -57,7 +57,7 @@ class ServiceMetFaults final : public Check {
   void note(const evidence::Expectation& expectation, raft::Time) {
     if (finishing_ || !expectation.ends_forming()) return;
     has_formed_ = true;
-    // The forming has tested those of `while_starting`.
+    // Cluster formation has tested those of `while_starting`.
     power_losses_.clear();
     struck_at_a_call_ = false;
   }
@@ -110,7 +110,7 @@ class ServiceMetFaults final : public Check {
     if (!last_fault_ || has_formed_) return {};
     const raft::Time needed_by = in_force_.empty() ? *last_fault_ : *finishing_;
     if (first_served_ && *first_served_ <= needed_by) return {};
-    // A scenario may strike at the start-up, before anybody can expect service.
+    // A scenario may inject faults during startup, before anybody can expect service.
     if (needed_by - *first_invoked_ < run().course().settings().longest_timeout) return {};
     return "no operation succeeded before the faults were over, so they met no working cluster";
   }
@@ -166,7 +166,7 @@ class ServiceMetFaults final : public Check {
   std::set<std::string> watched_;  // keys on which a put hides no earlier write
   bool has_formed_ = false;
   bool converges_ = true;
-  bool struck_at_a_call_ = false;  // a power loss may then test a write that is under way
+  bool struck_at_a_call_ = false;  // a power loss may then test an in-flight write
   bool answered_late_ = false;     // the history then lacks answers that the nodes gave
   Moment first_invoked_, first_served_, last_observed_;
   Moment first_attempt_, first_written_;  // of writes

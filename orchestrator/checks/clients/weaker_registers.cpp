@@ -95,7 +95,7 @@ class KeyReducer {
     for (const Place* write : parts.writes) {
       if (*write == kInitial) break;
       if (!epoch_.has(facts_[*write].began)) {
-        // An old put that was still under way may have landed on a write of the epoch.
+        // An old put that was still in flight may have landed on a write of the epoch.
         const bool was_over = at(*write).ret != kNever && facts_[*write].ended <= epoch_.from;
         if (at(*write).kind != Kind::append && !was_over) return std::nullopt;
       } else if (!writes_once_ && (at(*write).ret >= call || is_dropped(*write))) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reduces the weaker models of registers to linearizability. The reduced history is linearizable if
-// the system keeps the model, so the same checker judges it.
+// Reduces the weaker register models to linearizability. The reduced history is linearizable if the
+// system satisfies the model, so the same checker judges it.
 #pragma once
 
 #include <cstdint>

@@ -12,7 +12,7 @@
 
 namespace checks::from_clients {
 
-// Of one key. `Entry` is what the user keeps about a write.
+// Covers one key. `Entry` is the caller's data for a write.
 template <class Entry>
 class WrittenValues {
  public:

@@ -31,7 +31,7 @@ class DiskFaultsTookEffect final : public Check {
     if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail)) {
       nodes_ = run->nodes;
     } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail)) {
-      if (node::changes_disk(killed->how)) blows_[killed->node].push_back({event.at});
+      if (node::changes_disk(killed->how)) impacts_[killed->node].push_back({event.at});
     } else if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
       on_start(*started);
     } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
@@ -52,11 +52,11 @@ class DiskFaultsTookEffect final : public Check {
     bool had_effect = false;
   };
   // The effect of a power_loss or corrupt_file on one node.
-  struct Blow {
+  struct Impact {
     raft::Time at{};
     std::optional<evidence::DiskEvent> miss{};
   };
-  // A power_loss or corrupt_file: its targets, each with the index of its blow.
+  // A power_loss or corrupt_file: its targets, each with the index of its Impact.
   using Strike = std::map<raft::NodeId, std::size_t>;
 
   void on_start(const evidence::FaultStarted& fault) {
@@ -64,13 +64,14 @@ class DiskFaultsTookEffect final : public Check {
     if (fault.traits().lasts()) return lasting_.push_back({fault, false});
     Strike& strike = strikes_.emplace_back();
     for (const raft::NodeId node : fault.targets) {
-      if (!blows_[node].empty()) strike[node] = blows_[node].size() - 1;
+      if (!impacts_[node].empty()) strike[node] = impacts_[node].size() - 1;
     }
   }
 
   void on_effect(const evidence::DiskEvent& disk) {
     const DiskEffect effect = disk.report.effect;
-    if (node::is_miss(effect) && !blows_[disk.node].empty()) blows_[disk.node].back().miss = disk;
+    if (node::is_miss(effect) && !impacts_[disk.node].empty())
+      impacts_[disk.node].back().miss = disk;
     const bool hides = effect == DiskEffect::unseen || effect == DiskEffect::undamaged;
     if (hides && !disk.may_not_match && missed_.empty()) missed_ = disk.sentence();
     const auto latest = std::find_if(lasting_.rbegin(), lasting_.rend(), [&](const Lasting& one) {
@@ -79,14 +80,14 @@ class DiskFaultsTookEffect final : public Check {
     if (latest != lasting_.rend()) latest->had_effect = true;
   }
 
-  // The report that shows that the fault has met no node's data. A node may be idle because it
-  // lags, or because nobody writes. But each acknowledged write is on one node of every majority.
-  // If no node syncs and all lose their power, the clients must see a loss; so if they see none,
-  // the changes were not those of the data.
+  // The report that shows that the fault hit no node's data. A node may be idle because it lags, or
+  // because nobody writes. But each acknowledged write is on one node of every majority. If no node
+  // syncs and all lose power, the clients must see a loss; so if they see none, the changes were
+  // not those of the data.
   const evidence::DiskEvent* miss_of(const Strike& strike) const {
     const evidence::DiskEvent* first = nullptr;
     for (const auto& [node, index] : strike) {
-      const auto& [at, miss] = blows_.at(node)[index];
+      const auto& [at, miss] = impacts_.at(node)[index];
       if (!miss || miss->report.effect == DiskEffect::unseen) return nullptr;
       const bool has_had_time = first_write_ <= at - time_to_replicate();
       const bool must_have_data =
@@ -107,9 +108,9 @@ class DiskFaultsTookEffect final : public Check {
   }
 
   bool has_met_data() const {
-    return std::ranges::any_of(blows_, [](const auto& of_node) {
-      return std::ranges::any_of(of_node.second, [](const Blow& blow) {
-        return !blow.miss || blow.miss->report.effect == DiskEffect::unsynced;
+    return std::ranges::any_of(impacts_, [](const auto& of_node) {
+      return std::ranges::any_of(of_node.second, [](const Impact& impact) {
+        return !impact.miss || impact.miss->report.effect == DiskEffect::unsynced;
       });
     });
   }
@@ -136,7 +137,7 @@ class DiskFaultsTookEffect final : public Check {
 
   std::vector<Lasting> lasting_;
   std::vector<Strike> strikes_;
-  std::map<raft::NodeId, std::vector<Blow>> blows_;
+  std::map<raft::NodeId, std::vector<Impact>> impacts_;
   std::size_t nodes_ = 0;
   raft::Time first_write_ = raft::Time::max();  // that was acknowledged
   std::string missed_;

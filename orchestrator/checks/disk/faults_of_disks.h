@@ -7,8 +7,8 @@
 
 namespace checks {
 
-// Every fault of a disk had an effect, and every power loss met written files and could see all
-// writes. Otherwise the verdict is unknown, unless the scenario allows it by `may_not_match`.
+// Every disk fault had an effect, and every power loss hit written files and could see all writes.
+// Otherwise the verdict is unknown, unless the scenario allows it by `may_not_match`.
 std::unique_ptr<Check> disk_faults_took_effect();
 
 }  // namespace checks

@@ -18,7 +18,7 @@ void BlockedLeaders::on_fault(const evidence::FaultEvent& event) {
 
 // A block ends with the last line of its process that shows it.
 void BlockedLeaders::on_node(const evidence::NodeEvent& event) {
-  constexpr raft::Duration kShortest{500'000};  // no patience is shorter
+  constexpr raft::Duration kMinBlockTime{500'000};  // no timeout is shorter
   const bool leads = event.role == raft::Role::leader;
   const auto open = open_.find(event.node);
   if (open == open_.end()) {
@@ -33,7 +33,7 @@ void BlockedLeaders::on_node(const evidence::NodeEvent& event) {
       !std::holds_alternative<evidence::Persisted>(event.detail)) {
     return;
   }
-  if (block.to - block.from >= kShortest) blocks_.push_back(block);
+  if (block.to - block.from >= kMinBlockTime) blocks_.push_back(block);
   open_.erase(open);
 }
 

@@ -24,7 +24,7 @@ class BlockedLeaders {
 
   void on_fault(const evidence::FaultEvent& event);
   void on_node(const evidence::NodeEvent& event);
-  // The first one of this length during which the leader's processor and clock had no fault.
+  // The first one of this length during which the leader's CPU and clock had no fault.
   std::optional<Block> longer_than(raft::Duration patience) const;
 
  private:

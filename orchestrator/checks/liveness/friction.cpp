@@ -24,7 +24,7 @@ void Friction::on_fault(const evidence::FaultEvent& event) {
     is_on_processes_ = run->cluster != "simulated";
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
     if (fault->rule && fault->cut().empty()) faults_.try_emplace(fault->id, event.at);
-    // A clock that leaps ends a leadership before the node's confirmation of that fault arrives.
+    // A clock jump ends a leadership before the node's confirmation of that fault arrives.
     if (fault->machine) over_.push_back({event.at - kConfirmationTime, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     if (const auto began = faults_.extract(ended->id)) over_.push_back({began.mapped(), event.at});

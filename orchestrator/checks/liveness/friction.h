@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The times at which a correct node may answer late or not at all, although Connectivity calls it
+// The periods in which a correct node may answer late or not at all, although Connectivity calls it
 // and its links steady: under a little loss or delay, during a large write, and when it refuses
 // messages. On real processes that may be so at any time.
 #pragma once

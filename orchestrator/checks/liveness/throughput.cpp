@@ -11,9 +11,9 @@ namespace {
 constexpr raft::Duration kThroughputPeriod{500'000};
 constexpr int kCollapseFactor = 20;
 // A client that was refused backs off for a part of this.
-constexpr raft::Duration kLeastSlowWrite{10'000};
-constexpr std::uint64_t kFewestEarlierWrites = 3;
-constexpr unsigned kFewestSlowPeriods = 3;
+constexpr raft::Duration kMinSlowWrite{10'000};
+constexpr std::uint64_t kMinEarlierWrites = 3;
+constexpr unsigned kMinSlowPeriods = 3;
 
 // Without a joint configuration, voters are added one at a time.
 bool may_follow_a_sole_voter(const evidence::Configuration& members) {
@@ -45,7 +45,7 @@ void Throughput::on_operation(const evidence::Operation& operation) {
     return;
   }
   const auto invoked = invoked_.extract(operation.client);
-  // A client may search long for the leader among nodes that are no members.
+  // A client may spend a long time looking for the leader among non-members.
   if (!invoked || invoked.mapped().node != operation.node) return;
   const raft::Time began = invoked.mapped().at;
   Period& period = periods_[began - began % kThroughputPeriod];
@@ -56,11 +56,11 @@ void Throughput::on_operation(const evidence::Operation& operation) {
   last_end_ = operation.at;
 }
 
-// A sole voter is faster for a good reason: it asks nobody.
+// A sole voter is faster for a good reason: it needs no round trip.
 std::optional<raft::Duration> Throughput::best_latency_before(raft::Time end) const {
   std::optional<raft::Duration> best;
   for (const auto& [began, period] : periods_) {
-    if (began < sole_voter_until_ || began >= end || period.done < kFewestEarlierWrites) continue;
+    if (began < sole_voter_until_ || began >= end || period.done < kMinEarlierWrites) continue;
     const raft::Duration mean = period.latencies / static_cast<std::int64_t>(period.done);
     best = std::min(best.value_or(mean), mean);
   }
@@ -73,7 +73,7 @@ std::optional<Throughput::Collapse> Throughput::collapse(raft::Time healed,
   const raft::Time from = std::max({healed, leader_changed_, members_changed_}) + recovery;
   const std::optional<raft::Duration> earlier = best_latency_before(from);
   if (!earlier) return std::nullopt;
-  const raft::Duration slow = std::max(kLeastSlowWrite, kCollapseFactor * *earlier);
+  const raft::Duration slow = std::max(kMinSlowWrite, kCollapseFactor * *earlier);
   Collapse found{from, finishing_, 0, {}, *earlier, {}};
   unsigned slow_periods = 0;
   for (const auto& [began, period] : periods_) {
@@ -85,7 +85,7 @@ std::optional<Throughput::Collapse> Throughput::collapse(raft::Time healed,
     found.busy += period.busy;
     found.where = period.last;
   }
-  return slow_periods >= kFewestSlowPeriods ? std::optional(found) : std::nullopt;
+  return slow_periods >= kMinSlowPeriods ? std::optional(found) : std::nullopt;
 }
 
 }  // namespace checks

@@ -29,7 +29,7 @@ class Throughput {
   void on_operation(const evidence::Operation& operation);
 
   // Judges the time up to the finish. It begins `recovery` after `healed`, and after the last
-  // election, transfer or change of members.
+  // election, transfer or membership change.
   std::optional<Collapse> collapse(raft::Time healed, raft::Duration recovery) const;
 
  private:
@@ -48,7 +48,7 @@ class Throughput {
   std::optional<raft::Duration> best_latency_before(raft::Time end) const;
 
   std::map<std::string, Invocation> invoked_;  // by client
-  std::map<raft::Time, Period> periods_;       // by their beginnings
+  std::map<raft::Time, Period> periods_;       // by start time
   raft::Time last_end_{};
   raft::Time leader_changed_{};
   raft::Time members_changed_{};

@@ -14,7 +14,7 @@ bool concerns_node(const Violation& violation, raft::NodeId node) {
          std::ranges::count(violation.lines, evidence::file_of(node), &evidence::Where::file) > 0;
 }
 
-// A power loss takes only what was written before it.
+// A power loss loses only what was written before it.
 bool has_taken_write(const Harm& harm, const Violation& violation) {
   return harm.effect == node::DiskEffect::lost && violation.missing &&
          harm.at >= violation.missing->began;

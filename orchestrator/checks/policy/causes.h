@@ -10,7 +10,7 @@
 
 namespace checks {
 
-// The faults in force between the operation that suffered and the proof.
+// The faults active between the affected operation and the proof.
 std::vector<const replay::Incidents::Fault*> faults_during(const Violation& violation,
                                                            const replay::Incidents& incidents);
 

@@ -10,12 +10,12 @@ namespace {
 using replay::Incidents;
 using replay::Interval;
 
-// squall learns of a failover only when it next asks who leads.
+// squall learns of a failover only when it next polls for the leader.
 constexpr raft::Duration kFailoverDetectionDelay = std::chrono::seconds(2);
-// A deposed leader of a system that replicates in the background takes writes until a monitor finds
+// A deposed leader of a system with asynchronous replication accepts writes until a monitor detects
 // it. Redis Sentinel needs up to this time.
 constexpr raft::Duration kDeposedLeaderTime = std::chrono::seconds(20);
-// In election timeouts. A node that has forgotten its vote or the end of its log can spoil new
+// In election timeouts. A node that has forgotten its vote or the end of its log can lose new
 // writes until it has heard from the leader.
 constexpr int kTimeToRejoin = 2;
 constexpr int kTimeToFailOver = 5;
@@ -86,7 +86,7 @@ class LossFinder {
     }
   }
 
-  // It may have begun with any fault that led to it, since a fault may delay the news for a while.
+  // It may have begun with any fault that led to it, since a fault may delay its detection.
   raft::Time start_of_failover(raft::Time noticed) const {
     raft::Time start = raft::Time::max();
     const auto consider = [&](const Interval& cause) {

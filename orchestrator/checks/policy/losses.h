@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events of a run at which the kind's promises allow it to lose acknowledged writes, and the
-// writes that each can take. A loss may show long afterwards, since a node that has forgotten a
-// write can win a later election. But it never takes a write that came when it was over.
+// writes that each can lose. A loss may show long afterwards, since a node that has forgotten a
+// write can win a later election. But it never affects a write that began after it was over.
 #pragma once
 
 #include <string>
@@ -17,12 +17,12 @@ struct PermittedLoss {
   std::string fault;           // "the power loss of n2"
   evidence::Where where;
   raft::Time from{};   // no client can have seen it earlier
-  raft::Time until{};  // it can take the writes that began until then
-  // A deposed leader may take writes for longer. 0: any node may be that leader.
+  raft::Time until{};  // it can lose the writes that began until then
+  // A deposed leader may accept writes for longer. 0: any node may be that leader.
   raft::NodeId deposed{};
   raft::Time deposed_until{};
 
-  // The deposed leader also lacks the writes that its successor has taken meanwhile.
+  // The deposed leader also lacks the writes that its successor has accepted meanwhile.
   bool has_deposed(const Involved& answer) const {
     return answer.node == deposed && answer.at <= deposed_until;
   }

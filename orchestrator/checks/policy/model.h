@@ -15,7 +15,7 @@ struct Model {
   bool fresh_set_reads = true;  // of a set
   bool fresh_probe = true;      // false: the finish reads its probe until each node shows it
   bool writes_once = true;      // false: a write may take effect several times before its answer
-  bool keeps_writes = true;     // false: only the operations of one Epoch must fit together
+  bool keeps_writes = true;     // false: only the operations of one Epoch must be consistent
   node::Isolation isolation = node::Isolation::strict_serializable;
 };
 Model model_of(const node::Promises& promises);
@@ -24,7 +24,7 @@ Model model_of(const node::Promises& promises);
 struct Epoch {
   raft::Time from{};
   raft::Time until = raft::Time::max();
-  std::vector<PermittedLoss> earlier{};  // those that may still take a write after `from`
+  std::vector<PermittedLoss> earlier{};  // those that may still lose a write after `from`
 
   bool is_first() const { return from == raft::Time{}; }
   bool is_whole_run() const { return is_first() && until == raft::Time::max(); }

@@ -53,12 +53,12 @@ bool is_among(std::string_view rule, RuleIds ids) {
 }
 
 // The weaknesses that need no fault.
-struct Liberty {
+struct Relaxation {
   std::string_view id;
   bool (*is_declared)(const Promises&);
   RuleIds explains;
 };
-constexpr std::array<Liberty, 5> kLiberties{{
+constexpr std::array<Relaxation, 5> kRelaxations{{
     {"stale_reads", [](const Promises& p) { return !p.fresh_reads; }, kByStaleReads},
     {"stale_reads", [](const Promises& p) { return !p.fresh_set_reads; }, kByStaleSetReads},
     {"writes_at_least_once", [](const Promises& p) { return !p.writes_once; }, kByRepeatedWrites},
@@ -69,11 +69,11 @@ constexpr std::array<Liberty, 5> kLiberties{{
      [](const Promises& p) { return p.events == node::Delivery::at_most_once; }, kByMergedEvents},
 }};
 
-const Liberty* liberty_for(std::string_view rule, const Promises& promises) {
-  const auto* const found = std::ranges::find_if(kLiberties, [&](const Liberty& liberty) {
-    return liberty.is_declared(promises) && is_among(rule, liberty.explains);
+const Relaxation* relaxation_for(std::string_view rule, const Promises& promises) {
+  const auto* const found = std::ranges::find_if(kRelaxations, [&](const Relaxation& relaxation) {
+    return relaxation.is_declared(promises) && is_among(rule, relaxation.explains);
   });
-  return found == kLiberties.end() ? nullptr : &*found;
+  return found == kRelaxations.end() ? nullptr : &*found;
 }
 
 // A server logs no stalls, so assume that it lost up to twice as much time as the most delayed of
@@ -91,7 +91,7 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
 
 bool may_be_documented(std::string_view rule, const Promises& promises) {
   const bool may_lose = !promises.survives_power_loss || !promises.survives_failover;
-  return liberty_for(rule, promises) != nullptr || (may_lose && is_among(rule, kByLostWrites));
+  return relaxation_for(rule, promises) != nullptr || (may_lose && is_among(rule, kByLostWrites));
 }
 
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
@@ -105,8 +105,8 @@ Weaknesses::Weaknesses(const Incidents& incidents)
     : incidents_(incidents), losses_(permitted_losses(incidents)) {}
 
 std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
-  if (const Liberty* liberty = liberty_for(violation.broken.rule, incidents_.promises()))
-    return Excuse{liberty->id};
+  if (const Relaxation* relaxation = relaxation_for(violation.broken.rule, incidents_.promises()))
+    return Excuse{relaxation->id};
   if (auto excuse = fast_clock(violation)) return excuse;
   return permitted_loss(violation);
 }
@@ -184,7 +184,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   return std::nullopt;
 }
 
-// A node may stop on an injected error of its disk, and may refuse damaged files.
+// A node may stop on an injected disk error, and may refuse damaged files.
 std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) const {
   if (violation.stopped_by == node::DiskExcuse::none || violation.nodes.empty())
     return std::nullopt;

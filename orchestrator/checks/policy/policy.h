@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides whether a documented weakness, or trouble that is not the system's, can have caused a
-// violation. An excuse is a claim of cause: it names the rules that it can explain, and the
-// operations that it can have touched. Whatever no excuse claims, fails. policy.cpp lists them all.
+// Decides whether a documented weakness, or a problem outside the system under test, can have
+// caused a violation. An excuse is a claim of cause: it names the rules that it can explain, and
+// the operations that it can have touched. Whatever no excuse claims, fails. policy.cpp lists them
+// all.
 #pragma once
 
 #include <optional>
@@ -54,7 +55,7 @@ class Weaknesses {
 bool may_be_documented(std::string_view rule, const node::Promises& promises);
 
 // Whether the run may be stopped for the violation: no later evidence can let it pass, and no stall
-// has spoilt it so far.
+// has invalidated it so far.
 bool ends_the_run(const Violation& violation, const replay::Replay& run);
 
 class Policy {
@@ -76,7 +77,7 @@ class Policy {
   std::optional<replay::Wipe> wipe_;
 };
 
-// Whether a program's output names the error of a disk without room.
+// Whether a program's output mentions ENOSPC or a similar error.
 bool tells_of_a_full_disk(std::string_view text);
 
 }  // namespace checks

@@ -20,7 +20,7 @@ struct Analysis {
   // The first of `proof` is the wrong answer; null ones are ignored. The reference is valid until
   // the next call.
   Violation& add(const Rule& rule, std::string account, std::initializer_list<const Call*> proof);
-  // The place of the latest violation, for Picture::Shape::violations.
+  // The index of the latest violation, for Picture::Shape::violations.
   std::size_t latest() const { return findings.violations.size() - 1; }
 };
 

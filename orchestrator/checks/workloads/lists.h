@@ -17,7 +17,7 @@ namespace checks::workloads {
 using ListStep = linearizability::Transaction::Step;
 using ListElement = std::pair<std::uint32_t, std::uint32_t>;  // a key and an element
 
-// The finish reads a list from a node again and again, until all nodes have all appends.
+// The finish reads a list from a node repeatedly, until all nodes have all appends.
 struct FinalList {
   const Call* call = nullptr;  // the last of these reads
   const ListStep* step = nullptr;
@@ -41,7 +41,7 @@ struct Lists {
   const Call* second_writer = nullptr;         // of any element
 };
 
-// A read that is no earlier state of its list as the finish found it.
+// A read that is not an earlier state of its list as the finish found it.
 struct Fork {
   const Call* reader = nullptr;
   const FinalList* final = nullptr;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The workload `locks`: leases that end early or never, and fencing tokens.
+// The workload `locks`: leases that expire early or never, and fencing tokens.
 //
-// A server starts a lease at some time between the call and its answer. So a lease surely lasts
-// until its ttl has passed since the call, and it must end some time after the answer.
+// A server starts a lease at some time between the call and its answer. So a lease is guaranteed to
+// last until its TTL has passed since the call, and it must end some time after the answer.
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -39,9 +39,9 @@ constexpr Rule kReleaseIgnored{rules::kReleaseIgnored,
                                "Release ignored: a lock is free once its holder has released it.",
                                "releases without an effect"};
 
-// A server may look for ended leases by a timer of its own. That of etcd fires twice a second.
+// A server may poll for expired leases on a timer. etcd's fires twice a second.
 constexpr raft::Duration kExpiryTimer = std::chrono::milliseconds(500);
-// Servers round times, so a lease may end early by this part of its ttl.
+// Servers round times, so a lease may end early by this fraction of its TTL.
 constexpr int kRoundingParts = 10;
 
 struct Grant {
@@ -284,7 +284,7 @@ class LockDecision {
 
   // ---- Locks that stay held ----
 
-  // A new leader may give each lease its whole time again, so only an undisturbed time counts. The
+  // A new leader may reset each lease to its full TTL, so only an undisturbed time counts. The
   // limit allows for one election that nobody noticed.
   raft::Duration limit_of(const OneLock& lock) const {
     return 2 * lock.longest_ttl + 4 * record_.incidents.election_timeout() + kExpiryTimer;
@@ -392,7 +392,7 @@ class LockDecision {
     return ends;
   }
 
-  // By a call that was still under way when the refusal arrived.
+  // By a call that was still in flight when the refusal arrived.
   static bool is_taken_during(const OneLock& lock, const Call& refusal) {
     return std::ranges::any_of(lock.calls, [&](const Call* call) {
       const bool is_open = call->ended.line == call->began.line;

@@ -57,7 +57,7 @@ struct Call {
   std::string name() const;  // "c1/7"
 };
 
-// Numbers texts from 0.
+// Interns strings, with ids from 0.
 class Numbering {
  public:
   std::uint32_t number_of(const std::string& text);
@@ -70,7 +70,7 @@ class Numbering {
 
 struct Record {
   std::string workload;
-  std::vector<Call> calls;  // in the order of their beginnings
+  std::vector<Call> calls;  // in invocation order
   Numbering keys;
   Numbering elements;
   std::string unreadable;  // the first request or reply that makes no sense; empty if there is none

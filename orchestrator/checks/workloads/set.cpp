@@ -19,7 +19,7 @@ namespace {
 using linearizability::ElementFate;
 using linearizability::SetOperation;
 
-// The gravest first.
+// The most severe first.
 enum SetHarm : std::uint8_t {
   kLost,
   kLostUnacknowledged,

@@ -30,7 +30,7 @@ class Silences {
                                         const Call* until) const;
 
  private:
-  // Places in `answers_`.
+  // Indexes into `answers_`.
   struct Stretch {
     std::size_t opened = 0;  // the first answer of its stream
     std::size_t first = 0;
@@ -41,7 +41,7 @@ class Silences {
   std::span<const Call* const> answers_;
   raft::Duration patience_;
   std::vector<raft::Duration> waited_;  // until each answer
-  std::vector<Stretch> of_streams_;     // only those that exceed the patience
+  std::vector<Stretch> of_streams_;     // only those that exceed the timeout
   Stretch last_;
 };
 

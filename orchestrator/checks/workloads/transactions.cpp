@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `transactions`. The model list-append finds the anomalies. This file gives it the
-// parts of the history that must fit together, and counts the appends that were lost.
+// parts of the history that must be consistent, and counts the appends that were lost.
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -42,7 +42,7 @@ struct AnomalyRule {
   std::string_view statement;
   bool is_in_one_read = true;  // else it takes the order of appends, which any read may give
 };
-// The gravest first. The last one is for all cycles.
+// The most severe first. The last one is for all cycles.
 constexpr AnomalyRule kAnomalyRules[] = {
     {"unexpected element", rules::kUnwrittenAppend,
      "Never written: a read returns only elements that some transaction has appended."},
@@ -296,8 +296,8 @@ class TransactionDecision {
     }
   }
 
-  // Each read must make sense by itself, and the transactions between two losses must fit together.
-  // So must all that the losses have spared, although a read may miss them for a while.
+  // Each read must make sense by itself, and the transactions between two losses must be
+  // consistent. So must all that the losses have spared, although a read may miss them for a while.
   void judge_around_losses() {
     Examined all = examine({});
     std::erase_if(all.found.anomalies, [](const linearizability::Anomaly& one) {

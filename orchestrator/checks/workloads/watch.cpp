@@ -16,7 +16,7 @@
 namespace checks::workloads {
 namespace {
 
-// The gravest first.
+// The most severe first.
 enum WatchHarm : std::uint8_t {
   kEventOfNoWrite,
   kEventOfFailedWrite,
@@ -92,7 +92,7 @@ struct WatchedKey {
   }
 };
 
-// What one watcher has got so far, without copies and without events of no write.
+// What one watcher has got so far, without duplicates and without events of no write.
 struct Received {
   std::vector<Arrival> in_order;                                   // of their arrival
   std::map<std::pair<std::int64_t, const Call*>, Arrival> events;  // by revision and write
@@ -519,7 +519,7 @@ class WatchDecision {
   std::map<std::string, WatchedKey> keys_;
   std::vector<raft::Time> write_starts_, write_ends_;  // of the acknowledged ones, sorted
   std::uint64_t events_ = 0;
-  std::uint64_t due_ = 0;  // events without their copies, and those that are missing
+  std::uint64_t due_ = 0;  // events without duplicates, and those that are missing
   std::uint64_t watchers_ = 0;
   std::uint64_t reconnections_ = 0;
   std::uint64_t behind_ = 0;  // watchers whose last events could not be judged

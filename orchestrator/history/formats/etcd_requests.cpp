@@ -14,7 +14,7 @@
 namespace linearizability::etcd {
 namespace {
 
-// Of a value of this size a read records only the hash, but a transaction's put the whole text.
+// From this size on, a read records only a value's hash, but a transaction's put its whole text.
 constexpr std::size_t kHashedFrom = 20;
 
 std::uint32_t fnv1a(std::string_view text) {

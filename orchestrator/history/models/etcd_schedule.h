@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests of an etcd report in the order of their revisions. A revision that no answer claims
-// is a gap: a request without an answer made it, or the end of a lease.
+// is a gap: a request without an answer made it, or a lease expiry.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@ struct Filler {
   static constexpr std::size_t kNoGroup = ~std::size_t{0};
   std::size_t group = kNoGroup;  // the next request of this group
   bool failed = false;           // with this outcome of its conditions
-  std::int64_t lease = 0;        // or the end of this lease
+  std::int64_t lease = 0;        // or the expiry of this lease
 };
 
 struct Gap {

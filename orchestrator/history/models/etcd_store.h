@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keys of etcd at one revision. Executes requests, compares their recorded answers with its
-// own, and takes changes back.
+// own, and undoes changes.
 #pragma once
 
 #include <map>

@@ -29,7 +29,7 @@ struct ElementFate {
 
   const SetOperation* final_with = nullptr;     // a final read with it
   const SetOperation* final_without = nullptr;  // a final read that misses it
-  // `final_without` has an element that was added later, so it is no older state of the set.
+  // `final_without` has an element that was added later, so it is not an older state of the set.
   bool was_skipped = false;
 };
 

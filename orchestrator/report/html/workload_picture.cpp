@@ -10,7 +10,7 @@
 namespace report {
 namespace {
 
-constexpr std::size_t kMostPlainShapes = 10'000;
+constexpr std::size_t kMaxPlainShapes = 10'000;
 constexpr std::size_t kLabelColumns = 100;
 
 void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& picture,
@@ -55,7 +55,7 @@ void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Reco
   }
   json.end_array();
   write_shapes(json, picture, record.incidents.start(),
-               !plain && picture.shapes.size() > kMostPlainShapes);
+               !plain && picture.shapes.size() > kMaxPlainShapes);
   json.end_object();
 }
 

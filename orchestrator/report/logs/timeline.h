@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints the events of a run that a request chooses, in the order of their times.
+// Prints the events of a run that a request selects, in time order.
 #pragma once
 
 #include <deque>

@@ -27,7 +27,7 @@ class KnownWrites {
 
  private:
   static constexpr std::uint64_t kNever = UINT64_MAX;
-  // Times count the events of the history.
+  // Times are logical: they count history events.
   struct Value {
     std::string text;
     bool appends = false;

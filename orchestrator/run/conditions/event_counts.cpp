@@ -9,7 +9,7 @@
 namespace run {
 namespace {
 
-// Servers differ in their capitals: "Snapshot", "snapshot", "SNAP".
+// Servers differ in capitalization: "Snapshot", "snapshot", "SNAP".
 bool mentions(std::string_view line, std::string_view text) {
   const auto alike = [](unsigned char a, unsigned char b) {
     return std::tolower(a) == std::tolower(b);

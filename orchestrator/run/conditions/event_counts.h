@@ -15,7 +15,7 @@ namespace run {
 
 class EventCounts {
  public:
-  // The events that fit this condition count from now on.
+  // The events that match this condition count from now on.
   void watch(const scenario::EventCondition& condition) { counts_[selector_of(condition)]; }
   // Returns whether its text has a new pattern.
   bool on_logged(raft::NodeId node, const node::Logged& logged);

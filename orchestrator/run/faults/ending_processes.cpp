@@ -44,7 +44,7 @@ bool EndingProcesses::advance(RunContext& context, std::optional<StepResult>& ou
     return true;
   }
   for (;; end_next(context)) {
-    // The patience with the exits counts from the end of the time that the processes have.
+    // The timeout for the exits starts when the processes' grace period ends.
     if (exits_ && context.now() >= exits_->deadline() &&
         exits_->deadline() < stopped_by_ + kConfirmPatience) {
       exits_.emplace(step_.id, context);
@@ -99,7 +99,7 @@ void EndingProcesses::end_next(RunContext& context) {
   }
 }
 
-// All disks lose their power before the first process ends, so no node outlives another one.
+// All disks lose power before the first process ends, so no node outlives another one.
 void EndingProcesses::order_disks(const Nodes& nodes, RunContext& context) {
   for (const raft::NodeId node : nodes) {
     if (fault_.how.end == node::ProcessEnd::power_lost)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ends the processes of a fault, together or one by one (node/protocol/process_faults.h).
+// Terminates the processes that a fault targets, together or one by one
+// (node/protocol/process_faults.h).
 #pragma once
 
 #include <map>

@@ -7,7 +7,7 @@
 
 namespace run {
 
-// For a step that has waited in vain: "; highest applied index: 7 on n1 n2, 4 on n3; n3 is not
+// For a step that has timed out: "; highest applied index: 7 on n1 n2, 4 on n3; n3 is not
 // connected". Empty if the kind does not report its applied entries.
 std::string applied_so_far(RunContext& context);
 

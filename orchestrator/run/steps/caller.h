@@ -24,7 +24,7 @@ class Caller {
     return client_.name() + '.' + std::to_string(client_.request() + 1);
   }
 
-  // A node has served an operation after this client had given it up.
+  // A node has served an operation after this client had given up on it.
   bool was_answered_late() const { return answered_late_; }
   // The node was asked, and has not even sent an error.
   bool is_silent(raft::NodeId node) const {

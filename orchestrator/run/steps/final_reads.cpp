@@ -13,21 +13,22 @@
 namespace run {
 namespace {
 
-// Clients draw their keys evenly, so the first ones are a fair sample. The digests of the members'
-// states cover all keys.
-constexpr std::size_t kMostFinalReads = 1'000;
+// Clients draw their keys uniformly, so the first ones are a fair sample. The digests of the
+// members' states cover all keys.
+constexpr std::size_t kMaxFinalReads = 1'000;
 constexpr unsigned kStaleReadsPerProbe = 10;
-constexpr raft::Duration kPauseAfterStaleRead{20'000};
-// Of the finish's timeout: the longest pause between two rounds, and the wait for a skipped write.
+constexpr raft::Duration kBackoffAfterStaleRead{20'000};
+// Divides the finish's timeout into the max backoff between two rounds, and the wait for a skipped
+// write.
 constexpr int kPartsOfTimeout = 10;
 
 // Without digests, a write is judged only if its key is read.
 std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   std::vector<std::string> keys;
   if (const Workload* workload = context.workload()) {
-    const bool has_many = !sees_store && workload->keys().size() > kMostFinalReads;
+    const bool has_many = !sees_store && workload->keys().size() > kMaxFinalReads;
     keys = has_many ? workload->written_keys() : workload->keys();
-    keys.resize(std::min(keys.size(), kMostFinalReads));
+    keys.resize(std::min(keys.size(), kMaxFinalReads));
   }
   if (sees_store) return keys;
   std::set<std::string> others = context.clerks().written_keys();
@@ -111,7 +112,7 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   } else if (has_insisted) {
     gone_.insert(node_);
   }
-  // The last node's turn is not left out if nobody has answered for this key.
+  // The last node's turn is not skipped if nobody has answered for this key.
   while (key_ < reads_.size() && is_left_out(node_) && (key_is_read_ || node_.value < nodes_))
     next_node();
   if (key_ < reads_.size()) {
@@ -131,7 +132,7 @@ bool FinalReads::waits_for_the_probe(const RunContext& context) {
     behind_.insert(reader_.ok().value().node);
     return false;
   }
-  again_at_ = context.now() + context.scaled(kPauseAfterStaleRead);
+  again_at_ = context.now() + context.scaled(kBackoffAfterStaleRead);
   return true;
 }
 
@@ -169,7 +170,7 @@ bool FinalReads::begins_next_round(const RunContext& context) {
   key_ = 0;
   while (is_left_out(node_) && node_.value < nodes_)
     ++node_;
-  again_at_ = context.now() + std::min(part, context.scaled(kPauseAfterStaleRead) + waited / 2);
+  again_at_ = context.now() + std::min(part, context.scaled(kBackoffAfterStaleRead) + waited / 2);
   return true;
 }
 

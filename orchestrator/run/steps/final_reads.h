@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reads at the end of a run. They make the history show whether each acknowledged write has
-// survived. If squall cannot see the nodes' stores, it asks each node for each key. Reads that
-// may be stale are repeated, until all nodes agree and have all writes, or the time is over.
+// survived. If squall cannot see the nodes' stores, it asks each node for each key. Reads that may
+// be stale are repeated, until all nodes agree and have all writes, or they time out.
 #pragma once
 
 #include <map>
@@ -19,12 +19,12 @@ class FinalReads {
   // `reader` is idle, and outlives this.
   FinalReads(Caller& reader, RunContext& context);
 
-  // Begins the next read if none is open, and repeats one that was not answered. Returns the time
-  // that the read before it took, if that does not count against the finish's timeout: the number
-  // of keys is the scenario's choice.
+  // Begins the next read if none is in flight, and retries one that was not answered. Returns the
+  // time that the read before it took, if that does not count against the finish's timeout: the
+  // number of keys is the scenario's choice.
   std::optional<raft::Duration> advance(RunContext& context);
   bool is_over() const { return key_ == reads_.size() && reader_.idle(); }
-  // The open read waits for one node, with a time limit of its own.
+  // The pending read waits for one node, with its own timeout.
   bool insists() const { return insists_ || again_at_; }
   raft::Time wake_at() const {
     return again_at_ && reader_.idle() ? *again_at_ : reader_.wake_at();
@@ -54,7 +54,7 @@ class FinalReads {
     std::set<std::string> states;
     KnownWrites::Lag lag = KnownWrites::Lag::none;  // the worst
   };
-  std::map<std::size_t, Answers> answers_;     // by the place in `reads_`
+  std::map<std::size_t, Answers> answers_;     // by index into `reads_`
   std::optional<raft::Time> repeating_since_;  // the end of the first round
   bool has_begun_ = false;
   bool key_is_read_ = false;
@@ -64,7 +64,7 @@ class FinalReads {
   std::optional<raft::Time> again_at_;
   unsigned stale_reads_ = 0;
   std::set<raft::NodeId> owing_;   // members that served before the first step
-  std::set<raft::NodeId> gone_;    // those of them that serve no more
+  std::set<raft::NodeId> gone_;    // those of them that no longer serve
   std::set<raft::NodeId> behind_;  // nodes that never showed the probe
   std::set<raft::NodeId> answering_;
 };

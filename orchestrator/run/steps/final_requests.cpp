@@ -38,7 +38,7 @@ bool FinalRequests::advance(RunContext& context) {
   if (!open_ && !has_asked_all_ && !is_late && context.now() >= next_at_) {
     open_ = workload.usage()->next_final(caller_.next_id());
     has_asked_all_ = !open_;
-    // An acquire that its client gives up may still take the lock, and the wait begins anew.
+    // An acquire that its client abandons may still take the lock, and the wait starts over.
     if (open_) caller_.invoke(*open_, context, {.request_timeout = workload.give_up_after()});
   }
   if (!is_late && !(has_asked_all_ && workload.is_finished())) return false;

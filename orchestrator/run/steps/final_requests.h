@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives a calm cluster the time to do what it still owes the workload: to end each lease, and to
-// bring each watcher the last write. The check of the workload judges what came of it.
+// Gives a healed cluster time to do what it still owes the workload: to expire each lease, and to
+// deliver the last write to each watcher. The check of the workload judges what came of it.
 #pragma once
 
 #include "orchestrator/run/steps/caller.h"
@@ -9,7 +9,7 @@ namespace run {
 
 class FinalRequests {
  public:
-  // Precondition: the workload has a usage. `caller` is idle, and outlives this.
+  // Precondition: the workload has an operation generator. `caller` is idle, and outlives this.
   FinalRequests(Caller& caller, RunContext& context);
 
   // Returns true once it is over. `caller` is then idle.

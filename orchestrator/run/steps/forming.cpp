@@ -14,38 +14,38 @@ namespace {
 
 constexpr const char* kFormingClient = "forming";
 constexpr const char* kFormingKey = "squall_formed";
-constexpr raft::Duration kLeastFormingLimit{30'000'000};
+constexpr raft::Duration kMinFormingLimit{30'000'000};
 constexpr raft::Duration kFormingLimitPerScale{5'000'000};
-constexpr raft::Duration kPauseAfterRefusal{50'000};
+constexpr raft::Duration kBackoffAfterRefusal{50'000};
 // It doubles each time, so that requests do not pile up at a slow node.
-constexpr raft::Duration kFirstPatience{1'000'000};
-// So many refusals in a row show that a node leaves its clients to the leader.
-constexpr unsigned kSteadyRefusals = 5;
+constexpr raft::Duration kInitialRequestTimeout{1'000'000};
+// This many consecutive refusals show that a node leaves its clients to the leader.
+constexpr unsigned kConsecutiveRefusals = 5;
 
-class RunningForming final : public RunningStep {
+class RunningFormation final : public RunningStep {
  public:
-  RunningForming(raft::Time started, raft::Duration limit, const RunContext& context)
+  RunningFormation(raft::Time started, raft::Duration limit, const RunContext& context)
       : started_(started),
         began_(context.now()),
         limit_(limit),
-        time_for_followers_(kLeastFormingLimit / 3) {
+        time_for_followers_(kMinFormingLimit / 3) {
     if (scenario::kind_of(context.scenario().cluster.settings).serves_within)
       time_for_followers_ = limit / 3;
     for (const raft::NodeId node : context.view().configuration().members())
       members_[node].ask_at = began_;
     for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
-      if (!kind->server.initiate.empty() || !kind->server.formed.empty()) ask_hosts_at_ = began_;
+      if (!kind->server.initiate.empty() || !kind->server.formed.empty()) poll_hosts_at_ = began_;
     }
   }
 
   bool advance(RunContext& context) override {
-    if (ask_hosts_at_) hear_hosts(context);
-    const bool is_formed = !ask_hosts_at_ && has_formed(context);
+    if (poll_hosts_at_) poll_hosts(context);
+    const bool is_formed = !poll_hosts_at_ && has_formed(context);
     if (is_formed || context.now() >= began_ + limit_) {
       conclude(is_formed, context);
       return true;
     }
-    if (ask_hosts_at_) return false;
+    if (poll_hosts_at_) return false;
     for (auto& [node, member] : members_) {
       if (!member.serves && context.now() >= member.ask_at) ask(node, member, context);
     }
@@ -54,7 +54,7 @@ class RunningForming final : public RunningStep {
 
   std::optional<raft::Time> wake_at() const override {
     raft::Time next = began_ + limit_;
-    if (ask_hosts_at_) return std::min(next, *ask_hosts_at_);
+    if (poll_hosts_at_) return std::min(next, *poll_hosts_at_);
     for (const auto& [node, member] : members_) {
       if (!member.serves) next = std::min(next, member.ask_at);
     }
@@ -71,14 +71,14 @@ class RunningForming final : public RunningStep {
     if (error == nullptr || reply.request != member.request) return;
     member.error = *error;
     member.refusals = node::is_certain(*error) ? member.refusals + 1 : 0;
-    member.ask_at = context.now() + kPauseAfterRefusal;
-    member.patience = kFirstPatience;
+    member.ask_at = context.now() + kBackoffAfterRefusal;
+    member.patience = kInitialRequestTimeout;
   }
 
  private:
   struct Member {
     raft::Time ask_at{};
-    raft::Duration patience = kFirstPatience;
+    raft::Duration patience = kInitialRequestTimeout;
     std::uint64_t request = 0;  // the latest one
     std::optional<node::ClientError> error{};
     unsigned refusals = 0;
@@ -86,17 +86,17 @@ class RunningForming final : public RunningStep {
   };
 
   // The hosts run the kind's `initiate` and `formed`, and say in their status what they await.
-  void hear_hosts(RunContext& context) {
+  void poll_hosts(RunContext& context) {
     awaited_.clear();
     for (const auto& [node, member] : members_) {
       const std::optional<node::Status>& answer = context.view().at(node).answer;
       if (!answer || !answer->awaits.empty())
         awaited_[answer ? answer->awaits : "no answer yet"].push_back(node);
     }
-    if (awaited_.empty()) return ask_hosts_at_.reset();
-    if (context.now() < *ask_hosts_at_) return;
+    if (awaited_.empty()) return poll_hosts_at_.reset();
+    if (context.now() < *poll_hosts_at_) return;
     context.request_status();
-    ask_hosts_at_ = context.now() + kPauseAfterRefusal;
+    poll_hosts_at_ = context.now() + kBackoffAfterRefusal;
   }
 
   void ask(raft::NodeId node, Member& member, RunContext& context) {
@@ -134,7 +134,7 @@ class RunningForming final : public RunningStep {
       const auto& [node, member] = entry;
       const std::optional<node::Status>& status = context.view().at(node).status;
       const bool follows = status && contains(nodes, status->leader);
-      return member.serves || (member.refusals >= kSteadyRefusals && (follows || is_alone));
+      return member.serves || (member.refusals >= kConsecutiveRefusals && (follows || is_alone));
     });
   }
 
@@ -189,7 +189,7 @@ class RunningForming final : public RunningStep {
   raft::Duration limit_;
   raft::Duration time_for_followers_;
   std::map<raft::NodeId, Member> members_;
-  std::optional<raft::Time> ask_hosts_at_;                    // until none awaits anything
+  std::optional<raft::Time> poll_hosts_at_;                   // until none awaits anything
   std::map<std::string, std::vector<raft::NodeId>> awaited_;  // with the nodes that await it
   std::uint64_t requests_ = 0;
   std::optional<raft::Time> written_at_;
@@ -200,7 +200,7 @@ class RunningForming final : public RunningStep {
 
 std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) {
   const raft::Duration usual =
-      std::max(kLeastFormingLimit, kFormingLimitPerScale * scenario::factor_of_limits(scenario));
+      std::max(kMinFormingLimit, kFormingLimitPerScale * scenario::factor_of_limits(scenario));
   std::optional<raft::Duration> limit;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (kind->speaks.serves_late)
@@ -210,7 +210,7 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) 
 }
 
 Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context) {
-  return std::make_unique<RunningForming>(started, limit, context);
+  return std::make_unique<RunningFormation>(started, limit, context);
 }
 
 }  // namespace run

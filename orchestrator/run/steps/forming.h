@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The time before the first step of a cluster of servers. A server opens its port long before it
-// has found its peers, and a fault in that time tests nothing. So squall waits for the kind's
-// `initiate` and `formed`, then writes one key, and reads it from every member. These operations
-// are no part of the history: no check may count them as its input.
+// Waits for a cluster of servers to bootstrap before the first step. A server opens its port long
+// before it has found its peers, and a fault in that time tests nothing. So squall waits for the
+// kind's `initiate` and `formed`, then writes one key, and reads it from every member. These
+// operations are not part of the history: no check may count them as its input.
 #pragma once
 
 #include <optional>

@@ -13,9 +13,9 @@
 namespace scenario {
 namespace {
 
-constexpr std::size_t kMostProcesses = 8;
-constexpr std::size_t kLongestProcessName = 32;
-constexpr std::size_t kLongestReadyText = 4096;
+constexpr std::size_t kMaxProcesses = 8;
+constexpr std::size_t kMaxProcessNameLength = 32;
+constexpr std::size_t kMaxReadyTextLength = 4096;
 // Lines of the log begin with these names, as with those of processes.
 constexpr std::array<std::string_view, 4> kOwnProcessNames{"driver", "squall", "initiate",
                                                            "formed"};
@@ -27,7 +27,7 @@ void first_node_fields(Form& f, node::ServerProcess& process) {
 
 void readiness_fields(Form& f, node::ServerProcess& process) {
   f.optional("port", number(process.ready_port, 1, UINT16_MAX));
-  f.optional("text", text(process.ready_text, kLongestReadyText));
+  f.optional("text", text(process.ready_text, kMaxReadyTextLength));
 }
 
 void check_has_readiness(Form& f) {
@@ -48,13 +48,13 @@ Value process_value(const std::string& name, node::ServerProcess& process) {
 }
 
 // Empty if it is a good name.
-std::string flaw_of_process_name(const std::string& name) {
+std::string process_name_error(const std::string& name) {
   constexpr const char* kLetters =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
-  if (name.empty() || name.size() > kLongestProcessName ||
+  if (name.empty() || name.size() > kMaxProcessNameLength ||
       name.find_first_not_of(kLetters) != std::string::npos) {
     return fmt::format("the name of a process has 1 to {} letters, digits, '_', '-' or '.'",
-                       kLongestProcessName);
+                       kMaxProcessNameLength);
   }
   if (std::ranges::count(kOwnProcessNames, name) == 0) return {};
   return fmt::format("the log has lines of its own under the name '{}': choose another one", name);
@@ -63,10 +63,10 @@ std::string flaw_of_process_name(const std::string& name) {
 void read_processes(const YamlNode& all, Reading& reading, NodeKind& kind) {
   std::vector<node::ServerProcess> processes;
   for (const YamlNode& entry : all.children) {
-    if (const std::string flaw = flaw_of_process_name(entry.key); !flaw.empty())
+    if (const std::string flaw = process_name_error(entry.key); !flaw.empty())
       return reading.fail(entry.key_at, flaw);
-    if (processes.size() == kMostProcesses)
-      return reading.fail(entry.key_at, fmt::format("at most {} processes", kMostProcesses));
+    if (processes.size() == kMaxProcesses)
+      return reading.fail(entry.key_at, fmt::format("at most {} processes", kMaxProcesses));
     node::ServerProcess process{.name = entry.key};
     process_value("the process " + entry.key, process).read(entry, reading);
     const auto rival =

@@ -9,7 +9,7 @@
 namespace scenario {
 namespace {
 
-constexpr std::size_t kLongestProgramWord = 4096;
+constexpr std::size_t kMaxProgramWordLength = 4096;
 
 KindBuilder& kind_builder() {
   static KindBuilder builder;
@@ -18,7 +18,7 @@ KindBuilder& kind_builder() {
 
 // An argument may be empty, as in `redis-server --save ""`.
 Value word_of_command(std::string& field, bool is_argument) {
-  Value value = text(field, kLongestProgramWord);
+  Value value = text(field, kMaxProgramWordLength);
   value.read = [is_argument, read = value.read](const YamlNode& node, Reading& reading) {
     if (!is_argument || !node.quoted || !node.text.empty()) read(node, reading);
   };
@@ -54,11 +54,11 @@ void program_fields(Form& f, NodeKind& kind) {
   f.optional("lockstep_command", command_value(program.lockstep_command));
   f.optional("hears_losses", flag(program.hears_losses));
   f.optional("clerks", command_value(program.clerks));
-  if (kind.has_clerks()) program.hears_losses = true;  // or a lost call would block for ever
+  if (kind.has_clerks()) program.hears_losses = true;  // or a lost call would block forever
   f.optional("names_leader", flag(program.names_leader));
   f.optional("disk_faults", flag(program.has_disk));
   f.optional("build", command_value(kind.build));
-  f.optional("argument", text(kind.argument, kLongestProgramWord));
+  f.optional("argument", text(kind.argument, kMaxProgramWordLength));
   f.check(kind.argument.empty() || !kind.build.empty(), {"argument"},
           "only 'build' gets the argument");
 }

@@ -11,8 +11,9 @@ namespace {
 
 void check_option(const YamlNode& option, Reading& reading) {
   if (!is_assignment(option.key)) {
-    reading.fail(option.key_at,
-                 "expected an option as NAME=VALUE, with capitals, digits or '_' in its NAME");
+    reading.fail(
+        option.key_at,
+        "expected an option as NAME=VALUE, with uppercase letters, digits or '_' in its NAME");
   }
   if (option.kind != YamlNode::Kind::map) return reading.refuse(option, "a map of keys to replace");
   for (const char* fixed : {"options", "speaks"}) {

@@ -21,8 +21,8 @@ namespace {
 
 using ServerCommand = node::ServerSpec::Command;
 
-constexpr std::size_t kLongestServerWord = 4096;
-constexpr std::size_t kLongestNameInKind = 255;
+constexpr std::size_t kMaxServerWordLength = 4096;
+constexpr std::size_t kMaxKindNameLength = 255;
 
 // The texts may have several lines.
 Value texts_by_name(std::map<std::string, std::string>& field) {
@@ -125,10 +125,10 @@ void server_fields(Form& f, NodeKind& kind) {
   process_fields(f, kind);
   f.optional("initiate", list<ServerCommand>(server.initiate, "commands", command_value));
   f.optional("formed", command_value(server.formed));
-  f.optional("user", text(server.user, kLongestNameInKind));
+  f.optional("user", text(server.user, kMaxKindNameLength));
   f.required("driver", command_value(server.driver));
   f.optional("join", command_value(server.join));
-  f.optional("left", text(server.left_text, kLongestServerWord));
+  f.optional("left", text(server.left_text, kMaxServerWordLength));
   f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
   threshold_field(f, kind);
   promise_fields(f, kind);
@@ -210,7 +210,7 @@ void check_own_network(Form& f, std::string_view key, std::string_view shown) {
 }
 
 void process_field(Form& f, std::string& process) {
-  f.optional("process", text(process, kLongestNameInKind));
+  f.optional("process", text(process, kMaxKindNameLength));
   if (f.reading() == nullptr || !f.has("process")) return;
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
   const NodeKind::Words names = process_names(kind);

@@ -16,7 +16,7 @@ void caveat_fields(Form& f, NodeKind& kind);  // any kind may have them
 
 // Empty for a kind without the key `processes`.
 NodeKind::Words process_names(const NodeKind& kind);
-// Whether the cluster comes into being by a command that runs only once in a run.
+// Whether the cluster is bootstrapped by a command that runs only once in a run.
 bool is_founded_once(const NodeKind& kind);
 
 // The words NAME=VALUE in the text after the colon.

@@ -12,7 +12,7 @@
 
 namespace scenario {
 
-// Replaces the tilde of "~/" by the home folder. No shell does that in a file or after a colon.
+// Expands "~/" to the home directory. No shell does that in a file or after a colon.
 std::string with_home(const std::string& path);
 // The same for the library, and for those words of the kind's commands that name files.
 void expand_tildes(NodeKind& kind);

@@ -20,9 +20,9 @@ namespace commands {
 namespace {
 
 // The clients wait long enough for a slow node. There are many, because a node that is cut off, or
-// passes requests on to one, keeps its clients waiting. They ask seldom and give up soon, or their
-// retries would swamp a slow node while nobody leads.
-constexpr std::string_view kCalmRun = R"(
+// passes requests on to one, keeps its clients waiting. They send rarely and time out early, or
+// their retries would swamp a slow node while nobody leads.
+constexpr std::string_view kCalibrationScenario = R"(
 version: 1
 name: calibration
 time_limit: 3m
@@ -76,11 +76,11 @@ constexpr std::string_view kCut = R"(
 )";
 
 constexpr unsigned kCuts = 3;
-// For a kind whose answers come later than the clients of kCalmRun wait.
+// For a kind whose answers come later than the clients of kCalibrationScenario wait.
 constexpr unsigned kStretchForSlowAnswers = 6;
 
 scenario::Scenario calibration_run(const scenario::NodeKind& kind, unsigned nodes) {
-  std::string text(kCalmRun);
+  std::string text(kCalibrationScenario);
   // With fewer nodes no majority would remain.
   for (unsigned cut = 0; cut < kCuts && nodes >= kCuts; ++cut) {
     std::string steps = fmt::format("{}{}", cut == 0 ? kBeforeFirstCut : kBeforeNextCut, kCut);

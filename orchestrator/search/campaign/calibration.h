@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the time scale of a kind that does not state it (scenario/time_scale.h). A short run
-// cuts one node after the other off, and the clients see how long the rest takes to serve them.
+// isolates each node in turn, and the clients see how long the rest takes to serve them.
 #pragma once
 
 #include "orchestrator/engine/run_scenario.h"

@@ -13,9 +13,9 @@ namespace {
 // With timeouts of 150 to 300 ms, the first follower notices after about this time.
 constexpr Seconds kUsualFailover{0.2};
 // Drawn scenarios give a request 50 ms or more, and most of them 100 ms.
-constexpr Seconds kLongestUsualAnswer{0.1};
+constexpr Seconds kMaxUsualLatency{0.1};
 // Between two successes of the calibration's clients, while the cluster serves.
-constexpr Seconds kLongestUsualGap{0.8};
+constexpr Seconds kMaxUsualGap{0.8};
 // A cut ends soon after the service is back, so this long a silence before its end is no gap.
 constexpr Seconds kStandstill{15};
 
@@ -47,7 +47,7 @@ std::optional<Seconds> served_after(const std::vector<Success>& successes, const
   for (const Success& success : successes) {
     if (success.invoked <= cut.from || success.answered >= cut.until || success.node == cut.node)
       continue;
-    if (!outage || success.answered - last > kLongestUsualGap) outage = success.answered - cut.from;
+    if (!outage || success.answered - last > kMaxUsualGap) outage = success.answered - cut.from;
     last = success.answered;
   }
   return cut.until - last > kStandstill ? std::nullopt : outage;
@@ -81,7 +81,7 @@ Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& 
 
 unsigned time_scale_for(Seconds election, Seconds answer) {
   const double scale =
-      std::max(std::round(election / kUsualFailover), std::ceil(answer / kLongestUsualAnswer));
+      std::max(std::round(election / kUsualFailover), std::ceil(answer / kMaxUsualLatency));
   return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMostTimeScale));
 }
 

@@ -34,7 +34,7 @@ struct Timing {
   std::optional<raft::NodeId> needed;
 };
 
-// Both lists are in the order of time.
+// Both lists are in time order.
 Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& cuts);
 
 unsigned time_scale_for(Seconds election, Seconds answer);

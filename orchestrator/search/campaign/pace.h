@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides how many clusters of processes run side by side. They mostly wait for real time, so many
-// fit on one processor. But a cluster that runs late gets the verdict `unknown`. The limit rises
-// one by one while the machine has room, and falls when it has none, whoever causes the load.
+// Decides how many clusters of processes run concurrently. They mostly wait for real time, so many
+// fit on one CPU. But a cluster that runs late gets the verdict `unknown`. The limit rises
+// additively while the machine has spare capacity, and falls when it has none, whoever causes the
+// load.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@ namespace search {
 // The machine since the last sample.
 struct Load {
   raft::Time at{};
-  double busy = 0;               // the share of time in which the processors worked, 0 to 1
+  double busy = 0;               // CPU utilization, 0 to 1
   raft::Duration late{};         // how late a sleeping process woke up
   std::uint64_t free_bytes = 0;  // of memory
 };

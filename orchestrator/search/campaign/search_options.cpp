@@ -18,7 +18,7 @@ std::string quoted_words(const std::vector<std::string>& command) {
   return text;
 }
 
-// The file may come from a stranger, so the user sees what it executes before that happens.
+// The file may be untrusted, so the user sees what it executes before that happens.
 void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& console) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (*kind == scenario::default_kind() || kind->library == "builtin") continue;

@@ -29,14 +29,14 @@ std::set<std::string> campaign_files(const std::vector<std::string>& paths) {
 
 squall::Result<Shards> read_shards(const std::vector<std::string>& paths) {
   const std::set<std::string> files = campaign_files(paths);
-  if (files.empty()) return squall::Error{"no file campaign-*.json is there"};
+  if (files.empty()) return squall::Error{"no campaign-*.json file was found"};
   Shards shards;
   for (const std::string& file : files) {
     const auto text = text_of_file(file);
     if (!text) return squall::Error{"cannot read " + file};
     const auto campaign = search::campaign_from(*text);
     if (!campaign)
-      return squall::Error{fmt::format("{} is no campaign: {}", file, campaign.error())};
+      return squall::Error{fmt::format("{} is not a campaign file: {}", file, campaign.error())};
     const search::Campaign& other = shards.empty() ? *campaign : shards.begin()->second;
     if (other.id != campaign->id) {
       return squall::Error{

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when a seed of a soak is slow, and when it has to end unfinished. Pure.
+// Decides when a seed of a soak is slow, and when it is aborted. Pure.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace search {
 enum class SeedStatus : std::uint8_t {
   in_time,
   slow,     // it is named, and later results do not wait for it
-  overdue,  // it is ended
+  overdue,  // it is aborted
 };
 
 struct RunningSeed {

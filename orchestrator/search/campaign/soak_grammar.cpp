@@ -36,7 +36,7 @@ void check_fault_words(const search::Grammar& grammar, const std::vector<std::st
                       hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
 }
 
-// A fault that this grammar lacks is no mistake, so that one command serves several kinds.
+// A fault that this grammar lacks is not an error, so that one command serves several kinds.
 void check_left_out_faults(const search::Grammar& grammar, const search::Limits& limits) {
   if (limits.without.empty()) return;
   std::set<std::string_view> known(grammar.faults.begin(), grammar.faults.end());

@@ -70,7 +70,7 @@ class Soak {
  public:
   Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
       : options_(options), grammar_(grammar), console_(console) {
-    spare_disks_if_needed();
+    drop_disk_faults_if_needed();
     campaign_.id = campaign_id(options_, grammar);
     campaign_.commit = options.commit;
     campaign_.shard = options.shard;
@@ -134,7 +134,7 @@ class Soak {
       console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
                                  exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
     if (exit_code_ >= kSignalled && !campaign_.finished)
-      console_.prose("Interrupted. The same command with --resume goes on.\n");
+      console_.prose("Interrupted. The same command with --resume continues it.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
     return code == kPass && reports_written_ == false ? kHarnessError : code;
@@ -173,7 +173,7 @@ class Soak {
     reports_written_ = write_reports(options_.reports, outcome_, console_);
   }
 
-  void spare_disks_if_needed() {
+  void drop_disk_faults_if_needed() {
     if (options_.disk_faults == false) options_.limits.spares_disks = true;
     if (options_.disk_faults) return;
     const std::string& name = options_.limits.kind;
@@ -188,7 +188,7 @@ class Soak {
     console_.warn("This soak draws no disk faults: " + why);
   }
 
-  // A measured scale is no part of the campaign's id: each shard measures another. Returns the
+  // A measured scale is not part of the campaign's id: each shard measures another. Returns the
   // exit code if the measurement fails, or 0.
   int fit_to_time_scale() {
     const scenario::Scenario sample = scenario_of({options_.seed});
@@ -212,7 +212,8 @@ class Soak {
   bool resume() {
     const auto text = text_of_file(file());
     if (!text) {
-      console_.warn("No earlier soak has these options and this commit, so this one starts anew.");
+      console_.warn(
+          "No earlier soak has these options and this commit, so this one starts from scratch.");
       return true;
     }
     const auto earlier = search::campaign_from(*text);

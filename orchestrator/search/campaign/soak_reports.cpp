@@ -50,9 +50,9 @@ RunRecord case_of_group(const search::Group& group, std::uint64_t seeds) {
 
 // Nothing in a fenced block is markup, and only as many backticks as began it can end it.
 std::string fenced_block(std::string_view raw) {
-  constexpr std::size_t kMostBytes = 3000;
+  constexpr std::size_t kMaxBytes = 3000;
   const std::string whole = report::printable_lines(raw);
-  const std::string_view text = squall::first_bytes(whole, kMostBytes);
+  const std::string_view text = squall::first_bytes(whole, kMaxBytes);
   std::string fence = "```";
   while (text.find(fence) != text.npos)
     fence += '`';
@@ -61,9 +61,9 @@ std::string fenced_block(std::string_view raw) {
 
 // For squall's own words, which may have come through the file of a campaign.
 std::string without_markup(std::string_view raw) {
-  constexpr std::size_t kMostColumns = 300;
+  constexpr std::size_t kMaxColumns = 300;
   std::string text;
-  for (const char c : report::brief(raw, kMostColumns)) {
+  for (const char c : report::brief(raw, kMaxColumns)) {
     if (std::string_view("\\`*_[]<>&#|~!$@").find(c) != std::string_view::npos) text += '\\';
     text += c;
   }
@@ -130,7 +130,7 @@ std::string soak_junit(const SoakOutcome& outcome) {
 }
 
 std::string soak_markdown(const SoakOutcome& outcome) {
-  constexpr std::size_t kMostSections = 50;
+  constexpr std::size_t kMaxSections = 50;
   const search::Campaign& campaign = outcome.campaign;
   std::string text = fmt::format("## squall soak: {}\n", word_for(outcome.exit_code));
   text += fenced_block(fmt::format("{}\ncommit of squall: {}", outcome.title, campaign.commit));
@@ -149,10 +149,10 @@ std::string soak_markdown(const SoakOutcome& outcome) {
   std::stable_partition(groups.begin(), groups.end(), [](const auto& group) {
     return group.verdict == search::TrialVerdict::fail && !group.is_known;
   });
-  for (std::size_t i = 0; i < std::min(groups.size(), kMostSections); ++i)
+  for (std::size_t i = 0; i < std::min(groups.size(), kMaxSections); ++i)
     text += section_of(groups[i]);
-  if (groups.size() > kMostSections)
-    text += fmt::format("\nThe console has {} more.\n", groups.size() - kMostSections);
+  if (groups.size() > kMaxSections)
+    text += fmt::format("\nThe console has {} more.\n", groups.size() - kMaxSections);
   return text;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The result of a soak, or of its merged shards, for continuous integration. Pure.
+// The result of a soak, or of its merged shards, for CI. Pure.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace commands {
 // Seeds that are known one by one. A campaign only counts them.
 class SeedRecords {
  public:
-  // Of the seeds that passed, and of each group. Readers of JUnit are slow with more.
+  // Of the seeds that passed, and of each group. JUnit viewers are slow with more.
   static constexpr std::uint64_t kMost = 1000;
 
   // For a seed that the campaign counts. `group` is null if it passed.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The points of `squall sweep`: a power loss before and after each call that a run makes on a disk.
+// The points of `squall sweep`: a power loss before and after each disk syscall of a run.
 #pragma once
 
 #include <compare>
@@ -18,7 +18,7 @@ struct PointClass {
   node::DiskCall call = node::DiskCall::any;
   bool after = false;
   std::string role;        // of the node at its call: "leader", "follower", or "node" if unknown
-  bool all_nodes = false;  // lose their power; otherwise that node alone
+  bool all_nodes = false;  // lose power; otherwise that node alone
 
   friend auto operator<=>(const PointClass&, const PointClass&) = default;
 };

@@ -19,7 +19,7 @@
 namespace commands {
 namespace {
 
-// A simulated node in an endless loop stops virtual time, so time_limit alone would never end it.
+// A simulated node in an infinite loop stops virtual time, so time_limit alone would never end it.
 // A trial may run twice: in memory, and with files.
 void limit_processor_time(const scenario::Scenario& scenario) {
   rlimit limit{};
@@ -157,7 +157,7 @@ search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage)
   ScenarioRunOptions options = request.options;
   TrialObservers observers(coverage);
   options.observer = &observers;
-  options.reads_ahead = !options.simulate;  // other trials use the other processors
+  options.reads_ahead = !options.simulate;  // other trials use the other CPUs
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   const raft::Time began = proxy::monotonic_now();
   search::Trial trial = trial_of(run_scenario(request.scenario, options, silent),
@@ -197,7 +197,7 @@ int exit_code_of(search::TrialVerdict verdict) {
   return kHarnessError;
 }
 
-// The worker is squall's process, so its crash accuses only squall's own Raft, which runs in it.
+// The worker is squall's process, so its crash implicates only squall's own Raft, which runs in it.
 // The host of a library catches the crashes within that, and programs have processes of their own.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash) {
   search::Trial trial;

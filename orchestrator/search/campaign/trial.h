@@ -23,7 +23,7 @@ int exit_code_of(search::TrialVerdict verdict);
 
 // For a worker that ended within this trial. `crash` is that of Workers::Done.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash);
-// For a trial that was ended because it was overdue. `folder` is empty if it did not report one.
+// For a trial that was aborted because it timed out. `folder` is empty if it did not report one.
 search::Trial unfinished_trial(const TrialRequest& request, const std::string& folder,
                                double seconds);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts the operations that ended while a fault was in force or a node was down. If hardly any of
-// them succeeded, the faults met an idle cluster, and a pass says little.
+// Counts the operations that ended while a fault was active or a node was down. If hardly any of
+// them succeeded, the faults hit an idle cluster, and a pass says little.
 #pragma once
 
 #include <cstdint>

@@ -50,7 +50,7 @@ class Inquiry {
   void count_run(const scenario::Scenario& scenario);
   std::uint64_t runs() const { return runs_; }
 
-  // These two erase the line of progress first. The second one wraps its text.
+  // These two erase the progress line first. The second one wraps its text.
   void print(const std::string& text);
   void say(const std::string& text);
   void print_json(const std::string& line) { console_.json(line); }

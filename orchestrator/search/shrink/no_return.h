@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The moment of no return: the one from which on every continuation of a failing run fails.
+// The moment of no return: the one after which every continuation of a failing run fails.
 #pragma once
 
 #include "orchestrator/search/shrink/reruns.h"

@@ -11,9 +11,9 @@
 namespace commands {
 namespace {
 
-constexpr std::size_t kMostNamedMessages = 60;
+constexpr std::size_t kMaxNamedMessages = 60;
 
-// Replaces faults of messages by steps that name each message, and keeps those that matter.
+// Replaces message faults with steps that name each message, and keeps those that matter.
 void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
   const scenario::Scenario before = shrinker.best();
   for (std::size_t step = before.steps.size(); step-- > 0;) {
@@ -22,7 +22,7 @@ void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
     for (const bool exact : {true, false}) {
       if (!story) break;
       std::vector<search::Tree> named = story->named_messages(step, exact);
-      if (named.empty() || named.size() > kMostNamedMessages) continue;
+      if (named.empty() || named.size() > kMaxNamedMessages) continue;
       if (original.find("when")) search::put(named.front(), "when", *original.find("when"));
       search::Tree candidate = shrinker.tree();
       std::vector<search::Tree>& steps = search::entry(candidate, "steps").children;

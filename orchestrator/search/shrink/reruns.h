@@ -57,7 +57,7 @@ class Reruns {
 
   Reruns(Inquiry& inquiry, bool is_simulated) : inquiry_(inquiry), is_simulated_(is_simulated) {}
 
-  // Runs the scenario so many times, each with its own change, until `wants_more` returns false.
+  // Runs the scenario `times` times, each with its own change, until `wants_more` returns false.
   // Returns false if the time was up first.
   bool repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
               const std::function<bool(const search::Trial&)>& wants_more) const;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the shrinker from exchanging one failure for another. All reasons for which a cluster
-// stands still break the same rule, so the places at which its nodes are stuck count too.
+// stalls break the same rule, so the places at which its nodes are stuck count too.
 #pragma once
 
 #include "orchestrator/scenario/scenario.h"

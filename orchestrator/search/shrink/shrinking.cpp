@@ -158,11 +158,11 @@ search::FindFailures Shrinking::finder_of_failing_seeds() const {
 // On processes, each run of a stretched scenario takes longer by its factor. Under the scheduler,
 // each takes seconds.
 scenario::Duration Shrinking::time_for(const scenario::Scenario& scenario) const {
-  constexpr unsigned kMostFactor = 10;
+  constexpr unsigned kMaxFactor = 10;
   const unsigned factor = !reruns_.is_simulated()                  ? scenario.scaled_by.value_or(1)
                           : scenario::has_scheduled_kind(scenario) ? 2
                                                                    : 1;
-  return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMostFactor));
+  return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMaxFactor));
 }
 
 void Shrinking::throw_if_time_is_up() const {

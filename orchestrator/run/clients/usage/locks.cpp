@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients compete for locks with leases. A holder writes with its token, renews, and releases. Now
-// and then it walks away, as a process that crashes or stalls does: its lease must then end in
+// and then it walks away, as a process that crashes or stalls does: its lease must then expire in
 // time. Later it comes back with its old token, which the server must refuse once the lock has
 // another holder. Its late release must not free that holder's lock either.
 #include <deque>
@@ -13,9 +13,9 @@
 namespace run {
 namespace {
 
-class LockUsage final : public Usage {
+class LockGenerator final : public Usage {
  public:
-  explicit LockUsage(const scenario::WorkloadSpec& spec)
+  explicit LockGenerator(const scenario::WorkloadSpec& spec)
       : keys_(spec.keys),
         ttl_ms_(std::chrono::ceil<std::chrono::milliseconds>(spec.ttl).count()),
         clients_(spec.clients) {}
@@ -41,7 +41,7 @@ class LockUsage final : public Usage {
         contender.has_released = true;
         return {with_grant(node::OpKind::release, *contender.former, id)};
       }
-      // Once at most: more renewals would keep the lease from ever ending.
+      // Once at most: more renewals would keep the lease from ever expiring.
       if (percent >= 96 && std::exchange(contender.may_renew_former, false) &&
           serves(node::OpKind::renew))
         return {with_grant(node::OpKind::renew, *contender.former, id)};
@@ -99,7 +99,7 @@ class LockUsage final : public Usage {
            last_owners_.at(contender.former->key) != contender.former->owner;
   }
 
-  // A lock that waits for the end of a lease is seldom granted, so one lock always stays busy.
+  // A lock that waits for a lease to expire is seldom granted, so one lock always stays busy.
   bool may_walk_away_from(const std::string& key) const { return keys_ == 1 || key != "l1"; }
   bool serves(node::OpKind kind) const { return !unsupported_.contains(kind); }
 
@@ -135,7 +135,7 @@ class LockUsage final : public Usage {
 }  // namespace
 
 std::unique_ptr<Usage> usage_of_locks(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<LockUsage>(spec);
+  return std::make_unique<LockGenerator>(spec);
 }
 
 }  // namespace run

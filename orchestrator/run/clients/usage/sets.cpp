@@ -6,12 +6,12 @@
 namespace run {
 namespace {
 
-constexpr std::size_t kLargestSet = 250;
+constexpr std::size_t kMaxSetSize = 250;
 
-class SetUsage final : public Usage {
+class SetGenerator final : public Usage {
  public:
-  explicit SetUsage(const scenario::WorkloadSpec& spec)
-      : mix_(spec.mix), keys_('s', spec.keys, kLargestSet) {}
+  explicit SetGenerator(const scenario::WorkloadSpec& spec)
+      : mix_(spec.mix), keys_('s', spec.keys, kMaxSetSize) {}
 
   Call next(std::size_t, const std::string& id, raft::Random& random) override {
     if (draws_read(mix_, random))
@@ -34,7 +34,7 @@ class SetUsage final : public Usage {
 }  // namespace
 
 std::unique_ptr<Usage> usage_of_sets(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<SetUsage>(spec);
+  return std::make_unique<SetGenerator>(spec);
 }
 
 }  // namespace run

@@ -11,21 +11,21 @@
 namespace run {
 namespace {
 
-constexpr std::size_t kLongestList = 32;
-constexpr std::size_t kMostTransactionSteps = 4;
+constexpr std::size_t kMaxListLength = 32;
+constexpr std::size_t kMaxTransactionSteps = 4;
 
 node::Operation transaction_of(const std::vector<node::TxnStep>& steps) {
   return operation_with(node::OpKind::txn, steps.front().key, {.txn = steps});
 }
 
-class TransactionUsage final : public Usage {
+class TransactionGenerator final : public Usage {
  public:
-  explicit TransactionUsage(const scenario::WorkloadSpec& spec)
-      : mix_(spec.mix), keys_('t', spec.keys, kLongestList) {}
+  explicit TransactionGenerator(const scenario::WorkloadSpec& spec)
+      : mix_(spec.mix), keys_('t', spec.keys, kMaxListLength) {}
 
   Call next(std::size_t, const std::string& id, raft::Random& random) override {
     std::vector<node::TxnStep> steps;
-    const std::uint64_t count = random.between(1, kMostTransactionSteps);
+    const std::uint64_t count = random.between(1, kMaxTransactionSteps);
     for (std::uint64_t number = 1; number <= count; ++number) {
       if (draws_read(mix_, random)) {
         steps.push_back({false, keys_.draw_to_read(random)});
@@ -42,7 +42,7 @@ class TransactionUsage final : public Usage {
     const std::vector<std::string> keys = keys_.written();
     for (const std::string& key : keys) {
       steps.push_back({false, key});
-      if (steps.size() < kMostTransactionSteps && key != keys.back()) continue;
+      if (steps.size() < kMaxTransactionSteps && key != keys.back()) continue;
       reads.push_back(transaction_of(steps));
       steps.clear();
     }
@@ -57,7 +57,7 @@ class TransactionUsage final : public Usage {
 }  // namespace
 
 std::unique_ptr<Usage> usage_of_transactions(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<TransactionUsage>(spec);
+  return std::make_unique<TransactionGenerator>(spec);
 }
 
 }  // namespace run

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What clients ask of a server in the workloads beyond registers. A usage chooses operations and
-// judges nothing: checks/workloads/ does that from the history.
+// Generates the client operations of the workloads other than registers. A generator checks
+// nothing: checks/workloads/ does that from the history.
 #pragma once
 
 #include <memory>
@@ -53,7 +53,7 @@ std::unique_ptr<Usage> usage_of_watches(const scenario::WorkloadSpec& spec, unsi
 
 node::Operation operation_with(node::OpKind kind, std::string key,
                                const node::RequestFields& fields = {});
-// True with the share of reads in the mix.
+// True with the probability of a read in the mix.
 bool draws_read(const scenario::Mix& mix, raft::Random& random);
 // The fields of a success. Empty ones for any other outcome.
 node::ReplyFields reply_of(const evidence::Operation& end);

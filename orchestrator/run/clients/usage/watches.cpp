@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Every second client watches a key, and the others write to the watched keys. A watcher asks its
+// Every second client watches a key, and the others write to the watched keys. A watcher polls its
 // driver for the events that have arrived on its stream. The events of an answer that came too late
 // are gone from that stream, so after any failure the watcher opens a new one.
 #include <algorithm>
@@ -9,14 +9,14 @@
 namespace run {
 namespace {
 
-// A watcher reconnects without need after one in so many answers with events. It never leaves a
+// A watcher reconnects voluntarily after one in this many answers with events. It never leaves a
 // silent stream, since that would hide a stream that has stalled.
 constexpr std::uint64_t kAnswersPerStream = 30;
 
-class WatchUsage final : public Usage {
+class WatchGenerator final : public Usage {
  public:
   // Watchers can disagree only if a key has two of them.
-  WatchUsage(const scenario::WorkloadSpec& spec, unsigned nodes)
+  WatchGenerator(const scenario::WorkloadSpec& spec, unsigned nodes)
       : nodes_(nodes),
         request_timeout_(spec.request_timeout),
         watchers_(spec.clients / 2),
@@ -100,7 +100,7 @@ class WatchUsage final : public Usage {
 }  // namespace
 
 std::unique_ptr<Usage> usage_of_watches(const scenario::WorkloadSpec& spec, unsigned nodes) {
-  return std::make_unique<WatchUsage>(spec, nodes);
+  return std::make_unique<WatchGenerator>(spec, nodes);
 }
 
 }  // namespace run
