@@ -22,9 +22,9 @@ NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10,
 CONFLICT = 30
 LONGEST_LINE = 1 << 26
 CHUNKED = b"\r\ntransfer-encoding: chunked"
-PATIENCE_SECONDS = 30  # squall's clients give up by themselves; this only frees the connection
+PATIENCE_SECONDS = 30  # squall's clients time out by themselves; this only frees the connection
 STATUS_SECONDS = 1
-ABANDONED_SECONDS = 10  # a watcher that has not asked for so long has moved to another node
+ABANDONED_SECONDS = 10  # a watcher that has not polled for this long has moved to another node
 
 
 class Failure(Exception):
@@ -33,7 +33,7 @@ class Failure(Exception):
         self.code = code
 
 
-# How a server that is down, slow or cut off shows. Any other exception is a bug of the driver.
+# Raised when a server is down, slow or partitioned. Any other exception is a driver bug.
 TROUBLE = (Failure, OSError, EOFError, asyncio.TimeoutError)
 
 

@@ -10,7 +10,7 @@
 namespace node {
 namespace {
 
-// A byte that is not zero, before `end`; all are equally likely.
+// A non-zero byte before `end`, chosen uniformly.
 std::optional<std::uint64_t> written_byte(Medium& medium, FileId file, std::uint64_t begin,
                                           std::uint64_t end, raft::Random& random) {
   constexpr std::uint64_t kPart = 1 << 16;

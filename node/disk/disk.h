@@ -25,7 +25,7 @@ inline constexpr std::chrono::microseconds kHangs = std::chrono::microseconds::m
 
 struct Admission {
   int error = 0;            // the errno value with which the call fails; 0: it does not
-  std::uint64_t bytes = 0;  // of a write: so many are written
+  std::uint64_t bytes = 0;  // how many bytes of a write are stored
 };
 
 class Disk {
@@ -35,7 +35,7 @@ class Disk {
 
   // A PowerLoss halts the disk at once. It and a CorruptFile take effect in process_ended().
   void order(const DiskOrder& order);
-  // The process shall exit in order, so the disk is no longer slow for it.
+  // The process is shutting down gracefully, so the disk is no longer slow for it.
   void process_stopping() { stopping_ = true; }
   // Also call it after an order for a node that is down. Returns whether the power was lost.
   bool process_ended(Medium& medium);

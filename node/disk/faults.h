@@ -209,7 +209,7 @@ struct DiskPoint {
   friend bool operator==(const DiskPoint&, const DiskPoint&) = default;
 };
 
-// The disk comes to a standstill at this point. Without one, it goes on.
+// The disk halts at this point. Without a point, it resumes.
 struct HaltAt {
   std::optional<DiskPoint> point;
 };

@@ -16,7 +16,7 @@ std::uint64_t next_multiple(std::uint64_t offset, std::uint64_t unit) {
   return (offset / unit + 1) * unit;
 }
 
-// A set of offsets. Each range includes its beginning, but not its end.
+// A set of offsets, as half-open ranges.
 class Ranges {
  public:
   void add(std::uint64_t from, std::uint64_t to) {

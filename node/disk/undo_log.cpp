@@ -11,9 +11,9 @@ namespace {
 
 // Beyond these limits the log makes its changes durable, as a kernel does that is short of memory.
 // The supervisor holds a descriptor for each file that the log mentions.
-constexpr std::uint64_t kMostUndoBytes = 256 << 20;
-constexpr std::size_t kMostUndoFiles = 128;
-constexpr std::size_t kMostUndoNames = 128;
+constexpr std::uint64_t kMaxUndoBytes = 256 << 20;
+constexpr std::size_t kMaxUndoFiles = 128;
+constexpr std::size_t kMaxUndoNames = 128;
 
 std::uint64_t memory_of(const FileChange& change) {
   return sizeof change + change.old_bytes.size();
@@ -31,7 +31,7 @@ void commit_up_to_last(std::vector<NameChange>& names, const Concerns& concerns)
   std::for_each(last, names.rend(), [](NameChange& change) { change.durable_on_linux = true; });
 }
 
-// Behind the last byte of the range that is not zero. Servers cut off many megabytes of
+// The offset past the last non-zero byte of the range. Servers truncate many megabytes of
 // preallocated zeros at each start, and other calls wait meanwhile.
 std::uint64_t end_of_data(Medium& medium, FileId file, std::uint64_t begin, std::uint64_t end) {
   constexpr std::uint64_t kPart = 1 << 16;
@@ -113,7 +113,7 @@ void UndoLog::before_write(Medium& medium, FileId file, std::string_view path, s
   const std::uint64_t size = medium.size(file);
   revive_stale_pages(*unsynced, offset, offset + length, size);
   if (offset + length > size) unsynced->resized_after = name_changes_;
-  if (offset < size && std::min(length, size - offset) > kMostUndoBytes) return overflow();
+  if (offset < size && std::min(length, size - offset) > kMaxUndoBytes) return overflow();
   add(*unsynced, {offset, length, size, offset < size ? medium.read(file, offset, length) : ""});
 }
 
@@ -128,7 +128,7 @@ void UndoLog::before_resize(Medium& medium, FileId file, std::string_view path,
     revive_stale_pages(*unsynced, size, old_size, old_size);
     // Undoing it extends the file with zeros.
     const std::uint64_t length = end_of_data(medium, file, size, old_size) - size;
-    if (length > kMostUndoBytes) return overflow();
+    if (length > kMaxUndoBytes) return overflow();
     cut_off = medium.read(file, size, length);
   }
   add(*unsynced, {size, 0, old_size, std::move(cut_off)});
@@ -146,7 +146,7 @@ void UndoLog::name_changed(NameChange change) {
   if (change.replaced) moved_in_.erase(*change.replaced);
   if (blind_) return;
   change.number = ++name_changes_;
-  if (names_.size() == kMostUndoNames) names_.erase(names_.begin());
+  if (names_.size() == kMaxUndoNames) names_.erase(names_.begin());
   names_.push_back(std::move(change));
 }
 
@@ -178,7 +178,7 @@ void UndoLog::file_synced(FileId file) {
   });
 }
 
-// Sizes are in the file system's journal, and stay. The writes since the last shortening are lost.
+// Sizes are in the file system's journal, and stay. The writes since the last truncation are lost.
 void UndoLog::file_sync_failed(Medium& medium, FileId file) {
   const auto found = files_.find(file);
   if (found == files_.end()) return;
@@ -223,7 +223,7 @@ void UndoLog::overflow() {
 }
 
 void UndoLog::write_back_if_large() {
-  if (bytes_ > kMostUndoBytes || files_.size() > kMostUndoFiles) overflow();
+  if (bytes_ > kMaxUndoBytes || files_.size() > kMaxUndoFiles) overflow();
 }
 
 void UndoLog::lose_sight_of(FileId file, std::string_view path, std::string_view how) {
@@ -268,7 +268,7 @@ void UndoLog::check_invariants() const {
   }
   RAFT_ASSERT(bytes == bytes_);
   RAFT_ASSERT(!blind_ || (files_.empty() && names_.empty()));
-  RAFT_ASSERT(names_.size() <= kMostUndoNames);
+  RAFT_ASSERT(names_.size() <= kMaxUndoNames);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     RAFT_ASSERT(!names_[i].durable_in_posix);  // it would have left the log
     if (i == 0) continue;
@@ -283,7 +283,7 @@ UndoLog::Unsynced UndoLog::release() {
   Unsynced all;
   for (auto& [file, unseen] : std::exchange(unseen_, {})) {
     file_synced(file);  // the node may have called msync
-    // SQLite builds this index of its log anew at each start.
+    // SQLite rebuilds this WAL index at each start.
     if (!unseen.path.ends_with("-shm")) all.unseen.push_back(std::move(unseen));
   }
   if (std::exchange(has_overflowed_, false))

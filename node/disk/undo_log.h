@@ -18,7 +18,7 @@
 namespace node {
 
 inline constexpr std::uint64_t kSectorBytes = 512;  // the unit that a disk writes atomically
-inline constexpr std::uint64_t kPageBytes = 4096;   // the unit of the kernel's cache
+inline constexpr std::uint64_t kPageBytes = 4096;   // the unit of the page cache
 
 // A write, or a resize, which replaces everything from the new size on.
 struct FileChange {
@@ -95,7 +95,7 @@ class UndoLog {
     std::vector<NameChange> names;  // oldest first
     std::vector<Unseen> unseen;
   };
-  // At a power loss: hands over all changes, and begins anew.
+  // At a power loss: returns all changes, and clears the log.
   Unsynced release();
 
  private:
@@ -104,7 +104,7 @@ class UndoLog {
     bool synced = false;
   };
 
-  // Null if the file is out of sight.
+  // Null if the file is not tracked.
   UnsyncedFile* changing(FileId file, std::string_view path);
   void add(UnsyncedFile& file, FileChange change);
   void revive_stale_pages(UnsyncedFile& file, std::uint64_t from, std::uint64_t to,

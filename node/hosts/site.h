@@ -54,11 +54,11 @@ class Child {
 
   virtual ~Child() = default;
 
-  // As those of Program.
+  // See Program.
   virtual void terminate() = 0;
   virtual void quit() = 0;
   virtual void kill() = 0;
-  // Returns true once all its processes are at rest. Call it until then.
+  // Returns true once all its processes are stopped. Poll it until then.
   virtual bool pause() = 0;
   virtual void resume() = 0;
   // Once, when `output` has been closed.

@@ -14,9 +14,9 @@ namespace {
 
 using Lines = std::vector<std::string_view>;
 
-constexpr std::size_t kLongestCause = 1000;    // bytes
-constexpr std::size_t kLongestMessage = 10;    // lines of a panic
-constexpr std::size_t kLongestMemoryMap = 60;  // lines after the summary of a sanitizer
+constexpr std::size_t kMaxCauseBytes = 1000;
+constexpr std::size_t kMaxPanicLines = 10;      // lines of a panic
+constexpr std::size_t kMaxMemoryMapLines = 60;  // lines after the summary of a sanitizer
 
 Lines lines_with_text(std::string_view text) {
   Lines lines;
@@ -89,7 +89,7 @@ std::string cause_above_stack(const Lines& lines) {
   }
   if (end == 0) return std::string(lines.back());
   const std::size_t panic =
-      line_before(lines, end, kLongestMessage, {"panic: ", "fatal error: ", "SIG"});
+      line_before(lines, end, kMaxPanicLines, {"panic: ", "fatal error: ", "SIG"});
   if (is_go && panic < end) return std::string(lines[panic]);
   std::string cause(lines[end - 1]);
   // Rust prints the place on one line and the message on the next.
@@ -148,7 +148,7 @@ std::string trimmed_go_place(const Lines& lines) {
   for (std::size_t at = start_of_stack(lines, lines.size()); at < lines.size(); ++at) {
     if (lines[at].starts_with("goroutine ") && has_part(lines[at], "[runn")) {
       const bool has_panic =
-          line_before(lines, at, kLongestMessage, {"panic: ", "fatal error: "}) < at;
+          line_before(lines, at, kMaxPanicLines, {"panic: ", "fatal error: "}) < at;
       return has_panic ? own_go_place(lines, at, GoPaths::any) : "";
     }
   }
@@ -213,20 +213,20 @@ std::string place_of_crash(std::string_view tail) {
   for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
     if (place.empty() && !lines.empty()) place = find(lines);
   }
-  return std::string(squall::first_bytes(place, kLongestCause));
+  return std::string(squall::first_bytes(place, kMaxCauseBytes));
 }
 
 std::string cause_of_crash(std::string_view tail) {
   const Lines lines = lines_up_to_crash(tail);
   if (lines.empty()) return {};
   if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";
-  const std::size_t summary = line_before(lines, lines.size(), kLongestMemoryMap, {"SUMMARY: "});
+  const std::size_t summary = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
   const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
   std::string cause = by_sanitizer ? std::string(lines[summary]) : cause_above_stack(lines);
   const bool is_panic = by_sanitizer || begins_with_any(cause, {"panic: ", "fatal error: "});
   if (const std::string_view assertion = last_assertion(lines); !is_panic && !assertion.empty())
     cause = assertion;
-  return std::string(squall::first_bytes(cause, kLongestCause));
+  return std::string(squall::first_bytes(cause, kMaxCauseBytes));
 }
 
 }  // namespace node

@@ -9,7 +9,7 @@
 
 namespace node {
 
-// So much of the end of stderr holds the stacks of some thousand goroutines.
+// Enough of the end of stderr for the stacks of a few thousand goroutines.
 inline constexpr std::size_t kCrashTailBytes = 1 << 20;
 
 // The `printed` lines for the report `stuck` of a program: the beginning of one, and a whole one.

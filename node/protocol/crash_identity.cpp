@@ -16,7 +16,7 @@ namespace node {
 namespace {
 
 // std::regex recurses for each character.
-constexpr std::size_t kLongestIdentifiedText = 2000;  // bytes
+constexpr std::size_t kMaxIdentifiedBytes = 2000;
 
 bool is_in_word(char c) {
   const auto byte = static_cast<unsigned char>(c);
@@ -63,11 +63,11 @@ bool tells_of_a_crash(const std::string& text) {
 
 std::string without_values(std::string_view text) {
   std::string line;
-  // Which thread meets a bug is chance.
-  static const std::regex kByChance(
+  // Which thread hits a bug is incidental.
+  static const std::regex kIncidental(
       R"(^squall-node error: |thread '[^']*' (?:\(\d+\) )?|Exception in thread "[^"]*" )");
   std::istringstream words{std::regex_replace(
-      std::string(squall::first_bytes(text, kLongestIdentifiedText)), kByChance, "")};
+      std::string(squall::first_bytes(text, kMaxIdentifiedBytes)), kIncidental, "")};
   for (std::string word; words >> word;)
     line += (line.empty() ? "" : " ") + without_folders(word);
   static const std::regex kSourceLine(R"(([\w-]+\.(?:go|c|cc|cpp|cxx|h|hh|hpp|rs|py|java)"
@@ -82,7 +82,7 @@ std::string identity_of_crash(std::string_view reason, int exit_code, int signal
   for (const std::string_view context :
        {"; before that: ", " (before it was ready)", "it was not ready yet"})
     reason = reason.substr(0, reason.find(context));
-  std::string cause(squall::first_bytes(reason, kLongestIdentifiedText));
+  std::string cause(squall::first_bytes(reason, kMaxIdentifiedBytes));
   // A host may put the end of its program before the words. The exit code is then the host's own.
   static const std::regex kEnd(R"(^.*? ended (?:before init_ok )?with (exit code|signal) (\d{1,3}))"
                                R"((?: \([^)]*\))?(?: before it was ready)?(?:: )?)");

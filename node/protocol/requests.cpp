@@ -15,9 +15,9 @@ namespace {
 
 using FieldsJson = nlohmann::json;
 
-constexpr int kDeepestFields = 20;
+constexpr int kMaxFieldDepth = 20;
 // A year. Times that are computed from it cannot overflow.
-constexpr std::int64_t kLongestTtlMs = 365LL * 24 * 3600 * 1000;
+constexpr std::int64_t kMaxTtlMs = 365LL * 24 * 3600 * 1000;
 
 class BadField : public std::runtime_error {
  public:
@@ -97,7 +97,7 @@ RequestFields request_in(OpKind kind, const FieldsJson& object) {
   if (kind == OpKind::txn) request.txn = steps_field(object);
   if (kind == OpKind::acquire || names_a_grant(kind)) request.owner = text_field(object, "owner");
   if (kind == OpKind::acquire || kind == OpKind::renew)
-    request.ttl_ms = number_field(object, "ttl_ms", 1, kLongestTtlMs);
+    request.ttl_ms = number_field(object, "ttl_ms", 1, kMaxTtlMs);
   if (names_a_grant(kind)) {
     request.token = number_field(object, "token");
     request.lease = text_field(object, "lease");
@@ -123,7 +123,7 @@ ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
     reply.token = number_field(object, "token");
     if (!field_or_null(object, "lease").is_null()) reply.lease = text_field(object, "lease");
     if (!field_or_null(object, "ttl_ms").is_null())
-      reply.ttl_ms = number_field(object, "ttl_ms", 1, kLongestTtlMs);
+      reply.ttl_ms = number_field(object, "ttl_ms", 1, kMaxTtlMs);
   } else if (kind == OpKind::watch) {
     for (const FieldsJson& event : list_field(object, "events"))
       reply.events.push_back({number_field(event, "revision", 1), text_field(event, "value")});
@@ -136,7 +136,7 @@ squall::Result<Fields> parse_fields(OpKind kind, std::string_view text,
                                     Fields (*read)(OpKind, const FieldsJson&)) {
   RAFT_ASSERT(!is_of_register(kind));
   const auto shallow = [](int depth, FieldsJson::parse_event_t, FieldsJson&) {
-    return depth <= kDeepestFields;
+    return depth <= kMaxFieldDepth;
   };
   const FieldsJson object = FieldsJson::parse(text, shallow, false);
   if (!object.is_object()) return squall::Error{"is no JSON object"};

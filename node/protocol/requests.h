@@ -62,7 +62,7 @@ std::string text_of(OpKind kind, const ReplyFields& reply);
 squall::Result<RequestFields> request_fields(OpKind kind, std::string_view text);
 squall::Result<ReplyFields> reply_fields(OpKind kind, std::string_view text);
 
-// Whether the operation changes nothing, so that a client may repeat it.
+// Whether the operation changes nothing, so that a client may retry it.
 bool only_reads(const Operation& operation);
 
 }  // namespace node

@@ -36,7 +36,7 @@ struct WayIn {
   bool has_own_network = false;     // a network namespace, with ports and connections
   bool is_installed = false;        // its program comes from a package, which a machine may lack
   bool has_driver = false;          // requests go through its own client, with values of any text
-  bool gets_requests_once = false;  // clients never repeat a request, and open no session
+  bool gets_requests_once = false;  // clients never retry a request, and open no session
   bool is_polled = false;           // it reports no role and no term; squall asks who leads
   bool serves_late = false;         // the cluster may need time to serve once its nodes are ready
   bool starts_once_added = false;   // a new member can start only after the others have accepted it

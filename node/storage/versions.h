@@ -12,7 +12,7 @@ namespace node {
 inline constexpr std::uint32_t kOwnerlessVersion = 1;
 inline constexpr std::uint32_t kFileVersion = 2;
 
-// A later release wrote the file. It may be intact, so this is no CorruptLog.
+// A later release wrote the file. It may be intact, so this is not a CorruptLog.
 class NewerVersion : public std::runtime_error {
  public:
   NewerVersion(const std::string& file, std::uint32_t version);

@@ -35,9 +35,8 @@ node::PeerBytes notice_of_loss(NodeId node, proxy::MessageId call, bool is_unrea
   return notice;
 }
 
-// The clerks end in order if they find fault with the service. That they have ended is then no
-// news.
-std::string last_words(const std::string& end) {
+// The clerks exit with code 1 if they find a bug in the service. Only their reason matters then.
+std::string clerk_failure_reason(const std::string& end) {
   constexpr std::string_view kOrderly = "the program ended with exit code 1: ";
   return end.starts_with(kOrderly) ? end.substr(kOrderly.size()) : end;
 }
@@ -114,7 +113,7 @@ void OwnClerks::on_reply(const node::ClientReply& reply) {
   const auto* result = std::get_if<node::OpResult>(&reply.outcome);
   if (result == nullptr) return fail_call(reply.request);  // the node has not begun yet
   const auto open = open_.extract(reply.request);
-  if (!open) return;  // a copy, or the last words of a process
+  if (!open) return;  // a duplicate, or a late reply of a dead process
   const Call& call = open.mapped();
   Clerk& clerk = clerks_[call.client];
   clerk.answered_by = call.node;
@@ -154,7 +153,7 @@ void OwnClerks::step(node::Input&& input) {
   } catch (const node::KindCrashed& crash) {
     host_.reset();
     wake_at_.reset();
-    events_.emplace_back(ClerksFailed{last_words(crash.what())});
+    events_.emplace_back(ClerksFailed{clerk_failure_reason(crash.what())});
   } catch (const std::runtime_error& error) {
     throw evidence::HarnessError(std::string("the clerks: ") + error.what());
   }

@@ -21,7 +21,7 @@ class ProcessTree {
   explicit ProcessTree(pid_t host) : host_(host) {}
 
   // Sends SIGSTOP to each process that is not stopped. Returns true if none of them was running.
-  // One that was may have forked meanwhile, so a pause takes calls until then.
+  // One that was may have forked meanwhile, so call it until it returns true.
   bool pause() const;
   // Leaves out the processes below the keepers with these names.
   void resume(const std::set<std::string>& but = {}) const;

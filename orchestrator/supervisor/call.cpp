@@ -52,8 +52,8 @@ bool Request::is_alive() const {
 }
 
 // Before Linux commit cce436aafc2a, a signal that comes just before the answer makes the kernel
-// drop the answer and repeat the call, unless the caller has woken once since the call was
-// received. An order to add a descriptor wakes it, and one with this number adds none.
+// drop the answer and restart the syscall, unless the caller has woken once since the call was
+// received. An ADDFD request wakes it, and one with this invalid number adds no descriptor.
 bool Request::guard_answer() const {
   seccomp_notif_addfd addition{};
   addition.id = notification.id;
@@ -108,7 +108,7 @@ std::optional<std::string> Call::path_inside(node::FileId file, const std::strin
 }
 
 std::optional<InsideFile> Call::file_inside(int fd) const {
-  // Most calls are for sockets and pipes, and cost only this one look.
+  // Most calls are for sockets and pipes, and cost only this one stat.
   const std::optional<FileStatus> status = caller.status_of(fd);
   if (!status || !(S_ISREG(status->st_mode) || S_ISDIR(status->st_mode))) return std::nullopt;
   std::optional<std::string> path = path_inside(id_of(*status), caller.path_of(fd));

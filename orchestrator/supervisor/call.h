@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One trapped system call on its way through the disk model.
+// One trapped syscall on its way through the disk model.
 #pragma once
 
 #include <algorithm>
@@ -37,10 +37,10 @@ struct Written {
   std::optional<off_t> moved_from{};  // the offset of the descriptor before, if the write used it
 };
 
-// All that is kept of a call while it waits. It is decoded anew for each attempt, because its
+// All that is kept of a call while it waits. It is decoded again for each attempt, because its
 // descriptors and paths may lead elsewhere by then.
 struct Request {
-  // Whether the caller still waits. If so, its thread id has not been reused.
+  // Whether the caller still waits. If so, its TID has not been reused.
   bool is_alive() const;
   // Makes sure that the caller gets the answer, whatever signal arrives. Returns false if the
   // kernel does not react as expected.
@@ -79,7 +79,7 @@ struct Answer {
 
 // Ends the caller's wait for the supervisor.
 void send_answer(const Request& request, const Answer& answer);
-// Lets caller and supervisor take turns on one core, so that neither needs to wake another.
+// Lets caller and supervisor take turns on one CPU, which avoids cross-CPU wakeups.
 void wake_in_turns(const proxy::Descriptor& listener);
 
 struct InsideFile {

@@ -21,7 +21,7 @@ namespace cluster::supervision {
 namespace {
 
 constexpr int kPidfdOfThread = O_EXCL;  // PIDFD_THREAD, since Linux 6.9
-constexpr int kMostLinksInPath = 40;    // as in the kernel
+constexpr int kMaxSymlinks = 40;        // as in the kernel
 
 [[noreturn]] void give_up(const std::string& detail) {
   if (errno == EMFILE || errno == ENFILE || errno == ENOMEM) checked(-1, detail.c_str());
@@ -128,7 +128,7 @@ pid_t Caller::tracer() const {
 }
 
 Identity Caller::identity() const {
-  // The real, effective and saved ids come before the one for files.
+  // The real, effective and saved ids come before the filesystem id.
   const auto last_of = [](const std::string& ids) {
     return std::stoul(ids.substr(ids.rfind('\t')));
   };
@@ -243,7 +243,7 @@ std::optional<std::string> Caller::target_of(const Place& link) const {
   return std::to_string(own_process_id()) + "/task/" + std::to_string(own_thread_id());
 }
 
-// With the caller's right to search the folder, and within the caller's root.
+// With the caller's search permission, and within the caller's root.
 std::optional<Handle> Caller::look_up(const Handle& folder, const std::string& name) const {
   if (name == "..") {
     std::optional<Handle> root = open_proc("root");
@@ -258,13 +258,13 @@ std::optional<Handle> Caller::look_up(const Handle& folder, const std::string& n
   return Handle::find(folder.get(), name, O_NOFOLLOW);
 }
 
-// It goes name by name, because the kernel would take /proc/self for the supervisor.
+// It resolves one component at a time, because the kernel would take /proc/self for the supervisor.
 Place Caller::walk(Place place, std::string rest, bool follows) const {
   for (int links = 0; place.folder;) {
     const bool is_last = take_name(rest, place);
     place.file = look_up(*place.folder, place.name);
     if (place.file && place.file->is_link() && (follows || !is_last)) {
-      if (++links > kMostLinksInPath) return {.folder = std::move(place.folder), .error = ELOOP};
+      if (++links > kMaxSymlinks) return {.folder = std::move(place.folder), .error = ELOOP};
       if (const std::optional<std::string> target = target_of(place)) {
         rest.insert(0, *target);
         if (target->starts_with('/')) place.folder = open_proc("root");

@@ -16,7 +16,7 @@
 
 namespace cluster::supervision {
 
-// The caller has died, or the kernel does not let this process look into it.
+// The caller has died, or the kernel does not let this process inspect it.
 class Unreachable : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
@@ -40,10 +40,11 @@ struct Place {
 struct SharedFile {
   std::string path;
   node::FileId id = 0;       // as /proc has it, which on some file systems is not that of stat()
-  bool is_writable = false;  // the file was opened so, whatever the rights of the pages are
+  bool is_writable = false;  // the file was opened so, whatever the protection of the pages is
 };
 
-// The functions throw Unreachable. It reads the thread's status once, so make one for each look.
+// The functions throw Unreachable. It reads the thread's status once, so make a new one for each
+// poll.
 class Caller {
  public:
   // With the `pidfd` of its process, fetch() is faster.
@@ -51,7 +52,7 @@ class Caller {
 
   pid_t thread() const { return thread_; }
   pid_t process() const;
-  // The ids in the thread's own PID namespace.
+  // The TID and PID in the thread's own PID namespace.
   pid_t own_thread_id() const;
   pid_t own_process_id() const;
   std::string name() const;
@@ -64,7 +65,7 @@ class Caller {
   std::uint64_t file_size_limit() const;
   // Whether a signal has woken the thread, and waits for the end of its call.
   bool is_signalled() const;
-  // Sets with one bit for each signal.
+  // Signal masks.
   struct Signals {
     std::uint64_t for_thread = 0;  // pending
     std::uint64_t for_process = 0;
@@ -120,7 +121,7 @@ class Caller {
 
 // Throws Unreachable.
 proxy::Descriptor open_pidfd(pid_t process);
-// Returns false if the process is gone. The signal 0 only asks that.
+// Returns false if the process is gone. Signal 0 only checks that.
 bool send_signal(const proxy::Descriptor& pidfd, int signal);
 
 // An address in the caller's memory.

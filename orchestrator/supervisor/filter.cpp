@@ -168,11 +168,11 @@ constexpr const char* kAbsentWithClock[] = {"epoll_pwait2", "futex_waitv"};
 constexpr const char* kAbsentWithScheduler[] = {"clone3", "io_pgetevents"};
 // A host syncs its folder under any filter. Without a disk model no power loss follows, and the
 // real call would wait for all files of the machine.
-constexpr const char* kIdleWithoutDisk[] = {"syncfs"};
-// These succeed and do nothing: all threads stay on one processor, and no real disk is waited for.
-constexpr const char* kIdleWithScheduler[] = {"sched_setaffinity", "sync_file_range"};
-// The same for the options of a socket that start a timer of the kernel.
-constexpr std::pair<int, int> kIdleSocketOptions[] = {{SOL_SOCKET, SO_KEEPALIVE},
+constexpr const char* kNoOpsWithoutDisk[] = {"syncfs"};
+// These succeed and do nothing: all threads stay on one CPU, and no real disk is waited for.
+constexpr const char* kNoOpsWithScheduler[] = {"sched_setaffinity", "sync_file_range"};
+// The same for the socket options that start a kernel timer.
+constexpr std::pair<int, int> kNoOpSocketOptions[] = {{SOL_SOCKET, SO_KEEPALIVE},
                                                       {SOL_SOCKET, SO_RCVLOWAT},
                                                       {IPPROTO_TCP, TCP_USER_TIMEOUT},
                                                       {IPPROTO_TCP, TCP_CORK},
@@ -236,11 +236,11 @@ void add_fixed_results(scmp_filter_ctx rules, Traps wanted) {
     }
   };
   if (wanted.clock || wanted.scheduler) answer(kAbsentWithClock, ENOSYS);
-  if (!wanted.disk && !wanted.scheduler) answer(kIdleWithoutDisk, 0);
+  if (!wanted.disk && !wanted.scheduler) answer(kNoOpsWithoutDisk, 0);
   if (!wanted.scheduler) return;
   answer(kAbsentWithScheduler, ENOSYS);
-  answer(kIdleWithScheduler, 0);
-  for (const auto& [level, option] : kIdleSocketOptions) {
+  answer(kNoOpsWithScheduler, 0);
+  for (const auto& [level, option] : kNoOpSocketOptions) {
     const std::array<scmp_arg_cmp, 2> is_it{
         {{1, SCMP_CMP_MASKED_EQ, ~0U, static_cast<scmp_datum_t>(level)},
          {2, SCMP_CMP_MASKED_EQ, ~0U, static_cast<scmp_datum_t>(option)}}};
@@ -250,8 +250,8 @@ void add_fixed_results(scmp_filter_ctx rules, Traps wanted) {
 }
 
 // A message of one byte, with room for one descriptor.
-struct Parcel {
-  Parcel() noexcept {
+struct FdMessage {
+  FdMessage() noexcept {
     message.msg_iov = &part;
     message.msg_iovlen = 1;
     message.msg_control = control;
@@ -318,12 +318,12 @@ bool Filter::enter() const noexcept {
         SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, &program));
   };
   int listener = install();
-  // Only a process without CAP_SYS_ADMIN must give up the programs that have a setuid bit.
+  // Only a process without CAP_SYS_ADMIN needs no_new_privs, which disables setuid programs.
   if (listener < 0 && errno == EACCES && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0)
     listener = install();
   if (listener < 0) return false;
 
-  Parcel parcel;
+  FdMessage parcel;
   auto* header = reinterpret_cast<cmsghdr*>(parcel.control);
   header->cmsg_level = SOL_SOCKET;
   header->cmsg_type = SCM_RIGHTS;
@@ -338,7 +338,7 @@ bool Filter::enter() const noexcept {
 }
 
 std::optional<proxy::Descriptor> Filter::take_listener() {
-  Parcel parcel;
+  FdMessage parcel;
   if (::recvmsg(receiver_.get(), &parcel.message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) != 1)
     return std::nullopt;
   const cmsghdr* header = CMSG_FIRSTHDR(&parcel.message);

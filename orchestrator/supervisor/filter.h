@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The seccomp filter: which system calls a supervised process hands over, and how its listener
+// The seccomp filter: which syscalls of a supervised process are trapped, and how its listener
 // reaches the supervisor.
 #pragma once
 
@@ -59,7 +59,7 @@ enum class Syscall : std::uint8_t {
 
   // The clock serves these.
   arch_prctl,
-  from_vdso,  // a call without a meaning in Linux, which squall's code in the vDSO makes
+  from_vdso,  // an unimplemented syscall, which squall's code in the vDSO makes
   clock_gettime,
   gettimeofday,
   time,
@@ -134,13 +134,13 @@ struct Traps {
   bool scheduler = false;  // it includes all others
 };
 
-// As the sixth argument, this lets squall's own clock_gettime and sendmsg pass the filter.
+// As the sixth argument, this lets squall's own clock_gettime and sendmsg bypass the filter.
 inline constexpr std::uint64_t kOwnCall = 0x5371'7561'6c6c'2121;
 
 // "futex"
 std::string name_of_call(int number);
 
-// Whether the filter hands over an ioctl with this request.
+// Whether the filter traps an ioctl with this request.
 bool is_file_request(std::uint32_t request);
 
 // The functions throw std::system_error.

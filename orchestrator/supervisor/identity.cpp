@@ -33,7 +33,7 @@ long set_effective(std::uint64_t capabilities) {
   return ::syscall(SYS_capset, &header, halves.data());
 }
 
-// The C library's function would change all threads.
+// libc's wrapper would change all threads.
 long set_groups(const std::vector<gid_t>& groups) {
   return ::syscall(SYS_setgroups, groups.size(), groups.data());
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The credentials by which the kernel judges an access to a file. A node may drop root, and the
-// calls that the supervisor makes for it must then have the node's rights and owner.
+// The credentials with which the kernel checks file access. A node may drop root, and the calls
+// that the supervisor makes for it must then have the node's permissions and owner.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 namespace cluster::supervision {
 
 struct Identity {
-  uid_t user = 0;  // the ids for files, which follow the effective ones
+  uid_t user = 0;  // fsuid and fsgid, which follow the effective ids
   gid_t group = 0;
   std::vector<gid_t> groups{};     // supplementary, in ascending order
   std::uint64_t capabilities = 0;  // effective
@@ -20,7 +20,7 @@ struct Identity {
 };
 
 // Gives an identity to this thread alone while it exists, as far as the thread's own rights reach.
-// Its end leaves errno as it is. Throws std::system_error.
+// The destructor preserves errno. Throws std::system_error.
 class ActingAs {
  public:
   explicit ActingAs(const Identity& identity);

@@ -45,7 +45,7 @@ void note_removal(Call& call, const Name& name) {
                                  .path = name.path.value()});
 }
 
-// Makes the system call of `act` with the caller's rights. A new file belongs to the caller.
+// Makes the system call of `act` with the caller's credentials. A new file belongs to the caller.
 template <class Act>
 int as_caller(const Call& call, const Act& act) {
   const ActingAs caller(call.caller.identity());
@@ -53,7 +53,7 @@ int as_caller(const Call& call, const Act& act) {
 }
 
 // Makes a new name by `act`, which returns the result of its system call. With `mode`, the new file
-// gets those rights although the supervisor's own umask has taken some away.
+// gets those permissions although the supervisor's own umask has taken some away.
 template <class Act>
 Answer create_name(Call& call, const Name& name, std::optional<mode_t> mode, const Act& act) {
   if (!name.path) return Answer::pass();

@@ -33,9 +33,9 @@ struct ProbedChild {
 };
 
 void await_either(int first, int second) {
-  constexpr int kPatienceMs = 30'000;
+  constexpr int kTimeoutMs = 30'000;
   pollfd watched[] = {{first, POLLIN, 0}, {second, POLLIN, 0}};
-  while (::poll(watched, 2, kPatienceMs) < 0 && errno == EINTR) {
+  while (::poll(watched, 2, kTimeoutMs) < 0 && errno == EINTR) {
   }
 }
 
@@ -80,7 +80,7 @@ std::string probe_machine(bool with_clock) {
   } catch (const PatchRefused& error) {
     return error.what();
   } catch (const Unreachable& error) {
-    return std::string("squall may not look into its own child processes (") + error.what() +
+    return std::string("squall may not inspect its own child processes (") + error.what() +
            "); in Docker add --cap-add SYS_PTRACE, and elsewhere set kernel.yama.ptrace_scope to "
            "0 or 1";
   } catch (const std::system_error& error) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Changes the instructions of a supervised process. The process gets its own copy of each changed
-// page, so no file and no other process sees the change.
+// Patches the code of a supervised process. The process gets its own copy of each changed page, so
+// no file and no other process sees the change.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace cluster::supervision {
 
-// This kernel or processor does not allow it. what() says why.
+// This kernel or CPU does not allow it. what() says why.
 class PatchRefused : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
@@ -23,12 +23,12 @@ class ProcessCode {
   explicit ProcessCode(const Caller& caller);
 
   void write(std::uint64_t address, std::string_view bytes) const;
-  // Looks at the first 2 MiB of the first code whose path contains `file`.
+  // Searches the first 2 MiB of the first executable mapping whose path contains `file`.
   void replace(std::string_view file, std::string_view found, std::string_view replacement) const;
 
  private:
   const Caller& caller_;
-  proxy::Descriptor memory_;  // unlike process_vm_writev, it also changes pages of code
+  proxy::Descriptor memory_;  // unlike process_vm_writev, it can write to code pages
 };
 
 }  // namespace cluster::supervision

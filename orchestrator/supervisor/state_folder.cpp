@@ -10,8 +10,8 @@
 namespace cluster::supervision {
 namespace {
 
-// Gives the owner all rights while it exists. A node can take them away from a file that it still
-// writes, and from a folder after it has changed it.
+// Gives the owner all permissions while it exists. A node can take them away from a file that it
+// still writes, and from a folder after it has changed it.
 class OwnerRights {
  public:
   explicit OwnerRights(const Handle& file)
@@ -66,7 +66,7 @@ void copy_with_holes(int from, int to, off_t size) {
   if (errno != ENXIO) checked(-1, kDetail);
 }
 
-// The kernel gives no name back to a file that has lost its last one.
+// The kernel cannot relink a file whose link count is 0.
 void make_copy(const Handle& file, const std::string& path) {
   const FileStatus status = file.status_now();
   if (file.is_link()) {
@@ -153,7 +153,7 @@ std::uint64_t StateFolder::size(node::FileId file) {
 std::string StateFolder::read(node::FileId file, std::uint64_t offset, std::uint64_t length) {
   std::string bytes(std::min(length, std::max(size(file), offset) - offset), '\0');
   const proxy::Descriptor from = reopened(handle(file), O_RDONLY);
-  // Reading a hole would fill the kernel's cache with its zeros.
+  // Reading a hole would fill the page cache with its zeros.
   const off_t data = ::lseek(from.get(), static_cast<off_t>(offset), SEEK_DATA);
   if (data < 0 ? errno == ENXIO : static_cast<std::uint64_t>(data) >= offset + bytes.size())
     return bytes;

@@ -18,7 +18,7 @@
 namespace cluster {
 
 // Whether a kernel of this release, such as "6.12.9-1-amd64", may lack Linux commit cce436aafc2a.
-// A signal can then make it repeat a call that the supervisor has performed.
+// A signal can then make it restart a syscall that the supervisor has performed.
 bool may_drop_answers(std::string_view release);
 // The same for the running kernel.
 bool kernel_may_drop_answers();
@@ -51,7 +51,7 @@ class Supervisor {
   // async-signal-safe. Returns false, with errno, if that fails.
   bool enter() const noexcept;
 
-  // As those of node::Disk. Waiting calls are judged anew after each.
+  // See node::Disk. Held calls are retried after each.
   void order(const node::DiskOrder& order);
   void process_started();
   void process_stopping();

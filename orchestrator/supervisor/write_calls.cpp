@@ -22,9 +22,9 @@ namespace {
 
 using node::DiskCall;
 
-constexpr std::uint64_t kLongestWrite = 0x7ffff000;  // as in the kernel
-constexpr std::uint64_t kLongestPart = 1 << 20;      // of a write, in the supervisor's memory
-constexpr int kWriteNoAppend = 0x20;                 // RWF_NOAPPEND, since Linux 6.9
+constexpr std::uint64_t kMaxWriteBytes = 0x7ffff000;    // as in the kernel
+constexpr std::uint64_t kMaxWriteChunkBytes = 1 << 20;  // of a write, in the supervisor's memory
+constexpr int kWriteNoAppend = 0x20;                    // RWF_NOAPPEND, since Linux 6.9
 constexpr int kSyncFlags = RWF_SYNC | RWF_DSYNC;
 
 struct Write {
@@ -83,7 +83,8 @@ class Buffers {
   Buffers(const Caller& caller, std::vector<iovec> parts, std::uint64_t bytes)
       : caller_(caller),
         parts_(std::move(parts)),
-        room_((std::min(bytes, kLongestPart) + node::kPageBytes - 1) & ~(node::kPageBytes - 1)),
+        room_((std::min(bytes, kMaxWriteChunkBytes) + node::kPageBytes - 1) &
+              ~(node::kPageBytes - 1)),
         copy_(std::aligned_alloc(node::kPageBytes, room_), std::free) {  // for O_DIRECT
     if (!copy_) throw std::bad_alloc();
   }
@@ -164,11 +165,11 @@ Answer copy_file(Call& call, const InsideFile& file) {
     return ::copy_file_range(source->get(), source_offset, file.handle.get(), &offset, bytes,
                              static_cast<unsigned>(call.argument(5)));
   };
-  // A copy of nothing has the kernel judge the descriptors and the flags.
+  // A zero-length copy makes the kernel validate the descriptors and the flags.
   if (copy(0, 0) < 0) return Answer::error(errno);
   const off_t begin = from.given().value_or(::lseek(source->get(), 0, SEEK_CUR));
   const std::uint64_t bytes =
-      std::min({call.argument(sends ? 3 : 4), readable_bytes(*source, begin), kLongestWrite});
+      std::min({call.argument(sends ? 3 : 4), readable_bytes(*source, begin), kMaxWriteBytes});
   if (bytes == 0) return Answer::of(0);
   const Answer answer = perform(call, file, {bytes, to.given()}, copy);
   from.advance(call.caller, answer);
@@ -176,7 +177,7 @@ Answer copy_file(Call& call, const InsideFile& file) {
   return answer;
 }
 
-// The supervisor must not block, so it holds the call and looks again.
+// The supervisor must not block, so it holds the call and polls.
 Answer await_data(Call& call, const Handle& pipe, unsigned flags) {
   constexpr std::chrono::milliseconds kPause{1};
   constexpr int kRestartByHandler = 512;  // ERESTARTSYS: EINTR or a restart, as the handler says
@@ -246,14 +247,14 @@ Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> part
   Write write{0, offset, flags};
   for (const iovec& part : parts) {
     if (part.iov_len > SSIZE_MAX) return Answer::pass();
-    write.bytes = std::min(write.bytes + part.iov_len, kLongestWrite);
+    write.bytes = std::min(write.bytes + part.iov_len, kMaxWriteBytes);
   }
   if (write.bytes == 0 || offset.value_or(0) < 0) return Answer::pass();
 
   Buffers buffers(call.caller, std::move(parts), write.bytes);
   iovec part = buffers.next();
   if (part.iov_len == 0) return Answer::error(EFAULT);
-  if (part.iov_len < kLongestPart) write.bytes = part.iov_len;
+  if (part.iov_len < kMaxWriteChunkBytes) write.bytes = part.iov_len;
   return perform(call, file, write, [&](off_t begin, std::uint64_t bytes) -> ssize_t {
     std::uint64_t done = 0;
     while (part.iov_len > 0) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The diagnostics of the three programs, on stderr: which processes start, which sockets open,
-// which kinds load. They are no evidence. spdlog writes them; its headers are slow to compile, so
+// which kinds load. They are not evidence. spdlog writes them; its headers are slow to compile, so
 // only diagnostics.cpp includes them.
 #pragma once
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# `--kind dqlite:WRITES=go` writes through the Go client inside dqlite-demo, which repeats statements.
+# `--kind dqlite:WRITES=go` writes through the Go client inside dqlite-demo, which retries statements.
 # With `dqlite:READS=plain` a read does not pass through the log, and a deposed leader answers it.
 name: dqlite
 description: dqlite in its program dqlite-demo, unmodified, with every request in a transaction

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for dqlite 1.11 and later, on its wire protocol. Only the leader serves.
 
-dqlite's own client is in Go, and repeats a statement whose outcome is open. `WRITES=go` uses it,
+dqlite's own client is in Go, and retries a statement whose outcome is unknown. `WRITES=go` uses it,
 through the HTTP interface of dqlite-demo.
 
 With the arguments `formed ADDRESS NODES`, it exits with 0 if all nodes have their roles.
@@ -25,7 +25,7 @@ LEADER, OPEN, EXEC_SQL, QUERY_SQL, CLUSTER = 0, 3, 8, 9, 16  # types of requests
 FAILURE = 0  # the type of a response
 TEXT = 3  # the type of a value
 VOTER = 0  # a role
-MOST_VOTERS = 3  # of dqlite-demo. The next three nodes stand by, and the rest are spares
+MAX_VOTERS = 3  # of dqlite-demo. The next three nodes stand by, and the rest are spares
 END_OF_ROWS, MORE_ROWS = 0xffffffffffffffff, 0xeeeeeeeeeeeeeeee
 # dqlite-demo creates the table `model` for its registers.
 SCHEMA = """CREATE TABLE IF NOT EXISTS elements (key TEXT, value TEXT);
@@ -64,7 +64,7 @@ class Response(io.BytesIO):
 
 
 class Session:
-    """One connection. It has one request open at a time."""
+    """One connection. It has one request in flight at a time."""
 
     def __init__(self, connection: Connection) -> None:
         self.reader, self.writer = connection
@@ -174,7 +174,7 @@ class Dqlite(Driver):
         if GO_WRITES:
             async with self.http_turn:
                 _, answer = await self.http.request(f"PUT /{quote(key, safe='')}", value)
-            if answer.strip() != b"done":  # an earlier try may have had an effect
+            if answer.strip() != b"done":  # an earlier attempt may have had an effect
                 raise Failure(UNKNOWN, answer.decode(errors="replace").strip())
             return
         async with self.transaction() as session:
@@ -237,7 +237,7 @@ async def why_not_formed(address: str, nodes: int) -> str | None:
             roles = list((await harmless(session.roles())).values())
     except TROUBLE as error:
         return describe(error)
-    voters = MOST_VOTERS if nodes >= MOST_VOTERS else 1
+    voters = MAX_VOTERS if nodes >= MAX_VOTERS else 1
     if len(roles) == nodes and roles.count(VOTER) == voters:
         return None
     return f"it knows {len(roles)} of {nodes} nodes, and {roles.count(VOTER)} of {voters} voters"

@@ -22,7 +22,7 @@ REFUSALS = {"etcdserver: no leader", "etcdserver: too many requests", "etcdserve
             "etcdserver: requested lease not found",  # found out later, but before any change
             "etcdserver: re-configuration failed due to not enough started members",
             "etcdserver: can only promote a learner member which is in sync with leader"}
-MEMBERS_SECONDS = 0.5  # for so long, status reuses the list of members
+MEMBERS_SECONDS = 0.5  # how long status caches the member list
 
 
 def encode(text: str) -> str:
@@ -140,7 +140,7 @@ class Etcd(Driver):
 
     async def acquire(self, key: str, owner: str, ttl_ms: int) -> Grant | None:
         """A lock is a key with a lease. Its token is the revision that created the key."""
-        # Most tries find the lock held. The read saves them three entries of the log.
+        # Most attempts find the lock held. The read saves them three log entries.
         if await harmless(self.get(key, serializable=False)) is not None:
             return None
         lease = await harmless(self.call("lease/grant", {"TTL": math.ceil(ttl_ms / 1000)}))

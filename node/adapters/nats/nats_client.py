@@ -30,7 +30,7 @@ class Subscription:
 
 
 class Client:
-    """Requests and replies on one connection, which is opened anew after it has ended."""
+    """Requests and replies on one connection, which is reopened after it has ended."""
 
     def __init__(self, address: str, inbox: str) -> None:
         self.address, self.inbox = address, inbox

@@ -27,11 +27,11 @@ STREAM = "KV_squall"
 NO_MESSAGE, NO_STREAM = 10037, 10059
 # "wrong last sequence". Since 2.11, the second one says that another write of the key is under way.
 CONFLICTS = (10071, 10164)
-MOST_REPLICAS = 5
+MAX_REPLICAS = 5
 REVISIONS = 1_000_000  # of one key; a fenced read must find them without a gap
-LEADER_SECONDS = 0.2  # for so long, status reuses its answer; elections take seconds
+LEADER_SECONDS = 0.2  # how long status caches its answer; elections take seconds
 HEARTBEAT_SECONDS = 1  # of an idle consumer
-SILENCE_SECONDS = 4  # a consumer that sends nothing for so long is taken for lost
+SILENCE_SECONDS = 4  # a consumer that is silent for this long counts as lost
 
 Stored = tuple[int, str, str]  # the sequence number, subject and value of a message
 
@@ -83,7 +83,7 @@ class Nats(Driver):
     async def create_bucket(self) -> None:
         succeeded(await self.client.call(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps({
             "name": STREAM, "subjects": ["$KV.squall.>"], "storage": "file", "discard": "new",
-            "num_replicas": min(len(self.addresses), MOST_REPLICAS), "allow_direct": True,
+            "num_replicas": min(len(self.addresses), MAX_REPLICAS), "allow_direct": True,
             "max_msgs_per_subject": REVISIONS, "allow_rollup_hdrs": True, "deny_delete": True})))
         print(f"The cluster had no stream {STREAM}. Created an empty one.", file=sys.stderr)
 

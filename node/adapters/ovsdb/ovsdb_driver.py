@@ -32,7 +32,7 @@ DATABASE = "squall"
 
 
 class Rpc:
-    """JSON-RPC 1.0 on one connection, which is opened anew after it has ended."""
+    """JSON-RPC 1.0 on one connection, which is reopened after it has ended."""
 
     def __init__(self, open_connection: Callable[[], Awaitable[Connection]]) -> None:
         self.open_connection = open_connection
@@ -56,7 +56,7 @@ class Rpc:
                 while text := text.lstrip():
                     try:
                         message, end = parser.raw_decode(text)
-                    except ValueError:  # messages have no frames; the rest is still to come
+                    except ValueError:  # messages are not framed; the rest is still to come
                         break
                     text = text[end:]
                     self.dispatch(message, writer)

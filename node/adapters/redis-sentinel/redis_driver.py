@@ -2,7 +2,7 @@
 """The client driver for Redis 7 and later with Sentinel, on the connections of redis-py.
 
 It does what Redis asks of a client: it gets the primary's address from a sentinel, here from that
-of its own node, and checks the role. redis-py repeats commands in its class `Redis`, since version
+of its own node, and checks the role. redis-py retries commands in its class `Redis`, since version
 6 by default. A bare `Connection` never does.
 
 With the arguments `formed ADDRESS NODES`, it exits with 0 if a failover is possible.
@@ -107,18 +107,18 @@ class Redis(Driver):
 async def why_not_formed(address: str, nodes: int) -> str | None:
     try:
         replicas = [fields(one) for one in await ask_sentinel(address, "REPLICAS")]
-        fellows = [fields(one) for one in await ask_sentinel(address, "SENTINELS")]
+        peers = [fields(one) for one in await ask_sentinel(address, "SENTINELS")]
     except TROUBLE as error:
         return describe(error)
     synced = sum(one["flags"] == "slave" and one["master-link-status"] == "ok" for one in replicas)
-    reached = sum(one["flags"] == "sentinel" for one in fellows)
+    reached = sum(one["flags"] == "sentinel" for one in peers)
     if synced == reached == nodes - 1:
         return None
-    return f"the sentinel knows {synced} synced replicas and {reached} fellows, of {nodes - 1} each"
+    return f"the sentinel knows {synced} synced replicas and {reached} peers, of {nodes - 1} each"
 
 
 async def wait_until_formed(address: str, nodes: int) -> str | None:
-    """Asks for a while, because a new process needs a quarter of a second to load redis-py."""
+    """Polls for a while, because a new process needs a quarter of a second to load redis-py."""
     for _ in range(25):
         if (reason := await why_not_formed(address, nodes)) is None:
             break

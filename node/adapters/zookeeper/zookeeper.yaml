@@ -27,8 +27,8 @@ files:
     snapCount={SNAP_COUNT}
     metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider
     {member_lines:server.{number}={address}:2888:3888}
-  # The first group makes a short-lived JVM cheap. The second keeps the pauses between the tries
-  # of an election, which by default grow to a minute, short. The third keeps the log short.
+  # The first group makes a short-lived JVM cheap. The second caps the election backoff,
+  # which by default grows to a minute. The third keeps the log short.
   java.options: |
     -Xmx256m -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData
     -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:-UseContainerSupport

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for ZooKeeper 3.8 and later, on kazoo.
 
-kazoo repeats a request only inside `KazooClient.retry` and its recipes, which are not used here.
+kazoo retries a request only inside `KazooClient.retry` and its recipes, which are not used here.
 When a connection breaks, it fails the requests that were sent on it.
 """
 import asyncio
@@ -125,7 +125,7 @@ class ZooKeeper(Driver):
         super().__init__(init)
         self.loop = asyncio.get_running_loop()
         self.known_status: Json | None = None
-        logging.disable(logging.WARNING)  # kazoo warns of each try to connect
+        logging.disable(logging.WARNING)  # kazoo warns of each connection attempt
         self.client = KazooClient(
             f"{self.address}:{CLIENT_PORT}", timeout=60,
             connection_retry={"max_tries": -1, "delay": 0.05, "backoff": 1, "max_jitter": 0})

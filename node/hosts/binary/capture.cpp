@@ -8,7 +8,7 @@
 namespace node {
 namespace {
 
-// Both are in the byte order of the machine, which a reader tells by `magic`.
+// Both are in host byte order, which a reader detects from `magic`.
 struct PcapHeader {
   std::uint32_t magic = 0xa1b2c3d4;
   std::uint16_t major_version = 2;

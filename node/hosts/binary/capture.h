@@ -13,7 +13,7 @@ namespace node {
 // The functions throw std::system_error.
 class Capture {
  public:
-  // Continues an existing file behind its last whole packet: a kill may have cut the next one.
+  // Continues an existing file after its last whole packet: a kill may have truncated the next one.
   explicit Capture(const std::string& path);
 
   void add(std::chrono::microseconds since_1970, std::string_view packet);

@@ -13,7 +13,7 @@
 namespace node {
 namespace {
 
-constexpr std::chrono::seconds kStatusPatience{1};
+constexpr std::chrono::seconds kDriverStatusTimeout{1};
 constexpr std::size_t kErrorsPerSecond = 50;  // in the log
 constexpr std::size_t kQuotedReply = 200;     // bytes
 
@@ -55,7 +55,7 @@ void ClientDriver::on_pulse(raft::Duration elapsed) {
 }
 
 void ClientDriver::read() {
-  if (!process_) return;  // dropped since the poller looked
+  if (!process_) return;  // dropped since the last poll
   WatchedProcess& process = *process_;
   const WatchedProcess::News news = process.read();
   for (const std::string& text : news.log_lines)
@@ -98,7 +98,7 @@ void ClientDriver::send_line(std::string_view line) {
 void ClientDriver::ask_status() {
   if (!watches_status_ || !serves() || awake_ < status_due_at_) return;
   if (status_asked_at_) {
-    if (awake_ - *status_asked_at_ < kStatusPatience) return;
+    if (awake_ - *status_asked_at_ < kDriverStatusTimeout) return;
     owner_.on_status({});
   }
   status_asked_at_ = awake_;

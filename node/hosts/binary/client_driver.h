@@ -33,7 +33,7 @@ class ClientDriver {
   void on_server_stopping() { phase_ = Phase::ending; }
   // Ends the process. The outcome of its open requests stays unknown.
   void drop();
-  // From now on it asks for the status at this interval, if the kind tells its leader.
+  // From now on it polls the status at this interval, if the kind reports its leader.
   void watch_status(raft::Duration interval);
   // Only these times count towards a timeout, since the time of a pause is not the driver's.
   void on_pulse(raft::Duration elapsed);

@@ -17,8 +17,8 @@ namespace {
 using DriverJson = nlohmann::json;
 using Refusal = raft::Proposal::Refusal;
 
-constexpr std::size_t kMostPending = 100'000;  // a driver need not answer
-constexpr int kDeepestReply = 20;
+constexpr std::size_t kMaxPendingDriverRequests = 100'000;  // a driver need not answer
+constexpr int kMaxReplyDepth = 20;
 constexpr int kTransactionConflict = 30;
 
 class BadReply : public std::runtime_error {
@@ -77,7 +77,8 @@ std::string DriverProtocol::line_for(Pending pending, DriverJson body) {
   const DriverJson message{{"src", pending.client.empty() ? "c0" : pending.client},
                            {"dest", node_name(self_)},
                            {"body", std::move(body)}};
-  if (pending_.size() >= kMostPending) forgotten_up_to_ = pending_.extract(pending_.begin()).key();
+  if (pending_.size() >= kMaxPendingDriverRequests)
+    forgotten_up_to_ = pending_.extract(pending_.begin()).key();
   pending_.emplace(last_id_, std::move(pending));
   return message.dump(-1, ' ', false, DriverJson::error_handler_t::replace);
 }
@@ -128,7 +129,7 @@ std::string DriverProtocol::transfer(const TransferLeadership& transfer) {
 
 squall::Result<DriverReply> DriverProtocol::read(std::string_view line) {
   const auto shallow = [](int depth, DriverJson::parse_event_t, DriverJson&) {
-    if (depth > kDeepestReply) throw BadReply("is nested too deeply");
+    if (depth > kMaxReplyDepth) throw BadReply("is nested too deeply");
     return true;
   };
   try {
@@ -190,7 +191,7 @@ DriverStatus DriverProtocol::read_status(const DriverJson& body) const {
   if (const DriverJson leader = optional_field(body, "leader"); !leader.is_null())
     status.leader = read_node(leader);
   if (const DriverJson term = optional_field(body, "term"); !term.is_null()) {
-    if (!term.is_number_unsigned()) throw BadReply("has a term that is no whole number");
+    if (!term.is_number_unsigned()) throw BadReply("has a term that is not a whole number");
     status.term = raft::Term{term.get<std::uint64_t>()};
   }
   const auto nodes_in = [&](const char* field) {

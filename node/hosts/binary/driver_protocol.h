@@ -19,7 +19,7 @@ struct DriverReady {};
 // What the server knows of its cluster.
 struct DriverStatus {
   raft::NodeId leader{};  // 0: unknown
-  raft::Term term{};      // 0: not told
+  raft::Term term{};      // 0: not reported
   std::optional<raft::Configuration> configuration{};
 };
 
@@ -42,7 +42,7 @@ class DriverProtocol {
 
   // The error completes the sentence "The line ...".
   squall::Result<DriverReply> read(std::string_view line);
-  // Forgets all requests, and returns answers that leave their outcome open.
+  // Forgets all requests, and returns answers that leave their outcome unknown.
   std::vector<FromNode> abandon();
 
  private:

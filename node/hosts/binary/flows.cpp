@@ -7,27 +7,27 @@
 namespace node {
 namespace {
 
-// The kernel waits 120 s at most before it repeats a segment, and 1 s before the second SYN.
-constexpr std::chrono::seconds kLongestSilence{130};
+// The kernel waits 120 s at most before it retransmits a segment, and 1 s before the second SYN.
+constexpr std::chrono::seconds kMaxFlowSilence{130};
 constexpr std::chrono::milliseconds kSilenceAfterSyn{1500};
-constexpr std::chrono::seconds kMemoryOfReset{5};
+constexpr std::chrono::seconds kResetLinger{5};
 // A server may have given up on a connection without a packet, so an old SYN is sent less often.
 constexpr std::chrono::seconds kAgeOfOldSyn{2};
 constexpr std::chrono::seconds kIntervalOfOldSyn{1};
 // A server may count on a keep-alive to end a connection that its peer has forgotten.
 constexpr raft::Duration kKeepAliveTime = std::chrono::seconds(2);
 
-// Many more than a fast retransmission needs.
-constexpr unsigned kMostEqualAcks = 64;
+// Many more than a fast retransmit needs.
+constexpr unsigned kMaxDuplicateAcks = 64;
 
 // Sequence numbers wrap around.
 bool is_after(std::uint32_t one, std::uint32_t other) {
   return static_cast<std::int32_t>(one - other) > 0;
 }
 
-// If the kernel had to repeat its answer to a SYN, it would not know the round trip, and would then
-// repeat data after three real seconds. So it gets the peer's acknowledgement at once.
-std::string end_of_handshake(const Packet& answer) {
+// If the kernel had to retransmit its SYN-ACK, it would have no RTT sample, and would then
+// retransmit data after three real seconds. So it gets the peer's ACK at once.
+std::string handshake_ack(const Packet& answer) {
   const Segment& segment = answer.tcp.value();
   const Segment last{
       .seq = segment.ack, .ack = segment.end, .flags = Segment::kAck, .window = segment.window};
@@ -48,7 +48,7 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   auto found = flows_.find(key);
   const bool is_known = found != flows_.end();
   if (!is_known && segment.end == segment.seq) return true;
-  // No setting stops the timer of a SYN.
+  // No sysctl disables the SYN retransmission timer.
   if (is_alone_ && is_known && segment.has(Segment::kSyn) && segment.end == found->second.sent)
     return false;
   if (!is_known || (segment.has(Segment::kSyn) && segment.end != found->second.sent)) {
@@ -57,7 +57,7 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   }
   Flow& flow = found->second;
   if (flow.is_reset) {
-    // The kernel takes a reset only with the exact number, and has now told it.
+    // The kernel accepts a RST only with the exact sequence number, which this ACK reveals.
     flow.expected = segment.ack;
     reset_own_end(key, flow, now, added);
     return false;
@@ -71,26 +71,26 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   flow.active_at = now;
   if (segment.end != segment.seq) remember(flow, segment, bytes, now);
   if (is_alone_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
-    added.push_back(end_of_handshake(packet));
+    added.push_back(handshake_ack(packet));
   return true;
 }
 
-// The kernel answers each segment outside its window with an ACK, and its limit on those counts
-// real time, so it is off. Two kernels may then answer each other for ever, and a link that copies
-// packets doubles them on each way.
+// The kernel answers each segment outside its window with an ACK, and its rate limit on those uses
+// real time, so it is off. Two kernels may then answer each other for ever, and a link that
+// duplicates packets doubles them in each direction.
 bool Flows::is_needless_ack(const Key& key, const Segment& segment) {
   if (segment.flags != Segment::kAck || segment.end != segment.seq) return false;
   EqualAcks& last = last_acks_[key];
   const auto content = [](const Segment& one) { return std::tie(one.seq, one.ack, one.window); };
   if (content(last.segment) != content(segment)) last = {segment};
-  return ++last.count > kMostEqualAcks;
+  return ++last.count > kMaxDuplicateAcks;
 }
 
 void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now) {
   if (!is_after(segment.end, flow.acknowledged)) return;
   std::deque<Unacknowledged>& waiting = flow.waiting;
   if (waiting.empty() || !is_after(segment.seq, waiting.front().segment.seq)) {
-    // The kernel may merge segments when it repeats them, and then waits for the answer to all.
+    // The kernel may coalesce segments when it retransmits, and then waits for the ACK of all.
     while (!waiting.empty() && !is_after(waiting.front().segment.end, segment.end))
       waiting.pop_front();
     waiting.push_front({segment, std::string(bytes)});
@@ -117,10 +117,11 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   if (found == flows_.end() || found->second.is_reset) return true;
   const Segment& segment = *packet.tcp;
   Flow& flow = found->second;
-  // For the kernel the handshake is over, and repeat() answers this SYN again.
+  // For the kernel the handshake is over, and retransmit() answers this SYN again.
   if (is_alone_ && segment.flags == Segment::kSyn && segment.end == flow.expected) return false;
-  // The kernel discards a reset with an inexact number, and a segment from before its window. If
-  // the flow believed one of them, it would stop repeating, and the kernel would wait for ever.
+  // The kernel discards a RST with an inexact sequence number, and a segment from before its
+  // window. If the flow believed one of them, it would stop retransmitting, and the kernel would
+  // wait for ever.
   if (is_alone_ && flow.is_open && segment.has(Segment::kRst) && segment.seq != flow.expected) {
     const bool refuses_old_syn = segment.seq == 0;
     if (!refuses_old_syn) reset_own_end(found->first, flow, now, added);
@@ -150,13 +151,13 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
 }
 
 // No packet tells that a server has given up on a connection attempt, or the kernel on a segment.
-// It shows when the kernel misses its next repetition.
+// It shows when the kernel misses its next retransmission.
 bool Flows::is_abandoned(const Flow& flow, raft::Time now) const {
   const raft::Duration silence = now - flow.active_at;
-  if (flow.is_reset) return silence > kMemoryOfReset;
-  if (flow.waiting.empty()) return !flow.is_open && silence > kLongestSilence;
+  if (flow.is_reset) return silence > kResetLinger;
+  if (flow.waiting.empty()) return !flow.is_open && silence > kMaxFlowSilence;
   if (is_alone_) return false;
-  if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kLongestSilence;
+  if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kMaxFlowSilence;
   return silence > (flow.active_at - flow.begun_at) * 5 / 4 + kSilenceAfterSyn;
 }
 
@@ -177,7 +178,7 @@ void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& adde
   if (flow.waiting.empty()) {
     const bool is_idle = now - flow.active_at >= kKeepAliveTime;
     if (!flow.is_open || flow.has_own_fin || (flow.peer_window >= kMtu && !is_idle)) return;
-    // The peer answers an old segment with its present window, or with a reset.
+    // The peer answers an old segment with its current window, or with a reset.
     const Segment probe{.seq = flow.sent - 1,
                         .ack = flow.expected,
                         .flags = Segment::kAck,
@@ -186,7 +187,7 @@ void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& adde
     flow.repeat_at = now + (flow.peer_window < kMtu ? kRepeatInterval : kKeepAliveTime);
   } else if (!flow.waiting.front().segment.has(Segment::kSyn)) {
     flow.has_repeated = true;
-  } else if (now - flow.begun_at > kLongestSilence) {
+  } else if (now - flow.begun_at > kMaxFlowSilence) {
     reset_own_end(key, flow, now, added);
   } else if (now - flow.begun_at > kAgeOfOldSyn) {
     flow.repeat_at = now + kIntervalOfOldSyn;

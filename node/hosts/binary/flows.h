@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the TCP connections between a node and its peers, to reset them and to repeat what they
-// have lost. The kernel doubles its wait after each loss, so a connection would stay silent long
-// after a partition has healed, and the server would get the blame. If the kernel's timers are
-// stopped, it does all their work: it also repeats each SYN, and probes idle connections.
+// Tracks the TCP connections between a node and its peers, to reset them and to retransmit lost
+// segments. The kernel backs off exponentially after each loss, so a connection would stay silent
+// long after a partition has healed, and the server would get the blame. If the kernel's timers are
+// disabled, this class does all their work: it also retransmits each SYN, and probes idle
+// connections.
 #pragma once
 
 #include <deque>
@@ -16,7 +17,7 @@ namespace node {
 
 class Flows {
  public:
-  // Packets that squall adds. Each goes to the node of its address, which may be this one.
+  // Packets that squall injects. Each goes to the node of its address, which may be this one.
   using Added = std::vector<std::string>;
 
   static constexpr raft::Duration kRepeatInterval{200'000};
@@ -24,11 +25,11 @@ class Flows {
   explicit Flows(raft::NodeId self, KernelTimers timers = KernelTimers::running)
       : self_(self), is_alone_(timers == KernelTimers::stopped) {}
 
-  // These two return whether the packet goes on. `added` goes before it.
+  // These two return whether to forward the packet. `added` goes before it.
   bool on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added);
   bool on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now, Added& added);
 
-  // Repeats the oldest segment of each connection that has waited kRepeatInterval for an answer.
+  // Retransmits the oldest segment of each connection that has had no ACK for kRetransmitInterval.
   void repeat(raft::Time now, Added& added);
   // Resets both ends of the open connections with this port at either end; 0: of all. Returns
   // their number.
@@ -76,9 +77,9 @@ class Flows {
   void reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const;
 
   raft::NodeId self_;
-  bool is_alone_;  // the kernel repeats nothing by its timers
+  bool is_alone_;
   std::map<Key, Flow> flows_;
-  std::map<Key, EqualAcks> last_acks_;  // since the last repeat(); they outlive their flows
+  std::map<Key, EqualAcks> last_acks_;  // since the last retransmit(); they outlive their flows
   std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
 };
 

@@ -11,7 +11,7 @@
 namespace node {
 namespace {
 
-constexpr std::chrono::milliseconds kPauseBetweenQuestions{200};
+constexpr std::chrono::milliseconds kFormedPollInterval{200};
 
 }  // namespace
 
@@ -24,7 +24,7 @@ void Founding::begin(bool initiates) {
 void Founding::on_pulse(raft::Duration elapsed) {
   waited_ += elapsed;
   if (!process_) {
-    if (waited_ >= kPauseBetweenQuestions) start_next();
+    if (waited_ >= kFormedPollInterval) start_next();
     return;
   }
   if (waited_ <= spec_.ready_timeout) return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commands of a kind that make a cluster of its running nodes, `initiate`, and that tell when
-// it has formed, `formed`. They run before the first step, and never again. The functions throw
+// Bootstraps a cluster from its running nodes: runs the kind's `initiate` commands, and polls
+// `formed` until it succeeds. Both run before the first step, and never again. The functions throw
 // std::runtime_error: a command that fails is a mistake in the kind, not one of the server.
 #pragma once
 

@@ -13,7 +13,7 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kMostListenersShown = 8;
+constexpr std::size_t kMaxListenersShown = 8;
 
 std::uint32_t from_hex(std::string_view digits) {
   std::uint32_t number = 0;
@@ -23,7 +23,7 @@ std::uint32_t from_hex(std::string_view digits) {
 
 }  // namespace
 
-// "0: 0100007F:094B 00000000:0000 0A ...": an address is words in the byte order of the machine.
+// "0: 0100007F:094B 00000000:0000 0A ...": an address is words in host byte order.
 std::optional<Listener> parse_listener(const std::string& line) {
   std::string ignored;
   std::string local;
@@ -57,9 +57,9 @@ PortState state_of_port(const std::vector<Listener>& listeners, raft::NodeId nod
 std::string listeners_text(const std::vector<Listener>& listeners) {
   if (listeners.empty()) return "it listens on no TCP port";
   std::string text = "it listens on ";
-  for (std::size_t i = 0; i < std::min(listeners.size(), kMostListenersShown); ++i)
+  for (std::size_t i = 0; i < std::min(listeners.size(), kMaxListenersShown); ++i)
     text += fmt::format("{}{}:{}", i == 0 ? "" : ", ", listeners[i].address, listeners[i].port);
-  return listeners.size() > kMostListenersShown ? text + ", ..." : text;
+  return listeners.size() > kMaxListenersShown ? text + ", ..." : text;
 }
 
 }  // namespace node

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The TCP ports on which a server listens, from the kernel's tables /proc/net/tcp and tcp6. Unlike
-// a trial connection, they leave no line in the server's log, and they show a wrong address.
+// a probe connection, they leave no line in the server's log, and they show a wrong address.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Listener {
   friend bool operator==(const Listener&, const Listener&) = default;
 };
 
-// Nothing for the heading, and for a socket that does not listen.
+// Nothing for the header line, and for a socket that does not listen.
 std::optional<Listener> parse_listener(const std::string& line);
 
 enum class PortState : std::uint8_t { closed, on_other_address, open };

@@ -45,8 +45,8 @@ constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
     // With that limit, the default of 15 would end a connection after as many seconds.
     {"/proc/sys/net/ipv4/tcp_retries2", "255"},
     {"/proc/sys/net/ipv4/tcp_no_metrics_save", "1"},
-    // The answer to a segment that Flows repeats must not count as a round trip of many seconds,
-    // by which other algorithms would pace the connection.
+    // The ACK of a segment that Flows retransmits must not count as an RTT of many seconds, by
+    // which other congestion control algorithms would pace the connection.
     {"/proc/sys/net/ipv4/tcp_timestamps", "0"},
     {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
 }};
@@ -70,7 +70,7 @@ constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
     // So that Flows can read a window without knowing its scale.
     {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
 }};
-constexpr std::uint32_t kLongestRtoMs = 119'000;  // the kernel allows 120 s
+constexpr std::uint32_t kMaxRtoMs = 119'000;  // the kernel allows 120 s
 
 using SetupResult = NamespaceSetup::Result;
 using SetupStep = SetupResult::Step;
@@ -135,7 +135,7 @@ class Netlink {
     return request();
   }
 
-  // Otherwise the kernel sizes and defers its segments by the round trips that it has measured.
+  // Otherwise the kernel sizes and defers its segments by the measured RTT.
   bool send_single_segments(const char* device) {
     nlmsghdr* message = begin(RTM_NEWLINK, 0);
     put_link(message, device, IFF_UP);
@@ -144,7 +144,7 @@ class Netlink {
     return request();
   }
 
-  // Replaces a route by one without delayed acknowledgements and without timely repetitions.
+  // Replaces a route by one with no delayed ACKs and the max retransmission timeout.
   bool stop_timers(const char* device, std::uint32_t ip, std::uint8_t bits, std::uint8_t type) {
     nlmsghdr* message = begin(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
     auto* route = static_cast<rtmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(rtmsg)));
@@ -158,7 +158,7 @@ class Netlink {
     mnl_attr_put_u32(message, RTA_OIF, ::if_nametoindex(device));
     nlattr* metrics = mnl_attr_nest_start(message, RTA_METRICS);
     mnl_attr_put_u32(message, RTAX_QUICKACK, 1);
-    mnl_attr_put_u32(message, RTAX_RTO_MIN, kLongestRtoMs);
+    mnl_attr_put_u32(message, RTAX_RTO_MIN, kMaxRtoMs);
     mnl_attr_put_u32(message, RTAX_LOCK, 1U << RTAX_RTO_MIN);
     mnl_attr_nest_end(message, metrics);
     return request();
@@ -222,8 +222,8 @@ int open_packet_socket() {
 
 // The kernel drops a device's packets until a thread of its own has noticed the link.
 bool await_link(const Netlink& netlink) {
-  constexpr int kMostLooks = 10'000;
-  for (int looks = 0; looks < kMostLooks; ++looks) {
+  constexpr int kMaxPolls = 10'000;
+  for (int polls = 0; polls < kMaxPolls; ++polls) {
     if (netlink.is_running(kFarDevice) && netlink.is_running(kNodeDevice)) return true;
     ::poll(nullptr, 0, 1);
   }

@@ -92,7 +92,7 @@ std::string tcp_packet(const Packet& packet, std::string_view data) {
   put_big_endian(bytes, kIpHeader + 12, 1, kTcpHeader / 4 << 4);
   put_big_endian(bytes, kIpHeader + 13, 1, segment.flags);
   put_big_endian(bytes, kIpHeader + 14, 2, segment.window);
-  // It covers the two addresses, which end the header of IP, the protocol and the length.
+  // The pseudo-header: the two addresses, which end the IP header, the protocol and the length.
   put_big_endian(
       bytes, kIpHeader + 16, 2,
       internet_checksum(std::string_view(bytes).substr(12), kTcp + bytes.size() - kIpHeader));

@@ -24,7 +24,7 @@ constexpr std::uint32_t ip_of(raft::NodeId node) {
 // "10.77.0.2" for n2.
 std::string address_of(raft::NodeId node);
 
-// The timers of the kernel's TCP run in real time. In virtual time none of them may fire.
+// The kernel's TCP timers run in real time. In virtual time none of them may fire.
 enum class KernelTimers : std::uint8_t { running, stopped };
 
 struct Segment {
@@ -36,7 +36,7 @@ struct Segment {
   bool has(std::uint8_t flag) const { return (flags & flag) != 0; }
 
   std::uint32_t seq = 0;
-  std::uint32_t end = 0;  // behind its data, SYN and FIN
+  std::uint32_t end = 0;  // past its data, SYN and FIN
   std::uint32_t ack = 0;
   std::uint8_t flags = 0;
   std::uint16_t window = 0;
@@ -48,12 +48,12 @@ struct Packet {
 
   raft::NodeId src{};  // 0: an address outside the subnet
   raft::NodeId dst{};
-  std::uint16_t src_port = 0;  // 0 unless it has a header of TCP or UDP
+  std::uint16_t src_port = 0;  // 0 unless it has a TCP or UDP header
   std::uint16_t dst_port = 0;
   std::optional<Segment> tcp{};
 };
 
-// Nothing if the bytes do not begin with a header of IPv4.
+// Nothing if the bytes do not begin with an IPv4 header.
 std::optional<Packet> parse_packet(std::string_view bytes);
 // A TCP packet with its checksums. `packet.tcp` must be set; its `end` is not used.
 std::string tcp_packet(const Packet& packet, std::string_view data = {});

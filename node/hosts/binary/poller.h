@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One descriptor that stands for several: the event loop watches only one of a host.
+// An epoll set: the event loop watches only one descriptor per host.
 #pragma once
 
 #include "proxy/edge/descriptor.h"

@@ -4,9 +4,9 @@
 namespace node {
 namespace {
 
-constexpr int kMostForwardCalls = 64;  // a server may never stop sending
+constexpr int kMaxForwardCalls = 64;  // a server may never stop sending
 
-// A leap of the node's clock must not make its connections seem abandoned.
+// A jump of the node's clock must not make its connections seem abandoned.
 raft::Time true_time(Instant now) {
   return now.mono - now.error;
 }
@@ -37,7 +37,7 @@ bool Pump::forward(Instant now) {
 }
 
 void Pump::forward_all(Instant now) {
-  for (int calls = 0; calls < kMostForwardCalls && forward(now); ++calls) {
+  for (int calls = 0; calls < kMaxForwardCalls && forward(now); ++calls) {
   }
 }
 

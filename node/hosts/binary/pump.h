@@ -26,7 +26,7 @@ class Pump {
   bool forward(Instant now);
   void forward_all(Instant now);
   void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
-  // As those of Flows.
+  // See Flows.
   void repeat(Instant now);
   std::size_t reset(std::uint16_t port, Instant now);
   // Writes the captured packets.

@@ -11,7 +11,7 @@ namespace node {
 namespace {
 
 // A server may open its port on one address after the other.
-constexpr std::chrono::seconds kOtherAddressPatience{1};
+constexpr std::chrono::seconds kWrongAddressTimeout{1};
 
 }  // namespace
 
@@ -33,7 +33,7 @@ bool Readiness::is_port_open(const OutputTail& output, raft::Duration waited) {
     other_address_since_.reset();
   } else if (!other_address_since_) {
     other_address_since_ = waited;
-  } else if (waited - *other_address_since_ >= kOtherAddressPatience) {
+  } else if (waited - *other_address_since_ >= kWrongAddressTimeout) {
     throw std::runtime_error(
         fmt::format("the {} has port {} on the wrong address: {}, and must listen on {{address}}, "
                     "which is {}{}",

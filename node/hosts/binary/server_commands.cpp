@@ -107,7 +107,7 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   const bool is_path = name.find('/') != std::string::npos;
   throw std::runtime_error(
       fmt::format("cannot run {}: '{}' is {}", what, name,
-                  is_path ? "no executable file" : "not installed, or not in PATH"));
+                  is_path ? "not an executable file" : "not installed, or not in PATH"));
 }
 
 }  // namespace node

@@ -20,7 +20,7 @@ namespace {
 constexpr unsigned kPacketsBit = 1;
 constexpr unsigned kServerBit = 2;
 constexpr unsigned kDriverBit = 4;
-constexpr unsigned kFoundingBit = 8;
+constexpr unsigned kBootstrapBit = 8;
 
 std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
   std::vector<std::string> paths{work, spec.here};
@@ -42,7 +42,7 @@ std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::stri
   return paths;
 }
 
-// Connects the packets, the server's life, the founding of the cluster and the driver with each
+// Connects the packets, the server's lifecycle, the cluster's bootstrap and the driver with each
 // other and with the run. They do not know each other.
 class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
  public:
@@ -55,9 +55,9 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
         commands_(
             *how.site, spec_, folder_, settings_, nodes_, how.inherits,
             how.site->enter_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
-        life_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
-        founding_(spec_, commands_, poller_, kFoundingBit,
-                  [this](std::string_view text) { log_printed(text); }),
+        lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
+        bootstrap_(spec_, commands_, poller_, kBootstrapBit,
+                   [this](std::string_view text) { log_printed(text); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time())
@@ -77,11 +77,11 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     } catch (const std::exception&) {
       failure_ = std::current_exception();
       kind_wake_at_ = now_.mono;
-      life_.finish_output();  // the last line must be the error alone
+      lifecycle_.finish_output();  // the last line must be the error alone
     }
   }
 
-  // In virtual time, the questions would take most of the processor time of a slow server.
+  // In virtual time, status polls would take most of the CPU time of a slow server.
   raft::Duration status_interval() const {
     if (!commands_.site().is_in_virtual_time()) return kPulse;
     return std::min<raft::Duration>(settings_.raft.election_timeout_min / 3, 10 * kPulse);
@@ -93,31 +93,31 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   void on_start() override {
     kind_wake_at_ = now_.mono + kPulse;
-    guarded([this] { life_.begin(); });
+    guarded([this] { lifecycle_.begin(); });
   }
 
   // All nodes get their first Go at the same time, when all are ready.
   void on_go() override {
     driver_.watch_status(status_interval());
-    if (settings_.incarnation > 1 || !life_.is_member()) return;
-    guarded([this] { founding_.begin(commands_.members().front() == status_.node); });
+    if (settings_.incarnation > 1 || !lifecycle_.is_member()) return;
+    guarded([this] { bootstrap_.begin(commands_.members().front() == status_.node); });
   }
 
   void add_contents(Status& answer, const std::string& /*key*/) const override {
-    answer.awaits = founding_.awaits();
+    answer.awaits = bootstrap_.awaits();
   }
 
   void on_set_process(const SetProcess& set) override {
-    guarded([&] { life_.set_process(set); });
+    guarded([&] { lifecycle_.set_process(set); });
   }
 
   void on_wake() override {
     guarded([this] {
       const unsigned readable = poller_.readable();
       if ((readable & kPacketsBit) != 0) pump_.forward(now_);
-      if ((readable & kServerBit) != 0) life_.read();
+      if ((readable & kServerBit) != 0) lifecycle_.read();
       if ((readable & kDriverBit) != 0) driver_.read();
-      if ((readable & kFoundingBit) != 0) founding_.read();
+      if ((readable & kBootstrapBit) != 0) bootstrap_.read();
     });
   }
 
@@ -131,8 +131,8 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     kind_wake_at_ = now_.mono + kPulse;
     pump_.repeat(now_);
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
-    life_.on_pulse(kPulse);
-    founding_.on_pulse(kPulse);
+    lifecycle_.on_pulse(kPulse);
+    bootstrap_.on_pulse(kPulse);
   }
 
   void on_message(const squall_message& message) override {
@@ -147,7 +147,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   }
 
   void on_join(const Join& join) override {
-    guarded([&] { life_.join(join.members); });
+    guarded([&] { lifecycle_.join(join.members); });
   }
 
   void on_requests(std::vector<ClientRequest>& requests) override {
@@ -170,9 +170,9 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   void on_stop_request() override {
     if (failure_) std::rethrow_exception(failure_);
-    founding_.give_up();
+    bootstrap_.give_up();
     driver_.on_server_stopping();
-    life_.request_stop();
+    lifecycle_.request_stop();
   }
 
   // The peers learn that the connections are closed.
@@ -185,7 +185,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   // From the pump
 
   void to_peer(const Packet& packet, std::string_view bytes) {
-    if (packet.is_from_a_program()) life_.on_peer_called();
+    if (packet.is_from_a_program()) lifecycle_.on_peer_called();
     squall_message message{};
     message.peer = packet.dst.value;
     message.bytes = {bytes.data(), bytes.size()};
@@ -194,7 +194,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
     envelope.ports = {packet.src_port, packet.dst_port};
   }
 
-  // From the server's life
+  // From the server's lifecycle
 
   void on_server_printed(std::string_view text) override {
     log_printed(text);
@@ -214,11 +214,11 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   // From the driver
 
-  void on_driver_ready() override { life_.on_driver_ready(); }
+  void on_driver_ready() override { lifecycle_.on_driver_ready(); }
   void on_answer(FromNode answer) override { out_.replies.push_back(std::move(answer)); }
 
   void on_status(const DriverStatus& status) override {
-    if (status.leader != raft::NodeId{}) life_.on_leader_known();
+    if (status.leader != raft::NodeId{}) lifecycle_.on_leader_known();
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
     if (status.configuration) status_.configuration = *status.configuration;
@@ -238,8 +238,8 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   const ServerFolder folder_;
   ServerCommands commands_;
   Poller poller_;
-  ServerLife life_;
-  Founding founding_;
+  ServerLife lifecycle_;
+  Founding bootstrap_;
   ClientDriver driver_;
   Transcript transcript_;
   std::exception_ptr failure_;

@@ -12,7 +12,7 @@
 namespace node {
 namespace {
 
-constexpr std::chrono::seconds kJoinPause{1};
+constexpr std::chrono::seconds kJoinRetryDelay{1};
 
 bool is_crash(const Program::End& end, const OutputTail& tail) {
   return end.signal != 0 || tail.has_go_crash();
@@ -64,7 +64,7 @@ void ServerLife::join(const std::vector<raft::NodeId>& members) {
 
 void ServerLife::on_pulse(raft::Duration elapsed) {
   in_phase_ += elapsed;
-  if (phase_ == Phase::between_joins && in_phase_ >= kJoinPause) start_server();
+  if (phase_ == Phase::between_joins && in_phase_ >= kJoinRetryDelay) start_server();
   for (NodeProcess& process : processes_)
     await_process(process, elapsed);
   tend_processes();
@@ -234,7 +234,7 @@ void ServerLife::on_process_end(const NodeProcess& process, const NodeProcess::E
       throw_for_end(process, end);
     owner_.log_printed(
         fmt::format("squall: {} ended with {} before it had joined, and starts again in {} s",
-                    title_of(process.spec()), end.how.text(), kJoinPause.count()));
+                    title_of(process.spec()), end.how.text(), kJoinRetryDelay.count()));
   }
   for (NodeProcess& other : processes_)
     other.drop();
@@ -251,7 +251,7 @@ void ServerLife::on_end_while_stopping(const NodeProcess& process, const NodePro
   owner_.on_server_stopped();
 }
 
-// A server that has never been ready is taken to be set up wrongly, and is not accused.
+// A server that has never been ready counts as misconfigured, not as crashed.
 void ServerLife::throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const {
   const std::string title = title_of(process.spec());
   const Program::End& how = end.how;

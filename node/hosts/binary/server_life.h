@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a node's server: its setup, the start of its processes, its joining and leaving of
-// the cluster, and its end. The functions throw KindCrashed for a crash, and std::runtime_error for
-// a server that is set up wrongly.
+// The lifecycle of a node's server: its setup, the start of its processes, its joining and leaving
+// of the cluster, and its end. The functions throw KindCrashed for a crash, and std::runtime_error
+// for a misconfigured server.
 #pragma once
 
 #include <deque>
@@ -21,8 +21,8 @@ class ServerLife {
    public:
     virtual ~Owner() = default;
     virtual void log_printed(std::string_view text) = 0;
-    // All processes take connections. The owner answers with on_driver_ready().
     virtual void on_server_printed(std::string_view text) = 0;
+    // All processes accept connections. The owner answers with on_driver_ready().
     virtual void on_server_open() = 0;
     // The server has ended on purpose, and the node goes on without it.
     virtual void on_server_gone() = 0;
@@ -55,7 +55,7 @@ class ServerLife {
 
  private:
   enum class Phase : std::uint8_t {
-    idle,  // no member of the cluster
+    idle,  // not a member of the cluster
     setting_up,
     awaiting_server,
     awaiting_driver,
@@ -80,7 +80,7 @@ class ServerLife {
   [[noreturn]] void throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const;
   std::string setup_name() const;
   // A new member needs its cluster in order to start. While a fault keeps the two apart, the server
-  // may wait, or end on purpose. One that has called no peer is set up wrongly.
+  // may wait, or end on purpose. One that has called no peer is misconfigured.
   bool tries_to_join() const { return is_joining_ && has_called_peers_; }
 
   Owner& owner_;

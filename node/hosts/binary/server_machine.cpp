@@ -17,7 +17,7 @@ namespace {
 constexpr std::array<std::string_view, 5> kStageNames{"fresh", "set_up", "joining", "joined",
                                                       "left"};
 
-// A kill leaves the old file or the new one.
+// Atomic: a kill leaves the old file or the new one.
 void replace_file(const std::filesystem::path& path, std::string_view text) {
   const std::string next = path.string() + ".new";
   std::filesystem::create_directories(path.parent_path());

@@ -46,7 +46,7 @@ class ServerFolder {
   std::filesystem::path standing_;
 };
 
-// PATH, and behind it these folders. All are separated by colons.
+// PATH, followed by these folders. All are separated by colons.
 std::string search_path_with(const std::string& folders);
 // The executable file for the first word of a command that runs in `folder`; empty if there is
 // none.
@@ -54,8 +54,8 @@ std::string find_program(const std::string& name, const std::string& search_path
                          const std::filesystem::path& folder);
 
 Variables exported_variables();
-// Removes those that name a proxy from this process. No proxy can be reached from a node. Not safe
-// with threads.
+// Removes those that name a proxy from this process. No proxy can be reached from a node. Not
+// thread-safe.
 void unset_proxy_variables();
 
 // Of the network namespace of the process with this folder in /proc.

@@ -6,7 +6,7 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kLongestReply = 16 << 20;
+constexpr std::size_t kMaxDriverReplyBytes = 16 << 20;
 
 }  // namespace
 
@@ -33,8 +33,8 @@ WatchedProcess::News WatchedProcess::read() {
     from = end + 1;
   }
   unread_.erase(0, from);
-  // It is cut off here, and so refused as no JSON.
-  if (unread_.size() > kLongestReply) news.replies.push_back(std::exchange(unread_, {}));
+  // It is truncated here, and so rejected as invalid JSON.
+  if (unread_.size() > kMaxDriverReplyBytes) news.replies.push_back(std::exchange(unread_, {}));
   return news;
 }
 

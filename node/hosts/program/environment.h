@@ -23,12 +23,12 @@ inline constexpr const char* kFixedPath =
 enum class SessionVariables : std::uint8_t { kept, dropped };
 
 bool matches_variable(const std::vector<std::string>& patterns, const std::string& name);
-// Whether libraries of HTTP or gRPC read a proxy, or its exceptions, from this variable.
+// Whether HTTP or gRPC libraries read a proxy, or its exceptions, from this variable.
 bool is_proxy_variable(std::string_view name);
 
 // Those of `exported` that reach a program.
 Variables inherited_from(Variables exported, const Inherits& inherits, SessionVariables session);
-// As exec takes it. `stated` comes before `inherited`, and that before the fixed variables, which
+// As exec takes it. `stated` overrides `inherited`, and that overrides the fixed variables, which
 // only a kind with a list gets.
 std::vector<std::string> environment_of(Variables stated, Variables inherited,
                                         const Inherits& inherits, const std::string& home);

@@ -39,7 +39,7 @@ class Livelock {
     raft::Duration lasted{};
   };
 
-  // Has a value if this request goes on with a livelock.
+  // Has a value if this request continues a livelock.
   std::optional<Found> on_request(const Request& request);
   void on_reply(const Reply& reply, raft::Time now);
 
@@ -47,7 +47,7 @@ class Livelock {
   struct Answer {
     std::size_t content = 0;
     unsigned depth = 0;
-    bool is_in_vain = false;  // asking again is no heartbeat
+    bool is_in_vain = false;  // the repeated request is not a heartbeat
   };
   struct Open {
     Request request;

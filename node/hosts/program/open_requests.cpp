@@ -4,12 +4,12 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kMostOpenRequests = 100'000;  // a program need not answer
+constexpr std::size_t kMaxOpenRequests = 100'000;  // a program need not answer
 
 }  // namespace
 
 void OpenRequests::on_sent(raft::NodeId peer, proxy::MessageId number, std::uint64_t msg_id) {
-  if (sent_.size() >= kMostOpenRequests) sent_.erase(sent_.begin());
+  if (sent_.size() >= kMaxOpenRequests) sent_.erase(sent_.begin());
   sent_[{peer, msg_id}] = number;
 }
 
@@ -32,7 +32,7 @@ std::vector<std::uint64_t> OpenRequests::on_lost(raft::NodeId peer, proxy::Messa
 }
 
 void OpenRequests::on_received(raft::NodeId peer, std::uint64_t msg_id, std::uint64_t id) {
-  if (received_.size() >= kMostOpenRequests) received_.erase(received_.begin());
+  if (received_.size() >= kMaxOpenRequests) received_.erase(received_.begin());
   received_[{peer, msg_id}] = id;
 }
 

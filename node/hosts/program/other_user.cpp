@@ -54,7 +54,7 @@ UserChange::UserChange(OtherUser user)
       user_map_(fmt::format("{} {} 1", user.uid, ::geteuid())),
       group_map_(fmt::format("{} {} 1", user.gid, ::getegid())) {}
 
-// The C library's functions for ids would signal the threads that the parent has.
+// libc's set*id() wrappers would signal the parent's threads.
 bool UserChange::enter() const noexcept {
   // Without this bit the change of the user drops all capabilities, and access() ignores them.
   const bool has_changed = ::prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) == 0 &&

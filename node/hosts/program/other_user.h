@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets a program of a squall that is root run as another user.
+// Runs a program as another user when squall is root.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ bool runs_as_root();
 OtherUser find_user(const std::string& name);
 
 // The process keeps root's access to files, so that it finds its program and its folders wherever
-// they are. This is no sandbox: it satisfies a server that looks at its user id.
+// they are. This is not a sandbox: it satisfies a server that checks its UID.
 class UserChange {
  public:
   explicit UserChange(OtherUser user);

@@ -13,7 +13,7 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kLongestStuckText = 4000;
+constexpr std::size_t kMaxStuckTextBytes = 4000;
 
 }  // namespace
 
@@ -43,7 +43,7 @@ void ReportingHost::on_report(const std::string& type, const nlohmann::json& bod
   if (type == "note") {
     const auto text = body.at("text").get<std::string>();
     line("printed", "prints a line")
-        .field("text", fmt::format("{}{}", kNote, squall::first_bytes(text, kLongestStuckText)))
+        .field("text", fmt::format("{}{}", kNote, squall::first_bytes(text, kMaxStuckTextBytes)))
         .end_line();
     return;
   }
@@ -102,7 +102,7 @@ void ReportingHost::on_restored_report(const nlohmann::json& body) {
 void ReportingHost::on_stuck_report(std::string_view text) {
   const std::string shown =
       text.empty() ? std::string(kNoLongerStuck)
-                   : fmt::format("{}{}", kStuck, squall::first_bytes(text, kLongestStuckText));
+                   : fmt::format("{}{}", kStuck, squall::first_bytes(text, kMaxStuckTextBytes));
   line("printed", "prints a line").field("text", shown).end_line();
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the messages between a program and other nodes, for the search for a livelock.
+// Reads the messages between a program and other nodes, to detect a livelock.
 #pragma once
 
 #include <map>

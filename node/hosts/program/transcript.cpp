@@ -9,7 +9,7 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kLongestText = 500;
+constexpr std::size_t kMaxTranscriptLineBytes = 500;
 constexpr std::size_t kBytesOfFields = 200;  // that each line of the log has besides the text
 
 }  // namespace
@@ -18,7 +18,7 @@ std::vector<std::string> Transcript::lines_in(std::string_view bytes) {
   std::vector<std::string> lines;
   for (const char byte : bytes) {
     if (byte != '\n') {
-      if (byte != '\r' && unfinished_.size() <= kLongestText) unfinished_ += byte;
+      if (byte != '\r' && unfinished_.size() <= kMaxTranscriptLineBytes) unfinished_ += byte;
     } else if (!unfinished_.empty()) {
       lines.push_back(std::exchange(unfinished_, {}));
     }
@@ -28,7 +28,7 @@ std::vector<std::string> Transcript::lines_in(std::string_view bytes) {
 
 std::optional<std::string> Transcript::admit(std::string_view text) {
   if (is_full()) return std::nullopt;
-  std::string shown(squall::first_bytes(text, kLongestText));
+  std::string shown(squall::first_bytes(text, kMaxTranscriptLineBytes));
   if (shown.size() < text.size()) shown += "...";
   bytes_ += shown.size() + kBytesOfFields;
   if (is_full()) shown += kTranscriptEnds;

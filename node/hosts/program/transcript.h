@@ -18,10 +18,10 @@ class Transcript {
   // The text, cut to a length that people read. Nullopt once the transcript is full.
   std::optional<std::string> admit(std::string_view text);
   // A program that floods must not fill the disk twice, or starve the judge.
-  bool is_full() const { return bytes_ >= kMostBytes; }
+  bool is_full() const { return bytes_ >= kMaxBytes; }
 
  private:
-  static constexpr std::size_t kMostBytes = 32 << 20;
+  static constexpr std::size_t kMaxBytes = 32 << 20;
 
   std::string unfinished_;
   std::size_t bytes_ = 0;

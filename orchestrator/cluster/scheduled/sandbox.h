@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The namespaces of one simulated node, for one of its starts. Its programs see the same network,
-// process ids, paths and addresses in each run, wherever the run's folder is.
+// PIDs, paths and addresses in each run, wherever the run's folder is.
 #pragma once
 
 #include <filesystem>
@@ -45,7 +45,7 @@ class Sandbox {
   void end();
   bool enter_namespaces() const noexcept;
 
-  pid_t first_ = 0;  // it does nothing but adopt orphans
+  pid_t first_ = 0;  // init: it only adopts orphans
   proxy::Descriptor pidfd_;
   proxy::Descriptor root_;
   int namespaces_ = 0;  // CLONE_NEW*

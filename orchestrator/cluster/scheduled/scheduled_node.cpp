@@ -12,9 +12,9 @@
 namespace cluster {
 namespace {
 
-constexpr int kMostWakesPerStep = 64;
+constexpr int kMaxWakesPerStep = 64;
 
-// Between `least` and 2^doublings times that, with equal chances for each doubling.
+// Between `least` and 2^doublings times that, roughly log-uniform.
 raft::Duration draw_scale(raft::Random& random, std::uint64_t least, std::uint64_t doublings) {
   const std::uint64_t low = least << random.below(doublings);
   return raft::Duration(random.between(low, 2 * low));
@@ -120,7 +120,7 @@ void ScheduledNode::attend_host(node::Instant now) {
     killed_after_ = stop_limit_;
     supervisor_.kill_all();
   }
-  for (int wakes = 0; wakes < kMostWakesPerStep && !failure_ && !out_.stop; ++wakes) {
+  for (int wakes = 0; wakes < kMaxWakesPerStep && !failure_ && !out_.stop; ++wakes) {
     if (host_wake_at_.value_or(raft::Time::max()) > now.mono && !is_readable(host_->descriptor()))
       break;
     step_host(now, node::Wake{});

@@ -52,7 +52,7 @@ Answer serve_signalfd(Process& process, const TimedCall& call) {
   return result_of(fd);
 }
 
-// Whether the call asks for this child. A group of processes counts as all children.
+// Whether the call asks for this child. A process group counts as all children.
 bool waits_for(const TimedCall& call, const Process& child) {
   constexpr int kByPidfd = 3;  // P_PIDFD
   if (call.syscall == Syscall::wait4) return call.integer(0) <= 0 || call.integer(0) == child.id;

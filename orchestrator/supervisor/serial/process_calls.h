@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signals and children under the scheduler. A resting thread notices neither by itself, so the
+// Signals and children under the scheduler. A blocked thread notices neither by itself, so the
 // supervisor ends its wait when the kernel would.
 #pragma once
 

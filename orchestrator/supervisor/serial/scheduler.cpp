@@ -8,10 +8,10 @@
 namespace cluster::supervision {
 namespace {
 
-constexpr Nanos kLeastCost{2'000};
-constexpr Nanos kMostCost{8'000};
-constexpr Nanos kLeastHoldInterval = std::chrono::milliseconds(200);
-constexpr Nanos kMostHoldInterval = std::chrono::seconds(3);
+constexpr Nanos kMinCpuCost{2'000};
+constexpr Nanos kMaxCpuCost{8'000};
+constexpr Nanos kMinHoldInterval = std::chrono::milliseconds(200);
+constexpr Nanos kMaxHoldInterval = std::chrono::seconds(3);
 
 Nanos draw_between(raft::Random& random, Nanos least, Nanos most) {
   return Nanos(random.between(static_cast<std::uint64_t>(least.count()),
@@ -20,7 +20,7 @@ Nanos draw_between(raft::Random& random, Nanos least, Nanos most) {
 
 }  // namespace
 
-// Some races need frequent switches, and others need one thread to get far.
+// Some races need frequent context switches, and others need one thread to get far.
 Scheduler::Scheduler(std::uint64_t seed)
     : random_(seed), calls_per_switch_(std::uint64_t{2} << 2 * random_.below(4)) {}
 
@@ -32,12 +32,12 @@ void Scheduler::make_ready(ThreadId id, int program, Nanos now) {
 Nanos Scheduler::draw_hold(Nanos now) {
   // The first thread after a quiet time is always that of a timer, so some are passed over.
   constexpr std::uint64_t kThreadsPerHold = 16;
-  constexpr std::uint64_t kMostHalvings = 6;
+  constexpr std::uint64_t kMaxHalvings = 6;
   const bool is_first = !next_hold_;
   if (!is_first && (now < *next_hold_ || random_.below(kThreadsPerHold) != 0)) return {};
-  next_hold_ = now + draw_between(random_, kLeastHoldInterval, kMostHoldInterval);
+  next_hold_ = now + draw_between(random_, kMinHoldInterval, kMaxHoldInterval);
   if (is_first) return {};
-  const Nanos most = Nanos(kLongestHold) / (1 << random_.below(kMostHalvings));
+  const Nanos most = Nanos(kLongestHold) / (1 << random_.below(kMaxHalvings));
   return draw_between(random_, most / 2, most);
 }
 
@@ -72,7 +72,7 @@ bool Scheduler::preempts(Nanos now) {
 }
 
 Nanos Scheduler::draw_cost() {
-  return draw_between(random_, kLeastCost, kMostCost);
+  return draw_between(random_, kMinCpuCost, kMaxCpuCost);
 }
 
 std::optional<Nanos> Scheduler::next_turn() const {

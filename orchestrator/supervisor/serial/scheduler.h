@@ -28,9 +28,9 @@ class Scheduler {
 
   // Nothing if none can run now.
   std::optional<ThreadId> take_next(Nanos now);
-  // Whether the running thread gives way at its present call.
+  // Whether the running thread is preempted at its current syscall.
   bool preempts(Nanos now);
-  // The processor time between two calls of a thread.
+  // The CPU time between two syscalls of a thread.
   Nanos draw_cost();
   // When take_next() has a thread; it may be in the past.
   std::optional<Nanos> next_turn() const;

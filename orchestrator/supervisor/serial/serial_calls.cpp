@@ -15,9 +15,9 @@ namespace {
 
 using std::chrono::microseconds;
 
-// Go's monitor thread sleeps for 20 microseconds in a loop, and would make most of all calls. Linux
+// Go's sysmon thread sleeps for 20 microseconds in a loop, and would make most of all calls. Linux
 // may end a sleep late, too.
-constexpr microseconds kShortestSleep{1000};
+constexpr microseconds kMinSleep{1000};
 constexpr microseconds kTimeOfYield{50};
 constexpr microseconds kLockInterval{1000};
 
@@ -134,17 +134,17 @@ Served SerialCalls::serve_by_clock(const TimedCall& call) {
       call.syscall == Syscall::plain_sleep || call.syscall == Syscall::clock_nanosleep;
   if (sleeps && blocking != nullptr && blocking->wait.deadline->is_relative) {
     Nanos& end = blocking->wait.deadline->at;
-    end = std::max(end, call.now.mono + kShortestSleep);
+    end = std::max(end, call.now.mono + kMinSleep);
   }
   return served;
 }
 
 // A request that the kernel has rejected never completes.
 void SerialCalls::await_kernel() try {
-  constexpr int kMostMilliseconds = 2000;
+  constexpr int kTimeoutMs = 2000;
   if (!submitted_) return;
   const Completions awaited = *std::exchange(submitted_, {});
-  for (int waited = 0; waited < kMostMilliseconds; ++waited) {
+  for (int waited = 0; waited < kTimeoutMs; ++waited) {
     const RingHead ring = Caller(awaited.tid).load<RingHead>(awaited.ring).value_or(RingHead{});
     if (ring.size == 0 || (ring.tail + ring.size - awaited.tail) % ring.size >= awaited.count)
       return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers each trapped call under the scheduler, or lets it wait. It passes the calls of the disk,
-// the clock and the other parts on to them.
+// Answers or blocks each trapped syscall under the scheduler. It dispatches them to the disk, the
+// clock and the other parts.
 #pragma once
 
 #include <optional>

@@ -20,11 +20,11 @@ using supervision::ThreadId;
 // Programs take a monotonic time near 0 for "never".
 constexpr std::chrono::seconds kUptime{1000};
 
-constexpr Nanos kTimeOfReading{50};
-// A thread that has read the clock for a whole turn waits for a time. It need not loop so often.
-constexpr Nanos kTimeOfReadingInLoop{10'000};
+constexpr Nanos kClockReadCost{50};
+// A thread that has read the clock for a whole turn is busy-waiting. Larger steps save iterations.
+constexpr Nanos kClockReadCostInSpin{10'000};
 
-bool loops_over_clock(const Thread& thread) {
+bool spins_on_clock(const Thread& thread) {
   return thread.syscall == supervision::Syscall::from_vdso &&
          thread.request.notification.data.args[0] ==
              static_cast<std::uint64_t>(supervision::VdsoRequest::give_way);
@@ -47,8 +47,7 @@ auto supervising(const Act& act) {
     throw;
   } catch (const supervision::Unreachable& error) {
     throw evidence::HarnessError(
-        std::string("squall cannot look into a process, which the simulator needs: ") +
-        error.what());
+        std::string("squall cannot inspect a process, which the simulator needs: ") + error.what());
   } catch (const std::exception& error) {
     throw evidence::HarnessError(std::string("the supervisor failed: ") + error.what());
   }
@@ -153,7 +152,7 @@ class SerialSupervisor::Session {
     const ThreadId id = thread.id;
     while (const std::optional<Answer> answer = answer_for(thread)) {
       const bool exits = thread.syscall == supervision::Syscall::exit;
-      clock.page.add_per_reading(loops_over_clock(thread) ? kTimeOfReadingInLoop : kTimeOfReading);
+      clock.page.add_per_reading(spins_on_clock(thread) ? kClockReadCostInSpin : kClockReadCost);
       const bool has_called = tasks.run(thread, *answer);
       clock.page.advance_by(scheduler.draw_cost());
       serial_calls.await_kernel();

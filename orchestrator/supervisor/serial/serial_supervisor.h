@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the processes of one node in virtual time. A seccomp filter hands over each call that may
-// wait, and the supervisor lets one thread run at a time. The seed decides which, so the same seed
-// gives the same run. It has no thread of its own: the processes run only within run().
+// Runs the processes of one node in virtual time. A seccomp filter traps each syscall that may
+// block, and the supervisor lets one thread run at a time. The seed decides which, so runs are
+// deterministic. It has no thread of its own: the processes run only within run().
 #pragma once
 
 #include <chrono>
@@ -25,10 +25,10 @@ struct SerialSettings {
   std::uint64_t disk_seed = 0;
   bool reports_calls = false;
   bool sees_reads = false;
-  std::chrono::microseconds sync_latency{};  // the longest, without a fault
+  std::chrono::microseconds sync_latency{};  // the max, without a fault
 };
 
-// The caller and all processes must be on one processor. The functions throw HarnessError.
+// The caller and all processes must be pinned to one CPU. The functions throw HarnessError.
 class SerialSupervisor {
  public:
   // The caller runs the other nodes after this much of a node's time.
@@ -67,7 +67,7 @@ class SerialSupervisor {
   End collect(int program);
   void kill_all();
 
-  // Runs threads until all wait, or for one slice. Their clock is then ahead of `now`.
+  // Runs threads until all block, or for one slice. Their clock is then ahead of `now`.
   void run(node::Instant now);
   // These are times on the node's monotonic clock.
   raft::Time busy_until() const;

@@ -13,8 +13,8 @@
 namespace cluster::supervision {
 namespace {
 
-// A pipe or a socket that polls as writable takes so much without blocking.
-constexpr std::size_t kSureRoom = PIPE_BUF;
+// A pipe or a socket that polls as writable takes this many bytes without blocking.
+constexpr std::size_t kNonBlockingWriteBytes = PIPE_BUF;
 
 bool writes_to_stream(Syscall call) {
   return call == Syscall::write || call == Syscall::writev || call == Syscall::sendto ||
@@ -93,7 +93,7 @@ ssize_t write_part(const Handle& file, const char* bytes, std::size_t size) {
   if (S_ISSOCK(file.status().st_mode))
     return ::send(file.get(), bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
   const short events = poll_once(file, POLLOUT);
-  if (events == POLLOUT) return ::write(file.get(), bytes, std::min(size, kSureRoom));
+  if (events == POLLOUT) return ::write(file.get(), bytes, std::min(size, kNonBlockingWriteBytes));
   errno = events == 0 ? EAGAIN : EPIPE;
   return -1;
 }
@@ -102,7 +102,8 @@ ssize_t write_part(const Handle& file, const char* bytes, std::size_t size) {
 // ceased to poll as writable. So the supervisor writes as much as fits.
 Served write_in_parts(Thread& thread, const TimedCall& call, Handle file,
                       const std::vector<iovec>& parts) {
-  std::vector<char> bytes(S_ISSOCK(file.status().st_mode) ? 16 * kSureRoom : kSureRoom);
+  std::vector<char> bytes(S_ISSOCK(file.status().st_mode) ? 16 * kNonBlockingWriteBytes
+                                                          : kNonBlockingWriteBytes);
   int error = 0;
   while (error == 0 && thread.progress < size_of_buffers(parts)) {
     const std::size_t size =
@@ -116,7 +117,7 @@ Served write_in_parts(Thread& thread, const TimedCall& call, Handle file,
   if (error != EAGAIN) return result_of(done > 0 ? done : -error);
   Blocking blocking = until_ready(call, std::move(file), POLLOUT, EAGAIN);
   if (done == 0) return blocking;
-  blocking.on_signal = 0;  // it must not begin anew
+  blocking.on_signal = 0;  // it must not restart
   if (blocking.wait.deadline) blocking.on_timeout = done;
   return blocking;
 }
@@ -136,7 +137,7 @@ Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file) {
   const bool is_ready = poll_once(file, events) != 0;
   if (events == POLLOUT) {
     const std::vector<iovec> parts = buffers_to_write(call);
-    if (size_of_buffers(parts) > (is_ready && thread.progress == 0 ? kSureRoom : 0) &&
+    if (size_of_buffers(parts) > (is_ready && thread.progress == 0 ? kNonBlockingWriteBytes : 0) &&
         (S_ISFIFO(type) || socket_option<int>(file, SO_TYPE) == SOCK_STREAM))
       return write_in_parts(thread, call, std::move(file), parts);
   }
@@ -144,7 +145,7 @@ Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file) {
   return until_ready(call, std::move(file), events, EAGAIN);
 }
 
-// The family and the port have the same place in both versions of IP.
+// The family and the port have the same offset in IPv4 and IPv6.
 struct Ports::Address {
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&bytes); }
 

@@ -14,7 +14,7 @@ namespace cluster::supervision {
 bool may_wait_for_stream(Syscall call);
 Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file);
 
-// The kernel would draw the port of a connection by a secret of its own.
+// The kernel would choose ephemeral ports nondeterministically.
 class Ports {
  public:
   explicit Ports(std::uint64_t seed) : next_(seed) {}

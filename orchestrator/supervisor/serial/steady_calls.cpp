@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::uint64_t kMemory = std::uint64_t{8} << 30;
 
-constexpr std::pair<std::string_view, std::string_view> kSteadyFiles[] = {
+constexpr std::pair<std::string_view, std::string_view> kFixedProcFiles[] = {
     {"/proc/meminfo",
      "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    4194304 kB\n"
      "Buffers:               0 kB\nCached:                0 kB\nSwapTotal:             0 kB\n"
@@ -36,8 +36,8 @@ constexpr std::pair<std::string_view, std::string_view> kSteadyFiles[] = {
     {"/proc/vmstat", ""},
     {"/proc/mounts", "/dev/root / ext4 rw 0 0\n"}};
 
-// In the folder of a process.
-constexpr std::pair<std::string_view, std::string_view> kSteadyEntries[] = {
+// In /proc/PID.
+constexpr std::pair<std::string_view, std::string_view> kFixedProcessEntries[] = {
     {"statm", "100000 10000 1000 1000 0 10000 0\n"},
     {"io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\n"},
     {"cgroup", "0::/\n"},
@@ -46,8 +46,8 @@ constexpr std::pair<std::string_view, std::string_view> kSteadyEntries[] = {
 
 Answer store_random_bytes(const Caller& caller, std::uint64_t address, std::uint64_t size,
                           raft::Random& random) {
-  constexpr std::uint64_t kMostBytes = 1 << 25;  // as in Linux
-  size = std::min(size, kMostBytes);
+  constexpr std::uint64_t kMaxRandomBytes = 1 << 25;  // as in Linux
+  size = std::min(size, kMaxRandomBytes);
   std::vector<std::uint64_t> words(size / sizeof(std::uint64_t) + 1);
   std::ranges::generate(words, [&random] { return random.next(); });
   return result_of(caller.write(address, words.data(), size) ? static_cast<std::int64_t>(size)
@@ -55,38 +55,38 @@ Answer store_random_bytes(const Caller& caller, std::uint64_t address, std::uint
 }
 
 // The state and the next five fields (ppid to tpgid) are kept. The later ones differ between runs.
-std::string steady_stat(const std::string& text) {
+std::string deterministic_stat(const std::string& text) {
   constexpr int kIdentifying = 6;
   constexpr int kResident = 21;
   const std::size_t name_end = text.rfind(')') + 1;
   std::istringstream fields(text.substr(name_end));
-  std::string steady = text.substr(0, name_end);
+  std::string fixed = text.substr(0, name_end);
   std::string field;
   for (int place = 0; fields >> field; ++place) {
     if (place == 0 && field != "Z") field = "S";
     if (place >= kIdentifying) field = place == kResident ? "10000" : "0";
-    steady += ' ' + field;
+    fixed += ' ' + field;
   }
-  return steady + '\n';
+  return fixed + '\n';
 }
 
-std::string steady_status(const std::string& text) {
+std::string deterministic_status(const std::string& text) {
   std::istringstream lines(text);
-  std::string steady;
+  std::string fixed;
   for (std::string line; std::getline(lines, line);) {
     const std::string key = line.substr(0, line.find(':') + 1);
     if (line.ends_with(" kB")) line = key + "\t   40000 kB";
     if (key.ends_with("_switches:") || key == "Cpus_allowed_list:") line = key + "\t0";
     if (key == "Cpus_allowed:") line = key + "\t1";
     if (key == "State:" && line.find('Z') == std::string::npos) line = key + "\tS (sleeping)";
-    if (key != "SigQ:") steady += line + '\n';
+    if (key != "SigQ:") fixed += line + '\n';
   }
-  return steady;
+  return fixed;
 }
 
-std::optional<std::string> steady_text_of(const Caller& caller, std::string path,
-                                          raft::Random& random) {
-  for (const auto& [known, text] : kSteadyFiles) {
+std::optional<std::string> deterministic_text_of(const Caller& caller, std::string path,
+                                                 raft::Random& random) {
+  for (const auto& [known, text] : kFixedProcFiles) {
     if (path == known) return std::string(text);
   }
   if (path == "/proc/sys/kernel/random/uuid" || path == "/proc/sys/kernel/random/boot_id") {
@@ -95,7 +95,7 @@ std::optional<std::string> steady_text_of(const Caller& caller, std::string path
   }
   const std::string entry = path.substr(path.rfind('/') + 1);
   if (!path.starts_with("/proc/") || path.find("/net/") != std::string::npos) return std::nullopt;
-  for (const auto& [known, text] : kSteadyEntries) {
+  for (const auto& [known, text] : kFixedProcessEntries) {
     if (entry == known) return std::string(text);
   }
   if (entry != "stat" && entry != "status") return std::nullopt;
@@ -103,17 +103,17 @@ std::optional<std::string> steady_text_of(const Caller& caller, std::string path
     path = fmt::format("/proc/{}{}", caller.own_process_id(), path.substr(path.find('/', 6)));
   const std::string text = caller.text_of("root" + path);
   if (text.empty()) return std::nullopt;
-  return entry == "stat" ? steady_stat(text) : steady_status(text);
+  return entry == "stat" ? deterministic_stat(text) : deterministic_status(text);
 }
 
 std::optional<Answer> serve_path(const TimedCall& call, std::size_t argument,
                                  raft::Random& random) {
   const std::string path = call.caller.read_path(call.argument(argument)).value_or("");
-  // The JVM names a file there after its process id, which many nodes have. It can do without.
+  // The JVM names a file there after its PID, which many nodes share. It can do without.
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::error(EACCES);
   if (path.starts_with("/sys/fs/cgroup/")) return Answer::error(ENOENT);
   if (call.syscall == Syscall::mkdir || !path.starts_with("/proc/")) return std::nullopt;
-  const std::optional<std::string> text = steady_text_of(call.caller, path, random);
+  const std::optional<std::string> text = deterministic_text_of(call.caller, path, random);
   if (!text) return std::nullopt;
   const proxy::Descriptor file(::memfd_create("steady", MFD_CLOEXEC), "memfd_create");
   checked(::pwrite(file.get(), text->data(), text->size(), 0), "write a file in memory");
@@ -127,7 +127,7 @@ Answer stored_at(const TimedCall& call, std::size_t argument, const auto& value,
   return result_of(address == 0 || call.caller.store(address, value) ? result : -EFAULT);
 }
 
-// The free room of the machine's disk changes all the time.
+// The free space of the machine's disk changes all the time.
 Answer serve_statfs(const TimedCall& call) {
   constexpr std::uint64_t kBlocks = 1 << 24;
   const std::optional<Handle> file =
@@ -141,12 +141,12 @@ Answer serve_statfs(const TimedCall& call) {
   return stored_at(call, 1, system);
 }
 
-// std::random_device uses the instruction rdseed if it knows the maker of the processor, and else
-// getrandom. The loader has mapped all libraries when it sets up the first thread.
-void hide_maker_of_processor(const Caller& caller) {
+// std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
+// has mapped all libraries when it sets up the first thread.
+void mask_cpu_vendor(const Caller& caller) {
   const ProcessCode code(caller);
-  for (const char* start_of_name : {"Genu", "Auth", "Hygo"})
-    code.replace("/libstdc++.so", start_of_name, "None");
+  for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
+    code.replace("/libstdc++.so", vendor_prefix, "None");
 }
 
 Answer serve_sysinfo(const TimedCall& call) {
@@ -186,9 +186,9 @@ std::optional<Answer> serve_steady_call(const TimedCall& call, raft::Random& ran
       stored_at(call, 1, 0U);
       return stored_at(call, 0, 0U);
     case Syscall::arch_prctl:
-      if (call.caller.thread() == call.process) hide_maker_of_processor(call.caller);
+      if (call.caller.thread() == call.process) mask_cpu_vendor(call.caller);
       return Answer::pass();
-    case Syscall::rseq:  // it would show the number of the processor
+    case Syscall::rseq:  // it would show the CPU number
       return Answer::error(ENOSYS);
     default:
       return std::nullopt;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The calls whose results would differ from run to run: random bytes, and the state of the machine.
-// A program sees random bytes from the seed, and an idle machine with one processor.
+// Deterministic results for the syscalls that would differ from run to run: random bytes, and the
+// state of the machine. A program sees random bytes from the seed, and an idle machine with one
+// CPU.
 #pragma once
 
 #include <optional>

@@ -118,7 +118,7 @@ void Tasks::receive(Family& family) {
   auto known = by_tid_.find(tid);
   const bool was_running = known != by_tid_.end() && std::erase(running_, known->second) > 0;
   if (known != by_tid_.end() && !was_running && !known->second->is_in_vfork) {
-    // Another thread has run a program, and has thereby got the id of the first one.
+    // Another thread's execve has taken over the leader's TID.
     remove_threads(*known->second->process);
     known = by_tid_.end();
   }
@@ -155,18 +155,18 @@ Process& Tasks::add_process(Family& family, const Caller& caller) {
                            .vfork_parent = std::exchange(vforking_, {})};
 }
 
-// The kernel tells of the end of a process, but not of that of a thread.
+// The kernel reports the exit of a process, but not of a thread.
 void Tasks::await_exit(Thread& thread) {
   Process& process = *thread.process;
   const auto is_other = [&](const auto& one) {
     return one.second.process == &process && one.first != thread.id;
   };
   if (std::ranges::none_of(threads_, is_other)) return await_end(process);
-  // It is usually gone after a few turns. After that, the looks are far apart.
-  constexpr int kQuickLooks = 10'000;
+  // It is usually gone after a few yields. After that, polling backs off.
+  constexpr int kFastPolls = 10'000;
   Watchdog watchdog;
-  for (int looks = 0; !is_dead(Caller(thread.tid)); ++looks) {
-    if (looks < kQuickLooks) {
+  for (int polls = 0; !is_dead(Caller(thread.tid)); ++polls) {
+    if (polls < kFastPolls) {
       ::sched_yield();
       continue;
     }
@@ -197,7 +197,7 @@ void Tasks::release_vfork_parent(Process& process) {
 
 std::optional<Caller> Tasks::await_rest(Thread& thread) {
   try {
-    // After an error of the watchdog, a thread may still run, and would never rest.
+    // After an error of the watchdog, a thread may still run, and would never block.
     for (; std::ranges::count(running_, &thread) == 0; ::sched_yield()) {
       Caller caller = thread.caller();
       if (caller.state() == 'R') continue;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The processes and threads of a node under the scheduler. Between two calls of this class, each
-// thread rests in a trapped system call. So nothing changes unless the supervisor changes it.
+// thread is blocked in a trapped syscall. So nothing changes unless the supervisor changes it.
 #pragma once
 
 #include <functional>
@@ -27,8 +27,8 @@ struct SignalPipe {
   proxy::Descriptor writer{};
 };
 
-// `pid` and `tid` are the ids here. `id` is that in the node's PID namespace, and the same in
-// each run.
+// `pid` and `tid` are in squall's PID namespace. `id` is that in the node's PID namespace, and the
+// same in each run.
 struct Process {
   pid_t pid = 0;
   pid_t id = 0;
@@ -38,7 +38,7 @@ struct Process {
   bool has_ended = false;
   bool is_settled = false;                   // the others have learnt of its end
   bool has_new_program = false;              // whose first call has not been served
-  std::optional<ThreadId> vfork_parent{};    // it sleeps until this process runs a program or ends
+  std::optional<ThreadId> vfork_parent{};    // it sleeps until this process execs or exits
   std::map<int, SignalPipe> signal_pipes{};  // by the descriptor in the process
 };
 
@@ -55,8 +55,7 @@ struct Thread {
   std::uint64_t progress = 0;  // of a call that the supervisor performs in parts
 };
 
-// The functions throw HarnessError if a thread does not come to rest, Unreachable and
-// std::system_error.
+// The functions throw HarnessError if a thread does not block, Unreachable and std::system_error.
 class Tasks {
  public:
   struct Events {
@@ -71,11 +70,11 @@ class Tasks {
   // Precondition: its processes have ended.
   void forget(const Family& family);
 
-  // Answers the thread's call, and returns when all threads rest again. Returns whether this one
-  // has made another call.
+  // Answers the thread's call, and returns when all threads are blocked again. Returns whether this
+  // one has made another call.
   bool run(Thread& thread, const Answer& answer);
-  // After a signal, a thread wakes in the kernel, and then rests again or dies with its process.
-  // Returns a fresh look at it, or nothing after its death.
+  // After a signal, a thread wakes in the kernel, and then blocks again or dies with its process.
+  // Returns a fresh Caller for it, or nothing after its death.
   std::optional<Caller> await_rest(Thread& thread);
   void kill(Process& process);
 

@@ -14,16 +14,16 @@ namespace cluster::supervision {
 enum class ClockUse : std::uint8_t { real_time, virtual_time };
 
 // Nanoseconds. In real time the clock shows mono + (true time - since) * rate / 2^20. In virtual
-// time it shows `mono`, and each reading adds a little, so that a loop over it ends.
+// time it shows `mono`, and each reading adds a little, so that a busy-wait on it ends.
 struct ClockData {
   static constexpr unsigned kRateShift = 20;
 
-  std::atomic<std::int64_t> version{};  // odd during a change
+  std::atomic<std::int64_t> version{};  // seqlock: odd during a change
   std::atomic<std::int64_t> rate{};     // 0: virtual time
   std::atomic<std::int64_t> mono{};
   std::atomic<std::int64_t> wall_offset{};
   std::atomic<std::int64_t> since{};
-  std::atomic<std::int64_t> end_of_turn{};  // a later reading gives way to the scheduler
+  std::atomic<std::int64_t> end_of_turn{};  // a later reading yields to the scheduler
   std::atomic<std::int64_t> per_reading{};
 };
 

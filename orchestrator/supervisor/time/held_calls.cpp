@@ -68,7 +68,7 @@ std::size_t HeldCalls::wake_futex(const Futex& futex, std::size_t most) {
   return std::min(threads.size(), most);
 }
 
-// A waiter that should move to another futex is woken instead, as futex(2) allows.
+// A waiter that should be requeued is woken instead, as futex(2) allows.
 std::optional<Answer> HeldCalls::wake_futexes(const TimedCall& call) {
   const int process = (call.integer(1) & FUTEX_PRIVATE_FLAG) != 0 ? call.process : Futex::kShared;
   Futex futex{process, call.argument(0)};

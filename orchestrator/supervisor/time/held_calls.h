@@ -27,7 +27,7 @@ class HeldCalls {
   std::optional<Answer> wake_futexes(const TimedCall& call);
   // The kernel itself wakes pthread_join, and does not know these waits.
   void wake_changed_futexes();
-  // A held thread takes no signal before its answer. `caller` is a fresh look at it.
+  // A held thread takes no signal before its answer. `caller` must have its current status.
   void notice_signals(ThreadId thread, const Caller& caller);
   void serve_again(ThreadId thread);
 

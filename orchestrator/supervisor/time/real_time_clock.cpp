@@ -10,10 +10,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// No event tells the supervisor of a signal for a held thread, so it looks.
-constexpr milliseconds kLookInterval{20};
-constexpr milliseconds kWayOfSignal{500};
-// The clock follows a drift in straight pieces of this length.
+// No event tells the supervisor of a signal for a held thread, so it polls.
+constexpr milliseconds kSignalPollInterval{20};
+constexpr milliseconds kSignalDeliveryWindow{500};
+// The clock follows a drift in linear segments of this length.
 constexpr milliseconds kSteerInterval{10};
 // A change of the clock during so short a wait makes no difference.
 constexpr milliseconds kShortWait{2};
@@ -92,7 +92,7 @@ Answer RealTimeClock::attempt(Waiting& waiting) try {
   const Thread thread = thread_of(caller);
   if (waiting.syscall == Syscall::kill || waiting.syscall == Syscall::tgkill ||
       waiting.syscall == Syscall::tkill)
-    signalled_until_ = true_time().mono + kWayOfSignal;
+    signalled_until_ = true_time().mono + kSignalDeliveryWindow;
   if (thread.is_of_host) return Answer::pass();
   // A poll from another process would take the events of a signalfd away.
   if (waiting.syscall == Syscall::signalfd || waiting.syscall == Syscall::signalfd4)
@@ -116,7 +116,7 @@ Answer RealTimeClock::attempt(Waiting& waiting) try {
 
 void RealTimeClock::serve(const Request& request, Syscall syscall) {
   const auto thread = static_cast<pid_t>(request.notification.pid);
-  clock_.held.forget(thread);  // an exec gives the id of the first thread to another one
+  clock_.held.forget(thread);  // execve gives the leader's TID to another thread
   const Answer answer = attempt(waiting_[thread] = {request, syscall});
   if (answer.kind != Answer::Kind::hold) {
     send_answer(request, answer);
@@ -152,7 +152,7 @@ void RealTimeClock::look_at_threads(bool at_all) {
       if (at_all || thread_of(caller).process == thread) clock_.held.notice_signals(thread, caller);
     }
     clock_.held.wake_changed_futexes();
-  } catch (const Unreachable&) {  // one was killed just now; the next look reaches the others
+  } catch (const Unreachable&) {  // one was killed just now; the next poll reaches the others
   }
 }
 
@@ -165,12 +165,12 @@ void RealTimeClock::tend() {
   const Nanos now = true_time().mono;
   if (now >= steer_at_) steer();
   if (now >= look_at_) {
-    look_at_ = now + kLookInterval;
+    look_at_ = now + kSignalPollInterval;
     look_at_threads(now < signalled_until_);
   }
   if (clock_.timers.fire(clock_.page.read())) {
     look_at_ = now;
-    signalled_until_ = now + kWayOfSignal;
+    signalled_until_ = now + kSignalDeliveryWindow;
   }
   clock_.held.poll_descriptors();
   clock_.held.expire(clock_.page.read());

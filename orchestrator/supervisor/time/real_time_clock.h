@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A wrong clock for processes that run in real time. Their threads run freely, and only their timed
-// waits are held. node::Machine decides what the clock shows.
+// A skewed clock for processes that run in real time. Their threads run freely, and only their
+// timed waits are held. node::Machine decides what the clock shows.
 #pragma once
 
 #include <chrono>

@@ -14,8 +14,8 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr seconds kLongestWait{4'000'000'000};  // its nanoseconds leave room for a sum
-constexpr std::uint64_t kMostDescriptors = 1 << 20;
+constexpr seconds kMaxTimedWait{4'000'000'000};  // its nanoseconds leave room for a sum
+constexpr std::uint64_t kMaxPolledFds = 1 << 20;
 
 // Sets the deadline from the caller's timespec or timeval. Returns false if that is not valid.
 template <class Time>
@@ -82,7 +82,7 @@ bool decode_epoll(const TimedCall& call, Blocking& blocking) {
 
 std::optional<std::vector<pollfd>> load_polled(const Caller& caller, const seccomp_data& data) {
   const auto count = static_cast<std::uint32_t>(data.args[1]);
-  if (count > kMostDescriptors) return std::nullopt;
+  if (count > kMaxPolledFds) return std::nullopt;
   std::vector<pollfd> polled(count);
   if (!caller.read(data.args[0], polled.data(), count * sizeof(pollfd))) return std::nullopt;
   return polled;
@@ -103,7 +103,7 @@ bool decode_poll(const TimedCall& call, Blocking& blocking) {
 }
 
 std::vector<std::uint64_t> empty_set_of(std::uint64_t descriptors) {
-  return std::vector<std::uint64_t>((std::min(descriptors, kMostDescriptors) + 63) / 64);
+  return std::vector<std::uint64_t>((std::min(descriptors, kMaxPolledFds) + 63) / 64);
 }
 
 bool decode_select(const TimedCall& call, Blocking& blocking) {
@@ -140,7 +140,7 @@ bool decode_signal_wait(const TimedCall& call, Blocking& blocking) {
          await_signals(call, *signals, blocking);
 }
 
-// Returns false if the kernel shall perform the call.
+// Returns false if the kernel should perform the call.
 bool decode_wait(const TimedCall& call, Blocking& blocking) {
   switch (call.syscall) {
     case Syscall::plain_sleep:
@@ -201,13 +201,13 @@ timeval timeval_of(Nanos time) {
 
 std::optional<Nanos> nanos_of(const timespec& time) {
   if (time.tv_sec < 0 || time.tv_nsec < 0 || Nanos(time.tv_nsec) >= seconds(1)) return std::nullopt;
-  return std::min(seconds(time.tv_sec), kLongestWait) + Nanos(time.tv_nsec);
+  return std::min(seconds(time.tv_sec), kMaxTimedWait) + Nanos(time.tv_nsec);
 }
 
 std::optional<Nanos> nanos_of(const timeval& time) {
   constexpr long kPerSecond = 1'000'000;
   if (time.tv_usec < 0 || time.tv_sec < 0) return std::nullopt;
-  return nanos_of(timespec{std::min(time.tv_sec, kLongestWait.count()) + time.tv_usec / kPerSecond,
+  return nanos_of(timespec{std::min(time.tv_sec, kMaxTimedWait.count()) + time.tv_usec / kPerSecond,
                            time.tv_usec % kPerSecond * 1000});
 }
 
@@ -232,7 +232,7 @@ Answer serve_reading(const TimedCall& call) {
   const int clock = call.integer(0);
   if (clock > CLOCK_TAI || (is_processor_clock(clock) && call.use == ClockUse::real_time))
     return Answer::pass();
-  // In virtual time, each thread seems to take a hundredth of a processor.
+  // In virtual time, each thread seems to take a hundredth of a CPU.
   if (is_processor_clock(clock)) return stored(1, timespec_of(call.now.mono / 100));
   return stored(1, timespec_of(is_wall_clock(clock) ? wall : call.now.mono));
 }

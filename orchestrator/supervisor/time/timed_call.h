@@ -63,7 +63,7 @@ inline Answer result_of(std::int64_t value) {
 
 timespec timespec_of(Nanos time);
 timeval timeval_of(Nanos time);
-// Nothing for a value that the kernel would reject. A time of centuries is cut off.
+// Nothing for a value that the kernel would reject. A time of centuries is clamped.
 std::optional<Nanos> nanos_of(const timespec& time);
 std::optional<Nanos> nanos_of(const timeval& time);
 bool is_wall_clock(int clock);

@@ -45,9 +45,9 @@ class Timers {
   };
 
   itimerspec setting_of(const Name& name, ClockReading now) const;
-  // Returns the setting before.
+  // Returns the previous setting.
   itimerspec set(Timer timer, ClockReading now);
-  // These return the timer's clock; nothing if the kernel shall judge the call.
+  // These return the timer's clock; nothing if the kernel should handle the call.
   static std::optional<int> prepare_descriptor(const TimedCall& call);
   static std::optional<int> prepare_posix(const TimedCall& call, Timer& timer);
   Answer serve_settime(const TimedCall& call, const Name& name);

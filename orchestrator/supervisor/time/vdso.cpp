@@ -44,7 +44,7 @@ std::uint64_t offset_in_code(const char* label) {
 
 // All processes have the same vDSO, so that of this one tells the offsets.
 struct VdsoLayout {
-  std::uint64_t room = 0;  // its table of sections, which no loader reads
+  std::uint64_t room = 0;  // its section header table, which no loader reads
   std::map<std::string, std::uint64_t, std::less<>> functions;
 };
 
@@ -91,7 +91,7 @@ bool patch_vdso(const Caller& caller, ClockUse use) {
   static const VdsoLayout kLayout = read_vdso_layout();
   const std::uint64_t base = auxiliary_value(caller, AT_SYSINFO_EHDR);
   const std::uint64_t room = base + kLayout.room;
-  // A table of sections begins with zeros.
+  // A section header table begins with zeros.
   const std::optional<std::uint64_t> first_word = caller.load<std::uint64_t>(room);
   if (!first_word) throw Unreachable("read the vDSO of a process");
   if (*first_word != 0) return false;

@@ -17,8 +17,8 @@ enum class VdsoRequest : std::uint8_t {
   give_way,  // the thread has read the clock until the end of its turn
 };
 
-// Call it before a new program has read the time. In virtual time it also replaces Go's reading of
-// the processor's counter. Returns false if the process has been patched since its last exec.
+// Call it before a new program has read the time. In virtual time it also replaces Go's use of
+// rdtsc. Returns false if the process has been patched since its last exec.
 // Throws PatchRefused and Unreachable.
 bool patch_vdso(const Caller& caller, ClockUse use);
 

@@ -26,7 +26,7 @@ struct Deadline {
 
   Nanos at{};
   bool is_wall = false;      // a jump of the wall clock then moves it
-  bool is_relative = false;  // the caller has given it as a length of time
+  bool is_relative = false;  // the caller has given it as a duration
 };
 
 struct Futex {
@@ -51,7 +51,7 @@ class WaitQueue {
   // These two end waits, and return their threads: those that have waited longest first.
   std::vector<ThreadId> expire(ClockReading now);
   // Processes may have a shared futex at different addresses. So its wake reaches all that wait at
-  // the same place within a page. futex(2) allows a wake without a cause.
+  // the same page offset. futex(2) allows spurious wakeups.
   std::vector<ThreadId> wake(const Futex& futex, std::size_t most);
 
   // On the monotonic clock.
