@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# One library per folder. Each may use the ones before it: encoding and disk; protocol and storage;
-# server; the hosts of other kinds; the event loop of squall-node.
+# One library per folder. Each may use the ones before it: encoding, disk and process; protocol
+# and storage; server; the hosts of other kinds; the event loop of squall-node.
 function(node_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
@@ -11,12 +11,14 @@ endfunction()
 node_part(encoding PUBLIC raft proxy_wire PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 target_include_directories(node_encoding SYSTEM PUBLIC ${XXHASH_INCLUDE_DIR})
 node_part(disk PUBLIC raft_random proxy_wire PRIVATE raft_assert)
+node_part(process PUBLIC proxy_edge)
 node_part(protocol PUBLIC node_encoding node_disk
   PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
 node_part(hosts FOLDERS node/kind
-  PUBLIC node_server PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::MNL)
+  PUBLIC node_server node_process
+  PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp

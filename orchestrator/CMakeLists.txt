@@ -17,7 +17,7 @@ squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
-  PRIVATE raft_assert PkgConfig::SECCOMP Threads::Threads)
+  PRIVATE node_process raft_assert PkgConfig::SECCOMP Threads::Threads)
 squall_part(cluster PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(run PUBLIC cluster)

@@ -10,7 +10,6 @@
 
 #include <fcntl.h>
 #include <linux/close_range.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 extern "C" {  // missing in the header of glibc 2.36
@@ -19,6 +18,7 @@ extern "C" {  // missing in the header of glibc 2.36
 
 #include <fmt/format.h>
 
+#include "node/process/spawn.h"
 #include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
@@ -26,61 +26,16 @@ extern "C" {  // missing in the header of glibc 2.36
 namespace cluster {
 namespace {
 
-constexpr int kExecFailed = 127;  // as in a shell
 constexpr auto kOutputTail = static_cast<std::streamoff>(node::kCrashTailBytes);
 
 using proxy::Descriptor;
 
-void check(int result, const std::string& detail) {
-  if (result < 0) throw std::system_error(errno, std::generic_category(), detail);
-}
-
-// Everything that the child needs between fork and exec. It is prepared before the fork, because
-// the child must not allocate: another thread may hold the allocator's lock during the fork.
-struct Prepared {
-  const char* program;
-  char* const* argv;
-  pid_t parent;
-  int input;
-  int output;
-  int errors;  // a pipe that a successful exec closes; after a failure the child writes errno
-  const std::function<bool()>& enter;
-};
-
-// Runs in the child. Calls async-signal-safe functions only.
-[[noreturn]] void become(const Prepared& prepared) {
-  ::setpgid(0, 0);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  // If the parent ended before the line above, the signal never comes.
-  if (::getppid() != prepared.parent) ::_exit(kExecFailed);
-
-  for (int signal = 1; signal < NSIG; ++signal)
-    ::signal(signal, SIG_DFL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-
-  if (::dup2(prepared.input, STDIN_FILENO) >= 0 && ::dup2(prepared.output, STDOUT_FILENO) >= 0 &&
-      ::dup2(prepared.output, STDERR_FILENO) >= 0 &&
-      ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0 &&
-      (!prepared.enter || prepared.enter())) {
-    ::execv(prepared.program, prepared.argv);
-    if (errno == ENOENT) ::execvp(prepared.program, prepared.argv);  // glibc's does not allocate
-  }
-  const int error = errno;
-  [[maybe_unused]] const ssize_t written = ::write(prepared.errors, &error, sizeof error);
-  ::_exit(kExecFailed);
-}
-
-// Waits for the exec. Returns its errno if it failed.
-std::optional<int> exec_error(int errors) {
-  int error = 0;
-  ssize_t got = 0;
-  do {
-    got = ::read(errors, &error, sizeof error);
-  } while (got < 0 && errno == EINTR);
-  if (got == 0) return std::nullopt;
-  return got == sizeof error ? error : EPROTO;
+// A name without a slash is a file in the current folder if there is one, or else one in PATH.
+std::vector<std::string> with_program_path(std::vector<std::string> argv) {
+  std::string& name = argv.front();
+  if (name.find('/') == std::string::npos && ::access(name.c_str(), F_OK) == 0)
+    name.insert(0, "./");
+  return argv;
 }
 
 }  // namespace
@@ -90,8 +45,6 @@ ChildProcess::ChildProcess(const std::vector<std::string>& argv,
     : ChildProcess(output) {
   // The child gets the death signal when the thread that forked ends, so the main thread must fork.
   if (::gettid() != ::getpid()) throw std::logic_error("only the main thread may start a process");
-  // This process may have inherited an ignored SIGCHLD. Then children would leave no exit status.
-  ::signal(SIGCHLD, SIG_DFL);
   try {
     run(argv, enter);
   } catch (const std::system_error& error) {
@@ -104,31 +57,18 @@ void ChildProcess::run(const std::vector<std::string>& argv, const std::function
   const Descriptor output(::open(output_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644),
                           "open " + output_.string());
   output_start_ = ::lseek(output.get(), 0, SEEK_END);
-  int ends[2];
-  check(::pipe2(ends, O_CLOEXEC), "pipe");
-  const Descriptor errors(ends[0], "pipe");
-  Descriptor errors_in_child(ends[1], "pipe");
-
-  std::vector<char*> arguments;
-  arguments.reserve(argv.size() + 1);
-  for (const std::string& argument : argv)
-    arguments.push_back(const_cast<char*>(argument.c_str()));
-  arguments.push_back(nullptr);
-  const Prepared prepared{arguments[0], arguments.data(),      ::getpid(), input.get(),
-                          output.get(), errors_in_child.get(), enter};
-
-  const pid_t pid = ::fork();
-  if (pid == 0) become(prepared);
-  check(pid, "fork for " + argv[0]);
-  pid_ = pid;
+  const auto before_exec = [&enter] {
+    ::setpgid(0, 0);
+    node::reset_signals(node::SignalMask::empty);
+    return ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0 && (!enter || enter());
+  };
+  pid_ =
+      node::spawn(node::Executable(with_program_path(argv)),
+                  {.stdio = {input.get(), output.get(), output.get()}, .before_exec = before_exec});
   proxy::diagnostics::info(fmt::format("starts {:?} as process {}; its output goes to {:?}",
-                                       argv[0], pid, output_.string()));
-  proxy::diagnostics::debug(fmt::format("process {} runs {:?}", pid, fmt::join(argv, " ")));
-  errors_in_child = Descriptor();
+                                       argv[0], pid_, output_.string()));
+  proxy::diagnostics::debug(fmt::format("process {} runs {:?}", pid_, fmt::join(argv, " ")));
   pidfd_ = Descriptor(::pidfd_open(pid_, 0), "pidfd_open");
-  if (const auto error = exec_error(errors.get())) {
-    throw std::system_error(*error, std::generic_category(), "run " + argv[0]);
-  }
 }
 
 ChildProcess::ChildProcess(ChildProcess&& other) noexcept

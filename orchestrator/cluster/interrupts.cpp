@@ -18,6 +18,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/process/proc_fs.h"
+
 namespace cluster {
 namespace {
 
@@ -49,24 +51,9 @@ std::array<struct sigaction, kServed.size() + 1> before;  // of kServed, then of
 // anything: they make system calls and use no memory but their own and `shared`.
 
 // SIGKILL to all children of the main thread, which starts them all. Where /proc does not list
-// them, the kernel kills them when this process ends: see PR_SET_PDEATHSIG in child_process.cpp.
+// them, the kernel kills them when this process ends: see PR_SET_PDEATHSIG in spawn.cpp.
 void kill_children() {
-  const int list = ::open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
-  if (list < 0) return;
-  std::array<char, 4096> digits{};
-  pid_t pid = 0;
-  for (ssize_t n; (n = ::read(list, digits.data(), digits.size())) > 0;) {
-    for (ssize_t i = 0; i < n; ++i) {
-      const char c = digits[static_cast<std::size_t>(i)];
-      if (c >= '0' && c <= '9') {
-        pid = pid * 10 + (c - '0');
-      } else if (pid > 0) {
-        ::kill(pid, SIGKILL);
-        pid = 0;
-      }
-    }
-  }
-  ::close(list);
+  if (!node::for_each_child([](pid_t child) { ::kill(child, SIGKILL); })) return;
   while (::waitpid(-1, nullptr, __WNOTHREAD) > 0) {  // not those that a supervisor traces
   }
 }

@@ -5,23 +5,23 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/hosts/program/descendants.h"
+#include "node/process/descendants.h"
 
 namespace cluster {
 namespace {
 
-// A process in an uninterruptible wait ends only after that wait, which may take for ever.
-constexpr int kKeeperPatienceMs = 1000;
+// A process in uninterruptible sleep exits only after that sleep, which may take for ever.
+constexpr int kKeeperTimeoutMs = 1000;
 
 node::ListedProcesses below_keepers(pid_t host, const std::set<std::string>& but = {}) {
   node::ListedProcesses found;
   std::set<pid_t> left_out;
-  for (node::ListedProcess& process : node::descendants_of(host)) {
+  for (const node::TaskStat& process : node::descendants_of(host)) {
     const bool is_keeper = process.parent == host;
-    if (is_keeper ? but.contains(process.name) : left_out.contains(process.parent)) {
+    if (is_keeper ? but.contains(std::string(process.name())) : left_out.contains(process.parent)) {
       left_out.insert(process.pid);
     } else if (!is_keeper) {
-      found.push_back(std::move(process));
+      found.push_back(process);
     }
   }
   return found;
@@ -47,7 +47,7 @@ void ProcessTree::kill() const {
 }
 
 void ProcessTree::watch_keepers() {
-  for (const node::ListedProcess& process : node::descendants_of(host_)) {
+  for (const node::TaskStat& process : node::descendants_of(host_)) {
     if (process.parent != host_) break;
     const auto pidfd = static_cast<int>(::syscall(SYS_pidfd_open, process.pid, 0));
     if (pidfd >= 0) keepers_.emplace_back(pidfd, "pidfd_open");
@@ -62,7 +62,7 @@ int ProcessTree::next_keeper() {
 
 void ProcessTree::await_keepers() {
   for (; !keepers_.empty(); keepers_.pop_back())
-    ends_within(keepers_.back(), kKeeperPatienceMs);
+    ends_within(keepers_.back(), kKeeperTimeoutMs);
 }
 
 }  // namespace cluster

@@ -24,24 +24,13 @@ using std::chrono::microseconds;
 
 // As measured with real processes on one machine.
 constexpr LatencyRange kBootLatency{microseconds(2000), microseconds(4000)};  // fork to Ready
-constexpr LatencyRange kLinkLatency{microseconds(50), microseconds(150)};     // node to node
-constexpr LatencyRange kControlLatency{microseconds(20), microseconds(80)};   // one way
 constexpr LatencyRange kExitLatency{microseconds(200), microseconds(400)};  // kill -9 to NodeExited
 
 // Checking for a signal costs more than handling an event, unless that runs threads.
 constexpr unsigned kEventsPerSignalCheck = 1 << 10;
 
-NodeId node_of(proxy::Address address) {
-  return NodeId{static_cast<std::uint64_t>(address)};
-}
-
 proxy::Address address_of(NodeId node) {
   return static_cast<proxy::Address>(node.value);
-}
-
-// The receiver finds wrong bits by the checksum.
-node::Input damaged(const proxy::Flight& flight) {
-  return node::DamagedFrame{proxy::DecodeError::bad_checksum, flight.bytes};
 }
 
 template <class... Handlers>
@@ -51,6 +40,11 @@ struct Overloaded : Handlers... {
 template <class... Handlers>
 Overloaded(Handlers...) -> Overloaded<Handlers...>;
 
+// As measured with real processes on one machine: fdatasync, and a rename with its fsync.
+constexpr LatencyRange kSyncLatency{raft::Duration(150), raft::Duration(300)};
+constexpr LatencyRange kDirectoryLatency{raft::Duration(200), raft::Duration(500)};
+constexpr std::uint64_t kDiskBytesPerMicrosecond = 500;
+
 }  // namespace
 
 SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
@@ -59,16 +53,14 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     : scenario_(scenario),
       messages_(messages),
       has_scheduled_nodes_(scenario::has_scheduled_kind(scenario)),
-      random_(scenario.seed),
-      link_latency_(kLinkLatency),
+      queue_(scenario.seed),
       folder_(folder),
       memory_(memory),
       network_(scenario, folder.network_log(), kWallOrigin,
                memory != nullptr ? &memory->network : nullptr),
+      transport_(scenario, network_, queue_, nodes_),
       log_(folder.cluster_log()) {
   if (memory_ == nullptr) folder.make_nodes();
-  if (const DrawnLatencies drawn(scenario.seed); has_scheduled_nodes_)
-    link_latency_ = {drawn.link / 3, drawn.link};
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
     Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
                                      node::Disk(disk_seed(scenario, id), scenario.log_disk));
@@ -76,7 +68,7 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     if (has_scheduled_nodes_) node.supervisor = serial_supervisor_for(scenario, folder, id);
   }
   if (scenario::has_remote_clients(scenario))
-    announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
+    transport_.announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
 }
 
 void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
@@ -87,14 +79,14 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
   node.stop_asked = false;
-  announce(proxy::NodeUp{address_of(id), static_cast<proxy::Incarnation>(incarnation)});
-  schedule(now_ + draw(kBootLatency), Boot{id, incarnation});
+  transport_.announce(proxy::NodeUp{address_of(id), static_cast<proxy::Incarnation>(incarnation)});
+  queue_.schedule(queue_.after(kBootLatency), queued::Boot{id, incarnation});
 }
 
 void SimulatedCluster::kill(NodeId id) {
   Node& node = node_at(id);
   if (!node.up) return;
-  if (!run_in_process(node, [&] { node.disk.crash(random_); })) return;
+  if (!run_in_process(node, [&] { node.disk.crash(queue_.random); })) return;
   end_process(node, {.asked = true, .signal = SIGKILL});
 }
 
@@ -122,13 +114,14 @@ void SimulatedCluster::pause(Node& node, std::uint64_t change, bool stopped) {
   } else {
     resume(node);
   }
-  send_to_orchestrator(node, draw(kControlLatency),
+  send_to_orchestrator(node, queue_.draw(kControlLatency),
                        NodeMessage{node.id, node.incarnation, node::MachineChanged{change}});
 }
 
 void SimulatedCluster::resume(Node& node) {
   if (!std::exchange(node.paused, false)) return;
-  if (std::exchange(node.boot_delayed, false)) schedule(now_, Boot{node.id, node.incarnation});
+  if (std::exchange(node.boot_delayed, false))
+    queue_.schedule(queue_.now, queued::Boot{node.id, node.incarnation});
   change_machine(node);
   begin_sync(node);
   schedule_turn(node);
@@ -142,41 +135,22 @@ void SimulatedCluster::send(NodeId id, const node::ToNode& message) {
   }
   if (!node.server) return;
   if (std::holds_alternative<node::Stop>(message)) node.stop_asked = true;
-  node.last_to_node = std::max(node.last_to_node, now_ + draw(kControlLatency));
-  schedule(node.last_to_node,
-           Control{id, node.incarnation,
-                   messages_ == Messages::values ? message : serialize_round_trip(message)});
+  node.last_to_node = std::max(node.last_to_node, queue_.after(kControlLatency));
+  queue_.schedule(
+      node.last_to_node,
+      queued::Control{id, node.incarnation,
+                      messages_ == Messages::values ? message : serialize_round_trip(message)});
 }
 
 void SimulatedCluster::request(NodeId id, const node::ClientRequest& request) {
-  send_through_network(node::request_envelope(id, ++client_requests_), node::ToNode(request));
-}
-
-template <class Message>
-void SimulatedCluster::send_through_network(const proxy::Envelope& envelope, Message message) {
-  const std::uint64_t bytes = proxy::kEnvelopeSize + node::encode(message).size();
-  const auto flight = network_.enter(envelope, bytes, message, now_);
-  schedule_network();  // it may also have kept a copy of a message that passes at once
-  if (flight) hand_over(*flight, std::move(message));
-}
-
-void SimulatedCluster::command(const proxy::Command& command) {
-  proxy::Report report = proxy::Done{command.id};
-  if (const auto* change = std::get_if<proxy::Change>(&command.request)) {
-    const auto applied = network_.apply(*change, now_);
-    if (!applied) report = proxy::Refused{command.id, applied.error()};
-    schedule_network();
-  } else {
-    report = proxy::Totals{command.id, network_.sums()};
-  }
-  schedule(now_ + draw(kControlLatency), Event{NetworkReport{std::move(report)}});
+  transport_.send_request(id, request);
 }
 
 Event SimulatedCluster::next(Time deadline) {
   while (events_.empty()) {
     if (!failure_.empty()) throw evidence::HarnessError(failure_);
     if (advance(deadline)) continue;
-    happened_ = now_ = std::max(now_, deadline);
+    happened_ = queue_.now = std::max(queue_.now, deadline);
     return DeadlineReached{};
   }
   happened_ = events_.front().first;
@@ -187,24 +161,26 @@ Event SimulatedCluster::next(Time deadline) {
 
 bool SimulatedCluster::advance(Time deadline) {
   if (++events_since_signal_check_ % kEventsPerSignalCheck == 0 || has_scheduled_nodes_) {
-    if (const auto signal = interrupts_.read()) events_.emplace_back(now_, Interrupted{*signal});
+    if (const auto signal = interrupts_.read())
+      events_.emplace_back(queue_.now, Interrupted{*signal});
   }
-  if (network_.has_notices()) tell_losses();
-  const std::optional<Time> due = queue_.next_due();
+  if (network_.has_notices()) transport_.tell_losses();
+  const std::optional<Time> due = queue_.events.next_due();
   if (!due && deadline == Time::max())
     throw std::logic_error("the simulation has no more events and no deadline");
   if (!due || *due > deadline) return false;
-  now_ = *due;
-  std::optional<Scheduled> event = queue_.pop(now_);
-  std::visit(
-      Overloaded{[this](Boot& boot) { on_boot(boot); }, [this](Wake& wake) { on_wake(wake); },
-                 [this](Turn& turn) { on_turn(turn); },
-                 [this](SyncDone& done) { on_sync_done(done); },
-                 [this](DiskReady& ready) { on_disk_ready(ready); },
-                 [this](Control& control) { on_control(control); }, [this](Due&) { on_due(); },
-                 [this](Arrival& arrival) { on_arrival(arrival); },
-                 [this](Event& arrived) { on_event(arrived); }},
-      *event);
+  queue_.now = *due;
+  std::optional<queued::Any> event = queue_.events.pop(queue_.now);
+  std::visit(Overloaded{[this](queued::Boot& boot) { on_boot(boot); },
+                        [this](queued::Wake& wake) { on_wake(wake); },
+                        [this](queued::Turn& turn) { on_turn(turn); },
+                        [this](queued::SyncDone& done) { on_sync_done(done); },
+                        [this](queued::DiskReady& ready) { on_disk_ready(ready); },
+                        [this](queued::Control& control) { on_control(control); },
+                        [this](queued::Due&) { transport_.on_due(); },
+                        [this](queued::Arrival& arrival) { on_arrival(arrival); },
+                        [this](Event& arrived) { on_event(arrived); }},
+             *event);
   return true;
 }
 
@@ -222,27 +198,27 @@ void SimulatedCluster::shut_down() {
     }
   }
   const auto is_up = [](const Node& node) { return node.up; };
-  const Time patience = now_ + kStopPatience;
+  const Time patience = queue_.now + kStopPatience;
   while (std::any_of(nodes_.begin(), nodes_.end(), is_up) && advance(patience)) {
   }
   for (Node& node : nodes_) {
     if (!node.up) continue;
-    now_ = patience;
+    queue_.now = patience;
     if (memory_ == nullptr)
-      log_.write(now_, wall(), "did_not_stop", node::node_name(node.id), "killed", 0);
-    if (run_in_process(node, [&] { node.disk.crash(random_); }))
+      log_.write(queue_.now, wall(), "did_not_stop", node::node_name(node.id), "killed", 0);
+    if (run_in_process(node, [&] { node.disk.crash(queue_.random); }))
       end_process(node, {.signal = SIGKILL, .hung = true});
   }
   // Events on their way to the orchestrator still arrive. The rest of the queue has no effect any
   // more.
-  while (const auto due = queue_.next_due()) {
-    auto left = queue_.pop(*due);
+  while (const auto due = queue_.events.next_due()) {
+    auto left = queue_.events.pop(*due);
     if (auto* event = std::get_if<Event>(&*left)) {
-      now_ = std::max(now_, *due);
+      queue_.now = std::max(queue_.now, *due);
       on_event(*event);
     }
   }
-  network_.shut_down(now_);
+  network_.shut_down(queue_.now);
   if (memory_ != nullptr) return;
   flush();
   for (Node& node : nodes_) {
@@ -251,14 +227,15 @@ void SimulatedCluster::shut_down() {
 }
 
 void SimulatedCluster::reseed(std::uint64_t seed) {
-  random_ = raft::Random(seed);
+  queue_.random = raft::Random(seed);
   network_.reseed(seed);
   fork_seed_ = seed;
   for (Node& node : nodes_) {
     node.disk_model().reseed(raft::mix(seed) ^ node.id.value);
-    if (node.supervisor) node.supervisor->reseed(random_.next());
+    if (node.supervisor) node.supervisor->reseed(queue_.random.next());
     // Other kinds take a seed only when they start.
-    if (auto* own = dynamic_cast<node::Server*>(node.server.get())) own->reseed(random_.next());
+    if (auto* own = dynamic_cast<node::Server*>(node.server.get()))
+      own->reseed(queue_.random.next());
   }
 }
 
@@ -269,7 +246,7 @@ void SimulatedCluster::flush() {
     node.log->flush();
 }
 
-void SimulatedCluster::on_boot(const Boot& boot) {
+void SimulatedCluster::on_boot(const queued::Boot& boot) {
   Node& node = node_at(boot.node);
   if (!node.up || node.incarnation != boot.incarnation) return;
   if (node.paused) {
@@ -283,7 +260,7 @@ void SimulatedCluster::on_boot(const Boot& boot) {
     if (node.supervisor) {
       settings.seed ^= fork_seed_;
       node.server = std::make_unique<ScheduledNode>(*node.supervisor, scenario_, settings, folder_);
-      output = &node.server->start(node.clock(now_));
+      output = &node.server->start(node.clock(queue_.now));
       return;
     }
     node.disk.rewrite_from(node::rewrite_size_for(settings.snapshot_threshold));
@@ -298,37 +275,38 @@ void SimulatedCluster::on_boot(const Boot& boot) {
       memory_->of(node.id).begin_incarnation(node.incarnation);
       own->send_events_to(memory_->of(node.id));
     }
-    output = &node.server->start(node.clock(now_));
+    output = &node.server->start(node.clock(queue_.now));
   });
   if (output != nullptr) perform(node, *output);
 }
 
-void SimulatedCluster::on_wake(const Wake& wake) {
+void SimulatedCluster::on_wake(const queued::Wake& wake) {
   Node* node = running(wake.node, wake.incarnation);
   // Another Wake has replaced this one.
-  if (!node || node->wake_scheduled != now_) return;
+  if (!node || node->wake_scheduled != queue_.now) return;
   node->wake_scheduled.reset();
-  if (!node->has(Node::Source::timer, now_)) return schedule_wake(*node);
+  if (!node->has(Node::Source::timer, queue_.now)) return schedule_wake(*node);
   if (node->is_free()) return step(*node, node::Wake{});
   schedule_turn(*node);
 }
 
-void SimulatedCluster::on_turn(const Turn& turn) {
+void SimulatedCluster::on_turn(const queued::Turn& turn) {
   Node* node = running(turn.node, turn.incarnation);
-  if (!node || !node->turn_since || now_ < node->turn_ends()) return;
+  if (!node || !node->turn_since || queue_.now < node->turn_ends()) return;
   node->turn_since.reset();
   if (node->paused) return;
   if (node->machine.per_event() > raft::Duration::zero()) {
     handle_waiting(*node, node->source, 1);
   } else {
     for (const Node::Source source : Node::kSources) {
-      if (node->server && node->has(source, now_)) handle_waiting(*node, source, node::kBurst);
+      if (node->server && node->has(source, queue_.now))
+        handle_waiting(*node, source, node::kBurst);
     }
   }
   if (node->server) schedule_turn(*node);
 }
 
-void SimulatedCluster::on_control(Control& control) {
+void SimulatedCluster::on_control(queued::Control& control) {
   Node* node = running(control.node, control.incarnation);
   if (!node) return;
   if (const auto* change = std::get_if<node::ChangeMachine>(&control.message)) {
@@ -352,40 +330,10 @@ void SimulatedCluster::on_event(Event& event) {
     failure_ = environment_failure(
         scenario::kind_of(scenario::settings_of(scenario_.cluster, exited->node)), *exited);
   }
-  events_.emplace_back(now_, std::move(event));
+  events_.emplace_back(queue_.now, std::move(event));
 }
 
-void SimulatedCluster::on_due() {
-  if (network_due_ != now_) return;  // another Due has replaced this one
-  network_due_.reset();
-  network_.advance(now_, [this](const proxy::Flight& flight, Carried content, Time) {
-    std::visit([&](auto& message) { hand_over(flight, std::move(message)); }, content);
-  });
-  schedule_network();
-}
-
-void SimulatedCluster::schedule_network() {
-  for (const std::uint64_t watch : network_.pop_seen())
-    schedule(now_ + draw(kControlLatency), Event{NetworkReport{proxy::Seen{watch}}});
-  const std::optional<Time> due = network_.next_due();
-  if (!due || (network_due_ && *network_due_ <= *due)) return;
-  network_due_ = due;
-  schedule(*due, Due{});
-}
-
-void SimulatedCluster::tell_losses() {
-  for (const proxy::Envelope& notice : network_.pop_notices()) {
-    if (notice.dst == proxy::kClients) {
-      schedule(now_, Event{NetworkReport{proxy::Lost{notice.in_reply_to}}});
-      continue;
-    }
-    schedule(now_ + draw(link_latency_),
-             Arrival{node_of(notice.dst), static_cast<std::uint32_t>(notice.dst_incarnation),
-                     node::PeerBytes{notice, {}}});
-  }
-}
-
-void SimulatedCluster::on_arrival(Arrival& arrival) {
+void SimulatedCluster::on_arrival(queued::Arrival& arrival) {
   Node* node = running(arrival.node, arrival.incarnation);
   if (!node) return;
   if (node->is_free()) return step(*node, std::move(arrival.message));
@@ -394,7 +342,8 @@ void SimulatedCluster::on_arrival(Arrival& arrival) {
 }
 
 void SimulatedCluster::schedule_turn(Node& node) {
-  if (node.begin_turn(now_)) schedule(node.turn_ends(), Turn{node.id, node.incarnation});
+  if (node.begin_turn(queue_.now))
+    queue_.schedule(node.turn_ends(), queued::Turn{node.id, node.incarnation});
 }
 
 void SimulatedCluster::handle_waiting(Node& node, Node::Source source, int burst) {
@@ -433,14 +382,15 @@ void SimulatedCluster::handle_control_messages(Node& node, int burst) {
 void SimulatedCluster::change_machine(Node& node) {
   if (node.paused) return;
   for (const node::ChangeMachine& change : std::exchange(node.inbox.changes, {})) {
-    node.machine.apply(change.fault, now_);
+    node.machine.apply(change.fault, queue_.now);
     node.wake_scheduled.reset();  // its time was computed from the old clock
     nudge(node);
     schedule_wake(node);
     if (node.turn_since) {
-      schedule(std::max(node.turn_ends(), now_), Turn{node.id, node.incarnation});
+      queue_.schedule(std::max(node.turn_ends(), queue_.now),
+                      queued::Turn{node.id, node.incarnation});
     }
-    send_to_orchestrator(node, draw(kControlLatency),
+    send_to_orchestrator(node, queue_.draw(kControlLatency),
                          NodeMessage{node.id, node.incarnation, node::MachineChanged{change.id}});
   }
 }
@@ -449,8 +399,8 @@ void SimulatedCluster::change_machine(Node& node) {
 void SimulatedCluster::step(Node& node, node::Input&& input) {
   node::Output* output = nullptr;
   const std::uint32_t logged = memory_ != nullptr ? memory_->of(node.id).events.lines() : 0;
-  if (run_in_process(node,
-                     [&] { output = &node.server->step(node.clock(now_), std::move(input)); })) {
+  if (run_in_process(
+          node, [&] { output = &node.server->step(node.clock(queue_.now), std::move(input)); })) {
     perform(node, *output);
   } else if (memory_ != nullptr) {
     memory_->of(node.id).events.cut_to(
@@ -483,14 +433,10 @@ void SimulatedCluster::perform(Node& node, node::Output& output) {
       bytes += node::encoded_size(send.message);  // faster than encoding it only for its size
     });
     if (!encoded) return;
-    send_to_peer(send, bytes);
+    transport_.send_to_peer(send, bytes);
   }
-  for (node::PeerBytes& frame : output.frames) {
-    const auto flight =
-        network_.enter(frame.envelope, proxy::kEnvelopeSize + frame.payload.size(), frame, now_);
-    schedule_network();
-    if (flight) hand_over(*flight, std::move(frame));
-  }
+  for (node::PeerBytes& frame : output.frames)
+    transport_.send_to_peer(frame);
   for (node::FromNode& reply : output.replies) {
     if (messages_ == Messages::encoded) reply = serialize_round_trip(reply);
     send_reply(node, std::move(reply));
@@ -508,64 +454,18 @@ void SimulatedCluster::perform(Node& node, node::Output& output) {
 
 void SimulatedCluster::send_reply(Node& node, node::FromNode&& reply) {
   if (const auto envelope = node.remote_clients->envelope_of(reply)) {
-    return send_through_network(*envelope, std::move(reply));
+    return transport_.send_reply(*envelope, std::move(reply));
   }
-  send_to_orchestrator(node, draw(kControlLatency),
+  send_to_orchestrator(node, queue_.draw(kControlLatency),
                        NodeMessage{node.id, node.incarnation, std::move(reply)});
-}
-
-void SimulatedCluster::send_to_peer(node::Send& send, std::uint64_t bytes) {
-  const auto flight = network_.enter(send.envelope, bytes, send.message, now_);
-  schedule_network();
-  if (flight) hand_over(*flight, std::move(send.message));
-}
-
-void SimulatedCluster::hand_over(const proxy::Flight& flight, raft::Message&& message) {
-  hand_to_peer(flight, node::PeerMessage{flight.envelope, std::move(message)});
-}
-
-void SimulatedCluster::hand_over(const proxy::Flight& flight, node::PeerBytes&& message) {
-  hand_to_peer(flight, std::move(message));
-}
-
-void SimulatedCluster::hand_to_peer(const proxy::Flight& flight, node::Input&& message) {
-  const proxy::Envelope& envelope = flight.envelope;
-  const Node& receiver = node_at(node_of(envelope.dst));
-  if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, now_);
-  network_.delivered(flight);
-  const Time arrival = network_.arrival(envelope, now_ + draw(link_latency_));
-  if (flight.damage != 0) message = damaged(flight);
-  schedule(arrival, Arrival{receiver.id, receiver.incarnation, std::move(message)});
-}
-
-void SimulatedCluster::hand_over(const proxy::Flight& flight, node::ToNode&& request) {
-  Node& receiver = node_at(node_of(flight.envelope.dst));
-  if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, now_);
-  network_.delivered(flight);
-  const Time arrival = network_.arrival(flight.envelope, now_ + draw(link_latency_));
-  if (flight.damage != 0) {
-    return schedule(arrival, Arrival{receiver.id, receiver.incarnation, damaged(flight)});
-  }
-  receiver.remote_clients->note(std::get<node::ClientRequest>(request));
-  schedule(arrival, Control{receiver.id, receiver.incarnation, std::move(request)});
-}
-
-void SimulatedCluster::hand_over(const proxy::Flight& flight, node::FromNode&& answer) {
-  const proxy::Envelope& envelope = flight.envelope;
-  network_.delivered(flight);
-  const Time arrival = network_.arrival(envelope, now_ + draw(link_latency_));
-  if (flight.damage != 0) return;  // the client discards the answer
-  schedule(arrival, Event{NodeMessage{node_of(envelope.src),
-                                      static_cast<std::uint32_t>(envelope.src_incarnation),
-                                      std::move(answer)}});
 }
 
 void SimulatedCluster::schedule_wake(Node& node) {
   if (!node.wake_at) return;
-  const Time at = std::max(node.machine.when(*node.wake_at), now_);
+  const Time at = std::max(node.machine.when(*node.wake_at), queue_.now);
   if (node.wake_scheduled && *node.wake_scheduled <= at) return;
   node.wake_scheduled = at;
-  schedule(at, Wake{node.id, node.incarnation});
+  queue_.schedule(at, queued::Wake{node.id, node.incarnation});
 }
 
 void SimulatedCluster::end_process(Node& node, Node::End how) {
@@ -573,28 +473,120 @@ void SimulatedCluster::end_process(Node& node, Node::End how) {
       node.end(std::move(how), scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id)),
                folder_);
   settle_disk(node);
-  send_to_orchestrator(node, draw(kExitLatency), std::move(exited));
-  announce(proxy::NodeDown{address_of(node.id)});
+  send_to_orchestrator(node, queue_.draw(kExitLatency), std::move(exited));
+  transport_.announce(proxy::NodeDown{address_of(node.id)});
 }
 
 void SimulatedCluster::send_to_orchestrator(Node& node, raft::Duration latency, Event&& event) {
-  node.last_from_node = std::max(node.last_from_node, now_ + latency);
-  schedule(node.last_from_node, std::move(event));
-}
-
-void SimulatedCluster::announce(const proxy::Change& change) {
-  const auto applied = network_.apply(change, now_);
-  if (!applied) throw std::logic_error(applied.error());
-}
-
-raft::Duration SimulatedCluster::draw(LatencyRange range) {
-  return raft::Duration(random_.between(static_cast<std::uint64_t>(range.low.count()),
-                                        static_cast<std::uint64_t>(range.high.count())));
+  node.last_from_node = std::max(node.last_from_node, queue_.now + latency);
+  queue_.schedule(node.last_from_node, std::move(event));
 }
 
 SimulatedCluster::Node* SimulatedCluster::running(NodeId id, std::uint32_t incarnation) {
   Node& node = node_at(id);
   return node.server && node.incarnation == incarnation ? &node : nullptr;
+}
+
+void SimulatedCluster::order_disk(NodeId id, const node::DiskOrder& order) {
+  Node& node = node_at(id);
+  if (node.supervisor) {
+    node.supervisor->order(order);
+    return nudge(node);
+  }
+  node.disk.order(order, queue_.random);
+  review_disk_delay(node);
+}
+
+void SimulatedCluster::write_back() {
+  for (Node& node : nodes_) {
+    if (node.supervisor) node.supervisor->disk().write_back();
+  }
+}
+
+void SimulatedCluster::open_disk(Node& node) {
+  if (std::exchange(node.ended, {}) == node::ProcessEnd::wiped) {
+    node.disk.wipe();
+    if (memory_ == nullptr) remove_real_files(folder_.node_state(node.id));
+    if (node.supervisor) node.supervisor->wipe();
+  }
+  node.disk_model().process_started();
+}
+
+void SimulatedCluster::settle_disk(Node& node) {
+  node.supervisor ? node.supervisor->process_ended() : node.disk.process_ended();
+  report_disk(node);
+}
+
+void SimulatedCluster::hurry_disk(Node& node) {
+  node.supervisor ? node.supervisor->process_stopping() : node.disk.model().process_stopping();
+}
+
+void SimulatedCluster::nudge(Node& node) {
+  if (!node.supervisor || !node.server) return;
+  node.wake_at = node.clock(queue_.now).mono;
+  schedule_wake(node);
+}
+
+// A paused process starts no sync; a sync that has begun completes.
+void SimulatedCluster::begin_sync(Node& node) {
+  if (node.paused || !node.disk.begin()) return;
+  queue_.schedule(queue_.now + disk_latency(node.disk.work()),
+                  queued::SyncDone{node.id, node.incarnation});
+}
+
+void SimulatedCluster::on_sync_done(const queued::SyncDone& done) {
+  Node* node = running(done.node, done.incarnation);
+  if (node == nullptr || waits_for_disk(*node)) return;
+  std::optional<raft::WriteId> up_to;
+  if (!run_in_process(*node, [&] { up_to = node->disk.complete(); })) return;
+  report_disk(*node);
+  if (!up_to) {
+    node->disk_ready_at = Time::max();
+    return;
+  }
+  begin_sync(*node);
+  if (node->is_free()) return step(*node, node::Written{*up_to});
+  node->inbox.written = up_to;
+  schedule_turn(*node);
+}
+
+bool SimulatedCluster::waits_for_disk(Node& node) {
+  if (std::exchange(node.disk_ready_at, std::nullopt)) return false;  // it has waited
+  const raft::Duration delay = node.disk.delay();
+  if (delay == raft::Duration::zero()) return false;
+  report_disk(node);
+  node.disk_ready_at = delay == node::kHangs ? Time::max() : queue_.now + delay;
+  if (delay != node::kHangs) queue_.schedule(*node.disk_ready_at, queued::DiskReady{node.id});
+  return true;
+}
+
+void SimulatedCluster::on_disk_ready(const queued::DiskReady& ready) {
+  Node& node = node_at(ready.node);
+  if (node.disk_ready_at != queue_.now) return;  // the fault has changed, or the process has ended
+  if (node.server) return on_sync_done({node.id, node.incarnation});
+  if (node.paused) node.disk_ready_at.reset();
+  on_boot({node.id, node.incarnation});
+}
+
+void SimulatedCluster::review_disk_delay(Node& node) {
+  if (!std::exchange(node.disk_ready_at, std::nullopt)) return;
+  if (node.server) return queue_.schedule(queue_.now, queued::SyncDone{node.id, node.incarnation});
+  queue_.schedule(queue_.now, queued::Boot{node.id, node.incarnation});
+}
+
+void SimulatedCluster::report_disk(Node& node) {
+  if (!node.disk_model().has_reports()) return;
+  for (node::DiskReport& report : node.disk_model().pop_reports())
+    events_.emplace_back(queue_.now, DiskNews{node.id, std::move(report)});
+}
+
+raft::Duration SimulatedCluster::disk_latency(const DiskWork& work) {
+  raft::Duration latency{static_cast<std::int64_t>(work.bytes / kDiskBytesPerMicrosecond)};
+  for (unsigned i = 0; i < work.file_syncs; ++i)
+    latency += queue_.draw(kSyncLatency);
+  for (unsigned i = 0; i < work.directory_syncs; ++i)
+    latency += queue_.draw(kDirectoryLatency);
+  return latency;
 }
 
 }  // namespace cluster

@@ -11,25 +11,17 @@
 #include <deque>
 #include <optional>
 #include <utility>
-#include <variant>
 
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/simulated_network.h"
 #include "orchestrator/cluster/simulated_node.h"
+#include "orchestrator/cluster/simulated_transport.h"
 #include "orchestrator/evidence/cluster_log.h"
 #include "orchestrator/evidence/memory_logs.h"
 #include "orchestrator/scenario/scenario.h"
-#include "proxy/delay_queue.h"
-#include "raft/random.h"
 
 namespace cluster {
-
-// A latency is drawn uniformly from `low` to `high`.
-struct LatencyRange {
-  raft::Duration low;
-  raft::Duration high;
-};
 
 enum class Messages : std::uint8_t {
   values,
@@ -41,8 +33,8 @@ class SimulatedCluster : public Cluster {
   SimulatedCluster(const scenario::Scenario& scenario, const evidence::RunFolder& folder,
                    Messages messages = Messages::values, evidence::MemoryLogs* memory = nullptr);
 
-  Time now() const override { return now_; }
-  Time wall() const override { return kWallOrigin + now_; }
+  Time now() const override { return queue_.now; }
+  Time wall() const override { return kWallOrigin + queue_.now; }
   void configure(NodeId id, const scenario::NodeSettings& settings) override {
     scenario_.cluster.node_settings[id] = settings;
   }
@@ -53,7 +45,7 @@ class SimulatedCluster : public Cluster {
   void write_back() override;
   void send(NodeId node, const node::ToNode& message) override;
   void request(NodeId node, const node::ClientRequest& request) override;
-  void command(const proxy::Command& command) override;
+  void command(const proxy::Command& command) override { transport_.command(command); }
   Event next(Time deadline) override;
   Time happened() const override { return happened_; }
   void reseed(std::uint64_t seed) override;
@@ -63,50 +55,13 @@ class SimulatedCluster : public Cluster {
  private:
   using Node = SimulatedNode;
 
-  // The events of the queue. An event for a node names its incarnation: it has no effect once the
-  // process has ended.
-  struct Boot {
-    NodeId node;
-    std::uint32_t incarnation = 0;
-  };
-  struct Wake {  // the timer of the node's server
-    NodeId node;
-    std::uint32_t incarnation = 0;
-  };
-  struct Turn {  // the end of a turn of the node's loop
-    NodeId node;
-    std::uint32_t incarnation = 0;
-  };
-  struct SyncDone {
-    NodeId node;
-    std::uint32_t incarnation = 0;
-  };
-  struct DiskReady {  // a fault no longer delays a Boot or a SyncDone
-    NodeId node;
-  };
-  struct Control {  // a message from the orchestrator arrives
-    NodeId node;
-    std::uint32_t incarnation = 0;
-    node::ToNode message;
-  };
-  struct Due {};    // a message that the network kept is due
-  struct Arrival {  // a message from another node arrives
-    NodeId node;
-    std::uint32_t incarnation = 0;
-    node::Input message;  // a PeerMessage, or a DamagedFrame
-  };
-  // An Event arrives at the orchestrator.
-  using Scheduled =
-      std::variant<Boot, Wake, Turn, SyncDone, DiskReady, Control, Due, Arrival, Event>;
-
   // Handles the next event of the queue. Returns false if it is due after `deadline`.
   bool advance(Time deadline);
-  void on_boot(const Boot& boot);
-  void on_wake(const Wake& wake);
-  void on_turn(const Turn& turn);
-  void on_control(Control& control);
-  void on_due();
-  void on_arrival(Arrival& arrival);
+  void on_boot(const queued::Boot& boot);
+  void on_wake(const queued::Wake& wake);
+  void on_turn(const queued::Turn& turn);
+  void on_control(queued::Control& control);
+  void on_arrival(queued::Arrival& arrival);
   void on_event(Event& event);
 
   // Schedules the node's next turn if an event waits for one.
@@ -125,27 +80,13 @@ class SimulatedCluster : public Cluster {
   void step(Node& node, node::Input&& input);
   void perform(Node& node, node::Output& output);
 
-  void send_to_peer(node::Send& send, std::uint64_t bytes);
-  void hand_over(const proxy::Flight& flight, raft::Message&& message);
-  void hand_over(const proxy::Flight& flight, node::PeerBytes&& message);
-  void hand_to_peer(const proxy::Flight& flight, node::Input&& message);
-  // A client's request reaches a node, or its answer the client.
-  void hand_over(const proxy::Flight& flight, node::ToNode&& request);
-  void hand_over(const proxy::Flight& flight, node::FromNode&& answer);
-  // Sends a message that is not one between nodes.
-  template <class Message>
-  void send_through_network(const proxy::Envelope& envelope, Message message);
   void send_reply(Node& node, node::FromNode&& reply);
-  // Schedules the network's reports, and a Due for the next message that the network keeps.
-  void schedule_network();
-  void tell_losses();
   void send_to_orchestrator(Node& node, raft::Duration latency, Event&& event);
 
-  // simulated_cluster_disks.cpp
   // Starts the next sync of the disk, if writes wait.
   void begin_sync(Node& node);
-  void on_sync_done(const SyncDone& done);
-  void on_disk_ready(const DiskReady& ready);
+  void on_sync_done(const queued::SyncDone& done);
+  void on_disk_ready(const queued::DiskReady& ready);
   // Whether a fault delays the work that is due now. A DiskReady follows then.
   bool waits_for_disk(Node& node);
   // The faults of the disk have changed, so its delay begins anew.
@@ -176,15 +117,6 @@ class SimulatedCluster : public Cluster {
   }
 
   void end_by(Node& node, const std::exception& error);
-  // Tells the network that a process started or ended.
-  void announce(const proxy::Change& change);
-
-  // A template, so that an event is constructed in its place in the queue.
-  template <class What>
-  void schedule(Time at, What&& detail) {
-    queue_.push(at, std::forward<What>(detail));
-  }
-  raft::Duration draw(LatencyRange range);
   Node& node_at(NodeId node) { return nodes_[node.value - 1]; }
   // The node, or null if this incarnation of it does not run.
   Node* running(NodeId node, std::uint32_t incarnation);
@@ -194,17 +126,13 @@ class SimulatedCluster : public Cluster {
   const bool has_scheduled_nodes_;
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;
-  raft::Random random_;
-  LatencyRange link_latency_;
   std::uint64_t fork_seed_ = 0;  // see reseed()
-  Time now_{};
-  proxy::DelayQueue<Scheduled> queue_;
+  SimulatedQueue queue_;
   std::deque<Node> nodes_;
   const evidence::RunFolder folder_;
   evidence::MemoryLogs* memory_;  // if set, `folder_` is not used
   SimulatedNetwork network_;
-  std::optional<Time> network_due_;            // the time of the pending Due
-  std::uint64_t client_requests_ = 0;          // that passed the network
+  SimulatedTransport transport_;
   std::deque<std::pair<Time, Event>> events_;  // for next(), with the times of their arrival
   Time happened_{};                            // the time of the last event that next() returned
   evidence::ClusterLog log_;

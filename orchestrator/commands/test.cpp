@@ -1,34 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/test.h"
 
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
-#include <cstring>
 #include <filesystem>
+#include <system_error>
 
 #include <fmt/format.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/process/spawn.h"
 #include "orchestrator/commands/test_progress.h"
 #include "orchestrator/engine/exit_codes.h"
 
 namespace commands {
 namespace {
 
-int cannot_run_ctest() {
-  fmt::print(stderr, "squall: cannot run ctest: {}\n", std::strerror(errno));
-  return kHarnessError;
-}
-
-void print_shortened(std::FILE* ctest) {
+void print_shortened(const proxy::Descriptor& ctest) {
   TestProgress progress(::isatty(STDOUT_FILENO) != 0);
   std::string line;
-  for (int c = std::getc(ctest); c != EOF; c = std::getc(ctest)) {
+  for (char c = 0; node::read_message(ctest.get(), &c, 1);) {
     if (c != '\n') {
-      line += static_cast<char>(c);
+      line += c;
       continue;
     }
     std::fputs(progress.on_line(line).c_str(), stdout);
@@ -39,27 +33,19 @@ void print_shortened(std::FILE* ctest) {
 }
 
 // Returns ctest's exit code.
-int run_ctest(char* const* arguments) {
-  int ends[2];
-  if (::pipe(ends) != 0) return cannot_run_ctest();
-  const pid_t child = ::fork();
-  if (child < 0) return cannot_run_ctest();
-  if (child == 0) {
-    ::prctl(PR_SET_PDEATHSIG, SIGTERM);  // a signal for squall ends the tests too
-    ::dup2(ends[1], STDOUT_FILENO);
-    ::close(ends[0]);
-    ::close(ends[1]);
-    ::execvp("ctest", arguments);
-    ::_exit(cannot_run_ctest());
-  }
-  ::close(ends[1]);
-  std::FILE* output = ::fdopen(ends[0], "r");
-  if (output == nullptr) return cannot_run_ctest();
-  print_shortened(output);
-  std::fclose(output);
-  int status = 0;
-  if (::waitpid(child, &status, 0) < 0) return cannot_run_ctest();
+int run_ctest(std::vector<std::string> words) try {
+  node::Pipe output;
+  // A signal for squall ends the tests too.
+  const pid_t ctest =
+      node::spawn(node::Executable(std::move(words)),
+                  {.stdio = {.output = output.writer.get()}, .death_signal = SIGTERM});
+  output.writer = {};
+  print_shortened(output.reader);
+  const int status = node::await_exit(ctest);
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+} catch (const std::system_error& error) {
+  fmt::print(stderr, "squall: cannot run ctest: {}\n", error.code().message());
+  return kHarnessError;
 }
 
 }  // namespace
@@ -81,12 +67,7 @@ int test(const TestOptions& options) {
                                     "--no-label-summary"};
   if (options.all) words.insert(words.end(), {"-C", "all"});
   words.insert(words.end(), options.ctest.begin(), options.ctest.end());
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words)
-    arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  return run_ctest(arguments.data());
+  return run_ctest(std::move(words));
 }
 
 }  // namespace commands

@@ -12,7 +12,7 @@ struct TestOptions {
   std::vector<std::string> ctest;  // further arguments for ctest
 };
 
-// Replaces this process by ctest. Returns an exit code only if that fails.
+// Returns ctest's exit code.
 int test(const TestOptions& options);
 
 }  // namespace commands

@@ -8,8 +8,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
+#include <system_error>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -17,71 +16,57 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "node/hosts/program/exec_parts.h"
+#include "node/process/descendants.h"
+#include "node/process/spawn.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {
 namespace {
 
-constexpr std::size_t kLongestBuildOutput = 1 << 20;
+constexpr std::size_t kMaxBuildOutput = 1 << 20;
 constexpr std::chrono::milliseconds kBuildCleanUp{500};  // between SIGTERM and SIGKILL
 
-// Returns whether /proc lists any.
-bool signal_build_descendants(pid_t parent, int signal) {
-  bool found = false;
-  std::error_code gone;
-  std::filesystem::directory_iterator task(fmt::format("/proc/{}/task", parent), gone);
-  for (; task != std::filesystem::directory_iterator(); task.increment(gone)) {
-    std::ifstream children(task->path() / "children");
-    for (pid_t child = 0; children >> child; found = true) {
-      signal_build_descendants(child, signal);
-      ::kill(child, signal);
-    }
-  }
-  return found;
+// Children come first, so that a shell finds its command ended. Returns whether /proc lists any.
+bool signal_build_descendants(int signal) {
+  const node::ListedProcesses processes = node::descendants_of(::getpid());
+  for (auto process = processes.rbegin(); process != processes.rend(); ++process)
+    ::kill(process->pid, signal);
+  return !processes.empty();
 }
 
 // SIGTERM comes first, so that a script can remove its temporary files.
 void end_build_descendants(const sigset_t& blocked) {
-  constexpr timespec kLookAgain{.tv_sec = 0, .tv_nsec = 50'000'000};
+  constexpr timespec kPollInterval{.tv_sec = 0, .tv_nsec = 50'000'000};
   const auto deadline = std::chrono::steady_clock::now() + kBuildCleanUp;
-  signal_build_descendants(::getpid(), SIGTERM);
+  signal_build_descendants(SIGTERM);
   for (pid_t ended = 0; (ended = ::waitpid(-1, nullptr, WNOHANG)) >= 0;) {
     if (ended > 0) continue;
     const bool is_late = std::chrono::steady_clock::now() > deadline;
-    if (is_late && !signal_build_descendants(::getpid(), SIGKILL)) return;
-    ::sigtimedwait(&blocked, nullptr, &kLookAgain);  // for SIGCHLD
+    if (is_late && !signal_build_descendants(SIGKILL)) return;
+    ::sigtimedwait(&blocked, nullptr, &kPollInterval);  // for SIGCHLD
   }
 }
 
-// Writes the reason to `errors` if the program cannot be executed.
-[[noreturn]] void execute_build(std::vector<std::string> command, int output, int errors) {
-  const node::ExecWords argv(std::move(command));
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  ::dup2(output, STDOUT_FILENO);
-  ::execvp(argv.get()[0], argv.get());
-  const std::string_view reason = std::strerror(errno);
+// Returns -1, and writes the reason to `errors`, if the program cannot be executed.
+pid_t spawn_build(const std::vector<std::string>& command, int output, int errors) try {
+  const proxy::Descriptor input(::open("/dev/null", O_RDONLY | O_CLOEXEC), "open /dev/null");
+  return node::spawn(node::Executable(command), {.stdio = {input.get(), output}});
+} catch (const std::system_error& error) {
+  const std::string reason = error.code().message();
   [[maybe_unused]] const ssize_t written = ::write(errors, reason.data(), reason.size());
-  ::_exit(EXIT_FAILURE);
+  return -1;
 }
 
 // Exits with 0 if the build did.
 [[noreturn]] void keep_build(const std::vector<std::string>& command, pid_t squall, int output,
                              int errors) {
   sigset_t all;
-  sigset_t usual;
   ::sigfillset(&all);
-  ::sigprocmask(SIG_BLOCK, &all, &usual);
-  ::signal(SIGCHLD, SIG_DFL);
+  ::sigprocmask(SIG_BLOCK, &all, nullptr);
   ::prctl(PR_SET_NAME, "build-keeper");
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-  const pid_t build = ::fork();
-  if (build == 0) {
-    ::sigprocmask(SIG_SETMASK, &usual, nullptr);
-    execute_build(command, output, errors);
-  }
+  const pid_t build = spawn_build(command, output, errors);
   int status = -1;
   while (build > 0 && ::getppid() == squall && ::waitpid(build, &status, WNOHANG) == 0)
     ::sigwaitinfo(&all, nullptr);
@@ -92,7 +77,7 @@ void end_build_descendants(const sigset_t& blocked) {
 std::string read_build_output(proxy::Descriptor pipe) {
   std::string text;
   std::array<char, 4096> part{};
-  while (text.size() < kLongestBuildOutput) {
+  while (text.size() < kMaxBuildOutput) {
     const ssize_t size = ::read(pipe.get(), part.data(), part.size());
     if (size == 0 || (size < 0 && errno != EINTR)) break;
     if (size > 0) text.append(part.data(), static_cast<std::size_t>(size));
@@ -109,6 +94,7 @@ squall::Result<std::string> run_kind_build(const std::vector<std::string>& comma
   node::Pipe output;
   node::Pipe errors;
   const pid_t squall = ::getpid();
+  ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, the keeper leaves no exit status
   const pid_t keeper = ::fork();
   if (keeper < 0) return cannot_run(std::strerror(errno));
   if (keeper == 0) {
@@ -119,9 +105,7 @@ squall::Result<std::string> run_kind_build(const std::vector<std::string>& comma
   errors.writer = {};
   std::string text = read_build_output(std::move(output.reader));
   const std::string reason = read_build_output(std::move(errors.reader));
-  int status = 0;
-  while (::waitpid(keeper, &status, 0) < 0 && errno == EINTR) {
-  }
+  const int status = node::await_exit(keeper);
   if (!reason.empty()) return cannot_run(reason);
   if (status != 0) return squall::Error{"the kind could not be built"};
   return text;

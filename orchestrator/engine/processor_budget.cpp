@@ -7,7 +7,7 @@
 
 #include <unistd.h>
 
-#include "node/hosts/program/processor_use.h"
+#include "node/process/cpu_use.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {
@@ -32,7 +32,7 @@ bool ProcessorBudget::is_spent() {
 ProcessorBudget::Clocks ProcessorBudget::clocks_of_this_process() {
   static_assert(CLOCKS_PER_SEC == Duration::period::den);
   return {proxy::monotonic_now,
-          [] { return Duration(std::clock()) + node::processor_use_below(::getpid()).time; }};
+          [] { return Duration(std::clock()) + node::cpu_use_below(::getpid()).time; }};
 }
 
 }  // namespace commands

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <csignal>
 #include <cstddef>
-#include <filesystem>
 #include <future>
 #include <thread>
 #include <utility>
@@ -17,6 +16,8 @@
 #include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "node/process/proc_fs.h"
 
 namespace cluster::supervision {
 namespace {
@@ -117,15 +118,12 @@ void restart_call(const Filter&, pid_t, int) {}
 bool seize(pid_t process) {
   constexpr long kOptions =
       PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
-  const std::string tasks = "/proc/" + std::to_string(process) + "/task";
   bool has_any = false;
   // A thread that is not seized yet may start another one meanwhile.
   for (bool has_new = true; std::exchange(has_new, false);) {
-    std::error_code ended;
-    for (std::filesystem::directory_iterator task(tasks, ended), end; task != end;
-         task.increment(ended)) {
-      if (trace_request(PTRACE_SEIZE, std::stoi(task->path().filename()), kOptions) == 0)
-        has_any = has_new = true;
+    node::TaskIds threads = node::TaskIds::of_threads(process);
+    while (const auto tid = threads.next()) {
+      if (trace_request(PTRACE_SEIZE, *tid, kOptions) == 0) has_any = has_new = true;
     }
   }
   return has_any;

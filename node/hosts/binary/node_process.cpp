@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "node/hosts/program/descendants.h"
+#include "node/process/descendants.h"
 #include "raft/assert.h"
 
 namespace node {

@@ -43,7 +43,6 @@ class LibraryHost final : public Host {
     std::optional<raft::Index> allowed_at{};
   };
 
-  // library_host.cpp
   void on_start() override;
   void on_go() override;
   void on_wake() override;
@@ -77,7 +76,8 @@ class LibraryHost final : public Host {
   void cause(const char* fields);
   void event(const char* name, const char* fields);
 
-  // library_disk.cpp
+  // These turn the kind's calls into writes. The writes of a server kind leave no evidence, since
+  // its entries need not be a Raft log.
   void recover_state();
   void on_written(raft::WriteId up_to) override;
   Position position(raft::Index index) const;
@@ -93,7 +93,8 @@ class LibraryHost final : public Host {
   void replace_log(raft::Write& write, raft::NodeId leader);
   void barrier() { barrier_ = last_write_; }
 
-  // library_clients.cpp
+  // These serve clients: from the store for a log kind, and by passing requests and replies on for
+  // a server kind.
   void on_requests(std::vector<ClientRequest>& requests) override;
   void add_contents(Status& answer, const std::string& key) const override;
   void on_step_end() override;

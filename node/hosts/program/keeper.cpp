@@ -3,27 +3,24 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <csignal>
-#include <cstring>
 #include <system_error>
 
-#include <dirent.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 
 #include "node/hosts/binary/server_machine.h"
-#include "node/hosts/program/descendants.h"
-#include "node/hosts/program/exec_parts.h"
 #include "node/hosts/program/other_user.h"
+#include "node/process/descendants.h"
+#include "node/process/spawn.h"
 
 namespace node {
 namespace {
 
-constexpr std::size_t kMostTerminatedOrphans = 4096;
+constexpr std::size_t kMaxTerminatedOrphans = 4096;
 constexpr int kSurvivorsFd = 3;  // in the keeper
 
 std::vector<std::string> environment_in_real_time(const ChildPlan& child) {
@@ -36,8 +33,7 @@ std::vector<std::string> environment_in_real_time(const ChildPlan& child) {
 // Made before the fork. The keeper and the program must not allocate or lock, because another
 // thread may hold the lock during the fork.
 struct KeeperPlan {
-  ExecWords command;
-  ExecWords environment;
+  Executable program;
   const char* folder = nullptr;
   unsigned grace_seconds = 0;
   pid_t host = 0;
@@ -55,49 +51,13 @@ void unblock_signals() {
 
 [[noreturn]] void become_program(const KeeperPlan& plan, pid_t group) {
   ::setpgid(0, group);
-  const char* name = plan.command.get()[0];
   if (plan.is_offline && ::unshare(CLONE_NEWNET) != 0) ::unshare(CLONE_NEWUSER | CLONE_NEWNET);
-  if (plan.user && !plan.user->enter()) exit_unexecuted(name, " as another user: ");
+  if (plan.user && !plan.user->enter()) plan.program.exit_unexecuted(" as another user: ");
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of the user clears it
   ::signal(SIGPIPE, SIG_DFL);
   unblock_signals();
-  ::execvpe(name, plan.command.get(), plan.environment.get());
-  exit_unexecuted(name, ": ");
-}
-
-pid_t pid_at_start_of(std::string_view text) {
-  pid_t pid = 0;
-  std::from_chars(text.data(), text.data() + text.size(), pid);
-  return pid;
-}
-
-bool is_child(int processes, const char* name) {
-  if (pid_at_start_of(name) <= 0) return false;
-  const int folder = ::openat(processes, name, O_RDONLY | O_CLOEXEC);
-  const int file = ::openat(folder, "stat", O_RDONLY | O_CLOEXEC);
-  std::array<char, 256> bytes{};
-  const ssize_t size = ::read(file, bytes.data(), bytes.size());
-  ::close(file);
-  ::close(folder);
-  if (size <= 0) return false;
-  // "PID (NAME) S PARENT ..."
-  const std::string_view stat(bytes.data(), static_cast<std::size_t>(size));
-  const std::size_t parent = stat.rfind(')') + 4;
-  return parent < stat.size() && pid_at_start_of(stat.substr(parent)) == ::getpid();
-}
-
-template <class Visit>
-void for_each_child(const Visit& visit) {
-  const int processes = ::open("/proc", O_RDONLY | O_CLOEXEC);
-  alignas(dirent64) std::array<char, 4096> entries{};
-  for (ssize_t size = 0; (size = ::getdents64(processes, entries.data(), entries.size())) > 0;) {
-    for (ssize_t at = 0; at < size;) {
-      const auto* entry = reinterpret_cast<const dirent64*>(entries.data() + at);
-      if (is_child(processes, entry->d_name)) visit(pid_at_start_of(entry->d_name));
-      at += entry->d_reclen;
-    }
-  }
-  ::close(processes);
+  plan.program.exec();
+  plan.program.exit_unexecuted(": ");
 }
 
 // The keeper's order for the program. It only ever gets more urgent.
@@ -152,7 +112,7 @@ bool has_children() {
 // A shell ends on SIGTERM without passing it on to the server that it has started. So each orphan
 // gets one SIGTERM of its own, and the rest of the time.
 void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
-  std::array<pid_t, kMostTerminatedOrphans> told{};
+  std::array<pid_t, kMaxTerminatedOrphans> told{};
   while (has_children()) {
     for_each_child([&told](pid_t child) {
       auto* const place =
@@ -205,8 +165,7 @@ class KeptChild final : public Child {
  public:
   explicit KeptChild(const ChildPlan& child) {
     Pipe survivors;
-    const KeeperPlan plan{ExecWords(child.command),
-                          ExecWords(environment_in_real_time(child)),
+    const KeeperPlan plan{Executable(child.command, environment_in_real_time(child)),
                           child.folder.c_str(),
                           child.grace_seconds,
                           ::getpid(),
@@ -217,9 +176,7 @@ class KeptChild final : public Child {
     keeper_ = ::fork();
     if (keeper_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
     if (keeper_ == 0) {
-      ::dup2(child.input, STDIN_FILENO);
-      ::dup2(child.output, STDOUT_FILENO);
-      if (child.errors >= 0) ::dup2(child.errors, STDERR_FILENO);
+      Stdio{child.input, child.output, child.errors}.install();
       ::dup3(survivors.writer.get(), kSurvivorsFd, O_CLOEXEC);
       ::close_range(kSurvivorsFd + 1, ~0U, 0);
       become_keeper(plan);
@@ -230,7 +187,7 @@ class KeptChild final : public Child {
   ~KeptChild() override {
     if (is_collected_) return;
     ::kill(keeper_, SIGTERM);
-    ::waitpid(keeper_, nullptr, 0);
+    await_exit(keeper_);
   }
   KeptChild(const KeptChild&) = delete;
 
@@ -253,7 +210,7 @@ class KeptChild final : public Child {
 
   End collect() override {
     End end;
-    ::waitpid(keeper_, &end.status, 0);
+    end.status = await_exit(keeper_);
     is_collected_ = true;
     char byte = 0;
     end.left_descendants = ::read(survivors_.get(), &byte, 1) > 0;
@@ -270,16 +227,6 @@ class KeptChild final : public Child {
 
 std::unique_ptr<Child> start_with_keeper(const ChildPlan& plan) {
   return std::make_unique<KeptChild>(plan);
-}
-
-void exit_unexecuted(const char* name, const char* how) {
-  const auto part = [](const char* text) {
-    return iovec{const_cast<char*>(text), std::strlen(text)};
-  };
-  const std::array parts{part("cannot run "), part(name), part(how), part(::strerrordesc_np(errno)),
-                         part("\n")};
-  [[maybe_unused]] const ssize_t written = ::writev(STDERR_FILENO, parts.data(), parts.size());
-  ::_exit(kNotExecuted);
 }
 
 }  // namespace node

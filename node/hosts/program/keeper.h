@@ -13,7 +13,4 @@ namespace node {
 // with the thread.
 std::unique_ptr<Child> start_with_keeper(const ChildPlan& plan);
 
-// Between fork and exec: prints "cannot run NAME", `how` and the text of errno, and exits.
-[[noreturn]] void exit_unexecuted(const char* name, const char* how);
-
 }  // namespace node

@@ -11,7 +11,7 @@
 #include <sys/epoll.h>
 #include <sys/wait.h>
 
-#include "node/hosts/program/exec_parts.h"
+#include "node/process/spawn.h"
 #include "node/protocol/crash_cause.h"
 
 namespace node {

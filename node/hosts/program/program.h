@@ -12,8 +12,8 @@
 
 #include <sys/types.h>
 
-#include "node/hosts/program/processor_use.h"
 #include "node/hosts/site.h"
+#include "node/process/cpu_use.h"
 #include "proxy/edge/descriptor.h"
 
 namespace node {
@@ -59,7 +59,7 @@ class Program {
   bool pause() const;
   void resume() const;
   // Of the program and all processes that it has started. Not under the scheduler.
-  ProcessorUse processor_use() const { return processor_use_below(child_->keeper().value()); }
+  CpuUse processor_use() const { return cpu_use_below(child_->keeper().value()); }
 
   // Readable when exchange() has something to do.
   int descriptor() const { return events_.get(); }

@@ -14,7 +14,7 @@ constexpr std::string_view kSpins = "It probably spins";
 
 }  // namespace
 
-void StepPatience::on_look(const ProcessorUse& use) {
+void StepPatience::on_look(const CpuUse& use) {
   if (!time_before_) time_before_ = use.time;
   computed_ = use.time - *time_before_;
   if (!use.is_runnable) slept_ += kLookInterval;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when a step of a program in lockstep is taken never to end. The time in which the program
-// waits for a processor does not count, so a busy machine ends no step.
+// Times out a step of a program in lockstep. Time spent waiting for a CPU does not count, so a busy
+// machine causes no timeout.
 #pragma once
 
 #include <chrono>
@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/hosts/program/processor_use.h"
+#include "node/process/cpu_use.h"
 
 namespace node {
 
@@ -19,9 +19,9 @@ class StepPatience {
   static constexpr std::chrono::milliseconds kLookInterval{100};
   static constexpr std::size_t kMostOutput = 256 << 20;
 
-  // Call it at most once in each kLookInterval. It counts looks and not the clock, which also runs
+  // Call it at most once per kPollInterval. It counts polls and not wall time, which also runs
   // while squall is stopped.
-  void on_look(const ProcessorUse& use);
+  void on_look(const CpuUse& use);
   void on_output(std::size_t bytes) { output_ += bytes; }
 
   bool is_over() const;
@@ -29,7 +29,7 @@ class StepPatience {
   std::string complaint(const std::string& place) const;
 
  private:
-  std::optional<std::chrono::milliseconds> time_before_;  // at the first look
+  std::optional<std::chrono::milliseconds> time_before_;  // at the first poll
   std::chrono::milliseconds computed_{};
   std::chrono::milliseconds slept_{};
   std::size_t output_ = 0;

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstring>
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mount.h>
@@ -14,14 +15,13 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
+#include <unistd.h>
 
 #include "node/hosts/binary/host_names.h"
 #include "node/hosts/binary/network_namespace.h"
 #include "node/hosts/binary/server_machine.h"
-#include "node/hosts/program/exec_parts.h"
-#include "node/hosts/program/keeper.h"
 #include "node/hosts/program/other_user.h"
+#include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/harness_error.h"
 
@@ -48,14 +48,6 @@ struct SandboxPaths {
 
 pid_t clone_process(int flags) {
   return static_cast<pid_t>(::syscall(SYS_clone, flags | SIGCHLD, 0, 0, 0, 0));
-}
-
-void reset_signals(bool blocks_all) {
-  for (int signal = 1; signal < NSIG; ++signal)
-    ::signal(signal, SIG_DFL);
-  sigset_t mask;
-  blocks_all ? ::sigfillset(&mask) : ::sigemptyset(&mask);
-  ::sigprocmask(SIG_SETMASK, &mask, nullptr);
 }
 
 bool keep_mounts_below(const char* path) {
@@ -85,7 +77,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
 
 [[noreturn]] void become_first_process(const node::NamespaceSetup& setup, raft::NodeId address,
                                        const SandboxPaths& paths, int report_to) {
-  reset_signals(true);
+  node::reset_signals(node::SignalMask::full);
   ::signal(SIGCHLD, SIG_IGN);  // the kernel then reaps the orphans
   ::setpgid(0, 0);
   ::dup2(report_to, STDIN_FILENO);
@@ -101,20 +93,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     ::pause();
 }
 
-// Returns false if the writer has ended first.
-bool read_whole(int pipe, void* into, std::size_t size) {
-  ssize_t got = 0;
-  while ((got = ::read(pipe, into, size)) < 0 && errno == EINTR) {
-  }
-  return std::cmp_equal(got, size);
-}
-
-void await_child(pid_t pid) {
-  while (::waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
-  }
-}
-
-std::vector<std::string> steady_environment(const node::ChildPlan& child) {
+std::vector<std::string> deterministic_environment(const node::ChildPlan& child) {
   node::Variables stated = child.environment;
   stated.try_emplace("TMPDIR", kTemporaryFolder);
   return node::environment_of(std::move(stated),
@@ -125,32 +104,29 @@ std::vector<std::string> steady_environment(const node::ChildPlan& child) {
 
 struct SpawnPlan {
   const node::ChildPlan& child;
-  node::ExecWords command;
-  node::ExecWords environment;
+  node::Executable program;
   std::optional<node::UserChange> user;
   const SerialSupervisor::Enter& enter;
 };
 
 [[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
-  const char* name = plan.command.get()[0];
+  const node::Executable& program = plan.program;
   ::setpgid(0, 0);
-  reset_signals(false);
-  ::dup2(plan.child.input, STDIN_FILENO);
-  ::dup2(plan.child.output, STDOUT_FILENO);
-  ::dup2(plan.child.errors, STDERR_FILENO);
-  // The limit of a trial's processor time would end a server by a signal.
+  node::reset_signals(node::SignalMask::empty);
+  node::Stdio{plan.child.input, plan.child.output, plan.child.errors}.install();
+  // The limit of a trial's CPU time would end a server by a signal.
   if (rlimit limit{}; ::getrlimit(RLIMIT_CPU, &limit) == 0) {
     limit.rlim_cur = limit.rlim_max;
     ::setrlimit(RLIMIT_CPU, &limit);
   }
-  if (::personality(ADDR_NO_RANDOMIZE) < 0) node::exit_unexecuted(name, " at fixed addresses: ");
-  if (::chdir(plan.child.folder.c_str()) != 0) node::exit_unexecuted(name, " in its folder: ");
-  if (plan.user && !plan.user->enter()) node::exit_unexecuted(name, " as another user: ");
-  if (!plan.enter()) node::exit_unexecuted(name, " under the scheduler: ");
+  if (::personality(ADDR_NO_RANDOMIZE) < 0) program.exit_unexecuted(" at fixed addresses: ");
+  if (::chdir(plan.child.folder.c_str()) != 0) program.exit_unexecuted(" in its folder: ");
+  if (plan.user && !plan.user->enter()) program.exit_unexecuted(" as another user: ");
+  if (!plan.enter()) program.exit_unexecuted(" under the scheduler: ");
   // The exec waits for its turn, and must not keep the files of other programs open meanwhile.
   ::close_range(STDERR_FILENO + 1, ~0U, 0);
-  ::execvpe(name, plan.command.get(), plan.environment.get());
-  node::exit_unexecuted(name, ": ");
+  program.exec();
+  program.exit_unexecuted(": ");
 }
 
 [[noreturn]] void refuse_sandbox(std::string_view step, int error) {
@@ -181,7 +157,7 @@ Sandbox::Sandbox(const Plan& plan) {
     pidfd_ =
         proxy::Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, first_, 0)), "pidfd_open");
     SandboxReport report;
-    if (!read_whole(reports.reader.get(), &report, sizeof report))
+    if (!node::read_message(reports.reader.get(), &report, sizeof report))
       refuse_sandbox("keep the first process", ESRCH);
     if (const std::string why = report.network.failure(); !why.empty())
       throw evidence::HarnessError(why);
@@ -203,20 +179,19 @@ Sandbox::~Sandbox() {
 
 void Sandbox::end() {
   ::kill(first_, SIGKILL);
-  await_child(first_);
+  node::await_exit(first_);
 }
 
 // A process cannot change its own PID namespace. So a first child enters the others, and makes a
 // sibling.
 pid_t Sandbox::spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const {
-  const SpawnPlan spawned{plan, node::ExecWords(plan.command),
-                          node::ExecWords(steady_environment(plan)),
+  const SpawnPlan spawned{plan, node::Executable(plan.command, deterministic_environment(plan)),
                           std::optional<node::UserChange>(plan.user), enter};
   node::Pipe reports;
   const pid_t helper = clone_process(0);
   if (helper < 0) refuse_sandbox("start a process", errno);
   if (helper == 0) {
-    reset_signals(true);
+    node::reset_signals(node::SignalMask::full);
     pid_t pid = enter_namespaces() ? clone_process(CLONE_PARENT) : -1;
     if (pid == 0) become_scheduled_program(spawned);
     if (pid < 0) pid = -errno;
@@ -224,8 +199,8 @@ pid_t Sandbox::spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter&
   }
   reports.writer = proxy::Descriptor();
   pid_t pid = -ESRCH;
-  read_whole(reports.reader.get(), &pid, sizeof pid);
-  await_child(helper);
+  node::read_message(reports.reader.get(), &pid, sizeof pid);
+  node::await_exit(helper);
   if (pid < 0) refuse_sandbox("enter the namespaces", -pid);
   return pid;
 }

@@ -62,7 +62,8 @@ class Shrinker {
     unsigned clear_gain = 3;
   };
 
-  // shrinker_frequency.cpp
+  // These free a scenario from its seed by hill climbing: a change stays if clearly more seeds fail
+  // with it. No change adds a fault that the scenario did not have.
   void raise_frequency();
   bool keep_if_more_frequent(Tree candidate);
   bool raise_number(const Path& path);

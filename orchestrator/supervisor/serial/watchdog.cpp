@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <unistd.h>
 
+#include "node/process/proc_fs.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/filter.h"
 
@@ -17,19 +17,6 @@ constexpr std::chrono::seconds kMostProcessorTime{5};  // between two calls
 constexpr int kMostLooksAtSleep = 10;
 constexpr int kMostLooksForNewThread = 150;
 constexpr const char* kAdvice = "That is no verdict on it. Run it in real time, without --simulate";
-
-// "PID (NAME) STATE", ten more fields, and the ticks in the program and in the kernel.
-std::chrono::milliseconds processor_time_of(const Caller& caller) {
-  const std::string text = caller.text_of(fmt::format("task/{}/stat", caller.thread()));
-  std::istringstream fields(text.substr(text.rfind(')') + 1));
-  std::string ignored;
-  for (int field = 0; field < 11; ++field)
-    fields >> ignored;
-  long own = 0;
-  long in_kernel = 0;
-  fields >> own >> in_kernel;
-  return std::chrono::milliseconds((own + in_kernel) * 1000 / ::sysconf(_SC_CLK_TCK));
-}
 
 }  // namespace
 
@@ -48,7 +35,8 @@ void Watchdog::look_at(pid_t tid, int last_call) try {
         kAdvice));
   }
   const Caller caller(tid);
-  const std::chrono::milliseconds busy = processor_time_of(caller);
+  const std::chrono::milliseconds busy =
+      node::time_of_ticks(node::thread_stat(tid).value_or(node::TaskStat{}).own_ticks);
   if (busy - busy_before_.value_or(busy) > kMostProcessorTime) {
     refuse_to_simulate(caller, fmt::format("has computed for {} s since its system call {}. It "
                                            "probably spins until another thread acts, and in the "

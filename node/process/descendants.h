@@ -6,17 +6,11 @@
 #include <string>
 #include <vector>
 
-#include <sys/types.h>
+#include "node/process/proc_fs.h"
 
 namespace node {
 
-struct ListedProcess {
-  pid_t pid = 0;
-  pid_t parent = 0;
-  char state = 0;  // as in proc_pid_stat(5)
-  std::string name{};
-};
-using ListedProcesses = std::vector<ListedProcess>;
+using ListedProcesses = std::vector<TaskStat>;
 
 // Parents come before their children.
 ListedProcesses descendants_of(pid_t root);
