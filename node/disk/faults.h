@@ -66,7 +66,7 @@ constexpr std::array<std::string_view, 5> words_of(DiskErrno) {
   return {"", "EIO", "ENOSPC", "EROFS", "EDQUOT"};
 }
 
-inline constexpr std::size_t kLongestFilePattern = 1000;  // characters
+inline constexpr std::size_t kMaxFilePatternLength = 1000;  // characters
 
 // ---- Faults that last. They belong to the machine (protocol/machine_faults.h), and their default
 // values end them. Each has a `file`, which concerns() explains, and reports its `kEffect`.
@@ -85,7 +85,7 @@ struct SlowDisk {
   static constexpr DiskEffect kEffect = DiskEffect::delayed;
   static constexpr auto parameters() {
     return std::tuple(squall::optional("calls", &SlowDisk::calls, DiskCalls::write, DiskCalls::all),
-                      squall::optional_text("file", &SlowDisk::file, kLongestFilePattern),
+                      squall::optional_text("file", &SlowDisk::file, kMaxFilePatternLength),
                       squall::optional("latency", &SlowDisk::latency, std::chrono::microseconds(1),
                                        std::chrono::hours(1))
                           .as(squall::KeyRole::pressure),
@@ -117,7 +117,7 @@ struct FailingDisk {
   static constexpr auto parameters() {
     return std::tuple(
         squall::required("calls", &FailingDisk::calls, DiskCalls::read, DiskCalls::all),
-        squall::optional_text("file", &FailingDisk::file, kLongestFilePattern),
+        squall::optional_text("file", &FailingDisk::file, kMaxFilePatternLength),
         squall::optional("errno", &FailingDisk::error, DiskErrno::eio, DiskErrno::edquot),
         squall::optional("nth", &FailingDisk::nth, 1, 1'000'000'000),
         squall::optional("percent", &FailingDisk::percent, 0, 100).as(squall::KeyRole::amount));
@@ -143,7 +143,7 @@ struct FullDisk {
   static constexpr DiskEffect kEffect = DiskEffect::full;
   static constexpr auto parameters() {
     return std::tuple(
-        squall::optional_text("file", &FullDisk::file, kLongestFilePattern),
+        squall::optional_text("file", &FullDisk::file, kMaxFilePatternLength),
         squall::optional("after_bytes", &FullDisk::after_bytes, 0, 1'000'000'000'000));
   }
   static FullDisk begun() { return {true}; }

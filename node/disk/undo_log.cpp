@@ -78,7 +78,7 @@ void keep_with_earlier(const std::vector<NameChange>& names, std::size_t index,
 }
 
 UnsyncedFile* UndoLog::changing(FileId file, std::string_view path) {
-  if (blind_ || unseen_.contains(file)) return nullptr;
+  if (tracking_stopped_ || unseen_.contains(file)) return nullptr;
   write_back_if_large();
   UnsyncedFile& unsynced = files_[file];
   unsynced.path = path;
@@ -87,7 +87,7 @@ UnsyncedFile* UndoLog::changing(FileId file, std::string_view path) {
 }
 
 void UndoLog::add(UnsyncedFile& file, FileChange change) {
-  RAFT_ASSERT(!blind_);
+  RAFT_ASSERT(!tracking_stopped_);
   // A write replaces no more bytes than it has.
   RAFT_ASSERT(change.is_resize() || change.old_bytes.size() <= change.length);
   bytes_ += memory_of(change);
@@ -144,7 +144,7 @@ void UndoLog::name_changed(NameChange change) {
   if (change.replaced) tails_.erase(*change.replaced);
   if (!change.to) moved_in_.erase(change.file);
   if (change.replaced) moved_in_.erase(*change.replaced);
-  if (blind_) return;
+  if (tracking_stopped_) return;
   change.number = ++name_changes_;
   if (names_.size() == kMaxUndoNames) names_.erase(names_.begin());
   names_.push_back(std::move(change));
@@ -226,16 +226,16 @@ void UndoLog::write_back_if_large() {
   if (bytes_ > kMaxUndoBytes || files_.size() > kMaxUndoFiles) overflow();
 }
 
-void UndoLog::lose_sight_of(FileId file, std::string_view path, std::string_view how) {
+void UndoLog::stop_tracking(FileId file, std::string_view path, std::string_view how) {
   forget_changes(file);
   files_.erase(file);
   unseen_.try_emplace(file, Unseen{std::string(path), std::string(how)});
 }
 
-void UndoLog::lose_sight(std::string_view how) {
+void UndoLog::stop_tracking_all(std::string_view how) {
   all_synced();
   files_.clear();
-  if (!blind_) blind_ = Unseen{{}, std::string(how)};
+  if (!tracking_stopped_) tracking_stopped_ = Unseen{{}, std::string(how)};
 }
 
 void UndoLog::moved_in(FileId file, std::string_view path) {
@@ -267,7 +267,7 @@ void UndoLog::check_invariants() const {
       RAFT_ASSERT(offset % kPageBytes == 0 && page.size() <= kPageBytes);
   }
   RAFT_ASSERT(bytes == bytes_);
-  RAFT_ASSERT(!blind_ || (files_.empty() && names_.empty()));
+  RAFT_ASSERT(!tracking_stopped_ || (files_.empty() && names_.empty()));
   RAFT_ASSERT(names_.size() <= kMaxUndoNames);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     RAFT_ASSERT(!names_[i].durable_in_posix);  // it would have left the log
@@ -290,7 +290,7 @@ UndoLog::Unsynced UndoLog::release() {
     all.unseen.push_back({{}, "from before too many were unsynced at once"});
   for (auto& [file, unseen] : std::exchange(moved_in_, {}))
     all.unseen.push_back(std::move(unseen));
-  if (blind_) all.unseen.push_back(*std::exchange(blind_, std::nullopt));
+  if (tracking_stopped_) all.unseen.push_back(*std::exchange(tracking_stopped_, std::nullopt));
   all.files = std::exchange(files_, {});
   all.names = std::exchange(names_, {});
   bytes_ = 0;

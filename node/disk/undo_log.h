@@ -72,9 +72,9 @@ class UndoLog {
 
   // The node can change this file unseen, for example through a mapping. Its content is never
   // undone from now on. `how` completes "n2's writes to `db` ...": "through a shared mapping".
-  void lose_sight_of(FileId file, std::string_view path, std::string_view how);
+  void stop_tracking(FileId file, std::string_view path, std::string_view how);
   // The same for all files and names.
-  void lose_sight(std::string_view how);
+  void stop_tracking_all(std::string_view how);
   // The file has come into the state folder with content that may not be durable.
   void moved_in(FileId file, std::string_view path);
 
@@ -119,7 +119,7 @@ class UndoLog {
   std::vector<NameChange> names_;
   std::map<FileId, Unseen> unseen_;
   std::map<FileId, Unseen> moved_in_;  // until their next sync
-  std::optional<Unseen> blind_;
+  std::optional<Unseen> tracking_stopped_;
   bool has_overflowed_ = false;
   std::map<FileId, Tail> tails_;
   std::uint64_t bytes_ = 0;

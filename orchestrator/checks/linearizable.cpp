@@ -163,7 +163,7 @@ class Linearizable final : public Check {
     return result;
   }
 
-  void mark_settled(std::vector<from_clients::Circumstances>& circumstances) const {
+  void mark_settled(std::vector<from_clients::OperationContext>& circumstances) const {
     std::set<std::pair<std::uint32_t, raft::NodeId>> read_later;
     for (std::size_t place = circumstances.size(); place-- > 0;) {
       const linearizability::Operation& operation = history_.operations[place];
@@ -174,7 +174,7 @@ class Linearizable final : public Check {
   }
 
   void judge_by_weaker_model(const linearizability::CheckOptions& options, Conclusion& conclusion) {
-    std::vector<from_clients::Circumstances> circumstances;
+    std::vector<from_clients::OperationContext> circumstances;
     for (const linearizability::Operation& operation : history_.operations) {
       const bool has_ended = operation.ret != linearizability::kNever;
       const Write& last = moment(has_ended ? operation.ret : operation.call);

@@ -15,7 +15,8 @@
 //   - all nodes are connected, and a client waits for an answer to a request that it sent since.
 // Nor may a leader that waits for its own disk keep the others from serving for so long.
 //
-// Two rules need exact times, so they apply only where nothing causes friction (friction.h):
+// Two rules need exact times, so they apply only where nothing causes friction
+// (degraded_periods.h):
 //   - A leader does not step down for lack of a quorum while a quorum answers it.
 //   - After the last fault, writes become about as fast as they were (throughput.h).
 //
@@ -36,7 +37,7 @@
 
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/liveness/blocked_leaders.h"
-#include "orchestrator/checks/liveness/friction.h"
+#include "orchestrator/checks/liveness/degraded_periods.h"
 #include "orchestrator/checks/liveness/leaderless.h"
 #include "orchestrator/checks/liveness/obliged_quorum.h"
 #include "orchestrator/checks/liveness/throughput.h"
@@ -230,7 +231,7 @@ class Liveness final : public Check {
     const auto* role = std::get_if<replay::Leads>(&change.detail);
     if (!role || role->leads || !resignations_.contains({role->node, change.at})) return;
     // Each timeout must leave room for a heartbeat and its reply, also on a clock that drifts.
-    const raft::Duration round = settings_.heartbeat_interval + 2 * Friction::kSlowWrite;
+    const raft::Duration round = settings_.heartbeat_interval + 2 * DegradedPeriods::kSlowWrite;
     if (5 * round > 4 * settings_.shortest_timeout) return;
     const raft::Time since = change.at - settings_.longest_timeout;
     const replay::Connectivity& network = now_->network();
@@ -357,7 +358,7 @@ class Liveness final : public Check {
 
   Waits waits_;
   BlockedLeaders blocked_;
-  Friction friction_;
+  DegradedPeriods friction_;
   Throughput throughput_;
   std::set<std::pair<raft::NodeId, raft::Time>> resignations_;  // by CheckQuorum
   std::set<std::chrono::seconds> clients_disturbed_;  // when a fault met a message of theirs

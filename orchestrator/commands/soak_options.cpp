@@ -61,7 +61,7 @@ void add_soak(CLI::App& app, Command& chosen) {
   add_race(*soak);
   add("--time-scale", only.time_scale, "N",
       "the time scale, if the kind declares none (default: measure it)")
-      ->check(whole_number(1, scenario::kMostTimeScale));
+      ->check(whole_number(1, scenario::kMaxTimeScale));
   add_duration(*soak, "--length", only.length, "minimum duration of each scenario");
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')

@@ -22,7 +22,7 @@ std::string line_about_a_full_disk(const std::filesystem::path& output) {
   std::ifstream file(output, std::ios::ate);
   file.seekg(std::max<std::streamoff>(file.tellg() - kLastBytes, 0));
   for (std::string line; std::getline(file, line);) {
-    if (checks::tells_of_a_full_disk(line))
+    if (checks::mentions_full_disk(line))
       return std::string(squall::first_bytes(line, kQuotedBytes));
   }
   return {};

@@ -16,13 +16,13 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
+#include "orchestrator/engine/cpu_pin.h"
 #include "orchestrator/engine/empty_state.h"
 #include "orchestrator/engine/faults_before.h"
 #include "orchestrator/engine/full_disk.h"
-#include "orchestrator/engine/one_processor.h"
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/run_provenance.h"
-#include "orchestrator/engine/service_account.h"
+#include "orchestrator/engine/service_failure_report.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/describe.h"
@@ -121,14 +121,14 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   if (const auto provenance = provenance_of(scenario))
     evidence::write_file(folder.provenance(), evidence::encode_provenance(*provenance));
   const scenario::Scenario scaled = scenario::in_real_time(scenario);
-  std::optional<OneProcessor> taking_turns;
+  std::optional<CpuPin> taking_turns;
   if (options.simulate && !reproduces(scaled, true)) taking_turns.emplace();
   const auto cluster = make_cluster(scaled, folder, memory.get(), options);
   Watcher watcher(run.folder, memory.get(), options, console);
   // Under the scheduler, this process takes a steady share of the processor time.
   const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
-  if (options.simulate) watcher.limit_processor_time(scaled.time_limit, has_lockstep);
-  if (scenario::has_scheduled_kind(scaled)) watcher.look_after_each_event();
+  if (options.simulate) watcher.limit_cpu_time(scaled.time_limit, has_lockstep);
+  if (scenario::has_scheduled_kind(scaled)) watcher.poll_after_each_event();
   run::Runner runner(scaled, *cluster, run.folder, origin_of(scenario, options), watcher,
                      memory.get());
   if (options.player) {
@@ -401,7 +401,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.has_clerks()) run.stuck = service_account_text(run.folder, run.result);
+    if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);
     if (kind.speaks.is_program())
       run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
     if (kind.speaks.has_own_files && kind.program.has_disk)

@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "node/hosts/program/step_patience.h"
+#include "node/hosts/program/step_watchdog.h"
 #include "orchestrator/engine/live_table.h"
 #include "orchestrator/engine/workers.h"
 #include "orchestrator/evidence/describe.h"

@@ -10,8 +10,8 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/run_comparison.h"
 #include "orchestrator/engine/run_scenario.h"
-#include "orchestrator/engine/twin_runs.h"
 #include "orchestrator/engine/verify_server.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -81,7 +81,7 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
     if (finished.exit_code != kPass && finished.exit_code != kUnknown) {
       page.print(report::indented(
           fmt::format("{} was not verified{}: {}", kind.name,
-                      kind.speaks.has_driver ? " in the simulator" : "", whole_cause(finished)),
+                      kind.speaks.has_driver ? " in the simulator" : "", full_cause(finished)),
           0));
       if (finished.folder.empty() || finished.exit_code > kSignalled) {
         std::filesystem::remove_all(out);
@@ -93,7 +93,7 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
     }
     folders.push_back(finished.folder);
   }
-  const TwinRuns twins = compare_runs(folders[0], folders[1], twice.cluster.nodes);
+  const RunComparison twins = compare_runs(folders[0], folders[1], twice.cluster.nodes);
   if (twins.first_difference.empty()) {
     std::filesystem::remove_all(out);
     page.print(report::indented(kind.name + ": two runs with one seed are equal", 0));

@@ -168,7 +168,7 @@ class Witness final : public evidence::Observer {
 };
 
 bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
-  if (verify_step.wipes_all && scenario::is_founded_once(kind)) return false;
+  if (verify_step.wipes_all && scenario::is_bootstrapped_once(kind)) return false;
   const auto lists_it = [&verify_step](const scenario::NodeKind::Words* words) {
     return std::ranges::count(*words, verify_step.word) > 0;
   };
@@ -209,7 +209,7 @@ scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::N
 // The advice is about the kind file and the driver, which do not explain a crash.
 void explain_failure(const VerifyStep& verify_step, const FinishedRun& run, const Witness& witness,
                      Page& page) {
-  page.print(report::indented(whole_cause(run), kIndent));
+  page.print(report::indented(full_cause(run), kIndent));
   if (run.folder.empty()) return;
   page.print(witness.quotes() + run.stuck);
   if (run.reason.check != "no_crash")
@@ -229,7 +229,7 @@ std::string why_step_skipped(const VerifyStep& verify_step, const scenario::Node
 
 }  // namespace
 
-std::string whole_cause(const FinishedRun& run) {
+std::string full_cause(const FinishedRun& run) {
   const auto check =
       std::ranges::find(run.result.checks, run.reason.check, &checks::CheckResult::name);
   return check == run.result.checks.end() ? run.error : check->message;

@@ -17,6 +17,6 @@ struct VerifiedServer {
 VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page);
 
 // Why the run did not pass, untruncated.
-std::string whole_cause(const FinishedRun& run);
+std::string full_cause(const FinishedRun& run);
 
 }  // namespace commands

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <ctime>
 
-#include "orchestrator/engine/processor_budget.h"
+#include "orchestrator/engine/cpu_budget.h"
 #include "orchestrator/engine/read_ahead.h"
 #include "orchestrator/engine/run_scenario.h"
 
@@ -48,7 +48,7 @@ class Watcher final : public run::RunObserver {
 
   // CPU time does not depend on the machine's load. A short limit is raised, so that ordinary
   // scenarios never reach it, even in a build with sanitizers.
-  void limit_processor_time(raft::Duration limit, bool has_programs) {
+  void limit_cpu_time(raft::Duration limit, bool has_programs) {
     constexpr std::chrono::seconds kMinLimit{30};
     const auto seconds = std::max(std::chrono::ceil<std::chrono::seconds>(limit), kMinLimit);
     cpu_deadline_ = std::clock() + seconds.count() * CLOCKS_PER_SEC;
@@ -57,7 +57,7 @@ class Watcher final : public run::RunObserver {
   }
 
   // For runs in which one event may take long.
-  void look_after_each_event() { events_per_poll_ = 1; }
+  void poll_after_each_event() { events_per_poll_ = 1; }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
     progress_ = progress;
@@ -109,7 +109,7 @@ class Watcher final : public run::RunObserver {
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;
-  std::optional<ProcessorBudget> programs_;
+  std::optional<CpuBudget> programs_;
   unsigned events_ = 0;
   unsigned events_per_poll_ = 256;  // reading the clock costs more than most events
 };

@@ -72,7 +72,7 @@ std::vector<fs::path> large_files_of(const RunFolder& folder) {
     for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
       std::error_code none;
       if (fs::is_regular_file(entry->symlink_status(none)) &&
-          entry->file_size(none) >= kLeastPackedBytes && !none)
+          entry->file_size(none) >= kMinPackedBytes && !none)
         files.push_back(entry->path());
     }
   }

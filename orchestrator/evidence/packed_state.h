@@ -10,7 +10,7 @@
 
 namespace evidence {
 
-inline constexpr std::uintmax_t kLeastPackedBytes = std::uintmax_t{256} << 10;
+inline constexpr std::uintmax_t kMinPackedBytes = std::uintmax_t{256} << 10;
 
 // Replaces each large file in the nodes' work folders by FILE.zst, and lists these copies in
 // packed.txt, for `zstd -d --filelist`. squall itself never reads the content of such a file.

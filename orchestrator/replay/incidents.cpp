@@ -88,7 +88,7 @@ void Incidents::on_node(const evidence::NodeEvent& event) {
   }
 }
 
-raft::Time Incidents::calm_since(raft::Time at) const {
+raft::Time Incidents::stable_since(raft::Time at) const {
   raft::Time since = start_;
   const auto consider = [&](const Interval& one) {
     if (one.from <= at) since = std::max(since, std::min(one.to, at));

@@ -64,7 +64,7 @@ class Incidents {
   const std::vector<Election>& elections() const { return elections_; }
 
   // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
-  raft::Time calm_since(raft::Time at) const;
+  raft::Time stable_since(raft::Time at) const;
   // "4.1 s", since the start of the run.
   std::string clock(raft::Time at, int digits = 1) const;
 

@@ -21,7 +21,7 @@ Value point_value(std::optional<node::DiskPoint>& field, bool after) {
     if (after) point.after = true;
     return map("a point of a disk", [&point](Form& f) {
       f.optional("call", among_first(point.call, static_cast<std::size_t>(node::DiskCall::read)));
-      f.optional("file", text(point.file, node::kLongestFilePattern));
+      f.optional("file", text(point.file, node::kMaxFilePatternLength));
       f.optional("nth", number(point.nth, 1, 1'000'000'000));
     });
   });
@@ -49,7 +49,7 @@ void power_loss_fields(Form& f, KillFault& field) {
 }
 
 void corrupt_file_fields(Form& f, node::CorruptFile& field) {
-  f.optional("file", text(field.file, node::kLongestFilePattern));
+  f.optional("file", text(field.file, node::kMaxFilePatternLength));
   f.optional("damage", among_first(field.damage));
   f.optional("part", among_first(field.part));
 }

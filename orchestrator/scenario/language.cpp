@@ -197,9 +197,9 @@ Value scenario_value(Scenario& s) {
     f.check(total_sleep(s.steps) < s.time_limit, {"time_limit", "steps"},
             fmt::format("the steps sleep for {} in all, longer than the time_limit of {}",
                         duration_text(total_sleep(s.steps)), duration_text(s.time_limit)));
-    f.optional("time_scale", as_criterion(number(s.time_scale, 1, kMostTimeScale)));
+    f.optional("time_scale", as_criterion(number(s.time_scale, 1, kMaxTimeScale)));
     f.optional("scaled_by", as_criterion(maybe<unsigned>(s.scaled_by, [](unsigned& factor) {
-                 return number(factor, 1, kMostTimeScale);
+                 return number(factor, 1, kMaxTimeScale);
                })));
     f.optional("deliver_stale", flag(s.deliver_stale));
     static const std::vector<Name<Scenario::LogNetwork>> kLogs = {

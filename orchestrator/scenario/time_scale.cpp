@@ -19,7 +19,7 @@ unsigned factor_for(const Scenario& scenario, unsigned time_scale) {
   const Duration assumed = scenario.cluster.settings.raft.election_timeout_max;
   const Duration real = kUsualElectionTimeout * time_scale;
   return static_cast<unsigned>(
-      std::min<Duration::rep>((real + assumed - Duration(1)) / assumed, kMostTimeScale));
+      std::min<Duration::rep>((real + assumed - Duration(1)) / assumed, kMaxTimeScale));
 }
 
 // A throttled link must carry as few operations in the stretched time.

@@ -8,7 +8,7 @@
 
 namespace scenario {
 
-inline constexpr unsigned kMostTimeScale = 100;
+inline constexpr unsigned kMaxTimeScale = 100;
 // The longest election timeout of a kind with the time scale 1.
 inline constexpr Duration kUsualElectionTimeout{300'000};
 

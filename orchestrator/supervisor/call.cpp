@@ -66,7 +66,7 @@ bool Request::guard_answer() const {
   return false;
 }
 
-std::int64_t Request::hand_over(int file, bool closes_on_exec) const {
+std::int64_t Request::inject_fd(int file, bool closes_on_exec) const {
   seccomp_notif_addfd addition{};
   addition.id = notification.id;
   addition.srcfd = static_cast<std::uint32_t>(file);
@@ -93,7 +93,7 @@ void send_answer(const Request& request, const Answer& answer) {
   }
 }
 
-void wake_in_turns(const proxy::Descriptor& listener) {
+void enable_sync_wakeup(const proxy::Descriptor& listener) {
   // SECCOMP_IOCTL_NOTIF_SET_FLAGS and SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP, since Linux 6.6.
   constexpr unsigned long kSetListenerFlags = SECCOMP_IOW(4, __u64);
   constexpr unsigned long kSyncWakeUp = 1;
@@ -177,9 +177,9 @@ void Call::note_sync(const Handle& file) {
   disk.undo().file_synced(file.id());
 }
 
-Answer Call::let_write_unseen(const InsideFile& file, const char* how) {
+Answer Call::pass_untracked_write(const InsideFile& file, const char* how) {
   if (request.listener->is_cut_off) return Answer::error(EIO);
-  disk.undo().lose_sight_of(folder.hold(file.handle), file.path, how);
+  disk.undo().stop_tracking(folder.hold(file.handle), file.path, how);
   return Answer::pass();
 }
 

@@ -46,12 +46,12 @@ struct Request {
   // kernel does not react as expected.
   bool guard_answer() const;
   // Returns the number of the caller's new descriptor for this file, or a negative errno value.
-  std::int64_t hand_over(int file, bool closes_on_exec) const;
+  std::int64_t inject_fd(int file, bool closes_on_exec) const;
   // The next part of the call has a delay of its own.
   void begin_next_part() {
     *this = {.listener = listener, .notification = notification, .served_blocks = served_blocks};
   }
-  std::chrono::microseconds wake_at() const { return std::min(due, looks_again); }
+  std::chrono::microseconds wake_at() const { return std::min(due, poll_again_at); }
 
   Listener* listener = nullptr;
   seccomp_notif notification{};
@@ -59,7 +59,7 @@ struct Request {
   bool needs_delay = true;                       // from the disk; it can only bring `due` forward
   bool has_waited = false;
   bool is_guarded = false;
-  std::chrono::microseconds looks_again = node::kHangs;  // for the data of an empty pipe
+  std::chrono::microseconds poll_again_at = node::kHangs;  // for the data of an empty pipe
   std::optional<Written> written{};
   std::int64_t served_blocks = 0;  // of an io_submit
 };
@@ -80,7 +80,7 @@ struct Answer {
 // Ends the caller's wait for the supervisor.
 void send_answer(const Request& request, const Answer& answer);
 // Lets caller and supervisor take turns on one CPU, which avoids cross-CPU wakeups.
-void wake_in_turns(const proxy::Descriptor& listener);
+void enable_sync_wakeup(const proxy::Descriptor& listener);
 
 struct InsideFile {
   Handle handle;
@@ -115,7 +115,7 @@ struct Call {
   void note_sync(const Handle& file);
 
   // Passes a call after which the file changes in a way that the model cannot follow.
-  Answer let_write_unseen(const InsideFile& file, const char* how);
+  Answer pass_untracked_write(const InsideFile& file, const char* how);
   // Reports each text once for all processes of the listener.
   void report_once(node::DiskEffect effect, const std::string& path, const std::string& text);
   // Fails a call that the model cannot follow, as a system without that feature does.

@@ -99,11 +99,11 @@ pid_t Caller::last_id_of(std::string_view key) const {
   return std::stoi(ids.substr(ids.rfind('\t')));
 }
 
-pid_t Caller::own_thread_id() const {
+pid_t Caller::namespace_tid() const {
   return last_id_of("NSpid:");
 }
 
-pid_t Caller::own_process_id() const {
+pid_t Caller::namespace_pid() const {
   return last_id_of("NStgid:");
 }
 
@@ -238,9 +238,9 @@ Place Caller::locate(int folder, std::uint64_t address, bool follows, bool may_b
 std::optional<std::string> Caller::target_of(const Place& link) const {
   const int folder = link.folder.value().get();
   if (!is_in_proc(folder)) return link_text(folder, link.name);
-  if (link.name == "self") return std::to_string(own_process_id());
+  if (link.name == "self") return std::to_string(namespace_pid());
   if (link.name != "thread-self") return std::nullopt;
-  return std::to_string(own_process_id()) + "/task/" + std::to_string(own_thread_id());
+  return std::to_string(namespace_pid()) + "/task/" + std::to_string(namespace_tid());
 }
 
 // With the caller's search permission, and within the caller's root.

@@ -53,8 +53,8 @@ class Caller {
   pid_t thread() const { return thread_; }
   pid_t process() const;
   // The TID and PID in the thread's own PID namespace.
-  pid_t own_thread_id() const;
-  pid_t own_process_id() const;
+  pid_t namespace_tid() const;
+  pid_t namespace_pid() const;
   std::string name() const;
   char state() const;  // as in proc_pid_stat(5)
   pid_t parent() const;

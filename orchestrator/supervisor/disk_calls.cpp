@@ -18,7 +18,7 @@ Answer serve_if_reachable(Call& call) {
     how = "by a process that forbids tracing";
   }
   const Request& request = call.request;
-  if (request.is_alive()) call.disk.undo().lose_sight(how);
+  if (request.is_alive()) call.disk.undo().stop_tracking_all(how);
   return request.written ? Answer::of(request.written->bytes) : Answer::pass();
 }
 
@@ -27,7 +27,7 @@ Answer serve_if_reachable(Call& call) {
 Answer DiskCalls::serve(Request& request, Syscall syscall, std::chrono::microseconds now,
                         std::chrono::microseconds sync_latency) {
   const std::size_t held_files = folder.held();
-  request.looks_again = node::kHangs;
+  request.poll_again_at = node::kHangs;
   const Caller caller(static_cast<pid_t>(request.notification.pid));
   Call call{model, folder, request, syscall, caller, now, sync_latency};
   const Answer answer = serve_if_reachable(call);

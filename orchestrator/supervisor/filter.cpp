@@ -94,7 +94,7 @@ constexpr Trap kTrapsOfClock[] = {
     {"clock_gettime", Syscall::clock_gettime},
     {"gettimeofday", Syscall::gettimeofday},
     {"time", Syscall::time},
-    {"nanosleep", Syscall::plain_sleep},
+    {"nanosleep", Syscall::nanosleep},
     {"clock_nanosleep", Syscall::clock_nanosleep},
     {"futex", Syscall::futex},
     {"epoll_wait", Syscall::epoll_wait},
@@ -197,7 +197,7 @@ std::optional<scmp_arg_cmp> condition_of(const Trap& trap) {
   switch (trap.call) {
     case Syscall::clock_gettime:
     case Syscall::sendmsg:
-      return scmp_arg_cmp{5, SCMP_CMP_NE, kOwnCall, 0};
+      return scmp_arg_cmp{5, SCMP_CMP_NE, kFilterBypass, 0};
     case Syscall::epoll_wait:  // one without a timeout does not wait
     case Syscall::epoll_pwait:
       return scmp_arg_cmp{3, SCMP_CMP_NE, 0, 0};
@@ -272,7 +272,7 @@ bool is_file_request(std::uint32_t request) {
   });
 }
 
-std::string name_of_call(int number) {
+std::string syscall_name(int number) {
   if (number == ::seccomp_syscall_resolve_name("tuxcall")) return "clock_gettime";  // from_vdso
   const std::unique_ptr<char, void (*)(void*)> name(
       ::seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, number), std::free);
@@ -329,8 +329,8 @@ bool Filter::enter() const noexcept {
   header->cmsg_type = SCM_RIGHTS;
   header->cmsg_len = CMSG_LEN(sizeof listener);
   std::memcpy(CMSG_DATA(header), &listener, sizeof listener);
-  const bool is_sent =
-      ::syscall(SYS_sendmsg, sender_.get(), &parcel.message, MSG_NOSIGNAL, 0, 0, kOwnCall) == 1;
+  const bool is_sent = ::syscall(SYS_sendmsg, sender_.get(), &parcel.message, MSG_NOSIGNAL, 0, 0,
+                                 kFilterBypass) == 1;
   const int error = errno;
   ::close(listener);
   errno = error;

@@ -63,7 +63,7 @@ enum class Syscall : std::uint8_t {
   clock_gettime,
   gettimeofday,
   time,
-  plain_sleep,  // nanosleep
+  nanosleep,  // nanosleep
   clock_nanosleep,
   futex,
   epoll_wait,
@@ -135,10 +135,10 @@ struct Traps {
 };
 
 // As the sixth argument, this lets squall's own clock_gettime and sendmsg bypass the filter.
-inline constexpr std::uint64_t kOwnCall = 0x5371'7561'6c6c'2121;
+inline constexpr std::uint64_t kFilterBypass = 0x5371'7561'6c6c'2121;
 
 // "futex"
-std::string name_of_call(int number);
+std::string syscall_name(int number);
 
 // Whether the filter traps an ioctl with this request.
 bool is_file_request(std::uint32_t request);

@@ -14,7 +14,7 @@ constexpr const char* kThroughMapping = "through a shared mapping";
 Answer serve_mmap(Call& call) {
   const std::optional<InsideFile> file = call.writable_inside(call.integer(4));
   if (!file) return Answer::pass();
-  if ((call.integer(2) & PROT_WRITE) != 0) return call.let_write_unseen(*file, kThroughMapping);
+  if ((call.integer(2) & PROT_WRITE) != 0) return call.pass_untracked_write(*file, kThroughMapping);
   call.request.listener->maps_files = true;
   return Answer::pass();
 }
@@ -26,9 +26,10 @@ Answer serve_mprotect(Call& call) {
     if (!inside || !mapped.is_writable) continue;
     if (call.request.listener->is_cut_off) return Answer::error(EIO);
     if (const std::optional<Handle> file = Handle::find(AT_FDCWD, mapped.path, O_NOFOLLOW)) {
-      call.disk.undo().lose_sight_of(call.folder.hold(*file), *inside, kThroughMapping);
+      call.disk.undo().stop_tracking(call.folder.hold(*file), *inside, kThroughMapping);
     } else {
-      call.disk.undo().lose_sight(kThroughMapping);  // it has lost the name, and may have another
+      call.disk.undo().stop_tracking_all(
+          kThroughMapping);  // it has lost the name, and may have another
     }
   }
   return Answer::pass();

@@ -79,8 +79,8 @@ mode_t masked_mode(const Call& call, std::size_t argument) {
 
 // The answer follows separately, when the supervisor has closed its copy. Otherwise that copy could
 // keep a lock alive which the caller has taken and released meanwhile.
-Answer hand_over(const Call& call, const proxy::Descriptor& file, int flags) {
-  return Answer::of(call.request.hand_over(file.get(), (flags & O_CLOEXEC) != 0));
+Answer inject_fd(const Call& call, const proxy::Descriptor& file, int flags) {
+  return Answer::of(call.request.inject_fd(file.get(), (flags & O_CLOEXEC) != 0));
 }
 
 // The path within the state folder of the regular file that the name leads to.
@@ -114,7 +114,7 @@ Answer open_existing(Call& call, const Place& place, int flags) {
     const Answer answer = truncate_file(call, *place.file, *path, 0);
     if (answer.kind == Answer::Kind::hold || answer.value < 0) return answer;
   }
-  return hand_over(call, opened, flags);
+  return inject_fd(call, opened, flags);
 }
 
 Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size_t mode) {
@@ -132,7 +132,7 @@ Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size
     if (fd >= 0) opened = proxy::Descriptor(fd, "open");
     return fd;
   });
-  return opened.get() < 0 ? answer : hand_over(call, opened, flags);
+  return opened.get() < 0 ? answer : inject_fd(call, opened, flags);
 }
 
 Answer serve_truncate(Call& call) {

@@ -31,7 +31,7 @@ std::optional<Answer> write_block(Call& call, const InsideFile& file, const iocb
   const auto flags = static_cast<int>(block.aio_rw_flags);
   if ((flags & RWF_APPEND) != 0 || (file.flags & O_APPEND) != 0) {
     // The kernel would append the bytes a second time.
-    const Answer answer = call.let_write_unseen(file, "by appending through io_submit");
+    const Answer answer = call.pass_untracked_write(file, "by appending through io_submit");
     if (answer.kind != Answer::Kind::pass) return answer;
     call.note_sync(file.handle);  // the write may be synchronous, which makes the name durable
     return std::nullopt;

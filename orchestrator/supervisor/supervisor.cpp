@@ -183,7 +183,7 @@ class Supervisor::Impl {
 
   void accept_listeners() {
     while (std::optional<proxy::Descriptor> listener = filter_.take_listener()) {
-      supervision::wake_in_turns(*listener);
+      supervision::enable_sync_wakeup(*listener);
       listeners_.push_back(
           {std::move(*listener), supervision::SignalTracer(filter_), guards_answers_});
     }

@@ -189,7 +189,7 @@ Answer await_data(Call& call, const Handle& pipe, unsigned flags) {
   if (call.caller.is_signalled()) return Answer::error(kRestartByHandler);
   call.request.due = node::kHangs;
   call.request.needs_delay = true;
-  call.request.looks_again = call.now + kPause;
+  call.request.poll_again_at = call.now + kPause;
   return Answer::hold();
 }
 

@@ -24,7 +24,7 @@ class LimitedStream final : public httplib::Stream {
   void begin_body() {
     constexpr std::size_t kMaxPerByte = 8;  // a chunk of one byte takes six
     in_body_ = true;
-    left_ = kMaxPerByte * kMostBodyBytes;
+    left_ = kMaxPerByte * kMaxBodyBytes;
   }
 
   ssize_t read(char* to, std::size_t size) override {
@@ -56,7 +56,7 @@ class LimitedStream final : public httplib::Stream {
     const std::string reason =
         in_body_
             ? kBodyTooLarge
-            : fmt::format("the headers of a request may have at most {} KiB", kMostHeadBytes >> 10);
+            : fmt::format("the headers of a request may have at most {} KiB", kMaxHeadBytes >> 10);
     whole_.write(
         fmt::format("HTTP/1.1 {}\r\nConnection: close\r\nContent-Type: "
                     "text/plain\r\nContent-Length: {}\r\n\r\n{}",
@@ -65,7 +65,7 @@ class LimitedStream final : public httplib::Stream {
   }
 
   httplib::Stream& whole_;
-  std::size_t left_ = kMostHeadBytes;
+  std::size_t left_ = kMaxHeadBytes;
   bool in_body_ = false;
   bool refused_ = false;
 };

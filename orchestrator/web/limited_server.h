@@ -9,8 +9,8 @@
 
 namespace commands {
 
-inline constexpr std::size_t kMostHeadBytes = std::size_t{64} << 10;  // request line and headers
-inline constexpr std::size_t kMostBodyBytes = 4096;
+inline constexpr std::size_t kMaxHeadBytes = std::size_t{64} << 10;  // request line and headers
+inline constexpr std::size_t kMaxBodyBytes = 4096;
 inline constexpr const char* kBodyTooLarge = "the body of a request may have at most 4096 bytes";
 
 // Serves one request on each connection.

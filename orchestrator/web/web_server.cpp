@@ -89,7 +89,7 @@ void protect(httplib::Server& server) {
   // On a connection that stays open, the unread body of a refused request would be the next
   // request.
   server.set_keep_alive_max_count(1);
-  server.set_payload_max_length(kMostBodyBytes);
+  server.set_payload_max_length(kMaxBodyBytes);
   // Newer versions of the library refuse a long chunked body themselves, with an empty answer.
   server.set_error_handler(httplib::Server::Handler([](const Request&, Response& response) {
     if (response.status == 413) refuse(response, 413, kBodyTooLarge);
@@ -101,7 +101,7 @@ void protect(httplib::Server& server) {
     if (!is_from_own_page(request)) {
       refuse(response, 403, "squall answers only its own pages, at 127.0.0.1 or localhost");
     } else if (std::strtoull(request.get_header_value("Content-Length").c_str(), nullptr, 10) >
-               kMostBodyBytes) {
+               kMaxBodyBytes) {
       refuse(response, 413, kBodyTooLarge);
     } else if (request.has_header("Content-Encoding")) {  // it could unpack to any size
       refuse(response, 415, "the body of a request must not be compressed");
@@ -123,7 +123,7 @@ std::string add_live_routes(httplib::Server& server, const LiveCluster& live) {
     if (!has_token(request, token)) {
       return refuse(response, 401, "wrong token: open the address that `squall play` printed");
     }
-    if (request.body.size() > kMostBodyBytes) return refuse(response, 413, kBodyTooLarge);
+    if (request.body.size() > kMaxBodyBytes) return refuse(response, 413, kBodyTooLarge);
     const squall::Result<void> done = live.act(request.matches[1], request.body);
     answer(response, done ? "ok" : done.error(), "text/plain; charset=utf-8");
     response.status = done ? 200 : 422;

@@ -339,7 +339,7 @@ const std::vector<std::string_view>& shells() {
       "orchestrator/search/campaign/sweep_runner.cpp",
       "orchestrator/search/campaign/trial.",
       "orchestrator/search/campaign/trials.",
-      "orchestrator/search/shrink/inquiry.cpp",
+      "orchestrator/search/shrink/investigation_context.cpp",
       "orchestrator/search/shrink/replay_on_processes.cpp",
       "orchestrator/search/shrink/reruns.cpp",
       "orchestrator/search/shrink/shrinking.cpp",

@@ -73,8 +73,8 @@ TEST(Scheduler, holds_a_thread_back_seldom_and_never_for_ever) {
     ASSERT_EQ(scheduler.take_next(now = turn), 1);
   }
   EXPECT_THAT(holds, testing::AllOf(testing::Gt(30), testing::Lt(500)));
-  EXPECT_GT(longest, Scheduler::kLongestHold / 2);
-  EXPECT_LE(longest, Scheduler::kLongestHold);
+  EXPECT_GT(longest, Scheduler::kMaxHold / 2);
+  EXPECT_LE(longest, Scheduler::kMaxHold);
 }
 
 TEST(WaitQueue, a_jump_of_the_wall_clock_moves_only_the_waits_for_a_date) {

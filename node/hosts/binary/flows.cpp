@@ -44,12 +44,13 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
     flows_.erase(key);
     return true;
   }
-  if (is_alone_ && is_needless_ack(key, segment)) return false;
+  if (kernel_timers_disabled_ && is_excess_duplicate_ack(key, segment)) return false;
   auto found = flows_.find(key);
   const bool is_known = found != flows_.end();
   if (!is_known && segment.end == segment.seq) return true;
   // No sysctl disables the SYN retransmission timer.
-  if (is_alone_ && is_known && segment.has(Segment::kSyn) && segment.end == found->second.sent)
+  if (kernel_timers_disabled_ && is_known && segment.has(Segment::kSyn) &&
+      segment.end == found->second.sent)
     return false;
   if (!is_known || (segment.has(Segment::kSyn) && segment.end != found->second.sent)) {
     const Flow fresh{.sent = segment.seq, .acknowledged = segment.seq, .begun_at = now};
@@ -70,7 +71,7 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
   flow.own_window = segment.window;
   flow.active_at = now;
   if (segment.end != segment.seq) remember(flow, segment, bytes, now);
-  if (is_alone_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
+  if (kernel_timers_disabled_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
     added.push_back(handshake_ack(packet));
   return true;
 }
@@ -78,9 +79,9 @@ bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now
 // The kernel answers each segment outside its window with an ACK, and its rate limit on those uses
 // real time, so it is off. Two kernels may then answer each other for ever, and a link that
 // duplicates packets doubles them in each direction.
-bool Flows::is_needless_ack(const Key& key, const Segment& segment) {
+bool Flows::is_excess_duplicate_ack(const Key& key, const Segment& segment) {
   if (segment.flags != Segment::kAck || segment.end != segment.seq) return false;
-  EqualAcks& last = last_acks_[key];
+  DuplicateAcks& last = last_acks_[key];
   const auto content = [](const Segment& one) { return std::tie(one.seq, one.ack, one.window); };
   if (content(last.segment) != content(segment)) last = {segment};
   return ++last.count > kMaxDuplicateAcks;
@@ -94,7 +95,7 @@ void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes,
     while (!waiting.empty() && !is_after(waiting.front().segment.end, segment.end))
       waiting.pop_front();
     waiting.push_front({segment, std::string(bytes)});
-    flow.repeat_at = now + kRepeatInterval;
+    flow.retransmit_at = now + kRetransmitInterval;
   } else if (is_after(segment.end, flow.sent)) {
     waiting.push_back({segment, std::string(bytes)});
   }
@@ -118,24 +119,26 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   const Segment& segment = *packet.tcp;
   Flow& flow = found->second;
   // For the kernel the handshake is over, and retransmit() answers this SYN again.
-  if (is_alone_ && segment.flags == Segment::kSyn && segment.end == flow.expected) return false;
+  if (kernel_timers_disabled_ && segment.flags == Segment::kSyn && segment.end == flow.expected)
+    return false;
   // The kernel discards a RST with an inexact sequence number, and a segment from before its
   // window. If the flow believed one of them, it would stop retransmitting, and the kernel would
   // wait for ever.
-  if (is_alone_ && flow.is_open && segment.has(Segment::kRst) && segment.seq != flow.expected) {
+  if (kernel_timers_disabled_ && flow.is_open && segment.has(Segment::kRst) &&
+      segment.seq != flow.expected) {
     const bool refuses_old_syn = segment.seq == 0;
     if (!refuses_old_syn) reset_own_end(found->first, flow, now, added);
     return false;
   }
-  if (is_alone_ && flow.is_open && is_after(flow.expected, segment.end)) return true;
+  if (kernel_timers_disabled_ && flow.is_open && is_after(flow.expected, segment.end)) return true;
   if (segment.has(Segment::kAck) && is_after(segment.ack, flow.acknowledged) &&
       !is_after(segment.ack, flow.sent)) {
     flow.acknowledged = segment.ack;
-    flow.repeat_at = now + kRepeatInterval;
+    flow.retransmit_at = now + kRetransmitInterval;
     while (!flow.waiting.empty() && !is_after(flow.waiting.front().segment.end, segment.ack))
       flow.waiting.pop_front();
     // The link works again, and the other segments of its outage are probably lost too.
-    if (std::exchange(flow.has_repeated, false)) {
+    if (std::exchange(flow.has_retransmitted, false)) {
       for (const Unacknowledged& lost : flow.waiting)
         added.push_back(lost.bytes);
     }
@@ -156,25 +159,25 @@ bool Flows::is_abandoned(const Flow& flow, raft::Time now) const {
   const raft::Duration silence = now - flow.active_at;
   if (flow.is_reset) return silence > kResetLinger;
   if (flow.waiting.empty()) return !flow.is_open && silence > kMaxFlowSilence;
-  if (is_alone_) return false;
+  if (kernel_timers_disabled_) return false;
   if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kMaxFlowSilence;
   return silence > (flow.active_at - flow.begun_at) * 5 / 4 + kSilenceAfterSyn;
 }
 
-void Flows::repeat(raft::Time now, Added& added) {
+void Flows::retransmit(raft::Time now, Added& added) {
   last_acks_.clear();
   std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
   for (auto& [key, flow] : flows_) {
-    if (now < flow.repeat_at) continue;
+    if (now < flow.retransmit_at) continue;
     if (!flow.waiting.empty()) {
       added.push_back(flow.waiting.front().bytes);
-      flow.repeat_at = now + kRepeatInterval;
+      flow.retransmit_at = now + kRetransmitInterval;
     }
-    if (is_alone_ && !flow.is_reset) repeat_alone(key, flow, now, added);
+    if (kernel_timers_disabled_ && !flow.is_reset) emulate_kernel_timers(key, flow, now, added);
   }
 }
 
-void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+void Flows::emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Added& added) const {
   if (flow.waiting.empty()) {
     const bool is_idle = now - flow.active_at >= kKeepAliveTime;
     if (!flow.is_open || flow.has_own_fin || (flow.peer_window >= kMtu && !is_idle)) return;
@@ -184,13 +187,13 @@ void Flows::repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& adde
                         .flags = Segment::kAck,
                         .window = flow.own_window};
     added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, probe}));
-    flow.repeat_at = now + (flow.peer_window < kMtu ? kRepeatInterval : kKeepAliveTime);
+    flow.retransmit_at = now + (flow.peer_window < kMtu ? kRetransmitInterval : kKeepAliveTime);
   } else if (!flow.waiting.front().segment.has(Segment::kSyn)) {
-    flow.has_repeated = true;
+    flow.has_retransmitted = true;
   } else if (now - flow.begun_at > kMaxFlowSilence) {
     reset_own_end(key, flow, now, added);
   } else if (now - flow.begun_at > kAgeOfOldSyn) {
-    flow.repeat_at = now + kIntervalOfOldSyn;
+    flow.retransmit_at = now + kIntervalOfOldSyn;
   }
 }
 

@@ -20,17 +20,17 @@ class Flows {
   // Packets that squall injects. Each goes to the node of its address, which may be this one.
   using Added = std::vector<std::string>;
 
-  static constexpr raft::Duration kRepeatInterval{200'000};
+  static constexpr raft::Duration kRetransmitInterval{200'000};
 
   explicit Flows(raft::NodeId self, KernelTimers timers = KernelTimers::running)
-      : self_(self), is_alone_(timers == KernelTimers::stopped) {}
+      : self_(self), kernel_timers_disabled_(timers == KernelTimers::stopped) {}
 
   // These two return whether to forward the packet. `added` goes before it.
   bool on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added);
   bool on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now, Added& added);
 
   // Retransmits the oldest segment of each connection that has had no ACK for kRetransmitInterval.
-  void repeat(raft::Time now, Added& added);
+  void retransmit(raft::Time now, Added& added);
   // Resets both ends of the open connections with this port at either end; 0: of all. Returns
   // their number.
   std::size_t reset(std::uint16_t port, raft::Time now, Added& added);
@@ -55,31 +55,31 @@ class Flows {
     std::uint16_t own_window = 0;
     std::uint16_t peer_window = UINT16_MAX;
     bool is_open = false;
-    bool has_repeated = false;  // and the peer has not acknowledged anything since
+    bool has_retransmitted = false;  // and the peer has not acknowledged anything since
     bool is_reset = false;
     bool has_own_fin = false;
     bool has_peer_fin = false;
     std::deque<Unacknowledged> waiting{};  // the oldest first
     raft::Time begun_at{};
     raft::Time active_at{};  // when the kernel last sent, or the flow was reset
-    raft::Time repeat_at{};
+    raft::Time retransmit_at{};
   };
 
-  struct EqualAcks {
+  struct DuplicateAcks {
     Segment segment{};
     unsigned count = 0;
   };
 
-  bool is_needless_ack(const Key& key, const Segment& segment);
+  bool is_excess_duplicate_ack(const Key& key, const Segment& segment);
   static void remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now);
   bool is_abandoned(const Flow& flow, raft::Time now) const;
-  void repeat_alone(const Key& key, Flow& flow, raft::Time now, Added& added) const;
+  void emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Added& added) const;
   void reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const;
 
   raft::NodeId self_;
-  bool is_alone_;
+  bool kernel_timers_disabled_;
   std::map<Key, Flow> flows_;
-  std::map<Key, EqualAcks> last_acks_;  // since the last retransmit(); they outlive their flows
+  std::map<Key, DuplicateAcks> last_acks_;  // since the last retransmit(); they outlive their flows
   std::map<std::uint64_t, std::uint32_t> incarnations_;  // the newest of each peer
 };
 

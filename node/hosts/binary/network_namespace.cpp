@@ -348,8 +348,8 @@ SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const
 }
 
 proxy::Descriptor enter_network_namespace(raft::NodeId self) {
-  if (self.value > kMostAddresses)
-    throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMostAddresses));
+  if (self.value > kMaxAddresses)
+    throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMaxAddresses));
   // A change of credentials can clear the signal.
   int death_signal = 0;
   ::prctl(PR_GET_PDEATHSIG, &death_signal);

@@ -54,7 +54,7 @@ bool NodeProcess::obey() {
   const ProcessState next = is_ending && ordered_ != signalled_ ? ProcessState::killed : ordered_;
   const ProcessState before = std::exchange(signalled_, next);
   if (next != before) {
-    is_at_rest_ = false;
+    is_stopped_ = false;
     if (next == ProcessState::killed) {
       program.kill();
     } else if (before == ProcessState::paused) {
@@ -62,13 +62,13 @@ bool NodeProcess::obey() {
     }
     if (next == ProcessState::terminated) program.terminate();
   }
-  if (next == ProcessState::paused && !is_at_rest_) is_at_rest_ = program.pause();
-  return next == ProcessState::running ? is_ready_ : is_at_rest_;
+  if (next == ProcessState::paused && !is_stopped_) is_stopped_ = program.pause();
+  return next == ProcessState::running ? is_ready_ : is_stopped_;
 }
 
 void NodeProcess::drop() {
   process_.reset();
-  is_ready_ = is_at_rest_ = false;
+  is_ready_ = is_stopped_ = false;
 }
 
 std::string NodeProcess::named_lines(std::string_view bytes) {

@@ -61,7 +61,7 @@ class NodeProcess {
   bool is_ready_ = false;
   ProcessState ordered_ = ProcessState::running;
   ProcessState signalled_ = ProcessState::running;
-  bool is_at_rest_ = false;  // in a pause
+  bool is_stopped_ = false;  // in a pause
   bool is_within_line_ = false;
 };
 

@@ -16,7 +16,7 @@ namespace node {
 inline constexpr std::size_t kMtu = 16'000;
 inline constexpr std::uint32_t kSubnet = 10U << 24 | 77U << 16;
 inline constexpr std::uint8_t kSubnetBits = 24;
-inline constexpr std::uint64_t kMostAddresses = 254;
+inline constexpr std::uint64_t kMaxAddresses = 254;
 
 constexpr std::uint32_t ip_of(raft::NodeId node) {
   return kSubnet | static_cast<std::uint32_t>(node.value);

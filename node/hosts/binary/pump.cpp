@@ -49,8 +49,8 @@ void Pump::deliver(std::string_view bytes, std::uint32_t incarnation, Instant no
   if (goes_on) pass(*packet, bytes, now);
 }
 
-void Pump::repeat(Instant now) {
-  flows_.repeat(true_time(now), added_);
+void Pump::retransmit(Instant now) {
+  flows_.retransmit(true_time(now), added_);
   pass_added(now);
 }
 

@@ -27,7 +27,7 @@ class Pump {
   void forward_all(Instant now);
   void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
   // See Flows.
-  void repeat(Instant now);
+  void retransmit(Instant now);
   std::size_t reset(std::uint16_t port, Instant now);
   // Writes the captured packets.
   void flush();

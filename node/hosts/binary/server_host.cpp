@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/client_driver.h"
-#include "node/hosts/binary/founding.h"
+#include "node/hosts/binary/cluster_bootstrap.h"
 #include "node/hosts/binary/pump.h"
-#include "node/hosts/binary/server_life.h"
+#include "node/hosts/binary/server_lifecycle.h"
 #include "node/hosts/binary/shared_memory.h"
 #include "node/hosts/host.h"
 #include "node/protocol/reset_report.h"
@@ -44,7 +44,7 @@ std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::stri
 
 // Connects the packets, the server's lifecycle, the cluster's bootstrap and the driver with each
 // other and with the run. They do not know each other.
-class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
+class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owner {
  public:
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
       : Host(settings, how.nodes),
@@ -129,7 +129,7 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
 
   void on_pulse() {
     kind_wake_at_ = now_.mono + kPulse;
-    pump_.repeat(now_);
+    pump_.retransmit(now_);
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     lifecycle_.on_pulse(kPulse);
     bootstrap_.on_pulse(kPulse);
@@ -238,8 +238,8 @@ class ServerHost final : public Host, ServerLife::Owner, ClientDriver::Owner {
   const ServerFolder folder_;
   ServerCommands commands_;
   Poller poller_;
-  ServerLife lifecycle_;
-  Founding bootstrap_;
+  ServerLifecycle lifecycle_;
+  ClusterBootstrap bootstrap_;
   ClientDriver driver_;
   Transcript transcript_;
   std::exception_ptr failure_;

@@ -35,7 +35,7 @@ std::optional<Livelock::Found> Livelock::on_request(const Request& request) {
     if (open_in_order_.size() >= kMaxOpenRpcs) open_in_order_.pop_front();
     open_in_order_.push_back(open);
   }
-  if (open.known.depth < kDeep || !open.known.is_in_vain) return std::nullopt;
+  if (open.known.depth < kDeep || !open.known.is_futile) return std::nullopt;
   const raft::Duration lasted = last_repeat_ - first_repeat_;
   if (repeats_ < (lasted < kMinLivelockDuration ? kMaxLivelockRepeats : kManyRepeats))
     return std::nullopt;
@@ -50,8 +50,8 @@ void Livelock::on_reply(const Reply& reply, raft::Time now) {
   Answer& answer = answers_[open->request.content];
   answer = {.content = reply.content,
             .depth = answer.content == reply.content ? std::max(answer.depth, depth) : 1,
-            .is_in_vain = open->request.has_payload || reply.refuses};
-  if (depth > kDeep && answer.is_in_vain) count_repeat(now);
+            .is_futile = open->request.has_payload || reply.refuses};
+  if (depth > kDeep && answer.is_futile) count_repeat(now);
 }
 
 // After a loss, a reply without an id is paired with too old a request. That lowers depths.

@@ -47,7 +47,7 @@ class Livelock {
   struct Answer {
     std::size_t content = 0;
     unsigned depth = 0;
-    bool is_in_vain = false;  // the repeated request is not a heartbeat
+    bool is_futile = false;  // the repeated request is not a heartbeat
   };
   struct Open {
     Request request;

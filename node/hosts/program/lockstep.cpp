@@ -27,7 +27,7 @@ void Lockstep::end(const nlohmann::json& body) {
   is_stepping_ = false;
   const auto wake = body.find("wake_us");
   if (wake == body.end()) {
-    wake_at_ = now_ + kBlindStep;
+    wake_at_ = now_ + kDefaultStep;
   } else if (wake->is_null() || wake->get<double>() >= kNever) {
     wake_at_.reset();
   } else {

@@ -16,7 +16,7 @@ namespace node {
 class Lockstep {
  public:
   // The interval of the steps for a program that does not know its next wake-up.
-  static constexpr raft::Duration kBlindStep{5'000};
+  static constexpr raft::Duration kDefaultStep{5'000};
 
   void queue(std::string_view message);
   bool is_due(raft::Time now) const { return !waiting_.empty() || (wake_at_ && *wake_at_ <= now); }

@@ -15,7 +15,7 @@
 #include "node/hosts/program/program.h"
 #include "node/hosts/program/reporting_host.h"
 #include "node/hosts/program/rpc_watch.h"
-#include "node/hosts/program/step_patience.h"
+#include "node/hosts/program/step_watchdog.h"
 #include "node/hosts/program/transcript.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/protocol/rpc_texts.h"
@@ -226,11 +226,11 @@ class ProgramHost final : public ReportingHost {
   }
 
   void await_step_end() {
-    StepPatience patience;
+    StepWatchdog patience;
     raft::Time looked = proxy::monotonic_now();
     while (lockstep_->is_stepping() && !program_.end() && !is_in_livelock_) {
-      if (proxy::monotonic_now() - looked >= StepPatience::kLookInterval) {
-        patience.on_look(program_.processor_use());
+      if (proxy::monotonic_now() - looked >= StepWatchdog::kPollInterval) {
+        patience.on_poll(program_.processor_use());
         looked = proxy::monotonic_now();
       }
       if (patience.is_over()) {

@@ -9,7 +9,7 @@
 
 #include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/from_clients.h"
-#include "orchestrator/checks/clients/node_ends.h"
+#include "orchestrator/checks/clients/node_exits.h"
 #include "orchestrator/checks/clients/written_values.h"
 #include "orchestrator/evidence/describe.h"
 
@@ -210,7 +210,7 @@ class NothingMissed final : public ByValues {
     Sighting last = sightings_[read.key];
     if (last.write != &newest) last = {&newest, newest.answered_at, newest.where};
     const auto cause = ends_.cause_in({newest.invoked_at, last.at, read.at});
-    const bool follows_loss = cause && cause->hit_most_disks;
+    const bool follows_loss = cause && cause->hit_majority_of_disks;
     if (follows_loss && model().fresh_reads && model().keeps_writes && !is_repeated(read))
       missing_.insert(newest.name);
     Violation miss =
@@ -259,7 +259,7 @@ class NothingMissed final : public ByValues {
 
   bool at_the_end_;
   bool has_registers_ = true;
-  NodeEnds ends_;
+  NodeExits ends_;
   std::map<std::pair<std::string, raft::NodeId>, Wait> waits_;
   std::map<std::string, Sighting> sightings_;  // by key
   std::set<std::string> missing_;              // names of writes that were missed after a loss

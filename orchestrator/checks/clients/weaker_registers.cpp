@@ -25,8 +25,8 @@ constexpr Place kInitial = SIZE_MAX;
 
 class KeyReducer {
  public:
-  KeyReducer(History& history, const std::vector<Circumstances>& circumstances, const Epoch& epoch,
-             const Model& model)
+  KeyReducer(History& history, const std::vector<OperationContext>& circumstances,
+             const Epoch& epoch, const Model& model)
       : history_(history),
         facts_(circumstances),
         epoch_(epoch),
@@ -175,7 +175,7 @@ class KeyReducer {
   }
 
   History& history_;
-  const std::vector<Circumstances>& facts_;
+  const std::vector<OperationContext>& facts_;
   const Epoch& epoch_;
   bool writes_once_;
   bool fresh_reads_;
@@ -190,7 +190,7 @@ class KeyReducer {
 
 }  // namespace
 
-Reduced reduce(History& history, const std::vector<Circumstances>& circumstances,
+Reduced reduce(History& history, const std::vector<OperationContext>& circumstances,
                const Epoch& epoch, const Model& model) {
   std::map<std::uint32_t, KeyReducer> keys;
   for (Place place = 0; place < history.operations.size(); ++place) {

@@ -12,7 +12,7 @@
 namespace checks::from_clients {
 
 // What linearizability::Operation lacks.
-struct Circumstances {
+struct OperationContext {
   Write began;
   raft::Time ended = raft::Time::max();
   bool failed = false;      // by an error or a refusal; its `ret` is then set
@@ -34,7 +34,8 @@ struct Reduced {
 //
 // After a permitted loss, the writes of the epoch start from whatever was left. So the older writes
 // are taken out of all values.
-Reduced reduce(linearizability::History& history, const std::vector<Circumstances>& circumstances,
-               const Epoch& epoch, const Model& model);
+Reduced reduce(linearizability::History& history,
+               const std::vector<OperationContext>& circumstances, const Epoch& epoch,
+               const Model& model);
 
 }  // namespace checks::from_clients

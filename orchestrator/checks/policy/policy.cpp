@@ -175,7 +175,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = unsound_evidence(violation)) return excuse;
   if (auto excuse = stall_for(violation, run_.lateness())) return excuse;
   if (auto excuse = lost_storage(violation)) return excuse;
-  if (auto excuse = harness_trouble(violation)) return excuse;
+  if (auto excuse = harness_problem(violation)) return excuse;
   if (!run_.incidents().promises().writes_once &&
       is_among(violation.broken.rule, kPerhapsByRepeatedWrites)) {
     return Excuse{.id = "writes_at_least_once",
@@ -216,17 +216,17 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
   return Excuse{"damage", "the damage to the files", damage->where, damage->sentence};
 }
 
-std::optional<Excuse> Policy::harness_trouble(const Violation& violation) const {
+std::optional<Excuse> Policy::harness_problem(const Violation& violation) const {
   const replay::DiskHistory& disks = run_.disks();
   const raft::Time logged_by = violation.seen + Incidents::kLogDelay;
   if (const auto& difference = disks.difference(); difference && difference->at <= logged_by)
     return Excuse{"supervisor", {}, difference->where, difference->sentence};
-  if (tells_of_a_full_disk(violation.server_said) && !disks.was_filled_by(logged_by))
+  if (mentions_full_disk(violation.server_said) && !disks.was_filled_by(logged_by))
     return Excuse{.id = "host_disk_full", .doubt = "The machine's own disk was full"};
   return std::nullopt;
 }
 
-bool tells_of_a_full_disk(std::string_view text) {
+bool mentions_full_disk(std::string_view text) {
   const auto has = [text](std::string_view words) {
     const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == b; };
     return std::search(text.begin(), text.end(), words.begin(), words.end(), same) != text.end();

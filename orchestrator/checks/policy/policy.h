@@ -69,7 +69,7 @@ class Policy {
   std::optional<Excuse> unsound_evidence(const Violation& violation) const;
   std::optional<Excuse> stop_on_disk_fault(const Violation& violation) const;
   std::optional<Excuse> lost_storage(const Violation& violation) const;
-  std::optional<Excuse> harness_trouble(const Violation& violation) const;
+  std::optional<Excuse> harness_problem(const Violation& violation) const;
 
   const replay::Replay& run_;
   Ending ending_;
@@ -78,6 +78,6 @@ class Policy {
 };
 
 // Whether a program's output mentions ENOSPC or a similar error.
-bool tells_of_a_full_disk(std::string_view text);
+bool mentions_full_disk(std::string_view text);
 
 }  // namespace checks

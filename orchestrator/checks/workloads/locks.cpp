@@ -293,7 +293,7 @@ class LockDecision {
     return ends_of_pauses(std::max(lock.longest_ttl / 2, record_.incidents.election_timeout()));
   }
   raft::Time undisturbed_since(const Call& answer, const std::vector<raft::Time>& pauses) const {
-    return std::max(record_.incidents.calm_since(answer.ended.at),
+    return std::max(record_.incidents.stable_since(answer.ended.at),
                     *(std::ranges::upper_bound(pauses, answer.ended.at) - 1));
   }
   static bool is_refused_acquire(const Call& call) {

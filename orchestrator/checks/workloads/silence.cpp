@@ -7,21 +7,21 @@ namespace checks::workloads {
 
 Silences::Silences(std::span<const Call* const> answers, const replay::Incidents& incidents)
     : answers_(answers),
-      patience_(
+      timeout_(
           std::max<raft::Duration>(10 * incidents.election_timeout(), std::chrono::seconds(1))),
       waited_(answers.size()) {
   Stretch open;
   const auto close = [this](const Stretch& stretch) {
-    if (waited_[stretch.last] - waited_[stretch.first] > patience_) of_streams_.push_back(stretch);
+    if (waited_[stretch.last] - waited_[stretch.first] > timeout_) of_streams_.push_back(stretch);
   };
   for (std::size_t i = 1; i < answers.size(); ++i) {
     const Call& before = *answers[i - 1];
     const Call& answer = *answers[i];
     // A long time without an answer counts only in part, since no stream may have been open.
-    waited_[i] = waited_[i - 1] + std::min(answer.ended.at - before.ended.at, patience_ / 4);
+    waited_[i] = waited_[i - 1] + std::min(answer.ended.at - before.ended.at, timeout_ / 4);
     const bool is_new_stream = answer.asked.stream != before.asked.stream;
     const bool breaks =
-        !answer.reply.events.empty() || incidents.calm_since(answer.ended.at) > before.ended.at;
+        !answer.reply.events.empty() || incidents.stable_since(answer.ended.at) > before.ended.at;
     if (breaks || is_new_stream) {
       close(open);
       open.first = i;
@@ -38,7 +38,7 @@ std::optional<Silence> Silences::since(raft::Time time, const Stretch& stretch) 
       std::ranges::lower_bound(answers_, time, {}, [](const Call* one) { return one->ended.at; });
   const auto first = std::max(stretch.first, static_cast<std::size_t>(from - answers_.begin()));
   if (first >= stretch.last) return std::nullopt;
-  const raft::Duration excess = waited_[stretch.last] - waited_[first] - patience_;
+  const raft::Duration excess = waited_[stretch.last] - waited_[first] - timeout_;
   if (excess <= raft::Duration{}) return std::nullopt;
   return Silence{answers_[first], answers_[stretch.last], excess};
 }

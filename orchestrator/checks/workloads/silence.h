@@ -39,7 +39,7 @@ class Silences {
   std::optional<Silence> since(raft::Time time, const Stretch& stretch) const;
 
   std::span<const Call* const> answers_;
-  raft::Duration patience_;
+  raft::Duration timeout_;
   std::vector<raft::Duration> waited_;  // until each answer
   std::vector<Stretch> of_streams_;     // only those that exceed the timeout
   Stretch last_;

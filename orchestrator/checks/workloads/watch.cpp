@@ -429,7 +429,8 @@ class WatchDecision {
     // Each write of an undisturbed time takes a new revision, which bounds for how long they can
     // stay below that one.
     const raft::Time began = gap.write->began.at;
-    const raft::Time since = std::max(passed->call->ended.at, record_.incidents.calm_since(began));
+    const raft::Time since =
+        std::max(passed->call->ended.at, record_.incidents.stable_since(began));
     const std::int64_t writes_between =
         (std::ranges::lower_bound(write_ends_, began) - write_ends_.begin()) -
         (std::ranges::upper_bound(write_starts_, since) - write_starts_.begin());

@@ -75,8 +75,8 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
   return ::sethostname(paths.name.data(), paths.name.size()) == 0 ? nullptr : "set the host name";
 }
 
-[[noreturn]] void become_first_process(const node::NamespaceSetup& setup, raft::NodeId address,
-                                       const SandboxPaths& paths, int report_to) {
+[[noreturn]] void become_init_process(const node::NamespaceSetup& setup, raft::NodeId address,
+                                      const SandboxPaths& paths, int report_to) {
   node::reset_signals(node::SignalMask::full);
   ::signal(SIGCHLD, SIG_IGN);  // the kernel then reaps the orphans
   ::setpgid(0, 0);
@@ -149,8 +149,8 @@ Sandbox::Sandbox(const Plan& plan) {
   first_ = clone_process(namespaces_);
   if (first_ < 0) refuse_sandbox("make namespaces", errno);
   if (first_ == 0) {
-    become_first_process(setup, plan.has_network ? plan.node : raft::NodeId{}, paths,
-                         reports.writer.get());
+    become_init_process(setup, plan.has_network ? plan.node : raft::NodeId{}, paths,
+                        reports.writer.get());
   }
   reports.writer = proxy::Descriptor();
   try {

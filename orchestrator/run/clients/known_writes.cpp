@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "orchestrator/run/clients/usage/usage.h"
+#include "orchestrator/run/clients/generators/operation_generator.h"
 
 namespace run {
 

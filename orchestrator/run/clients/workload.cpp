@@ -22,7 +22,7 @@ std::string padded(std::string id, std::size_t size) {
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
                    bool sessions, bool numbers_attempts, bool has_clerks)
-    : spec_(spec), random_(seed), usage_(usage_of(spec, nodes)), appended_(spec.keys) {
+    : spec_(spec), random_(seed), usage_(generator_for(spec, nodes)), appended_(spec.keys) {
   for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
   clients_.reserve(spec.clients);
@@ -168,7 +168,7 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   state.next_start = now + draw_interarrival();
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
   if (!usage_) return state.client.invoke(draw_operation(state, id), now, out);
-  Usage::Call call = usage_->next(position_of(state), id, random_);
+  OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
   state.client.invoke(std::move(call.operation), now, out, std::move(call.conduct));
 }
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "node/protocol/node_faults.h"
-#include "orchestrator/run/faults/ending_processes.h"
 #include "orchestrator/run/faults/partition_phases.h"
+#include "orchestrator/run/faults/process_termination.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
@@ -164,7 +164,7 @@ class RunningFault final : public RunningStep {
 
   bool wipes_foundation(const RunContext& context) const {
     const auto is_target = [this](raft::NodeId node) { return contains(targets_, node); };
-    return scenario::is_founded_once(scenario::kind_of(context.scenario().cluster.settings)) &&
+    return scenario::is_bootstrapped_once(scenario::kind_of(context.scenario().cluster.settings)) &&
            std::ranges::all_of(context.view().configuration().members(), is_target);
   }
 
@@ -206,8 +206,8 @@ class RunningFault final : public RunningStep {
   int number_;
   std::string id_;  // of the fault in the evidence
   raft::Time leader_deadline_;
-  std::optional<Confirming> confirming_;  // once the fault was asked for
-  std::optional<EndingProcesses> ending_;
+  std::optional<ConfirmationWait> confirming_;  // once the fault was asked for
+  std::optional<ProcessTermination> ending_;
   Nodes targets_;
 };
 
@@ -249,7 +249,7 @@ class RunningHeal final : public RunningStep {
   std::optional<raft::Time> wake_at() const override { return confirming_.deadline(); }
 
  private:
-  Confirming confirming_;
+  ConfirmationWait confirming_;
 };
 
 // Lets held messages go. The step is over when the proxy has confirmed it.

@@ -30,7 +30,7 @@ bool FinalRequests::advance(RunContext& context) {
   Workload& workload = *context.workload();
   caller_.wake(context);
   if (open_ && caller_.idle()) {
-    workload.usage()->on_end(Usage::kFinalClient, *open_, caller_.end().value());
+    workload.usage()->on_end(OperationGenerator::kFinalClient, *open_, caller_.end().value());
     open_.reset();
     if (!caller_.ok()) next_at_ = context.now() + pause_;
   }

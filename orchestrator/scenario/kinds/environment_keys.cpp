@@ -11,8 +11,8 @@ namespace scenario {
 namespace {
 
 Value variable_pattern(std::string& field) {
-  constexpr std::size_t kLongestVariable = 255;
-  Value value = text(field, kLongestVariable);
+  constexpr std::size_t kMaxVariableLength = 255;
+  Value value = text(field, kMaxVariableLength);
   value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
     read(node, reading);
     const auto is_allowed = [](unsigned char c) {

@@ -313,7 +313,7 @@ void kind_fields(Form& f, NodeKind& k) {
   if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
   f.optional("persists", flag(k.persists));
   f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
-               return number(scale, 1, kMostTimeScale);
+               return number(scale, 1, kMaxTimeScale);
              }));
   f.optional("names_from", number(k.names_from, 0, 1));
   f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},

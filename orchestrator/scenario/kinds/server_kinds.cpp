@@ -42,7 +42,7 @@ Value texts_by_name(std::map<std::string, std::string>& field) {
 }
 
 Value data_file_pattern(std::string& field) {
-  Value value = text(field, node::kLongestFilePattern);
+  Value value = text(field, node::kMaxFilePatternLength);
   value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
     read(node, reading);
     if (field.starts_with('/') || field.starts_with("{state}") || field.starts_with("./") ||
@@ -143,7 +143,7 @@ NodeKind::Words process_names(const NodeKind& kind) {
   return names;
 }
 
-bool is_founded_once(const NodeKind& kind) {
+bool is_bootstrapped_once(const NodeKind& kind) {
   const auto has_bootstrap = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
   return !kind.server.initiate.empty() || std::ranges::any_of(kind.server.processes, has_bootstrap);
 }

@@ -17,7 +17,7 @@ void caveat_fields(Form& f, NodeKind& kind);  // any kind may have them
 // Empty for a kind without the key `processes`.
 NodeKind::Words process_names(const NodeKind& kind);
 // Whether the cluster is bootstrapped by a command that runs only once in a run.
-bool is_founded_once(const NodeKind& kind);
+bool is_bootstrapped_once(const NodeKind& kind);
 
 // The words NAME=VALUE in the text after the colon.
 NodeKind::Words assignments_in(std::string_view text);

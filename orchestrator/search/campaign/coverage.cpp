@@ -261,7 +261,7 @@ Activity Coverage::activity() const {
     all.try_emplace(name, 0);
   all["commits"] = commits_;
   all["operations"] = operations_;
-  const UnderFaults::Counts under_faults = under_faults_.counts();
+  const OperationsUnderFaults::Counts under_faults = under_faults_.counts();
   all["ended_under_faults"] = under_faults.ended;
   all["succeeded_under_faults"] = under_faults.succeeded;
   return all;

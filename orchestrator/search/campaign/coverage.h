@@ -80,7 +80,7 @@ class Coverage : public evidence::Observer {
   std::vector<std::vector<std::uint8_t>> last_on_link_;  // by sender and receiver
   raft::Time now_{};
   Activity activity_;
-  UnderFaults under_faults_;
+  OperationsUnderFaults under_faults_;
   std::uint64_t commits_ = 0;
   std::uint64_t operations_ = 0;
 };

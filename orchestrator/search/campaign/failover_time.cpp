@@ -82,7 +82,7 @@ Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& 
 unsigned time_scale_for(Seconds election, Seconds answer) {
   const double scale =
       std::max(std::round(election / kUsualFailover), std::ceil(answer / kMaxUsualLatency));
-  return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMostTimeScale));
+  return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMaxTimeScale));
 }
 
 }  // namespace commands

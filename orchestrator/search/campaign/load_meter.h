@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the machine for search::Pace.
+// Measures the machine for search::ConcurrencyLimiter.
 #pragma once
 
 #include <optional>
 
-#include "orchestrator/search/campaign/pace.h"
+#include "orchestrator/search/campaign/concurrency_limiter.h"
 
 namespace commands {
 

@@ -14,12 +14,12 @@ constexpr int kSlowTimesExpected = 2;
 
 }  // namespace
 
-void SeedPatience::on_finished(raft::Duration took) {
+void SeedTimeouts::on_finished(raft::Duration took) {
   total_ += took;
   ++finished_;
 }
 
-SeedStatus SeedPatience::status_of(const RunningSeed& seed,
+SeedStatus SeedTimeouts::status_of(const RunningSeed& seed,
                                    std::optional<raft::Duration> overtime) const {
   const raft::Duration by_others = kSlowTimesMean * total_ / std::max<std::int64_t>(finished_, 1);
   const raft::Duration by_scenario = kSlowTimesExpected * seed.expected;

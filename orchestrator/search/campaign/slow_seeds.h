@@ -21,11 +21,11 @@ struct RunningSeed {
   bool is_simulated = true;
 };
 
-class SeedPatience {
+class SeedTimeouts {
  public:
   // `grace` is that of --grace, which holds for every seed. Without it, a seed whose scenario or
   // kind is known to need long gets that time, so that a short --for still judges something.
-  explicit SeedPatience(std::optional<raft::Duration> grace) : grace_(grace) {}
+  explicit SeedTimeouts(std::optional<raft::Duration> grace) : grace_(grace) {}
 
   void on_finished(raft::Duration took);
   // `overtime` has passed since the end of --for; nullopt before that, and without a limit.

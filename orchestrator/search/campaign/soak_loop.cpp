@@ -494,7 +494,7 @@ class Soak {
   SoakOutcome outcome_{campaign_, ""};
   std::optional<bool> reports_written_;      // nothing before the attempt
   std::map<std::uint64_t, OpenSeed> seeds_;  // by place
-  search::SeedPatience patience_{options_.grace};
+  search::SeedTimeouts patience_{options_.grace};
   std::optional<std::uint64_t> last_slow_seed_;
   std::set<std::string> shown_;  // the signatures of failures
   std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;

@@ -88,7 +88,7 @@ std::string section_of(const search::Group& group) {
 
 void SeedRecords::add(RunRecord record, const search::Group* group) {
   std::uint64_t& listed = counts_[key_of_group(group)];
-  if (listed == kMost) return;
+  if (listed == kMaxRecords) return;
   ++listed;
   records_.push_back(std::move(record));
 }

@@ -13,7 +13,7 @@ namespace commands {
 class SeedRecords {
  public:
   // Of the seeds that passed, and of each group. JUnit viewers are slow with more.
-  static constexpr std::uint64_t kMost = 1000;
+  static constexpr std::uint64_t kMaxRecords = 1000;
 
   // For a seed that the campaign counts. `group` is null if it passed.
   void add(RunRecord record, const search::Group* group);

@@ -21,7 +21,7 @@ namespace {
 
 // A simulated node in an infinite loop stops virtual time, so time_limit alone would never end it.
 // A trial may run twice: in memory, and with files.
-void limit_processor_time(const scenario::Scenario& scenario) {
+void limit_cpu_time(const scenario::Scenario& scenario) {
   rlimit limit{};
   ::getrlimit(RLIMIT_CPU, &limit);
   static const rlim_t kOfTheUser = limit.rlim_cur;
@@ -153,7 +153,7 @@ std::string abandoned_folder(const TrialRequest& request) {
 }  // namespace
 
 search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage) {
-  if (request.options.simulate) limit_processor_time(request.scenario);
+  if (request.options.simulate) limit_cpu_time(request.scenario);
   ScenarioRunOptions options = request.options;
   TrialObservers observers(coverage);
   options.observer = &observers;

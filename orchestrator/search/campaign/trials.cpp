@@ -328,7 +328,7 @@ class SeriesRun {
   bool is_wanted_ = true;
   bool is_in_real_time_ = false;  // or in lockstep, where a seed may not repeat its run either
   raft::Duration time_per_trial_ = kBatchTime;
-  std::optional<search::Pace> pace_;
+  std::optional<search::ConcurrencyLimiter> pace_;
   std::optional<LoadMeter> meter_;
   const ProgressPipe pipe_;
   const SharedFlag ended_;

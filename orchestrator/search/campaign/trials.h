@@ -20,7 +20,7 @@ struct TrialProgress {
   std::map<std::uint64_t, raft::Duration> slow{};  // the age of each slow trial, by its place
 };
 
-// As many clusters of processes as the machine has room for: see search/pace.h.
+// As many clusters of processes as the machine has room for: see concurrency_limiter.h.
 inline constexpr unsigned kJobsByLoad = 0;
 
 struct TrialSeries {

@@ -5,7 +5,7 @@
 
 namespace search {
 
-void UnderFaults::on_fault(const evidence::FaultEvent& event) {
+void OperationsUnderFaults::on_fault(const evidence::FaultEvent& event) {
   const bool was_calm = in_force_.empty();
   if (const auto* started = std::get_if<evidence::FaultStarted>(&event.detail)) {
     if (started->traits().lasts()) in_force_.insert("fault " + started->id);
@@ -19,7 +19,7 @@ void UnderFaults::on_fault(const evidence::FaultEvent& event) {
   if (was_calm != in_force_.empty()) changes_.push_back(event.at);
 }
 
-void UnderFaults::on_operation(const evidence::Operation& operation) {
+void OperationsUnderFaults::on_operation(const evidence::Operation& operation) {
   using Phase = evidence::Operation::Phase;
   if (operation.phase == Phase::invoke) return;
   const bool served =
@@ -27,7 +27,7 @@ void UnderFaults::on_operation(const evidence::Operation& operation) {
   uncounted_.push_back({operation.at, served});
 }
 
-UnderFaults::Counts UnderFaults::counts() const {
+OperationsUnderFaults::Counts OperationsUnderFaults::counts() const {
   Counts all = counted_;
   for (const Outcome& outcome : uncounted_) {
     if ((std::ranges::upper_bound(changes_, outcome.at) - changes_.begin()) % 2 == 0) continue;
@@ -37,7 +37,7 @@ UnderFaults::Counts UnderFaults::counts() const {
   return all;
 }
 
-void UnderFaults::on_caught_up() {
+void OperationsUnderFaults::on_caught_up() {
   counted_ = counts();
   uncounted_.clear();
 }

@@ -12,7 +12,7 @@
 
 namespace search {
 
-class UnderFaults {
+class OperationsUnderFaults {
  public:
   void on_fault(const evidence::FaultEvent& event);
   void on_operation(const evidence::Operation& operation);

@@ -313,8 +313,8 @@ class Generator {
       std::string& source = entry(entry(root, "cluster"), "kind").text;
       source = scenario::source_with(source, word);
     }
-    needs_true_clock_ = kind.needs_true_clock;
-    needs_calm_start_ = kind.needs_calm_start;
+    needs_true_clock_ = kind.needs_accurate_clock;
+    needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
     const std::string workload =
         choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);

@@ -21,8 +21,9 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
       .workloads = read->workloads,
       .names_data_files = !read->data_files.empty(),
       .tolerated_clocks = read->tolerated_clocks,
-      .needs_true_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty(),
-      .needs_calm_start = !read->promises.survives_power_loss || !read->promises.survives_failover,
+      .needs_accurate_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty(),
+      .needs_fault_free_start =
+          !read->promises.survives_power_loss || !read->promises.survives_failover,
       .changes_members = std::ranges::count(read->serves, "members") > 0,
       .thresholds = scenario::draw_thresholds(*read, random)};
   if (read->server.processes.size() < 2) return features;

@@ -15,8 +15,8 @@ struct KindFeatures {
   std::vector<std::string> processes{};  // empty unless a node has several
   bool names_data_files = false;
   std::vector<std::string> tolerated_clocks{};
-  bool needs_true_clock = false;  // it promises nothing under clock skew
-  bool needs_calm_start = false;  // it does not promise to survive a power loss
+  bool needs_accurate_clock = false;    // it promises nothing under clock skew
+  bool needs_fault_free_start = false;  // it does not promise to survive a power loss
   bool changes_members = true;
   std::vector<std::string> thresholds{};  // drawn: words for after its colon
 };

@@ -31,7 +31,7 @@ bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario
 }
 
 void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
-  Inquiry& inquiry = reruns.inquiry();
+  InvestigationContext& inquiry = reruns.inquiry();
   if (reruns.is_simulated() && !reproduces(scenario, true) &&
       !(scenario::has_scheduled_kind(scenario) && show_repetition(reruns, scenario))) {
     constexpr unsigned kRepeats = 4;
@@ -47,7 +47,7 @@ void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& sce
 // The simulator, if the scenario fails there. The scenario then gets a seed with which it does.
 Reruns fastest_failing_cluster(const Reruns& found_on, scenario::Scenario& scenario) {
   if (found_on.is_simulated()) return found_on;
-  Inquiry& inquiry = found_on.inquiry();
+  InvestigationContext& inquiry = found_on.inquiry();
   const Reruns simulated = Reruns::simulated(inquiry);
   std::optional<std::uint64_t> seed;
   try {
@@ -63,7 +63,7 @@ Reruns fastest_failing_cluster(const Reruns& found_on, scenario::Scenario& scena
   return seed ? simulated : found_on;
 }
 
-void take_the_steps(Inquiry& inquiry, scenario::Scenario scenario) {
+void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) {
   const std::uint64_t seed = scenario.seed;
   const Reruns found_on =
       inquiry.options().simulate ? Reruns::simulated(inquiry) : Reruns::on_processes(inquiry);
@@ -87,7 +87,7 @@ void take_the_steps(Inquiry& inquiry, scenario::Scenario scenario) {
 int investigate(const scenario::Scenario& scenario, const search::Trial& failure,
                 const SearchOptions& options, report::ConsoleLog& console) {
   try {
-    Inquiry inquiry(failure, options, console);
+    InvestigationContext inquiry(failure, options, console);
     take_the_steps(inquiry, scenario);
   } catch (const ShrinkInterrupted& interrupted) {
     return interrupted.signal;

@@ -31,7 +31,7 @@ std::string futures_json(scenario::Duration at, std::size_t step, const search::
 
 void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario) {
   const auto story = simulated.follow(scenario);
-  Inquiry& inquiry = simulated.inquiry();
+  InvestigationContext& inquiry = simulated.inquiry();
   constexpr const char* kNoTime =
       "\n--shrink-for leaves no time to find the moment of no return.\n";
   if (inquiry.is_time_up()) return inquiry.print(kNoTime);

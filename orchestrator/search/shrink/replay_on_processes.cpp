@@ -34,7 +34,7 @@ void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
   if (shrinker.best() != before) shrinker.remove_steps();
 }
 
-void add_to_result(const Inquiry& inquiry, const search::Rate& rate) {
+void add_to_result(const InvestigationContext& inquiry, const search::Rate& rate) {
   if (!inquiry.options().simulate || !report::read_result(inquiry.folder())) return;
   checks::Result result = checks::judge(inquiry.folder());
   result.confirmation = {static_cast<unsigned>(rate.failed), static_cast<unsigned>(rate.runs)};
@@ -45,7 +45,7 @@ void add_to_result(const Inquiry& inquiry, const search::Rate& rate) {
 
 void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::Shrinker shrunk,
                          std::uint64_t seed) {
-  Inquiry& inquiry = simulated.inquiry();
+  InvestigationContext& inquiry = simulated.inquiry();
   search::Shrinker named = shrunk;
   if (!scenario::has_scheduled_kind(shrunk.best()))
     shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });

@@ -7,9 +7,9 @@
 #include <functional>
 #include <memory>
 
-#include "orchestrator/engine/twin_runs.h"
+#include "orchestrator/engine/run_comparison.h"
 #include "orchestrator/search/campaign/failure.h"
-#include "orchestrator/search/shrink/inquiry.h"
+#include "orchestrator/search/shrink/investigation_context.h"
 #include "orchestrator/search/shrink/story.h"
 
 namespace commands {
@@ -22,16 +22,16 @@ struct ShrinkTimeIsUp {};
 
 struct Repetition {
   bool fails_alike = false;
-  TwinRuns twins;
+  RunComparison twins;
 };
 
 class Reruns {
  public:
-  static Reruns simulated(Inquiry& inquiry) { return {inquiry, true}; }
-  static Reruns on_processes(Inquiry& inquiry) { return {inquiry, false}; }
+  static Reruns simulated(InvestigationContext& inquiry) { return {inquiry, true}; }
+  static Reruns on_processes(InvestigationContext& inquiry) { return {inquiry, false}; }
 
   bool is_simulated() const { return is_simulated_; }
-  Inquiry& inquiry() const { return inquiry_; }
+  InvestigationContext& inquiry() const { return inquiry_; }
 
   search::Rate with_own_seed(const scenario::Scenario& scenario, unsigned times) const;
   // The scenario was chosen because it fails with its own seed and the next ones, so these do not
@@ -55,7 +55,8 @@ class Reruns {
  private:
   using Change = std::function<void(std::uint64_t place, TrialRequest&)>;
 
-  Reruns(Inquiry& inquiry, bool is_simulated) : inquiry_(inquiry), is_simulated_(is_simulated) {}
+  Reruns(InvestigationContext& inquiry, bool is_simulated)
+      : inquiry_(inquiry), is_simulated_(is_simulated) {}
 
   // Runs the scenario `times` times, each with its own change, until `wants_more` returns false.
   // Returns false if the time was up first.
@@ -64,7 +65,7 @@ class Reruns {
   search::Rate count_failures(const scenario::Scenario& scenario, unsigned times,
                               const Change& change) const;
 
-  Inquiry& inquiry_;
+  InvestigationContext& inquiry_;
   const bool is_simulated_;
 };
 

@@ -31,11 +31,11 @@ bool is_same_bug(const Trial& failure, const Trial& other) {
   return !is_about_progress || is_stuck_alike(failure.stuck, other.stuck);
 }
 
-unsigned fewest_nodes_for(const scenario::Scenario& failing) {
-  constexpr unsigned kFewestOfProgram = 3;
+unsigned min_nodes_for(const scenario::Scenario& failing) {
+  constexpr unsigned kMinRunsOfProgram = 3;
   const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.is_program(); };
   return std::ranges::any_of(scenario::kinds_of(failing), is_program)
-             ? std::min(failing.cluster.nodes, kFewestOfProgram)
+             ? std::min(failing.cluster.nodes, kMinRunsOfProgram)
              : 1;
 }
 

@@ -14,6 +14,6 @@ bool is_same_bug(const Trial& failure, const Trial& other);
 
 // The shrinker goes no lower. A program may count its majority only when a reply arrives, as many
 // solutions of the lab do, and nothing asks it to work with fewer than three nodes.
-unsigned fewest_nodes_for(const scenario::Scenario& failing);
+unsigned min_nodes_for(const scenario::Scenario& failing);
 
 }  // namespace search

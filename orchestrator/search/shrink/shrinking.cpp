@@ -110,7 +110,7 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
 }
 
 search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
-  const unsigned fewest = search::fewest_nodes_for(failing);
+  const unsigned fewest = search::min_nodes_for(failing);
   search::Shrinker shrinker(
       failing,
       [this, fewest](const scenario::Scenario& candidate,

@@ -39,7 +39,7 @@ class Shrinking {
   void throw_if_time_is_up() const;
 
   const Reruns& reruns_;
-  Inquiry& inquiry_ = reruns_.inquiry();
+  InvestigationContext& inquiry_ = reruns_.inquiry();
   raft::Time deadline_ = raft::Time::max();
 };
 

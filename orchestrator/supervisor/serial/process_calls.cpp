@@ -47,7 +47,7 @@ Answer serve_signalfd(Process& process, const TimedCall& call) {
   const proxy::Descriptor reader(ends[0], "pipe");
   SignalPipe pipe{*signals, proxy::Descriptor(ends[1], "pipe")};
   ::fcntl(reader.get(), F_SETFL, flags & SFD_NONBLOCK);
-  const std::int64_t fd = call.request.hand_over(reader.get(), (flags & SFD_CLOEXEC) != 0);
+  const std::int64_t fd = call.request.inject_fd(reader.get(), (flags & SFD_CLOEXEC) != 0);
   if (fd >= 0) process.signal_pipes[static_cast<int>(fd)] = std::move(pipe);
   return result_of(fd);
 }
@@ -100,7 +100,7 @@ Answer ProcessCalls::serve_kill(const Thread& thread, const TimedCall& call) {
     const Thread* const target = tasks_.find(call.integer(names_both ? 1 : 0));
     if (target == nullptr) return Answer::pass();
     if (pipe_signal(*target->process, signal, thread.process->id)) return result_of(0);
-    looks_at_ = target->id;
+    thread_to_poll_ = target->id;
     return Answer::pass();
   }
   const auto target = tasks_.processes().find(call.integer(0));
@@ -145,10 +145,10 @@ void ProcessCalls::on_ended(const Process& process) {
   });
 }
 
-void ProcessCalls::look_at(ThreadId id) {
+void ProcessCalls::poll_thread(ThreadId id) {
   Thread* const thread = tasks_.find(id);
   const std::optional<Caller> caller =
-      thread != nullptr ? tasks_.await_rest(*thread) : std::nullopt;
+      thread != nullptr ? tasks_.await_blocked(*thread) : std::nullopt;
   if (!caller) return;
   const Caller::Signals now = caller->signals();
   if ((now.for_thread | now.for_process) != 0) thread->may_have_signal = true;
@@ -156,15 +156,15 @@ void ProcessCalls::look_at(ThreadId id) {
 }
 
 bool ProcessCalls::settle() {
-  if (looks_at_) look_at(*std::exchange(looks_at_, {}));
+  if (thread_to_poll_) poll_thread(*std::exchange(thread_to_poll_, {}));
   for (bool has_ended = false;;) {
     for (Process* process : tasks_.pop_ended()) {
       on_ended(*process);
       has_ended = process->is_settled = true;
     }
-    if (!std::exchange(looks_at_all_, false)) return has_ended;
+    if (!std::exchange(polls_all_threads_, false)) return has_ended;
     for (const ThreadId id : tasks_.thread_ids())
-      look_at(id);
+      poll_thread(id);
   }
 }
 

@@ -18,7 +18,7 @@ class ProcessCalls {
   std::optional<Served> serve(Thread& thread, const TimedCall& call);
   void send(Process& process, int signal);
   // Any thread may have got a signal.
-  void expect_signals() { looks_at_all_ = true; }
+  void expect_signals() { polls_all_threads_ = true; }
   // Call it after each of these and after each call of a thread. Returns whether a process has
   // ended.
   bool settle();
@@ -27,12 +27,12 @@ class ProcessCalls {
   Answer serve_kill(const Thread& thread, const TimedCall& call);
   Served serve_wait_for_child(Thread& thread, const TimedCall& call);
   void on_ended(const Process& process);
-  void look_at(ThreadId id);
+  void poll_thread(ThreadId id);
 
   Tasks& tasks_;
   NodeClock& clock_;
-  bool looks_at_all_ = false;
-  std::optional<ThreadId> looks_at_;
+  bool polls_all_threads_ = false;
+  std::optional<ThreadId> thread_to_poll_;
 };
 
 }  // namespace cluster::supervision

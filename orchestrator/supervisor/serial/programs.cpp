@@ -24,7 +24,7 @@ std::string calls_text(const std::vector<std::uint64_t>& calls) {
   sorted.resize(std::min(sorted.size(), kShown));
   std::string most;
   for (const auto& [count, number] : sorted)
-    most += fmt::format("{}{} {}", most.empty() ? "" : ", ", name_of_call(number), count);
+    most += fmt::format("{}{} {}", most.empty() ? "" : ", ", syscall_name(number), count);
   return fmt::format("{} trapped calls ({})", std::reduce(calls.begin(), calls.end()), most);
 }
 

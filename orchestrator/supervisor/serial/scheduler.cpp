@@ -37,7 +37,7 @@ Nanos Scheduler::draw_hold(Nanos now) {
   if (!is_first && (now < *next_hold_ || random_.below(kThreadsPerHold) != 0)) return {};
   next_hold_ = now + draw_between(random_, kMinHoldInterval, kMaxHoldInterval);
   if (is_first) return {};
-  const Nanos most = Nanos(kLongestHold) / (1 << random_.below(kMaxHalvings));
+  const Nanos most = Nanos(kMaxHold) / (1 << random_.below(kMaxHalvings));
   return draw_between(random_, most / 2, most);
 }
 

@@ -15,7 +15,7 @@ namespace cluster::supervision {
 class Scheduler {
  public:
   // Now and then a ready thread has to wait for up to this time, as on a busy machine.
-  static constexpr std::chrono::milliseconds kLongestHold{64};
+  static constexpr std::chrono::milliseconds kMaxHold{64};
 
   explicit Scheduler(std::uint64_t seed);
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }

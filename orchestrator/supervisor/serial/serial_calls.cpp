@@ -7,7 +7,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-#include "orchestrator/supervisor/serial/steady_calls.h"
+#include "orchestrator/supervisor/serial/deterministic_syscalls.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
 
 namespace cluster::supervision {
@@ -67,7 +67,8 @@ bool opens_for_change(const TimedCall& call) {
 Served SerialCalls::serve(Thread& thread, const TimedCall& call) {
   if (std::exchange(thread.process->has_new_program, false)) seed_new_program(call.caller, random_);
   if (may_wait_for_stream(call.syscall)) return serve_descriptor(thread, call);
-  if (const std::optional<Answer> answer = serve_steady_call(call, random_)) return *answer;
+  if (const std::optional<Answer> answer = serve_deterministic_syscall(call, random_))
+    return *answer;
   if (std::optional<Served> served = processes_.serve(thread, call)) return *std::move(served);
   switch (call.syscall) {
     case Syscall::foreign:
@@ -95,7 +96,7 @@ Served SerialCalls::serve_descriptor(Thread& thread, const TimedCall& call) {
   if (!file) return Answer::pass();
   if (file->is_regular() || file->is_folder()) {
     const bool is_seen =
-        call.syscall == Syscall::read ? habits_.sees_reads : is_of_disk(call.syscall);
+        call.syscall == Syscall::read ? disk_options_.sees_reads : is_of_disk(call.syscall);
     file.reset();
     return is_seen ? serve_on_disk(call) : Answer::pass();
   }
@@ -105,7 +106,7 @@ Served SerialCalls::serve_descriptor(Thread& thread, const TimedCall& call) {
 }
 
 Served SerialCalls::serve_on_disk(const TimedCall& call) {
-  const auto most = static_cast<std::uint64_t>(habits_.sync_latency.count());
+  const auto most = static_cast<std::uint64_t>(disk_options_.sync_latency.count());
   const Answer answer =
       disk_.serve(call.request, call.syscall, std::chrono::floor<microseconds>(call.now.mono),
                   microseconds(random_.between(most / 2, most)));
@@ -131,7 +132,7 @@ Served SerialCalls::serve_by_clock(const TimedCall& call) {
   Served served = clock_.serve(call);
   auto* const blocking = std::get_if<Blocking>(&served);
   const bool sleeps =
-      call.syscall == Syscall::plain_sleep || call.syscall == Syscall::clock_nanosleep;
+      call.syscall == Syscall::nanosleep || call.syscall == Syscall::clock_nanosleep;
   if (sleeps && blocking != nullptr && blocking->wait.deadline->is_relative) {
     Nanos& end = blocking->wait.deadline->at;
     end = std::max(end, call.now.mono + kMinSleep);

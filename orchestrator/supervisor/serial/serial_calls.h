@@ -12,17 +12,17 @@
 
 namespace cluster::supervision {
 
-struct DiskHabits {
+struct DiskOptions {
   std::chrono::microseconds sync_latency{};  // a sync takes from half of it to all of it
   bool sees_reads = false;
 };
 
 class SerialCalls {
  public:
-  SerialCalls(DiskCalls& disk, DiskHabits habits, NodeClock& clock, ProcessCalls& processes,
+  SerialCalls(DiskCalls& disk, DiskOptions disk_options, NodeClock& clock, ProcessCalls& processes,
               std::uint64_t seed)
       : disk_(disk),
-        habits_(habits),
+        disk_options_(disk_options),
         clock_(clock),
         processes_(processes),
         random_(seed),
@@ -48,7 +48,7 @@ class SerialCalls {
   Served serve_by_clock(const TimedCall& call);
 
   DiskCalls& disk_;
-  const DiskHabits habits_;
+  const DiskOptions disk_options_;
   NodeClock& clock_;
   ProcessCalls& processes_;
   raft::Random random_;

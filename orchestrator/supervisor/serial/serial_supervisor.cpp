@@ -27,7 +27,7 @@ constexpr Nanos kClockReadCostInSpin{10'000};
 bool spins_on_clock(const Thread& thread) {
   return thread.syscall == supervision::Syscall::from_vdso &&
          thread.request.notification.data.args[0] ==
-             static_cast<std::uint64_t>(supervision::VdsoRequest::give_way);
+             static_cast<std::uint64_t>(supervision::VdsoRequest::yield);
 }
 
 supervision::ClockReading reading_of(node::Instant now) {
@@ -58,14 +58,14 @@ auto supervising(const Act& act) {
 // All that ends with the node's processes.
 class SerialSupervisor::Session {
  public:
-  Session(supervision::Filter& filter, supervision::DiskCalls& disk, supervision::DiskHabits habits,
-          std::uint64_t seed)
+  Session(supervision::Filter& filter, supervision::DiskCalls& disk,
+          supervision::DiskOptions disk_options, std::uint64_t seed)
       : scheduler(seed),
         tasks(filter, {[this](Thread& thread) { make_ready(thread); },
                        [this](ThreadId id) { forget(id); }}),
         processes(tasks, clock),
         programs(tasks, processes),
-        serial_calls(disk, habits, clock, processes, raft::mix(seed)) {}
+        serial_calls(disk, disk_options, clock, processes, raft::mix(seed)) {}
 
   void run(supervision::ClockReading now) {
     clock.page.advance_to(now);
@@ -170,7 +170,7 @@ class SerialSupervisor::Session {
 struct SerialSupervisor::Parts {
   supervision::Filter filter{{.scheduler = true}};
   supervision::DiskCalls disk;
-  supervision::DiskHabits habits;
+  supervision::DiskOptions disk_options;
   std::optional<Session> session{};
 };
 
@@ -178,7 +178,7 @@ SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
     : parts_(supervising([&settings] {
         return new Parts{.disk = {supervision::StateFolder(settings.folder, settings.alias),
                                   node::Disk(settings.disk_seed, settings.reports_calls)},
-                         .habits = {settings.sync_latency, settings.sees_reads}};
+                         .disk_options = {settings.sync_latency, settings.sees_reads}};
       })) {}
 
 SerialSupervisor::~SerialSupervisor() = default;
@@ -207,7 +207,8 @@ void SerialSupervisor::wipe() {
 }
 
 void SerialSupervisor::boot(std::uint64_t seed) {
-  supervising([&] { parts_->session.emplace(parts_->filter, parts_->disk, parts_->habits, seed); });
+  supervising(
+      [&] { parts_->session.emplace(parts_->filter, parts_->disk, parts_->disk_options, seed); });
 }
 
 void SerialSupervisor::halt() noexcept {

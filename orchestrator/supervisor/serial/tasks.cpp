@@ -38,7 +38,7 @@ Family* Tasks::adopt(pid_t pid, int number) {
   await_events(watched, -1);
   std::optional<proxy::Descriptor> listener = filter_.take_listener();
   if (!listener) return nullptr;
-  wake_in_turns(*listener);
+  enable_sync_wakeup(*listener);
   Family& family =
       families_.emplace_back(Family{number, {std::move(*listener), SignalTracer(filter_)}});
   running_ = {&add_thread(family, pid)};
@@ -93,10 +93,10 @@ void Tasks::await_calls(Family& family) {
     Process* const process = running_.empty() ? nullptr : running_.front()->process;
     std::array<pollfd, 2> watched{{{family.listener.descriptor.get(), POLLIN, 0},
                                    {process != nullptr ? process->pidfd.get() : -1, POLLIN, 0}}};
-    if (!await_events(watched, Watchdog::kMillisecondsPerLook)) {
+    if (!await_events(watched, Watchdog::kPollIntervalMs)) {
       if (!watchdog) watchdog.emplace();
       const Thread late = running_.empty() ? Thread{} : *running_.front();
-      watchdog->look_at(late.tid, late.request.notification.data.nr);
+      watchdog->poll_thread(late.tid, late.request.notification.data.nr);
     } else if ((watched[0].revents & POLLIN) != 0) {
       receive(family);
     } else if (process != nullptr) {
@@ -136,17 +136,17 @@ void Tasks::receive(Family& family) {
 
 Thread& Tasks::add_thread(Family& family, pid_t tid) {
   const Caller caller(tid);
-  const auto known = processes_.find(caller.own_process_id());
+  const auto known = processes_.find(caller.namespace_pid());
   const bool is_new = known == processes_.end() || known->second.has_ended;
   Process& process = is_new ? add_process(family, caller) : known->second;
   cloning_ = nullptr;
-  const ThreadId id = caller.own_thread_id();
+  const ThreadId id = caller.namespace_tid();
   RAFT_ASSERT(!threads_.contains(id));
   return *(by_tid_[tid] = &(threads_[id] = {id, tid, &process}));
 }
 
 Process& Tasks::add_process(Family& family, const Caller& caller) {
-  const pid_t id = caller.own_process_id();
+  const pid_t id = caller.namespace_pid();
   return processes_[id] = {.pid = caller.process(),
                            .id = id,
                            .parent = caller.parent(),
@@ -170,8 +170,8 @@ void Tasks::await_exit(Thread& thread) {
       ::sched_yield();
       continue;
     }
-    await_events({}, Watchdog::kMillisecondsPerLook);
-    watchdog.look_at(thread.tid, thread.request.notification.data.nr);
+    await_events({}, Watchdog::kPollIntervalMs);
+    watchdog.poll_thread(thread.tid, thread.request.notification.data.nr);
   }
   remove(thread);
 }
@@ -195,7 +195,7 @@ void Tasks::release_vfork_parent(Process& process) {
   await_calls(*process.family);
 }
 
-std::optional<Caller> Tasks::await_rest(Thread& thread) {
+std::optional<Caller> Tasks::await_blocked(Thread& thread) {
   try {
     // After an error of the watchdog, a thread may still run, and would never block.
     for (; std::ranges::count(running_, &thread) == 0; ::sched_yield()) {

@@ -75,7 +75,7 @@ class Tasks {
   bool run(Thread& thread, const Answer& answer);
   // After a signal, a thread wakes in the kernel, and then blocks again or dies with its process.
   // Returns a fresh Caller for it, or nothing after its death.
-  std::optional<Caller> await_rest(Thread& thread);
+  std::optional<Caller> await_blocked(Thread& thread);
   void kill(Process& process);
 
   Thread* find(ThreadId id);

@@ -13,22 +13,22 @@
 namespace cluster::supervision {
 namespace {
 
-constexpr std::chrono::seconds kMostProcessorTime{5};  // between two calls
-constexpr int kMostLooksAtSleep = 10;
-constexpr int kMostLooksForNewThread = 150;
+constexpr std::chrono::seconds kMaxCpuTime{5};  // between two calls
+constexpr int kMaxPollsAsleep = 10;
+constexpr int kMaxPollsForNewThread = 150;
 constexpr const char* kAdvice = "That is no verdict on it. Run it in real time, without --simulate";
 
 }  // namespace
 
 void refuse_to_simulate(const Caller& caller, const std::string& what) {
   throw evidence::HarnessError(fmt::format("thread {} ({}) of the program {} {}. {}",
-                                           caller.own_thread_id(), caller.name(),
+                                           caller.namespace_tid(), caller.name(),
                                            Caller(caller.process()).name(), what, kAdvice));
 }
 
-void Watchdog::look_at(pid_t tid, int last_call) try {
+void Watchdog::poll_thread(pid_t tid, int last_call) try {
   if (tid == 0) {
-    if (++looks_ < kMostLooksForNewThread) return;
+    if (++looks_ < kMaxPollsForNewThread) return;
     throw evidence::HarnessError(fmt::format(
         "a program has called clone, but no new thread has made a system call. The call has "
         "probably failed at a limit of the machine. {}",
@@ -37,20 +37,20 @@ void Watchdog::look_at(pid_t tid, int last_call) try {
   const Caller caller(tid);
   const std::chrono::milliseconds busy =
       node::time_of_ticks(node::thread_stat(tid).value_or(node::TaskStat{}).own_ticks);
-  if (busy - busy_before_.value_or(busy) > kMostProcessorTime) {
+  if (busy - busy_before_.value_or(busy) > kMaxCpuTime) {
     refuse_to_simulate(caller, fmt::format("has computed for {} s since its system call {}. It "
                                            "probably spins until another thread acts, and in the "
                                            "simulator none runs meanwhile",
-                                           kMostProcessorTime.count(), name_of_call(last_call)));
+                                           kMaxCpuTime.count(), syscall_name(last_call)));
   }
   if (!busy_before_) busy_before_ = busy;
   const std::string call = caller.state() == 'S' ? caller.text_of("syscall") : "";
   looks_ = std::exchange(sleeps_in_, call) == call ? looks_ + 1 : 0;
   int number = 0;
-  if (looks_ >= kMostLooksAtSleep && std::istringstream(call) >> number) {
+  if (looks_ >= kMaxPollsAsleep && std::istringstream(call) >> number) {
     refuse_to_simulate(caller, fmt::format("waits in the system call {}, in a way that squall "
                                            "does not model",
-                                           name_of_call(number)));
+                                           syscall_name(number)));
   }
 } catch (const Unreachable&) {  // it is ending
 }

@@ -13,11 +13,11 @@ namespace cluster::supervision {
 
 class Watchdog {
  public:
-  static constexpr int kMillisecondsPerLook = 200;
+  static constexpr int kPollIntervalMs = 200;
 
   // Throws HarnessError when its patience ends. That does not depend on the load of the machine.
   // The thread 0 is a new one, which has made no call yet.
-  void look_at(pid_t tid, int last_call);
+  void poll_thread(pid_t tid, int last_call);
 
  private:
   std::optional<std::chrono::milliseconds> busy_before_;

@@ -12,11 +12,11 @@ Served NodeClock::serve(const TimedCall& call) {
   switch (call.syscall) {
     case Syscall::from_vdso:
       if (call.argument(0) != static_cast<std::uint64_t>(VdsoRequest::page)) return result_of(0);
-      return result_of(call.request.hand_over(page.descriptor(), /*closes_on_exec=*/true));
+      return result_of(call.request.inject_fd(page.descriptor(), /*closes_on_exec=*/true));
     case Syscall::clock_gettime:
     case Syscall::gettimeofday:
     case Syscall::time:
-      return serve_reading(call);
+      return serve_clock_read(call);
     case Syscall::futex: {
       const int operation = call.integer(1) & FUTEX_CMD_MASK;
       if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) return serve_wait(call);

@@ -140,7 +140,7 @@ void RealTimeClock::release_woken() {
   }
 }
 
-void RealTimeClock::look_at_threads(bool at_all) {
+void RealTimeClock::poll_threads(bool at_all) {
   std::erase_if(waiting_, [this](const auto& entry) {
     if (entry.second.request.is_alive()) return false;
     clock_.held.forget(entry.first);
@@ -157,19 +157,19 @@ void RealTimeClock::look_at_threads(bool at_all) {
 }
 
 void RealTimeClock::notice_signals() {
-  look_at_threads(true);
+  poll_threads(true);
   release_woken();
 }
 
 void RealTimeClock::tend() {
   const Nanos now = true_time().mono;
   if (now >= steer_at_) steer();
-  if (now >= look_at_) {
-    look_at_ = now + kSignalPollInterval;
-    look_at_threads(now < signalled_until_);
+  if (now >= poll_at_) {
+    poll_at_ = now + kSignalPollInterval;
+    poll_threads(now < signalled_until_);
   }
   if (clock_.timers.fire(clock_.page.read())) {
-    look_at_ = now;
+    poll_at_ = now;
     signalled_until_ = now + kSignalDeliveryWindow;
   }
   clock_.held.poll_descriptors();
@@ -178,7 +178,7 @@ void RealTimeClock::tend() {
 }
 
 std::chrono::microseconds RealTimeClock::wake_at() const {
-  Nanos at = waiting_.empty() ? steer_at_ : std::min(steer_at_, look_at_);
+  Nanos at = waiting_.empty() ? steer_at_ : std::min(steer_at_, poll_at_);
   if (const std::optional<Nanos> deadline = clock_.next_deadline())
     at = std::min(at, clock_.page.true_time_of(*deadline));
   return at == Nanos::max() ? node::kHangs : std::max(in_microseconds(at), raft::Time(1));

@@ -48,7 +48,7 @@ class RealTimeClock {
   Answer attempt(Waiting& waiting);
   bool is_left_to_kernel(const Blocking& blocking, ClockReading now) const;
   void release_woken();
-  void look_at_threads(bool at_all);
+  void poll_threads(bool at_all);
   void steer();
 
   std::optional<node::FileId> host_;
@@ -56,7 +56,7 @@ class RealTimeClock {
   Nanos wall_offset_{};   // the true one
   Nanos drifts_until_{};  // this and the next three are true times
   Nanos steer_at_ = Nanos::max();
-  Nanos look_at_{};
+  Nanos poll_at_{};
   Nanos signalled_until_{};  // a signal may be on its way to any thread
   NodeClock clock_;
   std::map<pid_t, Thread> threads_;

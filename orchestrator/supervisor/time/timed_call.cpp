@@ -51,11 +51,11 @@ bool load_mask(const TimedCall& call, std::uint64_t address, Blocking& blocking)
 
 bool decode_sleep(const TimedCall& call, Blocking& blocking) {
   blocking.on_signal = kRestartIfNoHandler;
-  if (call.syscall == Syscall::plain_sleep)
+  if (call.syscall == Syscall::nanosleep)
     return call.argument(0) != 0 && load_deadline<timespec>(call, call.argument(0), blocking);
   const int clock = call.integer(0);
   const bool is_absolute = (call.integer(1) & TIMER_ABSTIME) != 0;
-  return !is_processor_clock(clock) && call.argument(2) != 0 &&
+  return !is_cpu_clock(clock) && call.argument(2) != 0 &&
          load_deadline<timespec>(call, call.argument(2), blocking,
                                  is_absolute ? std::optional(clock) : std::nullopt);
 }
@@ -143,7 +143,7 @@ bool decode_signal_wait(const TimedCall& call, Blocking& blocking) {
 // Returns false if the kernel should perform the call.
 bool decode_wait(const TimedCall& call, Blocking& blocking) {
   switch (call.syscall) {
-    case Syscall::plain_sleep:
+    case Syscall::nanosleep:
     case Syscall::clock_nanosleep:
       return decode_sleep(call, blocking);
     case Syscall::futex:
@@ -211,7 +211,7 @@ std::optional<Nanos> nanos_of(const timeval& time) {
                            time.tv_usec % kPerSecond * 1000});
 }
 
-bool is_processor_clock(int clock) {
+bool is_cpu_clock(int clock) {
   return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 }
 
@@ -220,7 +220,7 @@ bool is_wall_clock(int clock) {
          clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
 }
 
-Answer serve_reading(const TimedCall& call) {
+Answer serve_clock_read(const TimedCall& call) {
   const auto stored = [&call](std::size_t argument, const auto& value, std::int64_t result = 0) {
     const bool is_stored =
         call.argument(argument) == 0 || call.caller.store(call.argument(argument), value);
@@ -230,10 +230,10 @@ Answer serve_reading(const TimedCall& call) {
   if (call.syscall == Syscall::time) return stored(0, wall / seconds(1), wall / seconds(1));
   if (call.syscall == Syscall::gettimeofday) return stored(0, timeval_of(wall));
   const int clock = call.integer(0);
-  if (clock > CLOCK_TAI || (is_processor_clock(clock) && call.use == ClockUse::real_time))
+  if (clock > CLOCK_TAI || (is_cpu_clock(clock) && call.use == ClockUse::real_time))
     return Answer::pass();
   // In virtual time, each thread seems to take a hundredth of a CPU.
-  if (is_processor_clock(clock)) return stored(1, timespec_of(call.now.mono / 100));
+  if (is_cpu_clock(clock)) return stored(1, timespec_of(call.now.mono / 100));
   return stored(1, timespec_of(is_wall_clock(clock) ? wall : call.now.mono));
 }
 
@@ -271,7 +271,7 @@ void store_time_left(const Caller& caller, const Request& request, Syscall sysca
   if (syscall == Syscall::pselect) address = arguments[4];
   if (syscall == Syscall::ppoll) address = arguments[2];
   // A sleep that has ended leaves its argument alone.
-  if (syscall == Syscall::plain_sleep && left > Nanos{}) address = arguments[1];
+  if (syscall == Syscall::nanosleep && left > Nanos{}) address = arguments[1];
   if (syscall == Syscall::clock_nanosleep && left > Nanos{} && (arguments[1] & TIMER_ABSTIME) == 0)
     address = arguments[3];
   if (address != 0) caller.store(address, timespec_of(left));

@@ -67,12 +67,12 @@ timeval timeval_of(Nanos time);
 std::optional<Nanos> nanos_of(const timespec& time);
 std::optional<Nanos> nanos_of(const timeval& time);
 bool is_wall_clock(int clock);
-bool is_processor_clock(int clock);
+bool is_cpu_clock(int clock);
 
 // These throw Unreachable.
 
 // clock_gettime, gettimeofday and time.
-Answer serve_reading(const TimedCall& call);
+Answer serve_clock_read(const TimedCall& call);
 // The sleeps, the waits for descriptors and signals, and FUTEX_WAIT.
 Served serve_wait(const TimedCall& call);
 

@@ -108,8 +108,7 @@ Answer Timers::serve_settime(const TimedCall& call, const Name& name) {
       name.type == Type::posix ? prepare_posix(call, timer) : prepare_descriptor(call);
   if (!clock) return Answer::pass();
   // In virtual time, the timers of a profiler never fire.
-  if (is_processor_clock(*clock))
-    return call.use == ClockUse::real_time ? Answer::pass() : result_of(0);
+  if (is_cpu_clock(*clock)) return call.use == ClockUse::real_time ? Answer::pass() : result_of(0);
   if ((call.integer(1) & TIMER_ABSTIME) != 0) timer.deadline = {*value, is_wall_clock(*clock)};
   const itimerspec before = set(std::move(timer), call.now);
   if (call.argument(3) != 0) call.caller.store(call.argument(3), before);

@@ -13,8 +13,8 @@ namespace cluster::supervision {
 
 // The first argument of Syscall::from_vdso.
 enum class VdsoRequest : std::uint8_t {
-  page,      // the result is a descriptor of the ClockPage
-  give_way,  // the thread has read the clock until the end of its turn
+  page,   // the result is a descriptor of the ClockPage
+  yield,  // the thread has read the clock until the end of its turn
 };
 
 // Call it before a new program has read the time. In virtual time it also replaces Go's use of

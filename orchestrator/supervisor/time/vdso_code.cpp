@@ -13,7 +13,7 @@ static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 
               offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
               offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
               ClockData::kRateShift == 20);
-static_assert(kOwnCall == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::give_way) == 1);
+static_assert(kFilterBypass == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::yield) == 1);
 
 }  // namespace cluster::supervision
 

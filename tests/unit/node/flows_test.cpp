@@ -72,7 +72,7 @@ class FlowsTest : public testing::Test {
   Flows::Added repeated_after(raft::Duration time) {
     now_ += time;
     Flows::Added repeated;
-    flows_.repeat(now_, repeated);
+    flows_.retransmit(now_, repeated);
     return repeated;
   }
   // The receivers and sequence numbers.
@@ -250,7 +250,7 @@ TEST_F(FlowsTest, InVirtualTimeEqualAcksAreLimited) {
   for (int ack = 0; ack < 1000; ++ack)
     passed += send(kOwn, kPeer, kAck).empty() ? 0 : 1;
   EXPECT_EQ(passed, 64);
-  flows_.repeat(now_, added_);
+  flows_.retransmit(now_, added_);
   EXPECT_NE(send(kOwn, kPeer, kAck), "");
   for (std::uint32_t news = 1; news < 1000; ++news)
     ASSERT_NE(send(kOwn, kPeer + news, kAck), "");

@@ -51,9 +51,9 @@ TEST_F(DeploymentKeys, processes_keep_their_order) {
   EXPECT_THAT(process_names(two), ElementsAre("db", "guard"));
   EXPECT_THAT(two.command, ElementsAre("db"));
   EXPECT_EQ(two.server.processes.at(1).ready_text, "up");
-  EXPECT_TRUE(is_founded_once(two));
+  EXPECT_TRUE(is_bootstrapped_once(two));
   EXPECT_THAT(process_names(kind(kOne)), IsEmpty());
-  EXPECT_FALSE(is_founded_once(kind(kOne)));
+  EXPECT_FALSE(is_bootstrapped_once(kind(kOne)));
 }
 
 TEST_F(DeploymentKeys, another_binary_serves_all_processes_and_a_flag_only_the_first) {

@@ -8,24 +8,24 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(SeedPatience, a_seed_is_slow_beside_the_others) {
-  SeedPatience patience(std::nullopt);
+TEST(SeedTimeouts, a_seed_is_slow_beside_the_others) {
+  SeedTimeouts patience(std::nullopt);
   EXPECT_EQ(patience.status_of({9s}, std::nullopt), SeedStatus::in_time);
   EXPECT_EQ(patience.status_of({9999s}, std::nullopt), SeedStatus::slow);
   patience.on_finished(20s);
   EXPECT_EQ(patience.status_of({50s}, std::nullopt), SeedStatus::in_time);
 }
 
-TEST(SeedPatience, a_seed_ends_after_the_grace) {
-  const SeedPatience patience(std::nullopt);
+TEST(SeedTimeouts, a_seed_ends_after_the_grace) {
+  const SeedTimeouts patience(std::nullopt);
   EXPECT_EQ(patience.status_of({70s, 20s}, 29s), SeedStatus::slow);
   EXPECT_EQ(patience.status_of({70s, 20s}, 30s), SeedStatus::overdue);
 }
 
-TEST(SeedPatience, a_long_scenario_gets_its_time_unless_the_user_names_a_grace) {
+TEST(SeedTimeouts, a_long_scenario_gets_its_time_unless_the_user_names_a_grace) {
   const RunningSeed seed{100s, 90s, false};
-  EXPECT_EQ(SeedPatience(std::nullopt).status_of(seed, 99s), SeedStatus::in_time);
-  EXPECT_EQ(SeedPatience(99s).status_of(seed, 99s), SeedStatus::overdue);
+  EXPECT_EQ(SeedTimeouts(std::nullopt).status_of(seed, 99s), SeedStatus::in_time);
+  EXPECT_EQ(SeedTimeouts(99s).status_of(seed, 99s), SeedStatus::overdue);
 }
 
 }  // namespace

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/cluster_bootstrap.h"
+
+#include <stdexcept>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "node/hosts/binary/readiness.h"
+
+namespace node {
+namespace {
+
+constexpr std::chrono::milliseconds kFormedPollInterval{200};
+
+}  // namespace
+
+void ClusterBootstrap::begin(bool initiates) {
+  if (initiates) initiate_.assign(spec_.initiate.begin(), spec_.initiate.end());
+  if (!spec_.formed.empty()) why_not_formed_ = "`formed` has not ended yet";
+  start_next();
+}
+
+void ClusterBootstrap::on_pulse(raft::Duration elapsed) {
+  waited_ += elapsed;
+  if (!process_) {
+    if (waited_ >= kFormedPollInterval) start_next();
+    return;
+  }
+  if (waited_ <= spec_.ready_timeout) return;
+  const std::string text = fmt::format("{} did not end {}{}", command_title(),
+                                       within_ready_timeout(spec_), process_->tail().last_lines());
+  if (!initiate_.empty()) throw std::runtime_error(text);
+  on_answer(text);
+}
+
+void ClusterBootstrap::read() {
+  if (!process_) return;
+  const WatchedProcess::News news = process_->read();
+  if (!initiate_.empty()) {
+    for (const std::string& line : news.log_lines)
+      log_("initiate: " + line);
+  }
+  const std::optional<Program::End> end = process_->program().end();
+  if (!end) return;
+  const std::string failure = end->exit_code == 0
+                                  ? ""
+                                  : fmt::format("{} ended with {}{}", command_title(), end->text(),
+                                                process_->tail().last_lines());
+  const bool was_not_loaded = end->exit_code == 126 || end->exit_code == 127;
+  if (initiate_.empty() && !was_not_loaded) return on_answer(failure);
+  if (!failure.empty()) throw std::runtime_error(failure);
+  initiate_.pop_front();
+  start_next();
+}
+
+void ClusterBootstrap::give_up() {
+  process_.reset();
+  initiate_.clear();
+  why_not_formed_.clear();
+}
+
+std::string ClusterBootstrap::awaits() const {
+  if (initiate_.empty()) return why_not_formed_;
+  return fmt::format("{} has not ended{}", command_title(),
+                     process_ ? process_->tail().last_lines() : "");
+}
+
+void ClusterBootstrap::start_next() {
+  process_.reset();
+  waited_ = {};
+  if (initiate_.empty() && why_not_formed_.empty()) return;
+  WatchedProcess::Plan plan = initiate_.empty()
+                                  ? commands_.in_config_folder("`formed`", spec_.formed)
+                                  : commands_.in_config_folder("`initiate`", initiate_.front());
+  plan.options.grace_seconds = 0;  // the node forwards no packets while it waits for the end
+  process_.emplace(plan, poller_, bit_);
+}
+
+// The log gets each answer that differs from the one before.
+void ClusterBootstrap::on_answer(std::string why_not) {
+  process_.reset();
+  waited_ = {};
+  if (why_not != why_not_formed_) log_("formed: " + (why_not.empty() ? "yes" : why_not));
+  why_not_formed_ = std::move(why_not);
+}
+
+std::string ClusterBootstrap::command_title() const {
+  if (initiate_.empty()) return "`formed`";
+  return fmt::format("the command '{}' of `initiate`", commands_.program_of(initiate_.front()));
+}
+
+}  // namespace node

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/server_lifecycle.h"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "node/server/exit_codes.h"
+
+namespace node {
+namespace {
+
+constexpr std::chrono::seconds kJoinRetryDelay{1};
+
+bool is_crash(const Program::End& end, const OutputTail& tail) {
+  return end.signal != 0 || tail.has_go_crash();
+}
+
+bool daemonizes(const Program::End& end) {
+  return end.exit_code == 0 && end.left_descendants;
+}
+
+std::string reason_of_end(const NodeProcess& process, const NodeProcess::End& end) {
+  std::string cause = end.tail.cause_in_context();
+  if (process.spec().name.empty()) return cause;
+  return title_of(process.spec()) + (cause.empty() ? "" : ": ") + cause;
+}
+
+OwnExit own_exit_of(const NodeProcess& process, const NodeProcess::End& end) {
+  return {end.how.exit_code, end.how.signal, end.how.is_plain() ? "" : reason_of_end(process, end)};
+}
+
+}  // namespace
+
+ServerLifecycle::ServerLifecycle(Owner& owner, const ServerSpec& spec,
+                                 const ServerSettings& settings, const ServerFolder& folder,
+                                 ServerCommands& commands, Poller& poller, unsigned bit)
+    : owner_(owner),
+      spec_(spec),
+      settings_(settings),
+      folder_(folder),
+      commands_(commands),
+      poller_(poller),
+      bit_(bit) {
+  for (const ServerProcess& process : spec.processes)
+    processes_.emplace_back(settings.raft.self, process, processes_.size());
+}
+
+void ServerLifecycle::begin() {
+  begin_as(folder_.standing());
+}
+
+void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
+  if (phase_ != Phase::idle) members_to_join_ = members;
+  if (phase_ != Phase::idle || members.empty()) return;
+  folder_.empty_work();
+  commands_.site().sync(folder_.work());
+  const Standing standing{Standing::Stage::joining, members};
+  folder_.store(standing);
+  begin_as(standing);
+}
+
+void ServerLifecycle::on_pulse(raft::Duration elapsed) {
+  in_phase_ += elapsed;
+  if (phase_ == Phase::between_joins && in_phase_ >= kJoinRetryDelay) start_server();
+  for (NodeProcess& process : processes_)
+    await_process(process, elapsed);
+  reconcile_processes();
+  if (phase_ == Phase::setting_up && in_phase_ > spec_.ready_timeout) {
+    throw std::runtime_error(fmt::format("{} did not end {}{}", setup_name(),
+                                         within_ready_timeout(spec_),
+                                         running_setup_.value().tail().last_lines()));
+  }
+}
+
+void ServerLifecycle::read() {
+  if (running_setup_) return read_setup();
+  for (NodeProcess& process : processes_) {
+    const NodeProcess::News news = process.read();
+    log(news.output);
+    if (!news.end) continue;
+    finish_output();
+    on_process_end(process, *news.end);
+  }
+}
+
+void ServerLifecycle::set_process(const SetProcess& set) {
+  const auto is_it = [&set](const NodeProcess& one) { return one.spec().name == set.process; };
+  const auto process = std::ranges::find_if(processes_, is_it);
+  if (process == processes_.end())
+    throw std::runtime_error(fmt::format("the node's kind has no process '{}'", set.process));
+  if (phase_ == Phase::stopping) return;
+  process->order(set.state);
+  unconfirmed_[set.id] = &*process;
+  reconcile_processes();
+}
+
+void ServerLifecycle::request_stop() {
+  if (phase_ == Phase::stopping) return;
+  running_setup_.reset();
+  if (std::ranges::none_of(processes_, &NodeProcess::runs)) return owner_.on_server_stopped();
+  enter(Phase::stopping);
+  for (NodeProcess& process : processes_)
+    process.order(ProcessState::terminated);
+  reconcile_processes();
+}
+
+void ServerLifecycle::finish_output() {
+  commands_.site().print(output_.finish());
+}
+
+void ServerLifecycle::on_leader_known() {
+  if (std::exchange(is_joining_, false))
+    folder_.store({Standing::Stage::joined, commands_.members()});
+}
+
+void ServerLifecycle::enter(Phase phase) {
+  phase_ = phase;
+  in_phase_ = {};
+}
+
+// A server that still waits for its cluster stays in its phase, and its time goes on.
+void ServerLifecycle::become_ready(Phase phase) {
+  if (phase != phase_) enter(phase);
+  if (!std::exchange(is_ready_, true)) owner_.on_node_ready();
+}
+
+void ServerLifecycle::begin_as(const Standing& standing) {
+  using Stage = Standing::Stage;
+  const raft::NodeId self = settings_.raft.self;
+  const raft::Configuration& first = settings_.raft.first_configuration;
+  is_joining_ = standing.stage == Stage::joining;
+  has_joined_ = is_joining_ || standing.stage == Stage::joined;
+  if (standing.stage == Stage::left || (!has_joined_ && !first.contains(self)))
+    return become_ready(Phase::idle);
+  commands_.configure(has_joined_ ? standing.members : first.members());
+  const bool is_first = self.value == 1 && !spec_.setup_of_first.empty();
+  const auto& setup = is_first ? spec_.setup_of_first : spec_.setup;
+  if (standing.stage != Stage::fresh || setup.empty()) return start_server();
+  folder_.empty_work();  // a kill may have interrupted the setup
+  setup_.assign(setup.begin(), setup.end());
+  continue_setup();
+}
+
+void ServerLifecycle::continue_setup() {
+  if (setup_.empty()) {
+    commands_.site().sync(folder_.work());
+    folder_.store({Standing::Stage::set_up});
+    return start_server();
+  }
+  enter(Phase::setting_up);
+  running_setup_.emplace(commands_.in_work_folder("the setup command", setup_.front()), poller_,
+                         bit_);
+}
+
+void ServerLifecycle::start_server() {
+  enter(Phase::awaiting_server);
+  reconcile_processes();
+}
+
+// When the node starts, each process waits for those before it. Later each starts by itself.
+void ServerLifecycle::reconcile_processes() {
+  const bool has_started = phase_ == Phase::awaiting_driver || phase_ == Phase::serving;
+  const bool has_no_server = phase_ == Phase::idle || phase_ == Phase::between_joins;
+  bool are_ready = true;
+  for (NodeProcess& process : processes_) {
+    const bool has_turn = has_started || (phase_ == Phase::awaiting_server && are_ready);
+    if (has_turn && process.wants_to_start()) start_process(process);
+    are_ready = are_ready && process.is_ready();
+    // A server that waits for its cluster may never get ready.
+    if (!process.obey() && !has_no_server && (has_started || !process.may_run())) continue;
+    std::erase_if(unconfirmed_, [&](const auto& order) {
+      if (order.second == &process) owner_.on_process_set(order.first);
+      return order.second == &process;
+    });
+  }
+  if (phase_ != Phase::awaiting_server || !are_ready) return;
+  enter(Phase::awaiting_driver);
+  owner_.on_server_open();
+}
+
+void ServerLifecycle::start_process(NodeProcess& process) {
+  const ServerProcess& spec = process.spec();
+  const bool is_first_node = settings_.raft.self.value == 1 && !has_joined_;
+  const bool is_first_start = settings_.incarnation == 1 && !is_ready_;
+  const ServerSpec::Command* command = &spec.command;
+  if (is_first_node && !spec.command_of_first.empty()) command = &spec.command_of_first;
+  if (is_first_node && is_first_start && !spec.bootstrap.empty()) command = &spec.bootstrap;
+  if (has_joined_ && process.is_main() && !spec_.join.empty()) command = &spec_.join;
+  WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), *command);
+  if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
+  process.start(std::move(plan), poller_, bit_);
+}
+
+void ServerLifecycle::await_process(NodeProcess& process, raft::Duration elapsed) {
+  if (process.await_readiness(elapsed) <= spec_.ready_timeout) return;
+  if (tries_to_join()) return become_ready(phase_);
+  throw std::runtime_error(fmt::format("{} was not ready {}: {}", title_of(process.spec()),
+                                       within_ready_timeout(spec_), process.why_not_ready()));
+}
+
+void ServerLifecycle::log(const WatchedProcess::News& news) {
+  commands_.site().print(output_.admit(news.log));
+  for (const std::string& text : news.log_lines)
+    owner_.on_server_printed(text);
+}
+
+void ServerLifecycle::read_setup() {
+  WatchedProcess& setup = running_setup_.value();
+  log(setup.read());
+  const std::optional<Program::End>& end = setup.program().end();
+  if (!end) return;
+  finish_output();
+  if (end->exit_code != 0) {
+    throw std::runtime_error(fmt::format("{} ended with {}{}{}", setup_name(), end->text(),
+                                         setup.tail().last_lines(),
+                                         commands_.advice_on_root(setup.tail())));
+  }
+  running_setup_.reset();
+  setup_.pop_front();
+  continue_setup();
+}
+
+void ServerLifecycle::on_process_end(const NodeProcess& process, const NodeProcess::End& end) {
+  const bool has_left = end.tail.has_shown(spec_.left_text);
+  if (has_left) folder_.store({Standing::Stage::left});
+  if (phase_ == Phase::stopping) return on_end_while_stopping(process, end);
+  if (!has_left) {
+    if (end.was_ordered && !own_exit_of(process, end).is_crash()) return reconcile_processes();
+    if (!process.is_main() || !tries_to_join() || is_crash(end.how, end.tail) ||
+        daemonizes(end.how))
+      throw_for_end(process, end);
+    owner_.log_printed(
+        fmt::format("squall: {} ended with {} before it had joined, and starts again in {} s",
+                    title_of(process.spec()), end.how.text(), kJoinRetryDelay.count()));
+  }
+  for (NodeProcess& other : processes_)
+    other.drop();
+  owner_.on_server_gone();
+  become_ready(has_left ? Phase::idle : Phase::between_joins);
+  if (has_left) join(std::exchange(members_to_join_, {}));
+}
+
+// The node ends as the first process that crashed, or else as the last one.
+void ServerLifecycle::on_end_while_stopping(const NodeProcess& process,
+                                            const NodeProcess::End& end) {
+  if (!own_exit_ || !own_exit_->is_crash()) own_exit_ = own_exit_of(process, end);
+  if (std::ranges::any_of(processes_, &NodeProcess::runs)) return;
+  leave_own_exit(folder_.work().parent_path(), *own_exit_);
+  owner_.on_server_stopped();
+}
+
+// A server that has never been ready counts as misconfigured, not as crashed.
+void ServerLifecycle::throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const {
+  const std::string title = title_of(process.spec());
+  const Program::End& how = end.how;
+  const OutputTail& tail = end.tail;
+  if (daemonizes(how)) {
+    throw std::runtime_error(title +
+                             " daemonizes: its command ended and left a process behind; give it "
+                             "the option that keeps it in the foreground" +
+                             tail.last_lines());
+  }
+  const bool serves = phase_ == Phase::serving && end.was_ready;
+  const bool was_ready = serves || (end.was_ready && processes_.size() > 1);
+  const std::string text =
+      fmt::format("{} ended with {}{}", title, how.text(), was_ready ? "" : " before it was ready");
+  const bool has_run = is_joining_ ? has_called_peers_ : is_ready_ || settings_.incarnation > 1;
+  const bool was_not_loaded = !serves && (how.exit_code == 126 || how.exit_code == 127);
+  if (!has_run || was_not_loaded || (how.signal != 0 && ended_by_environment(-1, how.signal))) {
+    throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
+                             (has_run ? "" : commands_.advice_on_root(tail)));
+  }
+  const std::string reason = reason_of_end(process, end);
+  leave_own_exit(folder_.work().parent_path(),
+                 {how.exit_code, how.signal, was_ready ? reason : before_ready(reason)});
+  const std::string cause = tail.cause_in_context();
+  throw KindCrashed(cause.empty() ? text : fmt::format("{}: {}", text, cause));
+}
+
+std::string ServerLifecycle::setup_name() const {
+  return fmt::format("the setup command '{}'", commands_.program_of(setup_.front()));
+}
+
+}  // namespace node

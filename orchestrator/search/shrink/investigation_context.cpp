@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/investigation_context.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/wrap.h"
+#include "proxy/edge/descriptor.h"
+
+namespace commands {
+
+InvestigationContext::~InvestigationContext() {
+  status_.erase();
+  std::error_code ignored;
+  std::filesystem::remove_all(folder_of_runs(), ignored);
+}
+
+void InvestigationContext::begin(Stage stage) {
+  if (!began_) began_ = proxy::monotonic_now();
+  if (options_.shrink_for)
+    stage_ends_ = *began_ + *options_.shrink_for / 100 * static_cast<int>(stage);
+}
+
+bool InvestigationContext::is_time_up() const {
+  return proxy::monotonic_now() >= stage_ends_;
+}
+
+void InvestigationContext::count_run(const scenario::Scenario& scenario) {
+  ++runs_;
+  if (!status_.is_due()) return;
+  status_.show({fmt::format("shrinking: {} runs, trying {}", runs_,
+                            evidence::count(scenario.steps.size(), "step"))});
+}
+
+void InvestigationContext::print(const std::string& text) {
+  status_.erase();
+  console_.prose(text);
+}
+
+void InvestigationContext::say(const std::string& text) {
+  print(report::indented(text, 0));
+}
+
+}  // namespace commands

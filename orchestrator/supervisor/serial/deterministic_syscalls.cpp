@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/serial/deterministic_syscalls.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include <elf.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <linux/magic.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <sys/sysinfo.h>
+#include <sys/sysmacros.h>
+#include <sys/times.h>
+#include <unistd.h>
+
+#include "orchestrator/supervisor/time/vdso.h"
+
+namespace cluster::supervision {
+namespace {
+
+constexpr std::uint64_t kMemory = std::uint64_t{8} << 30;
+
+constexpr std::pair<std::string_view, std::string_view> kFixedProcFiles[] = {
+    {"/proc/meminfo",
+     "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    4194304 kB\n"
+     "Buffers:               0 kB\nCached:                0 kB\nSwapTotal:             0 kB\n"
+     "SwapFree:              0 kB\n"},
+    {"/proc/stat", "cpu  1 0 1 1000 0 0 0 0 0 0\ncpu0 1 0 1 1000 0 0 0 0 0 0\nbtime 946683800\n"},
+    {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
+    {"/proc/uptime", "1000.00 1000.00\n"},
+    {"/proc/diskstats", ""},
+    {"/proc/vmstat", ""},
+    {"/proc/mounts", "/dev/root / ext4 rw 0 0\n"}};
+
+// In /proc/PID.
+constexpr std::pair<std::string_view, std::string_view> kFixedProcessEntries[] = {
+    {"statm", "100000 10000 1000 1000 0 10000 0\n"},
+    {"io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\n"},
+    {"cgroup", "0::/\n"},
+    {"mounts", "/dev/root / ext4 rw 0 0\n"},
+    {"mountinfo", "1 1 8:1 / / rw - ext4 /dev/root rw\n"}};
+
+Answer store_random_bytes(const Caller& caller, std::uint64_t address, std::uint64_t size,
+                          raft::Random& random) {
+  constexpr std::uint64_t kMaxRandomBytes = 1 << 25;  // as in Linux
+  size = std::min(size, kMaxRandomBytes);
+  std::vector<std::uint64_t> words(size / sizeof(std::uint64_t) + 1);
+  std::ranges::generate(words, [&random] { return random.next(); });
+  return result_of(caller.write(address, words.data(), size) ? static_cast<std::int64_t>(size)
+                                                             : -EFAULT);
+}
+
+// The state and the next five fields (ppid to tpgid) are kept. The later ones differ between runs.
+std::string deterministic_stat(const std::string& text) {
+  constexpr int kIdentifying = 6;
+  constexpr int kResident = 21;
+  const std::size_t name_end = text.rfind(')') + 1;
+  std::istringstream fields(text.substr(name_end));
+  std::string fixed = text.substr(0, name_end);
+  std::string field;
+  for (int place = 0; fields >> field; ++place) {
+    if (place == 0 && field != "Z") field = "S";
+    if (place >= kIdentifying) field = place == kResident ? "10000" : "0";
+    fixed += ' ' + field;
+  }
+  return fixed + '\n';
+}
+
+std::string deterministic_status(const std::string& text) {
+  std::istringstream lines(text);
+  std::string fixed;
+  for (std::string line; std::getline(lines, line);) {
+    const std::string key = line.substr(0, line.find(':') + 1);
+    if (line.ends_with(" kB")) line = key + "\t   40000 kB";
+    if (key.ends_with("_switches:") || key == "Cpus_allowed_list:") line = key + "\t0";
+    if (key == "Cpus_allowed:") line = key + "\t1";
+    if (key == "State:" && line.find('Z') == std::string::npos) line = key + "\tS (sleeping)";
+    if (key != "SigQ:") fixed += line + '\n';
+  }
+  return fixed;
+}
+
+std::optional<std::string> deterministic_text_of(const Caller& caller, std::string path,
+                                                 raft::Random& random) {
+  for (const auto& [known, text] : kFixedProcFiles) {
+    if (path == known) return std::string(text);
+  }
+  if (path == "/proc/sys/kernel/random/uuid" || path == "/proc/sys/kernel/random/boot_id") {
+    const std::uint64_t bits = path.ends_with("uuid") ? random.next() : 0;
+    return fmt::format("{:08x}-0000-4000-8000-{:012x}\n", bits >> 32, bits & UINT32_MAX);
+  }
+  const std::string entry = path.substr(path.rfind('/') + 1);
+  if (!path.starts_with("/proc/") || path.find("/net/") != std::string::npos) return std::nullopt;
+  for (const auto& [known, text] : kFixedProcessEntries) {
+    if (entry == known) return std::string(text);
+  }
+  if (entry != "stat" && entry != "status") return std::nullopt;
+  if (path.starts_with("/proc/self/") || path.starts_with("/proc/thread-self/"))
+    path = fmt::format("/proc/{}{}", caller.namespace_pid(), path.substr(path.find('/', 6)));
+  const std::string text = caller.text_of("root" + path);
+  if (text.empty()) return std::nullopt;
+  return entry == "stat" ? deterministic_stat(text) : deterministic_status(text);
+}
+
+std::optional<Answer> serve_path(const TimedCall& call, std::size_t argument,
+                                 raft::Random& random) {
+  const std::string path = call.caller.read_path(call.argument(argument)).value_or("");
+  // The JVM names a file there after its PID, which many nodes share. It can do without.
+  if (path.starts_with("/tmp/hsperfdata_")) return Answer::error(EACCES);
+  if (path.starts_with("/sys/fs/cgroup/")) return Answer::error(ENOENT);
+  if (call.syscall == Syscall::mkdir || !path.starts_with("/proc/")) return std::nullopt;
+  const std::optional<std::string> text = deterministic_text_of(call.caller, path, random);
+  if (!text) return std::nullopt;
+  const proxy::Descriptor file(::memfd_create("steady", MFD_CLOEXEC), "memfd_create");
+  checked(::pwrite(file.get(), text->data(), text->size(), 0), "write a file in memory");
+  return result_of(
+      call.request.inject_fd(file.get(), (call.integer(argument + 1) & O_CLOEXEC) != 0));
+}
+
+Answer stored_at(const TimedCall& call, std::size_t argument, const auto& value,
+                 std::int64_t result = 0) {
+  const std::uint64_t address = call.argument(argument);
+  return result_of(address == 0 || call.caller.store(address, value) ? result : -EFAULT);
+}
+
+// The free space of the machine's disk changes all the time.
+Answer serve_statfs(const TimedCall& call) {
+  constexpr std::uint64_t kBlocks = 1 << 24;
+  const std::optional<Handle> file =
+      call.syscall == Syscall::fstatfs ? call.caller.fetch(call.integer(0))
+                                       : call.caller.locate(AT_FDCWD, call.argument(0), true).file;
+  struct statfs system {};
+  if (!file || ::fstatfs(file->get(), &system) != 0 || system.f_blocks == 0) return Answer::pass();
+  system.f_blocks = system.f_files = kBlocks;
+  system.f_bfree = system.f_bavail = system.f_ffree = kBlocks / 2;
+  system.f_fsid = {};
+  return stored_at(call, 1, system);
+}
+
+// std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
+// has mapped all libraries when it sets up the first thread.
+void mask_cpu_vendor(const Caller& caller) {
+  const ProcessCode code(caller);
+  for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
+    code.replace("/libstdc++.so", vendor_prefix, "None");
+}
+
+Answer serve_sysinfo(const TimedCall& call) {
+  struct sysinfo machine {};
+  machine.uptime = call.now.mono / std::chrono::seconds(1);
+  machine.totalram = kMemory;
+  machine.freeram = kMemory / 2;
+  machine.procs = 1;
+  machine.mem_unit = 1;
+  return stored_at(call, 0, machine);
+}
+
+}  // namespace
+
+std::optional<Answer> serve_deterministic_syscall(const TimedCall& call, raft::Random& random) {
+  switch (call.syscall) {
+    case Syscall::getrandom:
+      return store_random_bytes(call.caller, call.argument(0), call.argument(1), random);
+    case Syscall::open:
+    case Syscall::mkdir:
+      return serve_path(call, 0, random);
+    case Syscall::openat:
+      return serve_path(call, 1, random);
+    case Syscall::getrusage:
+      return stored_at(call, 1, rusage{});
+    case Syscall::times:
+      return stored_at(call, 0, tms{}, call.now.mono / std::chrono::milliseconds(10));
+    case Syscall::sysinfo:
+      return serve_sysinfo(call);
+    case Syscall::statfs:
+    case Syscall::fstatfs:
+      return serve_statfs(call);
+    case Syscall::getaffinity:
+      if (call.argument(1) < sizeof(std::uint64_t)) return Answer::pass();
+      return stored_at(call, 2, std::uint64_t{1}, sizeof(std::uint64_t));
+    case Syscall::getcpu:
+      stored_at(call, 1, 0U);
+      return stored_at(call, 0, 0U);
+    case Syscall::arch_prctl:
+      if (call.caller.thread() == call.process) mask_cpu_vendor(call.caller);
+      return Answer::pass();
+    case Syscall::rseq:  // it would show the CPU number
+      return Answer::error(ENOSYS);
+    default:
+      return std::nullopt;
+  }
+}
+
+std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& file,
+                                          raft::Random& random) {
+  const FileStatus& status = file.status();
+  const int number = call.request.notification.data.nr;
+  if (!S_ISCHR(status.st_mode) || (number != SYS_read && number != SYS_pread64) ||
+      (status.st_rdev != makedev(1, 8) && status.st_rdev != makedev(1, 9)))
+    return std::nullopt;
+  return store_random_bytes(call.caller, call.argument(1), call.argument(2), random);
+}
+
+void seed_new_program(const Caller& caller, raft::Random& random) {
+  constexpr std::uint64_t kBytes = 16;
+  store_random_bytes(caller, auxiliary_value(caller, AT_RANDOM), kBytes, random);
+}
+
+}  // namespace cluster::supervision

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// Deterministic results for the syscalls that would differ from run to run: random bytes, and the
+// state of the machine. A program sees random bytes from the seed, and an idle machine with one
+// CPU.
+#pragma once
+
+#include <optional>
+
+#include "orchestrator/supervisor/time/timed_call.h"
+#include "raft/random.h"
+
+namespace cluster::supervision {
+
+// Nothing for any other call.
+std::optional<Answer> serve_deterministic_syscall(const TimedCall& call, raft::Random& random);
+// Nothing unless the call reads /dev/random or /dev/urandom, which is `file`.
+std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& file,
+                                          raft::Random& random);
+// The kernel gives each new program 16 random bytes.
+void seed_new_program(const Caller& caller, raft::Random& random);
+
+}  // namespace cluster::supervision
