@@ -48,6 +48,7 @@ set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS python3)  # for the drivers of servers
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
   "squall starts a Raft cluster, breaks it as a scenario says, and decides from the logs whether it
  stayed correct.")

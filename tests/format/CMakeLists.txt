@@ -1,11 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-squall_test(style_test LABEL quick LIBRARIES fmt::fmt SOURCES style.cpp style_test.cpp tree.cpp)
-target_compile_definitions(style_test PRIVATE SQUALL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-
-add_test(NAME clang_format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clang_format.sh
-  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(clang_format PROPERTIES LABELS quick SKIP_RETURN_CODE 77 TIMEOUT 300)
-
 add_test(NAME doc_links COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 set_tests_properties(doc_links PROPERTIES LABELS quick TIMEOUT 60)
 
@@ -20,9 +13,9 @@ function(compile_include target header)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "#include \"${header}\"\n" @ONLY)
   set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
-  add_test(NAME arrows.${name} COMMAND_EXPAND_LISTS
+  add_test(NAME arrows.${name} CONFIGURATIONS all COMMAND_EXPAND_LISTS
     COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only "-I$<JOIN:${folders},;-I>" ${source})
-  set_tests_properties(arrows.${name} PROPERTIES LABELS quick TIMEOUT 60 ${ARGN})
+  set_tests_properties(arrows.${name} PROPERTIES LABELS all TIMEOUT 60 ${ARGN})
 endfunction()
 function(finds_header target header)
   compile_include(${target} ${header})

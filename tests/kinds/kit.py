@@ -43,13 +43,10 @@ class Case(unittest.TestCase):
                                     f"steps: [{steps}]\n{rest}\n")
 
     def squall(self, exit_code, *arguments, says=""):
-        """Returns the output on one line. Retries `unknown`, which a busy machine may cause."""
-        for _ in range(3):
-            done = subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, text=True,
-                                  env={**os.environ, "TMPDIR": str(self.folder)},
-                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            if done.returncode != UNKNOWN or exit_code == UNKNOWN:
-                break
+        """Returns the output on one line."""
+        done = subprocess.run([SQUALL, *map(str, arguments)], cwd=self.folder, text=True,
+                              env={**os.environ, "TMPDIR": str(self.folder)},
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(done.returncode, exit_code, done.stdout)
         output = " ".join(done.stdout.split())
         if says:

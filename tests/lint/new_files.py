@@ -35,8 +35,12 @@ def new_since(root: Path, commit: str) -> list[str]:
     follow(old, git(root, "log", "--reverse", "--first-parent", "-m", "--format=", *moves,
                     f"{commit}..HEAD"))
     follow(old, git(root, "diff", *moves, "HEAD"))
-    present = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
-    return sorted(path for path in set(present) - old if (root / path).is_file())
+    return [path for path in present(root) if path not in old]
+
+
+def present(root: Path) -> list[str]:
+    listed = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    return sorted(path for path in set(listed) if (root / path).is_file())
 
 
 def language(file: Path) -> str | None:

@@ -6,6 +6,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import layout
+
 RUN = Path(__file__).resolve().parent / "run"
 BAD_NAME = "int BadName() { return 1; }\n"
 UNTYPED_PYTHON = "def twice(x):\n    return 2 * x\n"
@@ -84,6 +86,38 @@ class Planted(unittest.TestCase):
         done = self.lint()
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("to 2 new files", done.stdout)
+
+
+class Layout(unittest.TestCase):
+    def problems(self, path, code, impure=()):
+        text = f"// {layout.LICENCE}\n#pragma once\n{code}\n"
+        return [line for line, _ in layout.file_problems(path, text, impure)]
+
+    def test_only_listed_files_have_side_effects(self):
+        for code in ("steady_clock::now()", "std::random_device d;", "#include <thread>",
+                     "zmq::socket_t s;", 'std::getenv("A")', '#include "proxy/edge/sockets.h"',
+                     "std::ifstream in(path);", "#include <sys/stat.h>", "::open(name, 0);",
+                     "namespace fs = std::filesystem;", 'say("ipc://a"); std::rand();',
+                     "if (c == '\"') ::fork();"):
+            self.assertEqual(self.problems("node/a.cpp", code), [3], code)
+            self.assertEqual(self.problems("node/a.cpp", code, ("node/a.",)), [], code)
+            self.assertEqual(self.problems("tests/a.cpp", code), [], code)
+
+    def test_values_literals_and_comments_are_pure(self):
+        for code in ("std::filesystem::path file;", "File Memory::open(Name name) {", "// a thread",
+                     'say("\\"fork()");'):
+            self.assertEqual(self.problems("node/a.cpp", code), [], code)
+
+    def test_includes(self):
+        self.assertEqual(self.problems("raft/a.cpp", "#include <fmt/format.h>"), [3])
+        self.assertEqual(self.problems("node/a.cpp", "#include <ranges>"), [3])
+        self.assertEqual(self.problems("node/a.h", "#include <nlohmann/json.hpp>"), [3])
+        self.assertEqual(self.problems("node/a.h", "#include <nlohmann/json_fwd.hpp>"), [])
+
+    def test_names_licences_and_guards(self):
+        self.assertEqual(self.problems("node/WriteAhead.cpp", ""), [1])
+        self.assertEqual(len(list(layout.file_problems("node/a.h", "int a;", ()))), 2)
+        self.assertEqual([line for line, _ in layout.file_problems("a.sh", "#!/bin/sh\n", ())], [2])
 
 
 if __name__ == "__main__":

@@ -158,14 +158,15 @@ class RealTime(SoakCase):
 
 @unittest.skipUnless(shutil.which("jq"), "needs the program jq")
 class WorkflowCase(SoakCase):
-    """Stand-ins take the place of sudo, and of the script that builds squall."""
+    """Stand-ins take the place of sudo, cpack and the script that builds squall."""
 
     def setUp(self):
         super().setUp()
         text, = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs/ci.md").read_text())
         self.job = yaml.safe_load(text)["jobs"]["soak"]
         git = ["git", "-C", self.folder / "squall", "-c", "user.name=t", "-c", "user.email=t@t"]
-        self.program("bin/sudo", 'echo "$*" >sudo.log')
+        self.program("bin/sudo", 'echo "$*" >>sudo.log')
+        self.program("bin/cpack", 'mkdir "$4" && touch "$4/squall.deb"')
         (self.folder / "squall").mkdir()
         subprocess.run([*git, "init", "--quiet"], check=True)
         subprocess.run([*git, "commit", "--quiet", "--allow-empty", "-m", "t"], check=True)
@@ -177,8 +178,9 @@ class WorkflowCase(SoakCase):
 
     def play(self, soak_options, **variables):
         """Returns the names of the steps that failed, and the files that would be uploaded."""
-        self.program("squall/squall", f'[ "$1" != soak ] || set -- "$@" {soak_options}\n'
-                                      f'exec {shlex.quote(SQUALL)} "$@"')
+        self.program("squall/squall", '[ "$1" = --version ]')
+        self.program("bin/squall", f'[ "$1" != soak ] || set -- "$@" {soak_options}\n'
+                                   f'exec {shlex.quote(SQUALL)} "$@"')
         environment = {**os.environ, **self.job["env"], **variables, "GITHUB_ACTIONS": "true",
                        "PATH": f"{self.folder}/bin:{os.environ['PATH']}", "GITHUB_RUN_NUMBER": "7",
                        "GITHUB_OUTPUT": str(self.folder / self.write("output", "")),
@@ -205,8 +207,9 @@ class Workflow(WorkflowCase):
         self.assertIn("soak, seed 7000001", self.cases())
         self.assertIn("squall soak: PASS", self.markdown())
         self.assertRegex((self.folder / "output").read_text(), r"^commit=[0-9a-f]{40,}\n$")
-        self.assertIn(f"`sudo {(self.folder / 'sudo.log').read_text().strip()}`",
-                      (ROOT / "docs/install.md").read_text())
+        sysctl, _, install = (self.folder / "sudo.log").read_text().splitlines()
+        self.assertIn(f"`sudo {sysctl}`", (ROOT / "docs/install.md").read_text())
+        self.assertEqual(install, "apt-get install -y ./squall-package/squall.deb etcd-server")
 
     def test_a_soak_that_fails(self):
         self.assertEqual(self.simulate(WRONG), (["Soak"], ["soak.xml", "failed-runs.tar.gz"]))

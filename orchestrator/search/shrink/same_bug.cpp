@@ -32,10 +32,10 @@ bool is_same_bug(const Trial& failure, const Trial& other) {
 }
 
 unsigned min_nodes_for(const scenario::Scenario& failing) {
-  constexpr unsigned kMinRunsOfProgram = 3;
+  constexpr unsigned kMinNodesOfProgram = 3;
   const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.is_program(); };
   return std::ranges::any_of(scenario::kinds_of(failing), is_program)
-             ? std::min(failing.cluster.nodes, kMinRunsOfProgram)
+             ? std::min(failing.cluster.nodes, kMinNodesOfProgram)
              : 1;
 }
 
