@@ -5,7 +5,7 @@ project(squall VERSION 0.2.0 DESCRIPTION "A cluster testbed for Raft" LANGUAGES 
 option(SQUALL_TESTS "build the tests" ON)
 option(CMAKE_COMPILE_WARNING_AS_ERROR "warnings are errors, as in the presets dev and release" OFF)
 set(SQUALL_SANITIZE "" CACHE STRING "sanitizers to build with: address,undefined or thread")
-option(SQUALL_PCH "precompile the standard headers and fmt" ON)
+option(SQUALL_PCH "precompile the heavy headers" ON)
 option(CMAKE_UNITY_BUILD "compile several sources with one call: half the time for a new build" ON)
 option(SQUALL_FUZZ "the fuzz targets search, with clang's libFuzzer" OFF)
 
@@ -16,6 +16,13 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-g -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # These passes take a fifth of the compile time, and the soak is no faster with them.
+  string(APPEND CMAKE_CXX_FLAGS_RELEASE " -fno-devirtualize-speculatively"
+    " -fno-expensive-optimizations -fno-gcse -fno-inline-functions -fno-ipa-icf -fno-ipa-modref"
+    " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-thread-jumps -fno-tree-pre -fno-tree-pta"
+    " -fno-tree-vectorize -fno-tree-vrp")
+endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 if(SQUALL_SANITIZE)  # optimising instrumented code takes longer than the tests gain from it
   set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-Og -g1")
@@ -81,6 +88,10 @@ target_compile_options(squall_options INTERFACE
   -Woverloaded-virtual
   # False in a unity build, where every source is included.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
+  # These depend on the optimizer. They are false for std::string and std::optional at some
+  # levels, and their passes are slow; the sanitizers find what they would.
+  "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-maybe-uninitialized;-Wno-restrict>"
+  "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>"
   # g++ collects no garbage below 768 MB.
   $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 if(SQUALL_SANITIZE)
@@ -101,25 +112,43 @@ if(SQUALL_FUZZ)
   target_link_options(squall_options INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
-# One precompiled header serves all targets.
-if(SQUALL_PCH)
-  add_library(squall_pch OBJECT ${CMAKE_BINARY_DIR}/squall_pch.cpp)
+# Adds a precompiled header, which a target selects with squall_use_pch().
+#   squall_pch(NAME LIBRARIES target... HEADERS header...)
+function(squall_pch name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "LIBRARIES;HEADERS")
   file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/squall_pch.cpp CONTENT "")
-  target_link_libraries(squall_pch PRIVATE squall_options fmt::fmt)
-  target_precompile_headers(squall_pch PRIVATE
-    <algorithm> <array> <chrono> <compare> <concepts> <cstdint> <deque> <filesystem> <fstream>
-    <functional> <iterator> <limits> <map> <memory> <optional> <set> <span> <stdexcept> <string>
-    <string_view> <system_error> <tuple> <unordered_map> <utility> <variant> <vector>
-    <fmt/format.h>)
-endif()
+  add_library(${name} OBJECT ${CMAKE_BINARY_DIR}/squall_pch.cpp)
+  target_link_libraries(${name} PRIVATE squall_options fmt::fmt ${arg_LIBRARIES})
+  if(SQUALL_PCH)
+    target_precompile_headers(${name} PRIVATE
+      <algorithm> <array> <chrono> <compare> <concepts> <cstdint> <deque> <filesystem> <fstream>
+      <functional> <iterator> <limits> <map> <memory> <optional> <set> <span> <stdexcept> <string>
+      <string_view> <system_error> <tuple> <unordered_map> <utility> <variant> <vector>
+      <fmt/format.h> ${arg_HEADERS})
+  endif()
+endfunction()
+
+function(squall_use_pch pch)
+  if(SQUALL_PCH)
+    foreach(target ${ARGN})
+      target_precompile_headers(${target} REUSE_FROM ${pch})
+    endforeach()
+  endif()
+endfunction()
+
+squall_pch(standard_pch)
 
 # Adds the library of one folder:
-#   squall_library(NAME FOLDERS folder... SOURCES file... [PUBLIC target...] [PRIVATE target...])
+#   squall_library(NAME FOLDERS folder... SOURCES file... [PUBLIC target...] [PRIVATE target...]
+#     [PCH name])
 # The compiler enforces the arrows of docs/architecture.md: each folder has an include directory
 # that holds nothing but a link to it, so a target sees only the headers of the folders that it
 # links. A library can link only libraries added before it, so no two folders include each other.
 function(squall_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;SOURCES;PUBLIC;PRIVATE")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "FOLDERS;SOURCES;PUBLIC;PRIVATE")
+  if(NOT arg_PCH)
+    set(arg_PCH standard_pch)
+  endif()
   foreach(linked ${arg_PUBLIC} ${arg_PRIVATE})
     if(NOT TARGET ${linked})
       message(FATAL_ERROR "${name} links ${linked}, which is not a library added before it")
@@ -134,18 +163,16 @@ function(squall_library name)
   add_library(${name} STATIC ${arg_SOURCES})
   target_include_directories(${name} PUBLIC ${view})
   target_link_libraries(${name} PUBLIC squall_options fmt::fmt ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
-  if(SQUALL_PCH)
-    target_precompile_headers(${name} REUSE_FROM squall_pch)
-  endif()
+  squall_use_pch(${arg_PCH} ${name})
 endfunction()
 
-# For code that runs once per command or scenario, not once per event. -O0 would compile faster
-# still, but the linker would then pick its copies of shared templates for the hot code too.
+# Lowers the optimization level of a release build, to compile faster. -Og is for code that runs
+# once per command or scenario, -O1 for code that mostly waits for the kernel. With -O0, the linker
+# would pick slow copies of shared templates for the hot code too.
 # g++ 13 and later refuse the precompiled header of -O2 without the flags that -O2 implies on x86.
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)
-function(squall_cold)
-  set(flags -O1)
+function(squall_optimize flags)
   if(SQUALL_HAS_SMALL_UNROLL)
     list(APPEND flags -munroll-only-small-loops -mvzeroupper)
   endif()

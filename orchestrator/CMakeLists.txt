@@ -3,11 +3,11 @@
 # scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> search, web ->
 # commands.
 function(squall_part name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;PUBLIC;PRIVATE")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
   squall_library(${name} FOLDERS orchestrator/${name} ${arg_HEADERS} SOURCES ${sources}
-    PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
+    PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE} PCH ${arg_PCH})
 endfunction()
 
 squall_part(text PUBLIC proxy_wire)
@@ -18,13 +18,19 @@ squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
   PRIVATE node_process raft_assert PkgConfig::SECCOMP Threads::Threads)
-squall_part(cluster PUBLIC scenario evidence node_hosts proxy
+
+# For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
+squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h> <orchestrator/evidence/events.h>
+  <orchestrator/evidence/run_events.h> <orchestrator/evidence/run_folder.h>)
+target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
+
+squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
-squall_part(run PUBLIC cluster)
+squall_part(run PCH model_pch PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
-squall_part(checks PUBLIC replay history PRIVATE scenario node_server)
-squall_part(traces PUBLIC checks json scenario PRIVATE text)
-squall_part(report PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
+squall_part(checks PCH model_pch PUBLIC replay history PRIVATE scenario node_server)
+squall_part(traces PCH model_pch PUBLIC checks json scenario PRIVATE text)
+squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 
 # The default kind needs no file at run time.
 set(kind_file ${CMAKE_SOURCE_DIR}/node/adapters/squall/squall-node.yaml)
@@ -41,9 +47,9 @@ configure_file(report/page/dist/page.html ${page} COPYONLY)
 set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(engine PUBLIC report PRIVATE cluster Threads::Threads)
+squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster Threads::Threads)
 
-squall_part(search PUBLIC engine)
+squall_part(search PCH model_pch PUBLIC engine)
 foreach(name default programs services blackbox servers)
   set(grammar ${CMAKE_SOURCE_DIR}/scenarios/soak/${name}.yaml)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${grammar})
@@ -65,7 +71,7 @@ endforeach()
 set_source_files_properties(scenario/built_in_page.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "SQUALL_DOCS=\"${docs}\";SQUALL_REFERENCE_HASH=\"${hashes}\"")
 
-squall_part(web PUBLIC engine)
+squall_part(web PCH model_pch PUBLIC engine)
 target_link_libraries(web PRIVATE ${HTTPLIB_LINK_LIBRARIES} Threads::Threads)
 # The limits on requests need the library's stream interface, which later versions change.
 if(HTTPLIB_FOUND AND HTTPLIB_VERSION VERSION_LESS 0.19)
@@ -76,7 +82,7 @@ set_source_files_properties(web/web_server.cpp web/limited_server.cpp
   TARGET_DIRECTORY web PROPERTIES
   COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(commands PUBLIC search web traces)
+squall_part(commands PCH model_pch PUBLIC search web traces)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
@@ -100,7 +106,9 @@ endif()
 target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
-squall_cold(scenario search report engine web traces commands squall)
+squall_use_pch(model_pch squall)
+squall_optimize(-Og scenario search report engine web traces commands squall)
+squall_optimize(-O1 history supervisor)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

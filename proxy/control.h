@@ -45,6 +45,7 @@
 
 #include "proxy/network.h"
 #include "proxy/sums.h"
+#include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
 
 namespace proxy {
@@ -90,7 +91,7 @@ struct Lost {
   MessageId request = 0;
   friend bool operator==(const Lost&, const Lost&) = default;
 };
-using Report = std::variant<Ready, Done, Totals, Refused, Seen, Lost>;
+using Report = Outlined<std::variant<Ready, Done, Totals, Refused, Seen, Lost>>;
 
 // Longer control messages are malformed.
 inline constexpr std::size_t kMaxControlMessage = std::size_t{4} << 20;  // bytes

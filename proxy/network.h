@@ -22,6 +22,7 @@
 #include "proxy/rules.h"
 #include "proxy/sums.h"
 #include "proxy/wire/envelope.h"
+#include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
 
 namespace proxy {
@@ -77,7 +78,8 @@ struct WatchLinks {
   Match match;
   friend bool operator==(const WatchLinks&, const WatchLinks&) = default;
 };
-using Change = std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll, WatchLinks>;
+using Change =
+    Outlined<std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll, WatchLinks>>;
 
 class Network {
  public:

@@ -1,31 +1,43 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three tiers, each a ctest label:
 #   quick   unit, golden, format and naming; a minute at most in all
-#   suite   scenarios simulated, and a sample on processes; twelve minutes with quick
+#   suite   scenarios simulated, and a sample on processes; eight minutes with quick
 #   all     sanitizers, sweeps, long properties; eighty minutes at most with the others
 # `ctest` runs quick and suite; `ctest -C all` runs everything; `ctest -L quick` one tier.
 
 set(SQUALL_TEST_OPTIMIZATION -O0)
-set(tests_unity ${CMAKE_UNITY_BUILD})
-set(CMAKE_UNITY_BUILD OFF)  # gains nothing for small programs
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 
-# Test sources are mostly GoogleTest's templates: optimising them costs more than it gains, and
-# makes g++ 12 warn falsely of array bounds. OPTIMIZED is for sources that compute much themselves.
+# Test sources are mostly GoogleTest's templates: optimizing them costs more than it gains.
+# OPTIMIZED is for sources that compute much themselves.
 function(compile_test name optimized)
-  set(pch squall_pch)
-  if(NOT optimized)
+  if(optimized)
+    squall_optimize(-Og ${name})
+    squall_use_pch(model_pch ${name})
+  else()
     target_compile_options(${name} PRIVATE ${SQUALL_TEST_OPTIMIZATION})
-    set(pch squall_test_pch)
+    squall_use_pch(test_pch ${name})
   endif()
-  if(SQUALL_PCH)
-    target_precompile_headers(${name} REUSE_FROM ${pch})
-  endif()
-  get_target_property(sources ${name} SOURCES)
-  list(LENGTH sources count)
-  if(count GREATER 5)
-    set_target_properties(${name} PROPERTIES UNITY_BUILD ${tests_unity})
-  endif()
+endfunction()
+
+# `./squall test` builds the target suite_programs: every target but those that are named here.
+function(only_for_tier_all)
+  set_target_properties(${ARGN} PROPERTIES SQUALL_ONLY_FOR_TIER_ALL ON)
+endfunction()
+
+function(add_to_suite_programs folder)
+  get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
+  foreach(target ${targets})
+    get_target_property(type ${target} TYPE)
+    get_target_property(left_out ${target} SQUALL_ONLY_FOR_TIER_ALL)
+    if(type MATCHES "EXECUTABLE|MODULE_LIBRARY" AND NOT left_out)
+      add_dependencies(suite_programs ${target})
+    endif()
+  endforeach()
+  get_directory_property(folders DIRECTORY ${folder} SUBDIRECTORIES)
+  foreach(below ${folders})
+    add_to_suite_programs(${below})
+  endforeach()
 endfunction()
 
 # These run, on many random inputs, code that other tests cover too. Under the address sanitizer
@@ -62,6 +74,7 @@ function(squall_test name)
     list(APPEND properties RUN_SERIAL ON)
   endif()
   if(arg_LABEL STREQUAL "all")
+    only_for_tier_all(${name})
     add_test(NAME ${name} CONFIGURATIONS all COMMAND ${name})
     # The cost makes it start first, so that the short tests fill the other core.
     set_tests_properties(${name} PROPERTIES ${properties} LABELS all COST 1000)
@@ -94,10 +107,11 @@ function(squall_script_test name module class label)
   if(label STREQUAL "all")
     set(only CONFIGURATIONS all)
   endif()
-  add_test(NAME ${name}.${class} ${only} COMMAND /usr/bin/python3 -B -m unittest ${module}.${class}
+  add_test(NAME ${name}.${class} ${only}
+    COMMAND /usr/bin/python3 -B ${CMAKE_SOURCE_DIR}/tests/kinds/run_cases.py ${module}.${class}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${name}.${class} PROPERTIES LABELS ${label} TIMEOUT 900 ${ARGN}
-    SKIP_REGULAR_EXPRESSION "OK \\(skipped="
+    SKIP_RETURN_CODE 77
     ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/kinds")
 endfunction()
 
@@ -113,16 +127,9 @@ function(squall_test_objects name)
   compile_test(${name} ${arg_OPTIMIZED})
 endfunction()
 
-if(SQUALL_PCH)
-  add_library(squall_test_pch OBJECT ${CMAKE_BINARY_DIR}/squall_pch.cpp)
-  target_link_libraries(squall_test_pch PRIVATE
-    squall_options fmt::fmt GTest::gmock GTest::gtest_main)
-  target_compile_options(squall_test_pch PRIVATE ${SQUALL_TEST_OPTIMIZATION})
-  target_precompile_headers(squall_test_pch PRIVATE
-    <algorithm> <array> <chrono> <compare> <cstdint> <deque> <filesystem> <fstream> <functional>
-    <iterator> <map> <memory> <optional> <set> <span> <stdexcept> <string> <string_view>
-    <unordered_map> <utility> <variant> <vector> <fmt/format.h> <gmock/gmock.h> <gtest/gtest.h>)
-endif()
+squall_pch(test_pch LIBRARIES GTest::gmock GTest::gtest_main
+  HEADERS <gmock/gmock.h> <gtest/gtest.h> <orchestrator/engine/suite.h>)
+target_compile_options(test_pch PRIVATE ${SQUALL_TEST_OPTIMIZATION})
 
 # Replaces operator new to count allocations.
 add_library(allocation_meter OBJECT unit/node/allocation_meter.cpp)
@@ -152,3 +159,6 @@ if(NOT SQUALL_SANITIZE)
   add_subdirectory(sanitizers)
   add_subdirectory(servers)
 endif()
+
+add_custom_target(suite_programs)
+add_to_suite_programs(${CMAKE_SOURCE_DIR})

@@ -50,6 +50,7 @@
 #include <vector>
 
 #include "node/protocol/machine_faults.h"
+#include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
 #include "raft/raft.h"
 
@@ -244,10 +245,11 @@ struct Ready {
   std::int64_t pid = 0;
 };
 
-using ToNode =
+using ToNode = proxy::Outlined<
     std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers, TransferLeadership,
-                 ChangeMachine, Watch, ResetConnections, Join, SetProcess>;
-using FromNode = std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged, Logged>;
+                 ChangeMachine, Watch, ResetConnections, Join, SetProcess>>;
+using FromNode = proxy::Outlined<
+    std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged, Logged>>;
 
 inline constexpr std::size_t kMaxClientName = 64;
 inline constexpr std::size_t kMaxKey = 4096;

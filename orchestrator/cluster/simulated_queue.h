@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "node/server/node.h"
+#include "node/server/server.h"
 #include "orchestrator/cluster/cluster.h"
 #include "proxy/delay_queue.h"
 #include "raft/random.h"

@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <sched.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -30,6 +31,12 @@ void print_shortened(const proxy::Descriptor& ctest) {
     line.clear();
   }
   std::fputs(progress.closing().c_str(), stdout);
+}
+
+// A container may be limited to fewer cores than the machine has.
+int usable_cores() {
+  cpu_set_t cores;
+  return ::sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
 }
 
 // Returns ctest's exit code.
@@ -61,7 +68,7 @@ int test(const TestOptions& options) {
   std::vector<std::string> words = {"ctest",
                                     "--test-dir",
                                     build.string(),
-                                    "-j2",
+                                    fmt::format("-j{}", std::max(usable_cores(), 2)),
                                     "--output-on-failure",
                                     "--no-tests=error",
                                     "--no-label-summary"};

@@ -16,6 +16,7 @@
 #include "orchestrator/evidence/cause.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/evidence/where.h"
+#include "proxy/wire/outlined.h"
 #include "raft/types.h"
 
 namespace evidence {
@@ -173,11 +174,11 @@ struct NodeEvent {
   std::string name;  // `event` in the line
   Cause cause;
   std::optional<Before> before;
-  std::variant<Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted,
-               VoteDenied, EntriesAppended, LogTruncated, AppendRejected, ProgressChanged,
-               ConfigChanged, Transfer, CommitAdvanced, Applied, ReadServed, SnapshotTaken,
-               SnapshotInstalled, Restored, Refused, Discarded, Stalled, Stopped, Printed,
-               MessageSent>
+  proxy::Outlined<std::variant<
+      Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted, VoteDenied,
+      EntriesAppended, LogTruncated, AppendRejected, ProgressChanged, ConfigChanged, Transfer,
+      CommitAdvanced, Applied, ReadServed, SnapshotTaken, SnapshotInstalled, Restored, Refused,
+      Discarded, Stalled, Stopped, Printed, MessageSent>>
       detail;
 
   // It repeats the output of a program, and no check relies on that.
@@ -242,8 +243,8 @@ struct NetworkEvent {
   Where where;
   Time at{};
   std::string name;
-  std::variant<OtherNetworkEvent, MessageEvent, Capped, NodeUp, RuleAdded, RuleTotal, TypeTotal,
-               LinkTotal, NetworkTotal, Stalled>
+  proxy::Outlined<std::variant<OtherNetworkEvent, MessageEvent, Capped, NodeUp, RuleAdded,
+                               RuleTotal, TypeTotal, LinkTotal, NetworkTotal, Stalled>>
       detail;
 };
 

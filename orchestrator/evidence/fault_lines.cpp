@@ -401,7 +401,7 @@ Readers readers_of(std::type_identity<std::variant<Events...>>) {
 }
 
 const Readers& readers() {
-  static const Readers all = readers_of(std::type_identity<FaultEvent::Detail>());
+  static const Readers all = readers_of(std::type_identity<FaultEvent::Detail::Variant>());
   return all;
 }
 

@@ -17,6 +17,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/where.h"
 #include "proxy/rules.h"
+#include "proxy/wire/outlined.h"
 #include "raft/types.h"
 
 namespace evidence {
@@ -204,9 +205,10 @@ struct LogsClosed {
 
 struct FaultEvent {
   using Detail =
-      std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
-                   TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted,
-                   Converged, NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent>;
+      proxy::Outlined<std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited,
+                                   StepFired, Decided, TargetResolved, FaultStarted, FaultEnded,
+                                   Expectation, Finishing, ProbeCommitted, Converged, NotConverged,
+                                   Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent>>;
   Where where;
   raft::Time at{};
   std::string name;

@@ -283,7 +283,7 @@ void fields(Form& f, MessageCondition& c) {
 }
 
 template <class C>
-void add_words(std::vector<Alternative>& all, Condition& field) {
+void add_words(std::vector<Alternative>& all, Condition::Variant& field) {
   if constexpr (requires { C::kWord; }) {
     all.push_back(alternative<C>(C::kWord, field, fields));
   } else {

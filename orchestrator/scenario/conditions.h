@@ -18,6 +18,7 @@
 #include "orchestrator/scenario/target.h"
 #include "proxy/selection.h"
 #include "proxy/wire/envelope.h"
+#include "proxy/wire/outlined.h"
 
 namespace scenario {
 
@@ -342,14 +343,13 @@ struct MessageCondition {
   friend bool operator==(const MessageCondition&, const MessageCondition&) = default;
 };
 
-using Condition =
-    std::variant<LeaderCondition, TermsEqualCondition, AppliedCondition, EntryCondition,
-                 ConvergedCondition, StartedElectionCondition, AcknowledgedCondition,
-                 MembersCondition, SnapshotCondition, TermAtMostCondition, MessagesCondition,
-                 AffectedCondition, ErrorsCondition, EventCondition, MessageCondition,
-                 RoleCondition, VoteCondition, GaugeCondition, ValueCondition, OperationCondition,
-                 ElapsedCondition, LatencyCondition, GapCondition, CountCondition, DownCondition,
-                 AcceptedCondition, TermChangedCondition>;
+using Condition = proxy::Outlined<std::variant<
+    LeaderCondition, TermsEqualCondition, AppliedCondition, EntryCondition, ConvergedCondition,
+    StartedElectionCondition, AcknowledgedCondition, MembersCondition, SnapshotCondition,
+    TermAtMostCondition, MessagesCondition, AffectedCondition, ErrorsCondition, EventCondition,
+    MessageCondition, RoleCondition, VoteCondition, GaugeCondition, ValueCondition,
+    OperationCondition, ElapsedCondition, LatencyCondition, GapCondition, CountCondition,
+    DownCondition, AcceptedCondition, TermChangedCondition>>;
 
 Targets targets_of(const Condition& condition);
 

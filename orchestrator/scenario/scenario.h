@@ -20,6 +20,7 @@
 #include "proxy/faults.h"
 #include "proxy/selection.h"
 #include "proxy/wire/envelope.h"
+#include "proxy/wire/outlined.h"
 #include "raft/settings.h"
 
 namespace scenario {
@@ -193,7 +194,8 @@ struct ResetFault {
 };
 
 struct FaultStep {
-  std::variant<PartitionFault, SwizzleFault, LinkFault, KillFault, MachineFault, ResetFault>
+  proxy::Outlined<
+      std::variant<PartitionFault, SwizzleFault, LinkFault, KillFault, MachineFault, ResetFault>>
       fault{};
   std::string id{};  // never empty: the reader sets fault-N if the file gives none
   std::optional<Duration> duration{};  // then the fault heals
@@ -360,10 +362,10 @@ struct ForEachStep {
 };
 
 struct Step {
-  std::variant<FaultStep, RestartStep, HealStep, ReleaseStep, SleepStep, WaitForStep, ExpectStep,
-               AgreeStep, StartStep, MembersStep, TransferStep, RepeatStep, BlockStep, AttemptsStep,
-               ForEachStep, MarkStep, ElectStep, DisconnectStep, SetStep, OperationStep, ResendStep,
-               ClientsStep>
+  proxy::Outlined<std::variant<
+      FaultStep, RestartStep, HealStep, ReleaseStep, SleepStep, WaitForStep, ExpectStep, AgreeStep,
+      StartStep, MembersStep, TransferStep, RepeatStep, BlockStep, AttemptsStep, ForEachStep,
+      MarkStep, ElectStep, DisconnectStep, SetStep, OperationStep, ResendStep, ClientsStep>>
       action{};
   std::string name{};  // free text, shown when the step starts
   int line = 0;        // 1-based; 0: the step comes from no file

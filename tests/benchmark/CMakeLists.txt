@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Benchmarks. They are part of the default build, so that they keep compiling; tests/benchmark/run
-# runs them.
+# Benchmarks. The tier `all` builds and tries them; tests/benchmark/run runs them.
+set(CMAKE_UNITY_BUILD OFF)
 
 # The comparison with etcd needs gRPC: libgrpc++-dev libprotobuf-dev protobuf-compiler-grpc.
 find_package(gRPC CONFIG QUIET)
@@ -32,20 +32,18 @@ target_link_libraries(benchmark PRIVATE
 add_dependencies(benchmark squall-node squall-proxy)
 
 # A short run on processes. It tests the program, not the speed.
-add_test(NAME benchmark COMMAND benchmark --repetitions 1 --warm-up 0.1 --seconds 0.5
+add_test(NAME benchmark CONFIGURATIONS all
+  COMMAND benchmark --repetitions 1 --warm-up 0.1 --seconds 0.5
   --payloads 64 --pairs 1 --proxy-seconds 0.05 --without-delays --idle-seconds 60 --loaded-seconds 1
   --seeds 2 --minutes 2
   --scenarios ${CMAKE_SOURCE_DIR}/scenarios --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(benchmark PROPERTIES LABELS suite TIMEOUT 120 RUN_SERIAL ON)
+set_tests_properties(benchmark PROPERTIES LABELS all TIMEOUT 120 RUN_SERIAL ON)
 
 add_subdirectory(core)
 add_subdirectory(linearizability)
 
-if(SQUALL_PCH)
-  foreach(program benchmark_tables core_benchmark linearizability_benchmark)
-    target_precompile_headers(${program} REUSE_FROM squall_pch)
-  endforeach()
-  if(NOT TARGET etcd_api)  # gRPC adds -pthread, which invalidates the precompiled header
-    target_precompile_headers(benchmark REUSE_FROM squall_pch)
-  endif()
+only_for_tier_all(benchmark core_benchmark linearizability_benchmark)
+squall_use_pch(standard_pch benchmark_tables core_benchmark linearizability_benchmark)
+if(NOT TARGET etcd_api)  # gRPC adds -pthread, which invalidates the precompiled header
+  squall_use_pch(standard_pch benchmark)
 endif()

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# One program per fuzz target. Normal builds replay its corpus (label quick). With SQUALL_FUZZ and
-# clang (preset fuzz), the programs are linked with libFuzzer and search for new inputs (label all).
+# One program per fuzz target. Normal builds replay its corpus. With SQUALL_FUZZ and
+# clang (preset fuzz), the programs are linked with libFuzzer and search for new inputs.
 # Commit an input that fails to corpus/<target>/ together with the fix, so that every build replays
 # it:
 #   cmake --preset fuzz && cmake --build --preset fuzz
@@ -9,6 +9,12 @@ add_library(fuzz_replay STATIC replay.cpp)
 target_link_libraries(fuzz_replay PUBLIC squall_options)
 
 add_custom_target(fuzz)
+set(replay_tier all)
+set(replay_only_in CONFIGURATIONS all)
+if(SQUALL_SANITIZE)
+  set(replay_tier quick)
+  set(replay_only_in)
+endif()
 
 # fuzz_target(NAME MAX_LENGTH bytes [LIBRARIES ...] [SOURCES ...])
 function(fuzz_target name)
@@ -17,9 +23,8 @@ function(fuzz_target name)
   set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
   add_executable(${program} ${name}.cpp ${arg_SOURCES})
   target_link_libraries(${program} PRIVATE ${arg_LIBRARIES} allocation_meter)
-  if(SQUALL_PCH)
-    target_precompile_headers(${program} REUSE_FROM squall_pch)
-  endif()
+  squall_use_pch(standard_pch ${program})
+  only_for_tier_all(${program})
   add_dependencies(fuzz ${program})
   if(SQUALL_FUZZ)
     target_link_options(${program} PRIVATE -fsanitize=fuzzer)
@@ -32,9 +37,9 @@ function(fuzz_target name)
     set_tests_properties(${program} PROPERTIES LABELS all TIMEOUT 300)
   else()
     target_link_libraries(${program} PRIVATE fuzz_replay)
-    add_test(NAME ${program}_corpus COMMAND ${program} ${corpus})
+    add_test(NAME ${program}_corpus ${replay_only_in} COMMAND ${program} ${corpus})
   endif()
-  set_tests_properties(${program}_corpus PROPERTIES LABELS quick TIMEOUT 60)
+  set_tests_properties(${program}_corpus PROPERTIES LABELS ${replay_tier} TIMEOUT 60)
 endfunction()
 
 fuzz_target(command MAX_LENGTH 512 LIBRARIES node_server)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shipped kinds and the reference node, with the findings of docs/results.md."""
+"""The shipped kinds and the reference node, with the findings of docs/findings.md."""
 import importlib.util
 import pathlib
 import re

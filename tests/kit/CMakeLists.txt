@@ -3,7 +3,6 @@
 # share it.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_library(raft_kit STATIC ${sources})
-if(SQUALL_PCH)
-  target_precompile_headers(raft_kit REUSE_FROM squall_pch)
-endif()
+squall_use_pch(standard_pch raft_kit)
+squall_optimize(-Og raft_kit)
 target_link_libraries(raft_kit PUBLIC raft squall_options fmt::fmt GTest::gmock)

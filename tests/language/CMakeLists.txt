@@ -2,18 +2,11 @@
 # Random scenarios over the whole language, for the reader, the writer and simulated runs.
 squall_test_objects(random_scenarios OPTIMIZED LIBRARIES commands SOURCES random_scenario.cpp)
 
-# The same test twice: 500 scenarios in the quick tier, 3,000 in the tier `all`.
-foreach(test random_runs_test many_random_runs_test)
-  set(label quick)
-  set(runs 500)
-  if(test STREQUAL "many_random_runs_test")
-    set(label all)
-    set(runs 3000)
-  endif()
-  squall_test(${test} LABEL ${label} OPTIMIZED LIBRARIES commands random_scenarios
-    SOURCES random_run.cpp random_runs_test.cpp)
-  target_compile_definitions(${test} PRIVATE SQUALL_RANDOM_RUNS=${runs})
-endforeach()
+squall_test(random_runs_test LABEL quick OPTIMIZED LIBRARIES commands random_scenarios
+  SOURCES random_run.cpp random_runs_test.cpp)
+add_test(NAME many_random_runs_test CONFIGURATIONS all COMMAND random_runs_test)
+set_tests_properties(many_random_runs_test PROPERTIES LABELS all TIMEOUT 1800 COST 1000
+  ENVIRONMENT SQUALL_SEEDS=501-3000)
 
 # The meaning of each word, simulated.
 squall_test(language_test LABEL quick LIBRARIES commands

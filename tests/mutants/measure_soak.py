@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `squall soak` on wrong Rafts, and prints the tables of docs/results.md.
+"""Measures `squall soak` on wrong Rafts, and prints the tables of docs/benchmarks.md.
 
   find     the first failing seed from seed 1; exits with 1 if a mutant escapes
   compare  the median number of seeds until a failure, random and guided by coverage

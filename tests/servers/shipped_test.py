@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shipped kinds of unmodified servers, with the findings of docs/results.md."""
+"""The shipped kinds of unmodified servers, with the findings of docs/findings.md."""
 import pathlib
 import subprocess
 import sys
