@@ -47,7 +47,7 @@ configure_file(report/page/dist/page.html ${page} COPYONLY)
 set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster Threads::Threads)
+squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster supervisor Threads::Threads)
 
 squall_part(search PCH model_pch PUBLIC engine)
 foreach(name default programs services blackbox servers)

@@ -22,7 +22,7 @@ extern char** environ;
 namespace proxy {
 namespace {
 
-constexpr int kDeadlineMs = 20'000;
+constexpr int kProgramDeadlineMs = 20'000;
 
 class ProgramTest : public testing::Test {
  protected:
@@ -48,7 +48,7 @@ class ProgramTest : public testing::Test {
   static int exit_code(pid_t pid) {
     const int ended = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
     pollfd item{ended, POLLIN, 0};
-    const bool in_time = ::poll(&item, 1, kDeadlineMs) == 1;
+    const bool in_time = ::poll(&item, 1, kProgramDeadlineMs) == 1;
     ::close(ended);
     if (!in_time) ::kill(pid, SIGKILL);
     int status = 0;

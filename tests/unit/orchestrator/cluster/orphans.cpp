@@ -12,7 +12,7 @@
 namespace cluster {
 namespace {
 
-constexpr timespec kPatience{10, 0};  // only a broken test reaches it
+constexpr timespec kOrphanPatience{10, 0};  // only a broken test reaches it
 
 }  // namespace
 
@@ -35,7 +35,7 @@ int OrphanReaper::reap_all() const {
     if (pid < 0) return reaped;
     if (pid > 0) {
       ++reaped;
-    } else if (::sigtimedwait(&child_signal_, nullptr, &kPatience) < 0) {
+    } else if (::sigtimedwait(&child_signal_, nullptr, &kOrphanPatience) < 0) {
       ADD_FAILURE() << "a process still runs after " << reaped << " ended";
       return reaped;
     }

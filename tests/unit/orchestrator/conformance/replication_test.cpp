@@ -7,7 +7,7 @@ namespace checks::spec {
 namespace {
 
 // n1 follows n2 in term 3. It has three entries, of terms 1, 2 and 2, and has committed the first.
-Trace has_three() {
+Trace follower_with_three() {
   Trace trace;
   trace.follows(3).gets({1, 2, 2}, 1).persists();
   return trace;
@@ -24,19 +24,19 @@ TEST(Appending, by_a_leader_adds_entries_of_its_term_at_the_end) {
 }
 
 TEST(Appending, by_a_follower_starts_after_the_matching_entry) {
-  EXPECT_ACCEPTED(has_three().gets({3}));
-  EXPECT_REFUSED(has_three().request().appends({3}),
+  EXPECT_ACCEPTED(follower_with_three().gets({3}));
+  EXPECT_REFUSED(follower_with_three().request().appends({3}),
                  "it received no entries from the leader of its term");
-  Trace trace = has_three();
+  Trace trace = follower_with_three();
   evidence::AppendEntries request = trace.append_entries(1);
   request.prev_log_term = {3};
   EXPECT_REFUSED(trace.from(2, request).appends({3}), "its log lacks the entry at prevLogIndex");
-  Trace more = has_three();
+  Trace more = follower_with_three();
   EXPECT_REFUSED(more.from(2, more.append_entries(1)).appends({3, 3}),
                  "the appended entries are not the last ones of the request");
-  Trace later = has_three();
+  Trace later = follower_with_three();
   EXPECT_REFUSED(later.from(2, later.append_entries(1)).appends({4}), "later term");
-  Trace stale = has_three();
+  Trace stale = follower_with_three();
   request = stale.append_entries(1);
   request.term = {2};
   EXPECT_REFUSED(stale.from(2, request).appends({2}),
@@ -45,27 +45,27 @@ TEST(Appending, by_a_follower_starts_after_the_matching_entry) {
 
 TEST(Truncating, needs_a_conflicting_entry) {
   const evidence::AppendEntries request{{3}, {1}, {1}, 2, {0}};
-  EXPECT_ACCEPTED(has_three().from(2, request).truncates(2).appends({3, 3}));
-  EXPECT_ACCEPTED(has_three().from(2, request).truncates(3).appends({3}));
-  EXPECT_REFUSED(has_three().from(2, request).truncates(2).appends({2, 3}),
+  EXPECT_ACCEPTED(follower_with_three().from(2, request).truncates(2).appends({3, 3}));
+  EXPECT_ACCEPTED(follower_with_three().from(2, request).truncates(3).appends({3}));
+  EXPECT_REFUSED(follower_with_three().from(2, request).truncates(2).appends({2, 3}),
                  "the deleted entry does not conflict with the leader's");
-  EXPECT_REFUSED(has_three().from(2, request).truncates(2).persists(),
+  EXPECT_REFUSED(follower_with_three().from(2, request).truncates(2).persists(),
                  "it deleted conflicting entries but did not append the leader's");
   const evidence::AppendEntries heartbeat{{3}, {1}, {1}, 0, {0}};
-  EXPECT_REFUSED(has_three().from(2, heartbeat).truncates(2),
+  EXPECT_REFUSED(follower_with_three().from(2, heartbeat).truncates(2),
                  "the request has no entry at the first deleted index");
   const evidence::AppendEntries first{{3}, {0}, {0}, 1, {0}};
-  EXPECT_REFUSED(has_three().from(2, first).truncates(1), "it knows to be committed");
-  EXPECT_REFUSED(has_three().timer().truncates(2),
+  EXPECT_REFUSED(follower_with_three().from(2, first).truncates(1), "it knows to be committed");
+  EXPECT_REFUSED(follower_with_three().timer().truncates(2),
                  "it received no entries from the leader of its term");
   const evidence::AppendEntries elsewhere{{3}, {1}, {2}, 2, {0}};
-  EXPECT_REFUSED(has_three().from(2, elsewhere).truncates(2),
+  EXPECT_REFUSED(follower_with_three().from(2, elsewhere).truncates(2),
                  "its log lacks the entry at prevLogIndex");
 }
 
 TEST(Rejecting, needs_a_true_reason) {
   const auto rejects = [](evidence::AppendEntries request, const std::string& reason) {
-    return has_three()
+    return follower_with_three()
         .from(2, request)
         .logs(evidence::AppendRejected{{2}, request.term, request.prev_log_index, reason});
   };
@@ -78,8 +78,9 @@ TEST(Rejecting, needs_a_true_reason) {
   EXPECT_REFUSED(rejects({{3}, {3}, {2}, 0, {0}}, "term_mismatch"),
                  "its log has the entry at prevLogIndex");
   EXPECT_REFUSED(rejects({{3}, {3}, {2}, 0, {0}}, "mood"), "the reason is unknown");
-  EXPECT_REFUSED(has_three().timer().logs(evidence::AppendRejected{{2}, {3}, {3}, "old_term"}),
-                 "it received no such request");
+  EXPECT_REFUSED(
+      follower_with_three().timer().logs(evidence::AppendRejected{{2}, {3}, {3}, "old_term"}),
+      "it received no such request");
 }
 
 TEST(Progress, follows_acknowledgements_and_rejections) {
@@ -120,7 +121,7 @@ TEST(Progress, follows_acknowledgements_and_rejections) {
   EXPECT_REFUSED(
       leads().timer().logs(evidence::ProgressChanged{{4}, "probe", "snapshot", {0}, {1}}),
       "the follower is not a member");
-  EXPECT_REFUSED(has_three().timer().logs(replicates), "it is not a leader");
+  EXPECT_REFUSED(follower_with_three().timer().logs(replicates), "it is not a leader");
 
   const auto replicating = [&] {
     return leads()
@@ -149,7 +150,7 @@ TEST(Progress, follows_acknowledgements_and_rejections) {
 // n1 leads term 4 and has six entries, of terms 1, 2, 2, 4, 4 and 4. n2 has acknowledged the first;
 // the others are in flight.
 Trace has_six() {
-  Trace trace = has_three();
+  Trace trace = follower_with_three();
   trace.leads(4).request().appends({4, 4, 4}).from(2, appended(4, 1));
   return trace.logs(evidence::ProgressChanged{{2}, "probe", "replicate", {1}, {7}});
 }
@@ -233,7 +234,7 @@ TEST(Committing, happens_as_soon_as_a_quorum_has_acknowledged) {
 }
 
 TEST(Committing, never_counts_copies_of_an_earlier_terms_entry) {
-  Trace trace = has_three();
+  Trace trace = follower_with_three();
   trace.leads(4);
   EXPECT_ACCEPTED(trace);
   EXPECT_REFUSED(trace.from(2, appended(4, 3)).commits(3, {3, 3, 0}),
@@ -241,36 +242,43 @@ TEST(Committing, never_counts_copies_of_an_earlier_terms_entry) {
 }
 
 TEST(Committing, by_a_follower_obeys_the_leaders_commit_index) {
-  EXPECT_ACCEPTED(has_three().from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {2}}).commits(2));
-  EXPECT_ACCEPTED(has_three().from(2, evidence::AppendEntries{{3}, {2}, {2}, 0, {3}}).commits(2));
-  EXPECT_REFUSED(has_three().from(2, evidence::AppendEntries{{3}, {2}, {2}, 0, {3}}).commits(3),
-                 "the commit index does not follow from the leader's message");
-  EXPECT_REFUSED(has_three().from(2, evidence::AppendEntries{{3}, {3}, {3}, 0, {3}}).commits(3),
-                 "its log does not have the entries that were sent");
-  EXPECT_REFUSED(has_three().timer().commits(2),
-                 "it received no commit index from the leader of its term");
+  EXPECT_ACCEPTED(
+      follower_with_three().from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {2}}).commits(2));
+  EXPECT_ACCEPTED(
+      follower_with_three().from(2, evidence::AppendEntries{{3}, {2}, {2}, 0, {3}}).commits(2));
   EXPECT_REFUSED(
-      has_three().from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {2}}).commits(2, {2, 2, 0}),
-      "only a leader commits by counting");
-  EXPECT_REFUSED(has_three().from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {1}}).commits(1),
-                 "to a higher one");
-  EXPECT_REFUSED(has_three()
+      follower_with_three().from(2, evidence::AppendEntries{{3}, {2}, {2}, 0, {3}}).commits(3),
+      "the commit index does not follow from the leader's message");
+  EXPECT_REFUSED(
+      follower_with_three().from(2, evidence::AppendEntries{{3}, {3}, {3}, 0, {3}}).commits(3),
+      "its log does not have the entries that were sent");
+  EXPECT_REFUSED(follower_with_three().timer().commits(2),
+                 "it received no commit index from the leader of its term");
+  EXPECT_REFUSED(follower_with_three()
+                     .from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {2}})
+                     .commits(2, {2, 2, 0}),
+                 "only a leader commits by counting");
+  EXPECT_REFUSED(
+      follower_with_three().from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {1}}).commits(1),
+      "to a higher one");
+  EXPECT_REFUSED(follower_with_three()
                      .from(2, evidence::AppendEntries{{3}, {3}, {2}, 0, {2}})
                      .logs(evidence::CommitAdvanced{{1}, {2}, {2}, 5, {}, {}}),
                  "its log has another entry at this index");
 }
 
 TEST(Applying, goes_in_order_through_committed_and_durable_entries) {
-  EXPECT_ACCEPTED(has_three().applies(1));
-  EXPECT_REFUSED(has_three().applies(2), "the entry is not committed");
+  EXPECT_ACCEPTED(follower_with_three().applies(1));
+  EXPECT_REFUSED(follower_with_three().applies(2), "the entry is not committed");
   EXPECT_REFUSED(Trace().follows(3).gets({1, 2}, 1).applies(1),
                  "the entry is not durable on this node, which could lose it in a crash");
+  EXPECT_REFUSED(follower_with_three().applies(1).logs(
+                     evidence::Applied{{{{{1}, {1}, 1}, {}, 0, {}, "noop"}}, {1}, {}}),
+                 "the first entry does not follow the last applied one");
   EXPECT_REFUSED(
-      has_three().applies(1).logs(evidence::Applied{{{{{1}, {1}, 1}, {}, 0, {}, "noop"}}, {1}, {}}),
-      "the first entry does not follow the last applied one");
-  EXPECT_REFUSED(has_three().logs(evidence::Applied{{{{{1}, {2}, 1}, {}, 0, {}, "noop"}}, {1}, {}}),
-                 "the applied entry differs from the one in its log");
-  EXPECT_REFUSED(has_three().applies(1, "configuration"),
+      follower_with_three().logs(evidence::Applied{{{{{1}, {2}, 1}, {}, 0, {}, "noop"}}, {1}, {}}),
+      "the applied entry differs from the one in its log");
+  EXPECT_REFUSED(follower_with_three().applies(1, "configuration"),
                  "the applied entry and the log disagree on whether this is a configuration");
 }
 
@@ -347,7 +355,7 @@ TEST(Reading, from_a_new_leader_waits_for_its_first_commit) {
 }
 
 TEST(Reading, goes_through_the_log_without_read_index) {
-  EXPECT_REFUSED(has_three()
+  EXPECT_REFUSED(follower_with_three()
                      .applies(1)
                      .from(2, evidence::ReadIndexReply{{3}, {3}, true, {1}})
                      .logs(evidence::ReadServed{"c1", 1, "k", {1}, {1}, 0}),
