@@ -17,9 +17,9 @@ endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-g -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # These passes take a fifth of the compile time, and the soak is no faster with them.
+  # These passes cost much compile time, and gain the soak almost nothing.
   string(APPEND CMAKE_CXX_FLAGS_RELEASE " -fno-devirtualize-speculatively"
-    " -fno-expensive-optimizations -fno-gcse -fno-inline-functions -fno-ipa-icf -fno-ipa-modref"
+    " -fno-expensive-optimizations -fno-gcse -fno-ipa-icf -fno-ipa-modref"
     " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-thread-jumps -fno-tree-pre -fno-tree-pta"
     " -fno-tree-vectorize -fno-tree-vrp")
 endif()

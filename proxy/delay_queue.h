@@ -56,9 +56,9 @@ class DelayQueue {
     std::uint64_t sequence;
     std::size_t slot;  // of values_
   };
-  static bool later(const Entry& a, const Entry& b) {
+  static constexpr auto later = [](const Entry& a, const Entry& b) {
     return a.due != b.due ? a.due > b.due : a.sequence > b.sequence;
-  }
+  };
 
   std::vector<Entry> heap_;
   std::vector<T> values_;

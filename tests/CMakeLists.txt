@@ -40,6 +40,10 @@ function(add_to_suite_programs folder)
   endforeach()
 endfunction()
 
+# The properties of a test that runs light clusters in real time. Such tests mostly wait, so they
+# start first and run beside each other, not beside tests that would starve them.
+set(MOSTLY_WAITS COST 5000)
+
 # These run, on many random inputs, code that other tests cover too. Under the address sanitizer
 # they belong to the tier `suite`.
 set(repetitive_cases Writer.random* Writer.generated* *RandomRuns*/1 *RandomRuns*/2 *RandomRuns*/3
@@ -50,7 +54,7 @@ set(repetitive_cases Writer.random* Writer.generated* *RandomRuns*/1 *RandomRuns
 #   squall_test(NAME LABEL quick|suite|all [PROCESSES] [OPTIMIZED] [SLOW filter] [LONG filter]
 #     LIBRARIES ... SOURCES ...)
 # Each GoogleTest case is a ctest case of that label; a program of the tier `all` is one ctest case.
-# PROCESSES says that the cases start clusters: each then runs alone, so that none starves another.
+# PROCESSES says that the cases start clusters: see MOSTLY_WAITS. Under a sanitizer they run alone.
 # The cases that match the GoogleTest filter SLOW belong to the tier `suite`. Those of them that
 # also match LONG belong to the tier `all`.
 function(squall_test name)
@@ -70,8 +74,10 @@ function(squall_test name)
     set(timeout 1800)
   endif()
   set(properties TIMEOUT ${timeout})
-  if(arg_PROCESSES)
+  if(arg_PROCESSES AND SQUALL_SANITIZE)
     list(APPEND properties RUN_SERIAL ON)
+  elseif(arg_PROCESSES)
+    list(APPEND properties ${MOSTLY_WAITS})
   endif()
   if(arg_LABEL STREQUAL "all")
     only_for_tier_all(${name})

@@ -53,6 +53,10 @@ class Libraft(Case):
         self.squall(USAGE, "run", "--simulate", self.scenario("libraft", "elect: n1, elect: n2"),
                     says="timers are frozen")
 
+    def test_the_scenario_of_figure_8_fails(self):
+        self.squall(FAIL, "run", "--simulate", "--kind", "libraft", "lab/figure8",
+                    says="commit_safety.old_term")
+
     def test_soak_finds_figure_8(self):
         self.squall(FAIL, *SOAK, "libraft", "--seeds", 50, "--checks", "commit_safety",
                     says="by counting its replicas")

@@ -2,6 +2,7 @@
 # Solutions of the MIT lab, and other programs in virtual time.
 squall_script_test(lab lockstep_test Lockstep suite)
 squall_script_test(lab lab_test Solutions suite RESOURCE_LOCK go)
+squall_script_test(lab lab_test UnusualSolutions all RESOURCE_LOCK go)
 squall_script_test(lab lab_test Failures suite RESOURCE_LOCK go)
 squall_script_test(lab grader_test Grader suite RESOURCE_LOCK go)
 squall_script_test(lab grader_test Editions all RESOURCE_LOCK go)

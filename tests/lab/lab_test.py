@@ -68,12 +68,6 @@ class Solutions(LabCase):
         self.squall(PASS, "run", "--kind", f"lab:{folder}", LAB / "persist3.yaml")
         self.squall(PASS, "soak", "--kind", f"lab:{folder.parent}", "--simulate", "--seeds", "4")
 
-    def test_it_builds_with_gocache_in_place_of_home(self):
-        with unittest.mock.patch.dict(os.environ):
-            for name in ("HOME", "GOPATH", "GOMODCACHE"):
-                os.environ.pop(name, None)
-            self.run_lab(PASS, "basic_agree", "--simulate", says="Building")
-
     def test_an_unfinished_solution_is_told_what_it_lacks(self):
         forgets = [("rf.persister.SaveRaftState(state)", "")]
         self.run_lab(USAGE, "persist1", changes=forgets, year=2020,
@@ -86,6 +80,29 @@ class Solutions(LabCase):
         folder = lay_out(self.folder, changes=skeleton)
         self.squall(PASS, "run", "--kind", f"lab:{folder}", "--simulate", LAB, "--tag", "part_a",
                     says="3 of 3 passed")
+
+    def test_a_compile_error_points_into_the_students_file(self):
+        self.run_lab(USAGE, "count", changes=[(LEADS, "\trf.role = boss\n")],
+                     says="my 2025/src/raft1/election.go:\\d+:\\d+: undefined: boss")
+
+    def test_a_wrong_folder_is_named(self):
+        scenario = LAB / "count.yaml"
+        self.squall(USAGE, "run", "--kind", "lab:absent", scenario, says="no folder /.*/absent")
+        self.squall(USAGE, "run", "--kind", "lab:.", scenario, says="has func Make")
+        self.squall(HARNESS_ERROR, "run", "--kind", "lab", scenario, says="--kind lab:PATH")
+
+    def test_validate_builds_nothing(self):
+        lay_out(self.folder / "mine")
+        self.squall(PASS, "validate", self.scenario('"lab:mine"'))
+        self.assertFalse((self.folder / "cache").exists())
+
+
+class UnusualSolutions(LabCase):
+    def test_it_builds_with_gocache_in_place_of_home(self):
+        with unittest.mock.patch.dict(os.environ):
+            for name in ("HOME", "GOPATH", "GOMODCACHE"):
+                os.environ.pop(name, None)
+            self.run_lab(PASS, "basic_agree", "--simulate", says="Building")
 
     def test_a_node_without_snapshots_of_its_own_restarts_from_its_leaders(self):
         folder = lay_out(self.folder)
@@ -119,21 +136,6 @@ panic(err) } }
         (lay_out(self.folder / "my 2025") / "ids.go").write_text(
             'package raft\nimport _ "example.invalid/ids"\n')
         self.run_lab(USAGE, "count", says="example.invalid/ids.* `go mod download`")
-
-    def test_a_compile_error_points_into_the_students_file(self):
-        self.run_lab(USAGE, "count", changes=[(LEADS, "\trf.role = boss\n")],
-                     says="my 2025/src/raft1/election.go:\\d+:\\d+: undefined: boss")
-
-    def test_a_wrong_folder_is_named(self):
-        scenario = LAB / "count.yaml"
-        self.squall(USAGE, "run", "--kind", "lab:absent", scenario, says="no folder /.*/absent")
-        self.squall(USAGE, "run", "--kind", "lab:.", scenario, says="has func Make")
-        self.squall(HARNESS_ERROR, "run", "--kind", "lab", scenario, says="--kind lab:PATH")
-
-    def test_validate_builds_nothing(self):
-        lay_out(self.folder / "mine")
-        self.squall(PASS, "validate", self.scenario('"lab:mine"'))
-        self.assertFalse((self.folder / "cache").exists())
 
 
 class Failures(LabCase):

@@ -6,7 +6,7 @@ add_test(NAME gallery.check COMMAND ${gallery} check)
 set_tests_properties(gallery.check PROPERTIES LABELS quick TIMEOUT 300)
 
 add_test(NAME gallery.figure_8 COMMAND ${gallery} table old_term_committed_by_counting)
-set_tests_properties(gallery.figure_8 PROPERTIES LABELS suite TIMEOUT 600 RUN_SERIAL ON)
+set_tests_properties(gallery.figure_8 PROPERTIES LABELS suite TIMEOUT 600 RESOURCE_LOCK gallery)
 
 foreach(command table prove testbed)
   add_test(NAME gallery.${command} CONFIGURATIONS all COMMAND ${gallery} ${command})

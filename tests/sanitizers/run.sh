@@ -9,7 +9,7 @@ tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --paral
 if [ "$1" = asan ]; then
   tests -L quick
   tests -L suite -R '^scenario\.simulated\.(guide|production)|^soak\.(default|processes)'
-  tests -C all -R '^scenario\.processes\.(first_light|[a-z]+/)'
+  tests -C all -R '^scenario\.processes\.(sample|short)'
 else
   # The code with threads: the disk of a node, the compressor, the judge that reads ahead of a busy
   # simulation, and the watchdog of a library.

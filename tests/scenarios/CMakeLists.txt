@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# Every shipped scenario must pass: simulated, and on processes, one at a time. On processes an
-# unknown verdict, of a machine too busy to judge times on, is tried again; simulated it is a
-# failure. The long suites take minutes of real time, so only the tier `all` runs them on processes,
-# several scenarios at a time. Of the others, the tier `suite` runs a sample on processes.
+# Every shipped scenario must pass, simulated and on processes. On processes they mostly wait, so
+# several run at once, and a verdict `unknown` from a machine too busy to judge times on is tried
+# again; simulated it is a failure. The tier `suite` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
 set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
   faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart
@@ -42,13 +41,19 @@ foreach(file ${files})
     scenario_test(scenario.simulated.${name} suite COMMAND run --simulate ${path})
   else()
     scenario_test(scenario.simulated.${name} quick COMMAND run --simulate ${path})
-    set(tier all)
     if(name IN_LIST sample)
-      set(tier suite)
+      list(APPEND sample_paths ${path})
+    else()
+      list(APPEND short_paths ${path})
     endif()
-    scenario_test(scenario.processes.${name} ${tier} PROCESSES COMMAND run ${path})
   endif()
 endforeach()
+set(jobs 4)
+if(SQUALL_SANITIZE)
+  set(jobs 1)
+endif()
+scenario_test(scenario.processes.sample suite PROCESSES COMMAND run ${sample_paths} --jobs ${jobs})
+scenario_test(scenario.processes.short all PROCESSES COMMAND run ${short_paths} --jobs ${jobs})
 foreach(suite ${long_suites})
   file(GLOB_RECURSE paths ${CMAKE_SOURCE_DIR}/scenarios/${suite}/*.yaml)
   # Debian 12's etcd sometimes fails it, and rightly so. tests/servers runs it on the toy server.
@@ -66,7 +71,7 @@ foreach(grammar gentle default brutal programs blackbox)
   scenario_test(soak.${grammar} suite
     COMMAND soak ${CMAKE_SOURCE_DIR}/scenarios/soak/${grammar}.yaml --simulate --seeds 21..50)
 endforeach()
-scenario_test(soak.processes suite PROCESSES COMMAND soak --seed 1 --seeds 3)
+scenario_test(soak.processes suite PROCESSES COMMAND soak --seed 1 --seeds 3 --jobs 3)
 add_test(NAME soak.campaigns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/campaigns.sh $<TARGET_FILE:squall>)
 set_tests_properties(soak.campaigns PROPERTIES LABELS suite TIMEOUT 300)
 add_test(NAME soak.commands COMMAND python3 -B -m unittest soak_test
