@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Three tiers, each a ctest label:
-#   quick   unit, golden, format and naming; a minute at most in all
+#   quick   unit, golden and property tests
 #   suite   scenarios simulated, and a sample on processes; eight minutes with quick
 #   all     sanitizers, sweeps, long properties; eighty minutes at most with the others
 # `ctest` runs quick and suite; `ctest -C all` runs everything; `ctest -L quick` one tier.
@@ -41,7 +41,7 @@ function(add_to_suite_programs folder)
 endfunction()
 
 # The properties of a test that runs light clusters in real time. Such tests mostly wait, so they
-# start first and run beside each other, not beside tests that would starve them.
+# start first: on few cores they then run beside each other, and seldom beside a CPU-bound test.
 set(MOSTLY_WAITS COST 5000)
 
 # These run, on many random inputs, code that other tests cover too. Under the address sanitizer

@@ -10,9 +10,10 @@ function(kinds_test name label)
   if(label STREQUAL "all")
     set(only CONFIGURATIONS all)
   endif()
-  add_test(NAME kinds.${name} ${only} COMMAND ${PYTHON} -B -m unittest ${name}
+  add_test(NAME kinds.${name} ${only} COMMAND ${PYTHON} -B run_cases.py ${name}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(kinds.${name} PROPERTIES LABELS ${label} TIMEOUT 900 ${ARGN}
+    SKIP_RETURN_CODE 77
     ENVIRONMENT "SQUALL=$<TARGET_FILE:squall>;CXX=${CMAKE_CXX_COMPILER}")
 endfunction()
 

@@ -17,9 +17,9 @@ def flags_by_source(root: Path, build: Path) -> dict[Path, Flags]:
     found = {}
     for entry in json.loads((build / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"])
-        # Warnings are the compiler's business.
+        # Warnings and optimizer passes are the compiler's business.
         found[Path(entry["file"])] = tuple(word for word in words[1:words.index("-o")]
-                                           if not word.startswith(("-W", "--param")))
+                                           if not word.startswith(("-W", "--param", "-fno-", "-m")))
     return found
 
 

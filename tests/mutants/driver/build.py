@@ -13,7 +13,6 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -106,10 +105,15 @@ class Build:
         command[command.index("-c") + 1] = str(source)
         headers = output.with_suffix(".d")
         command += ["-MD", "-MF", str(headers)]
+        # The list of headers omits those in a precompiled one.
+        precompiled = [Path(entry["directory"], word + ".gch") for word in command
+                       if word.endswith("cmake_pch.hxx")]
 
         def fingerprint():
             files = shlex.split(headers.read_text().replace("\\\n", ""))[1:]
-            return repr([command] + [_content_digest(Path(entry["directory"], f)) for f in files])
+            built_at = [path.stat().st_mtime_ns for path in precompiled if path.exists()]
+            return repr([command, built_at] +
+                        [_content_digest(Path(entry["directory"], f)) for f in files])
 
         output.parent.mkdir(parents=True, exist_ok=True)
         with open(output.with_suffix(".stamp"), "a+") as stamp:
@@ -117,7 +121,7 @@ class Build:
             stamp.seek(0)
             if not (output.exists() and headers.exists() and stamp.read() == fingerprint()):
                 stamp.truncate(0)
-                _call((["ccache"] if shutil.which("ccache") else []) + command, entry["directory"])
+                _call(command, entry["directory"])
                 stamp.write(fingerprint())
         return output
 
