@@ -14,7 +14,7 @@ void add_kinds(CLI::App& app, Command& chosen) {
       ->default_str("all built-in kinds");
   CLI::Option* verify =
       kinds->add_flag("--verify")
-          ->description("run each kind: smoke-test a server, check others for determinism");
+          ->description("execute each kind: smoke-test a server, check others for determinism");
   kinds->callback(
       [=, &chosen] { chosen = [=] { return commands::kinds(*sources, verify->count() > 0); }; });
 }

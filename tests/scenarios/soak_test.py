@@ -31,7 +31,7 @@ class Terminal(Case):
 
         read_until(rb"last violation: none.*\x1b\[.*[1-9]\d* seeds done")
         soak.send_signal(signal.SIGINT)
-        read_until(rb"passed, 0 failed.*--resume goes on")
+        read_until(rb"passed, 0 failed.*--resume continues")
         self.assertEqual(soak.wait(), 130)
         lines = re.sub(rb"\x1b\[[0-9;?]*[a-zA-Z]", b"", screen).decode().splitlines()
         self.assertLessEqual(max(map(len, lines)), 80)
