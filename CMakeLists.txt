@@ -20,8 +20,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # These passes cost much compile time, and gain the soak almost nothing.
   string(APPEND CMAKE_CXX_FLAGS_RELEASE " -fno-devirtualize-speculatively"
     " -fno-expensive-optimizations -fno-gcse -fno-ipa-icf -fno-ipa-modref"
-    " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-thread-jumps -fno-tree-pre -fno-tree-pta"
-    " -fno-tree-vectorize -fno-tree-vrp")
+    " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-tree-pta -fno-tree-vectorize")
 endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 if(SQUALL_SANITIZE)  # optimising instrumented code takes longer than the tests gain from it
