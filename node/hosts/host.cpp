@@ -116,6 +116,10 @@ void Host::on_control_message(Control& input) {
     on_join(*join);
   } else if (const auto* set = std::get_if<SetProcess>(&input.message)) {
     on_set_process(*set);
+  } else if (const auto* sample = std::get_if<SampleReplica>(&input.message)) {
+    on_sample(*sample);
+  } else if (const auto* order = std::get_if<Maintain>(&input.message)) {
+    on_maintain(*order);
   } else if (std::holds_alternative<Stop>(input.message)) {
     on_stop_request();
   }

@@ -51,6 +51,8 @@ class Host : public Node {
   virtual void on_reset(const ResetConnections& /*reset*/) {}
   virtual void on_join(const Join& /*join*/) {}
   virtual void on_set_process(const SetProcess& /*set*/) {}
+  virtual void on_sample(const SampleReplica& /*sample*/) {}
+  virtual void on_maintain(const Maintain& /*order*/) {}
   virtual void on_stop_request() { stop(); }  // calls stop(), now or later
   virtual void on_stop() {}
   virtual bool hears_before_go() const { return false; }

@@ -58,6 +58,7 @@ class Child {
   virtual void terminate() = 0;
   virtual void quit() = 0;
   virtual void kill() = 0;
+  virtual void signal(int number) = 0;
   // Returns true once all its processes are stopped. Poll it until then.
   virtual bool pause() = 0;
   virtual void resume() = 0;

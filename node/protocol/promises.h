@@ -34,7 +34,12 @@ struct Promises {
   bool writes_once = true;
   Isolation isolation = Isolation::strict_serializable;
   Delivery events = Delivery::exactly_once;
+  // False: the scenario has a `recover` step that may lose writes. No kind file says this.
+  bool survives_recovery = true;
 
+  bool keeps_writes() const {
+    return survives_power_loss && survives_failover && survives_recovery;
+  }
   // Whether any way to read may show an older state.
   bool may_lag() const {
     return !fresh_reads || !fresh_set_reads || isolation != Isolation::strict_serializable;

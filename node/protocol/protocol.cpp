@@ -15,8 +15,9 @@
 namespace node {
 namespace {
 
-constexpr std::array kOpKinds{"get", "put",     "append", "cas",     "add",          "read_set",
-                              "txn", "acquire", "renew",  "release", "fenced_write", "watch"};
+constexpr std::array kOpKinds{"get",          "put",    "append",  "cas",   "add",
+                              "read_set",     "txn",    "acquire", "renew", "release",
+                              "fenced_write", "delete", "watch"};
 constexpr std::array kClientErrors{"not_leader", "transferring", "overloaded", "unconfirmed",
                                    "stale",      "expired",      "malformed",  "mismatch",
                                    "indefinite", "truncated"};
@@ -131,6 +132,32 @@ std::string encode_one(const Join& join) {
 std::string encode_one(const SetProcess& set) {
   Writer writer("set_process");
   writer.field("id", set.id).field("process", set.process).field("state", name_of(set.state));
+  return writer.finish();
+}
+
+std::string encode_one(const SampleReplica& sample) {
+  Writer writer("sample_replica");
+  writer.field("id", sample.id);
+  if (sample.position) writer.field("position", *sample.position);
+  return writer.finish();
+}
+
+std::string encode_one(const Sampled& sampled) {
+  Writer writer("sampled");
+  writer.field("id", sampled.id);
+  if (sampled.position) writer.field("position", *sampled.position);
+  return writer.finish();
+}
+
+std::string encode_one(const Maintain& order) {
+  Writer writer("maintain");
+  writer.field("id", order.id).field("action", order.action).field("command", order.command);
+  return writer.field("states", order.states).field("timeout_us", order.timeout.count()).finish();
+}
+
+std::string encode_one(const Maintained& end) {
+  Writer writer("maintained");
+  writer.field("id", end.id).field("outcome", name_of(end.outcome)).field("text", end.text);
   return writer.finish();
 }
 
@@ -249,6 +276,9 @@ class Reader : public JsonFields {
     if (!digest) fail(fmt::format("{} is not 16 hexadecimal digits", name));
     return digest.value_or(0);
   }
+  std::optional<std::uint64_t> position() {
+    return has("position") ? std::optional(number("position")) : std::nullopt;
+  }
   std::vector<raft::NodeId> nodes(std::string_view name) { return read_nodes(*this, name); }
   template <class Enum>
   Enum one_of(std::string_view name, Enum last) {
@@ -318,6 +348,11 @@ ToNode read_to_node(Reader& in) {
   if (type == "set_process")
     return SetProcess{in.number("id"), in.text("process"),
                       in.one_of("state", ProcessState::killed)};
+  if (type == "sample_replica") return SampleReplica{in.number("id"), in.position()};
+  if (type == "maintain") {
+    return Maintain{in.number("id"), in.text("action"), in.texts("command"), in.nodes("states"),
+                    raft::Duration(in.number("timeout_us", INT64_MAX))};
+  }
   if (type == "watch") return Watch{in.flag("progress"), in.texts("events")};
   if (type == FreezeTimers::kName) {
     return ChangeMachine{in.number("id"), FreezeTimers{in.flag("frozen")}};
@@ -412,6 +447,11 @@ FromNode read_from_node(Reader& in) {
   if (type == "status") return read_status(in);
   if (type == "answer") return read_answer(in);
   if (type == "machine_changed") return MachineChanged{in.number("id")};
+  if (type == "sampled") return Sampled{in.number("id"), in.position()};
+  if (type == "maintained") {
+    return Maintained{in.number("id"), in.one_of("outcome", Maintained::Outcome::aborted),
+                      in.text("text")};
+  }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");
   return {};
@@ -455,6 +495,11 @@ const char* name_of(OpKind kind) {
 const char* name_of(ProcessState state) {
   constexpr std::array kNames{"running", "paused", "terminated", "killed"};
   return kNames.at(static_cast<std::size_t>(state));
+}
+
+const char* name_of(Maintained::Outcome outcome) {
+  constexpr std::array kNames{"done", "failed", "aborted"};
+  return kNames.at(static_cast<std::size_t>(outcome));
 }
 
 const char* name_of(ClientError error) {

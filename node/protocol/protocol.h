@@ -12,7 +12,9 @@
 //   {"type":"reset_connections","port":2380}
 //   {"type":"join","members":["n1","n2","n3","n4"]}
 //   {"type":"set_process","id":9,"process":"sentinel","state":"paused"}
-//                                         only a node that sends packets acts on these three
+//   {"type":"sample_replica","id":10,"position":57}
+//   {"type":"maintain","id":11,"action":"compact","command":[],"states":[],"timeout_us":5000000}
+//                                         only a node that sends packets acts on these five
 //   {"type":"status_request","id":3}
 //   {"type":"watch","progress":true,"events":["vote_granted"]}
 //                                         send a `logged` message for each of these events and, if
@@ -36,6 +38,8 @@
 //                                         transfer; later status messages show how it ends
 //   {"type":"answer","id":4,"outcome":"refused","reason":"not_leader","leader":"n2"}
 //   {"type":"machine_changed","id":7}     the machine fault with this id is in effect
+//   {"type":"sampled","id":10,"position":57}
+//   {"type":"maintained","id":11,"outcome":"failed","text":"exit code 1"}
 //   {"type":"logged","event":"vote_granted"}
 //                                         the node wrote this event to its log
 //                                         (docs/reference/evidence.md)
@@ -71,6 +75,7 @@ enum class OpKind : std::uint8_t {
   renew,
   release,
   fenced_write,
+  remove,  // "delete"
   watch,
 };
 constexpr bool is_of_register(OpKind kind) {
@@ -212,6 +217,35 @@ struct SetProcess {
   ProcessState state = ProcessState::running;
 };
 
+// Has a server's host log the position and the digest of its replica.
+struct SampleReplica {
+  std::uint64_t id = 0;
+  std::optional<std::uint64_t> position{};  // a past one, if the server can still read it
+};
+struct Sampled {
+  std::uint64_t id = 0;
+  std::optional<std::uint64_t> position{};  // nullopt: the server gave no sample
+};
+
+// Runs an action of a server's kind, or else a command.
+struct Maintain {
+  std::uint64_t id = 0;
+  std::string action{};
+  std::vector<std::string> command{};
+  std::vector<raft::NodeId> states{};  // a word with {states} is repeated for each of these nodes
+  raft::Duration timeout{};            // then the command is killed
+};
+struct Maintained {
+  enum class Outcome : std::uint8_t {
+    done,
+    failed,   // it ran to its end
+    aborted,  // it could not start, or did not end
+  };
+  std::uint64_t id = 0;
+  Outcome outcome = Outcome::done;
+  std::string text{};  // why it is not done
+};
+
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.
 struct ChangeMachine {
   std::uint64_t id = 0;
@@ -245,11 +279,12 @@ struct Ready {
   std::int64_t pid = 0;
 };
 
-using ToNode = proxy::Outlined<
-    std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers, TransferLeadership,
-                 ChangeMachine, Watch, ResetConnections, Join, SetProcess>>;
-using FromNode = proxy::Outlined<
-    std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged, Logged>>;
+using ToNode =
+    proxy::Outlined<std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers,
+                                 TransferLeadership, ChangeMachine, Watch, ResetConnections, Join,
+                                 SetProcess, SampleReplica, Maintain>>;
+using FromNode = proxy::Outlined<std::variant<Ready, Accepted, ClientReply, Status, Answer,
+                                              MachineChanged, Logged, Sampled, Maintained>>;
 
 inline constexpr std::size_t kMaxClientName = 64;
 inline constexpr std::size_t kMaxKey = 4096;
@@ -265,6 +300,7 @@ squall::Result<FromNode> decode_from_node(std::string_view json);
 const char* name_of(OpKind kind);
 const char* name_of(ClientError error);
 const char* name_of(ProcessState state);
+const char* name_of(Maintained::Outcome outcome);
 std::optional<OpKind> op_kind_from(std::string_view name);
 // The events of a node's log that a Watch can name: all but those of its start.
 const std::vector<std::string_view>& logged_events();

@@ -48,6 +48,33 @@ std::int64_t number_field(const FieldsJson& object, const char* name, std::int64
   return field.get<std::int64_t>();
 }
 
+// 0 if the object lacks it.
+std::int64_t optional_number_field(const FieldsJson& object, const char* name) {
+  return field_or_null(object, name).is_null() ? 0 : number_field(object, name);
+}
+
+bool flag_field(const FieldsJson& object, const char* name) {
+  const FieldsJson& field = field_or_null(object, name);
+  if (!field.is_null() && !field.is_boolean()) throw BadField(name, "true or false");
+  return field == true;
+}
+
+WatchEvent event_in(const FieldsJson& object) {
+  const std::int64_t revision = number_field(object, "revision", 1);
+  if (!field_or_null(object, "value").is_string()) {
+    if (flag_field(object, "deleted")) return {revision, {}, WatchEvent::Type::deletion};
+    if (flag_field(object, "progress")) return {revision, {}, WatchEvent::Type::progress};
+  }
+  return {revision, text_field(object, "value")};
+}
+
+FieldsJson json_of_event(const WatchEvent& event) {
+  if (event.type == WatchEvent::Type::write)
+    return {{"revision", event.revision}, {"value", event.value}};
+  return {{"revision", event.revision},
+          {event.type == WatchEvent::Type::deletion ? "deleted" : "progress", true}};
+}
+
 const FieldsJson& list_field(const FieldsJson& object, const char* name) {
   const FieldsJson& field = field_or_null(object, name);
   if (!field.is_array()) throw BadField(name, "a list");
@@ -107,6 +134,9 @@ RequestFields request_in(OpKind kind, const FieldsJson& object) {
     request.stream = number_field(object, "stream");
     request.after = number_field(object, "after");
     request.wait_ms = number_field(object, "wait_ms");
+    request.subscription = optional_number_field(object, "subscription");
+    request.pause_ms = optional_number_field(object, "pause_ms");
+    request.progress = flag_field(object, "progress");
   }
   return request;
 }
@@ -126,7 +156,10 @@ ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
       reply.ttl_ms = number_field(object, "ttl_ms", 1, kMaxTtlMs);
   } else if (kind == OpKind::watch) {
     for (const FieldsJson& event : list_field(object, "events"))
-      reply.events.push_back({number_field(event, "revision", 1), text_field(event, "value")});
+      reply.events.push_back(event_in(event));
+    reply.compacted = optional_number_field(object, "compacted");
+  } else if (kind == OpKind::remove) {
+    reply.revision = optional_number_field(object, "revision");
   }
   return reply;
 }
@@ -169,6 +202,9 @@ std::string text_of(OpKind kind, const RequestFields& request) {
     object["stream"] = request.stream;
     object["after"] = request.after;
     object["wait_ms"] = request.wait_ms;
+    if (request.subscription != 0) object["subscription"] = request.subscription;
+    if (request.pause_ms != 0) object["pause_ms"] = request.pause_ms;
+    if (request.progress) object["progress"] = true;
   }
   return dump_fields(object);
 }
@@ -186,8 +222,10 @@ std::string text_of(OpKind kind, const ReplyFields& reply) {
   if (kind == OpKind::watch) {
     FieldsJson& events = object["events"] = FieldsJson::array();
     for (const WatchEvent& event : reply.events)
-      events.push_back({{"revision", event.revision}, {"value", event.value}});
+      events.push_back(json_of_event(event));
+    if (reply.compacted != 0) object["compacted"] = reply.compacted;
   }
+  if (kind == OpKind::remove && reply.revision != 0) object["revision"] = reply.revision;
   return dump_fields(object);
 }
 

@@ -24,8 +24,14 @@ struct TxnStep {
 };
 
 struct WatchEvent {
+  enum class Type : std::uint8_t {
+    write,
+    deletion,
+    progress,  // no change: the stream has delivered all events up to the revision
+  };
   std::int64_t revision = 0;
-  std::string value{};
+  std::string value{};  // of a write
+  Type type = Type::write;
   friend bool operator==(const WatchEvent&, const WatchEvent&) = default;
 };
 
@@ -41,6 +47,10 @@ struct RequestFields {
   std::int64_t stream = 0;     // watch
   std::int64_t after = 0;      // watch
   std::int64_t wait_ms = 0;    // watch
+  // A watch has these only if they are set.
+  std::int64_t subscription = 0;  // counts the times that the watcher began anew, without resuming
+  std::int64_t pause_ms = 0;      // after each event that the driver reads from this stream
+  bool progress = false;          // asks the server for a progress notification
   friend bool operator==(const RequestFields&, const RequestFields&) = default;
 };
 
@@ -51,6 +61,8 @@ struct ReplyFields {
   std::string lease{};                   // acquire
   std::optional<std::int64_t> ttl_ms{};  // acquire, if the server says what it granted
   std::vector<WatchEvent> events{};      // watch
+  std::int64_t compacted = 0;  // watch: the stream has ended, and only this revision on remains
+  std::int64_t revision = 0;   // delete; 0: the key was absent
   friend bool operator==(const ReplyFields&, const ReplyFields&) = default;
 };
 

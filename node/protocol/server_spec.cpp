@@ -7,6 +7,10 @@ namespace node {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerProcess, name, command, command_of_first, bootstrap,
                                    ready_port, ready_text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerAction, command, signal, stops, request)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerRecovery, setup, flags)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ForbiddenOutput, text, is_assertion, explained_by)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartAs, is_outsider, recovery, members)
 
 namespace {
 
@@ -22,7 +26,13 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("user", spec.user);
   visit("driver", spec.driver);
   visit("tells_leader", spec.tells_leader);
+  visit("tells_terms", spec.tells_terms);
+  visit("actions", spec.actions);
+  visit("recoveries", spec.recoveries);
+  visit("forbidden", spec.forbidden);
   visit("join", spec.join);
+  visit("setup_to_join", spec.setup_to_join);
+  visit("start_as", spec.start_as);
   visit("left_text", spec.left_text);
   visit("here", spec.here);
   visit("path", spec.path);

@@ -30,6 +30,44 @@ struct ServerProcess {
   friend bool operator==(const ServerProcess&, const ServerProcess&) = default;
 };
 
+// A maintenance action. It is exactly one of a command, a signal and a driver request.
+struct ServerAction {
+  ServerProcess::Command command{};
+  int signal = 0;      // for the main process
+  bool stops = false;  // the process exits on the signal, and starts again
+  std::string request{};
+
+  friend bool operator==(const ServerAction&, const ServerAction&) = default;
+};
+
+// A way to start a new cluster from a backup or from a survivor's files.
+struct ServerRecovery {
+  std::vector<ServerProcess::Command> setup{};  // on the node's present files
+  ServerProcess::Command flags{};               // for the first start of the main process
+
+  friend bool operator==(const ServerRecovery&, const ServerRecovery&) = default;
+};
+
+// Output that a correct server never produces, unless a fault explains it.
+struct ForbiddenOutput {
+  static constexpr std::string_view kAnyAssertion = "*";
+
+  std::string text{};         // a part of a line, or of an assertion's message
+  bool is_assertion = false;  // a failed one of an Antithesis SDK
+  std::vector<std::string> explained_by{};
+
+  friend bool operator==(const ForbiddenOutput&, const ForbiddenOutput&) = default;
+};
+
+// Overrides what a node remembers of its membership, for one start.
+struct StartAs {
+  bool is_outsider = false;  // its server does not run until the node is added
+  std::string recovery{};
+  std::vector<std::uint64_t> members{};  // of the recovered cluster
+
+  friend bool operator==(const StartAs&, const StartAs&) = default;
+};
+
 struct ServerSpec {
   using Command = ServerProcess::Command;
 
@@ -47,14 +85,21 @@ struct ServerSpec {
 
   Command driver{};
   bool tells_leader = false;  // the driver answers `status`
+  bool tells_terms = false;   // its leader and its term belong together
 
-  Command join{};           // replaces `command` on a node that was added to a running cluster
+  std::map<std::string, ServerAction> actions{};
+  std::map<std::string, ServerRecovery> recoveries{};
+  std::vector<ForbiddenOutput> forbidden{};  // the first one that matches counts
+
+  Command join{};  // replaces `command` on a node that was added to a running cluster
+  std::vector<Command> setup_to_join{};  // on the empty disk of such a node
   std::string left_text{};  // with this in its output, the server has ended because it was removed
 
   // These are not in the file.
   std::string here{};  // the folder of the kind file
   std::string path{};  // folders that are searched for programs after PATH, with colons
   std::string pcap{};  // the file for the node's packets; empty: none
+  StartAs start_as{};
 
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;
 };

@@ -71,7 +71,7 @@ struct Requests {
 };
 struct Control {
   std::variant<Go, Stop, StatusRequest, ChangeMembers, TransferLeadership, Watch, ResetConnections,
-               Join, SetProcess>
+               Join, SetProcess, SampleReplica, Maintain>
       message;
 };
 struct Written {

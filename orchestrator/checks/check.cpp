@@ -10,6 +10,7 @@
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/disk/faults_of_disks.h"
 #include "orchestrator/checks/ruling.h"
+#include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/scenario/check_names.h"
 
@@ -58,6 +59,8 @@ constexpr Maker kChecks[] = {
     {"no_stale_read", from_clients::no_stale_read, kAnyKind},
     {"liveness", from_clients::liveness, kAnyKind, true},
     {"convergence", from_clients::convergence, kAnyKind, true},
+    {"election_safety", from_servers::election_safety, offer::kTerms},
+    {"state_machine_safety", from_servers::state_machine_safety, offer::kReplicas},
 };
 
 constexpr bool has_maker(std::string_view name) {
@@ -84,6 +87,7 @@ constexpr Maker kMandatory[] = {
     {"only_written_values", from_clients::only_written_values, kAnyKind},
     {"conservation", conservation, kAnyKind},
     {"no_livelock", no_livelock, kAnyKind},
+    {"forbidden_output", from_servers::forbidden_output, kAnyKind},
 };
 
 }  // namespace

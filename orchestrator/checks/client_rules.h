@@ -52,5 +52,13 @@ inline constexpr std::string_view kRepeatedEvent = "watch.repeated_event";
 inline constexpr std::string_view kEventOfRepeatedWrite = "watch.repeated_write";
 inline constexpr std::string_view kSilentWatch = "watch.silent";
 inline constexpr std::string_view kMissingEvent = "watch.missing_event";
+inline constexpr std::string_view kEarlyProgress = "watch.early_progress";
+inline constexpr std::string_view kRevisionGoesBack = "watch.revision_goes_back";
+
+// These are judged from what servers report about themselves.
+inline constexpr std::string_view kReplicasDiffer = "state_machine_safety.replicas_differ";
+inline constexpr std::string_view kTwoNamedLeaders = "election_safety.two_leaders";
+inline constexpr std::string_view kForbiddenText = "forbidden_output.printed";
+inline constexpr std::string_view kFailedAssertion = "forbidden_output.assertion";
 
 }  // namespace checks::rules

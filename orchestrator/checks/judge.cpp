@@ -111,7 +111,9 @@ class Judge::Impl final : public evidence::Observer {
     if (!replay_.offers(evidence::offer::kStore)) {  // the files have a format of their own
       std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "files"; });
     } else {  // no program has squall's store, and a check costs time for each event
-      std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "no_livelock"; });
+      std::erase_if(mandatory_, [](const NamedCheck& c) {
+        return c.name == "no_livelock" || c.name == "forbidden_output";
+      });
     }
     auto checks = make_checks(
         started && started->checks ? *started->checks : scenario::check_names(), replay_);

@@ -13,7 +13,6 @@
 namespace checks {
 namespace {
 
-constexpr std::size_t kMaxFaultsNamed = 3;
 constexpr std::size_t kMaxDiskCauses = 2;
 
 // The violations of one rule that have the same excuse, or none.
@@ -103,28 +102,12 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
   return amounts;
 }
 
-std::string text_of_faults(const Violation& violation, const replay::Incidents& incidents) {
-  const auto faults = faults_during(violation, incidents);
-  std::string text;
-  // The latest ones are closest to the violation.
-  const std::size_t skipped = faults.size() - std::min(faults.size(), kMaxFaultsNamed);
-  for (std::size_t i = skipped; i < faults.size(); ++i) {
-    const replay::Incidents::Fault& fault = *faults[i];
-    text += fmt::format("{} {}{}{} {} {}", text.empty() ? " Faults at that time:" : ",", fault.name,
-                        fault.targets.empty() ? "" : " of ", fault.targets,
-                        fault.lasts ? "from" : "at", incidents.clock(fault.from));
-    if (fault.lasts && fault.to != raft::Time::max()) text += " to " + incidents.clock(fault.to);
-  }
-  if (skipped > 0) text += fmt::format(" and {} before them", skipped);
-  return text.empty() ? text : text + '.';
-}
-
 std::string message_of(const Cases& cases, const replay::Incidents& incidents) {
   const Violation& first = *cases.violations.front();
   if (!cases.has_statement()) return first.account;
   std::string text = fmt::format("{} {}. {}.", cases.tally->rule.statement,
                                  text_of(amount_of(cases, incidents)), first.account);
-  text += text_of_faults(first, incidents);
+  text += text_of_faults("Faults at that time", first, incidents);
   if (cases.violations.size() > 1)
     text += fmt::format(" The last case: {}.", cases.violations.back()->account);
   return text;

@@ -50,7 +50,8 @@ struct Violation {
   std::optional<Timing> early{};
   node::DiskExcuse stopped_by = node::DiskExcuse::none;  // of a process that ended
   std::string server_said{};
-  bool needs_whole_evidence = false;  // a line that is missing could refute it
+  std::vector<std::string> explained_by{};  // the faults after which its kind allows it
+  bool needs_whole_evidence = false;        // a line that is missing could refute it
 };
 
 // How often a rule could have been broken.

@@ -102,6 +102,9 @@ constexpr VerifyStep kVerifySteps[] = {
 - get: {key: k1, value: one, at: leaving, timeout: 1m})",
      "Check `left`, `join`, and the driver's answers to `change_members` and `status`.",
      kForms | kServes | kNamesLeader},
+    {"replicas at the same position report the same digest", "replicas", "- sleep: 1s",
+     "Check the driver's answer to `replica`. It must read the local copy, and its position and "
+     "digest must belong to one moment."},
     {"a set has each element that was added", "set", "- sleep: 1s",
      "Check the driver's answers to `add` and `read_set`. An absent key has no elements."},
     {"transactions keep their isolation", "transactions", "- sleep: 1s",
@@ -186,6 +189,7 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
       verify_step.steps);
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
+  if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
   using Type = scenario::WorkloadSpec::Type;
   for (const Type type : {Type::set, Type::transactions, Type::locks, Type::watch}) {
     if (name_of(type) == verify_step.word) scenario.workload.value().type = type;
@@ -194,7 +198,7 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
 }
 
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
-  if (std::ranges::count(kind.workloads, verify_step.word) > 0)
+  if (std::ranges::count(kind.workloads, verify_step.word) > 0 || verify_step.word == "replicas")
     return scenario_of_workload(verify_step, kind);
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"

@@ -260,6 +260,15 @@ Printed printed(Fields& f) {
 MessageSent message_sent(Fields& f) {
   return {f.text("to"), f.number("number"), f.text("type"), f.text("body")};
 }
+ReplicaSample replica_sample(Fields& f) {
+  return {f.number("position"), f.text("content"), f.has("from_files") && f.flag("from_files")};
+}
+NamedLeader named_leader(Fields& f) {
+  return {f.node("leader"), f.term("leader_term")};
+}
+Forbidden forbidden(Fields& f) {
+  return {f.flag("assertion"), f.text("name"), f.text("text"), f.texts("explained_by")};
+}
 Stopped stopped(Fields& f) {
   return {f.index("log_index"), f.index("commit_index"), f.index("applied_index"),
           f.digest("digest"), f.digest("state_digest")};
@@ -321,6 +330,9 @@ const std::unordered_map<std::string_view, Reader>& events() {
       {"stopped", read_into<stopped>},
       {"printed", read_into<printed>},
       {"sent", read_into<message_sent>},
+      {"replica", read_into<replica_sample>},
+      {"named_leader", read_into<named_leader>},
+      {"forbidden", read_into<forbidden>},
   };
   return all;
 }

@@ -148,6 +148,24 @@ struct MessageSent {         // by a program
   std::string type;          // empty: its body has none
   std::string body;
 };
+// A server's driver reports the content of its own replica.
+struct ReplicaSample {
+  std::uint64_t position = 0;
+  std::string content;       // a digest
+  bool is_of_files = false;  // the driver read them itself, without the server's checksums
+};
+// A server reports who leads a term.
+struct NamedLeader {
+  NodeId leader;
+  Term term;
+};
+// A server has produced output that its kind forbids.
+struct Forbidden {
+  bool is_assertion = false;
+  std::string name;                       // the forbidden text, or the assertion's message
+  std::string text;                       // the line, or the assertion's place and details
+  std::vector<std::string> explained_by;  // faults
+};
 struct Stopped {
   Index log_index;
   Index commit_index;
@@ -178,7 +196,7 @@ struct NodeEvent {
       Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted, VoteDenied,
       EntriesAppended, LogTruncated, AppendRejected, ProgressChanged, ConfigChanged, Transfer,
       CommitAdvanced, Applied, ReadServed, SnapshotTaken, SnapshotInstalled, Restored, Refused,
-      Discarded, Stalled, Stopped, Printed, MessageSent>>
+      Discarded, Stalled, Stopped, Printed, MessageSent, ReplicaSample, NamedLeader, Forbidden>>
       detail;
 
   // It repeats the output of a program, and no check relies on that.

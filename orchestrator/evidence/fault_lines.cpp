@@ -104,8 +104,9 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("writes_once", promises.writes_once)
       .field("isolation",
              words_of(promises.isolation).at(static_cast<std::size_t>(promises.isolation)))
-      .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)))
-      .end_object();
+      .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
+  if (!promises.survives_recovery) line.field("survives_recovery", false);
+  line.end_object();
 }
 template <class Level>
 Level read_level(Fields& f, std::string_view name) {
@@ -122,7 +123,8 @@ node::Promises read_promises(Fields&& f) {
           .survives_failover = f.flag("survives_failover"),
           .writes_once = f.flag("writes_once"),
           .isolation = read_level<node::Isolation>(f, "isolation"),
-          .events = read_level<node::Delivery>(f, "events")};
+          .events = read_level<node::Delivery>(f, "events"),
+          .survives_recovery = !f.has("survives_recovery") || f.flag("survives_recovery")};
 }
 
 void write(JsonLine& line, const RunStarted& e) {
@@ -262,6 +264,7 @@ void write(JsonLine& line, const FaultStarted& e) {
   line.field("id", e.id).field("fault", e.fault);
   write_nodes(line, "targets", e.targets);
   if (!e.process.empty()) line.field("process", e.process);
+  if (!e.action.empty()) line.field("action", e.action);
   if (e.rule) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
@@ -277,6 +280,7 @@ void read(Fields& f, FaultStarted& e) {
   e.fault = f.text("fault");
   if (f.has("targets")) e.targets = f.nodes("targets");
   if (f.has("process")) e.process = f.text("process");
+  if (f.has("action")) e.action = f.text("action");
   if (f.has("may_not_match")) e.may_not_match = f.flag("may_not_match");
   ParameterFields parameters(f);
   if (auto fault = squall::read_fault<proxy::Fault>(parameters, e.fault)) {
@@ -472,8 +476,8 @@ unsigned RunStarted::offers() const {
   if (!offered) return kind.empty() || is_squall_node() ? offer::kAll : 0;
   unsigned bits = 0;
   unsigned bit = 1;
-  for (const char* word :
-       {"roles", "applied", "commits", "causes", "store", "sessions", "creates"}) {
+  for (const char* word : {"roles", "applied", "commits", "causes", "store", "sessions", "creates",
+                           "replicas", "terms"}) {
     if (std::find(offered->begin(), offered->end(), word) != offered->end()) bits |= bit;
     bit *= 2;
   }

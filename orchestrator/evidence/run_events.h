@@ -39,6 +39,8 @@ inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, k
                           kSessions = 32, kAll = 63;
 // A cas from the empty value succeeds on an absent key, so that its refusal shows a value.
 inline constexpr unsigned kCreates = 64;
+// Of servers: samples of their replicas, and leaders together with their terms.
+inline constexpr unsigned kReplicas = 128, kTerms = 256;
 }  // namespace offer
 
 struct RunStarted {
@@ -123,6 +125,8 @@ struct TargetResolved {
 // The fault is in effect, as everybody who carries it out has confirmed; FaultEnded likewise.
 struct FaultStarted {
   static constexpr std::string_view kName = "fault_started";
+  // The steps `run` and `recover` disturb a cluster as faults do, and are logged under these names.
+  static constexpr std::string_view kMaintenance = "maintenance", kRecovery = "recovery";
   std::string id;
   std::string fault;  // partition, delay, loss, kill, pause, slow, clock
   std::vector<raft::NodeId> targets;
@@ -130,6 +134,7 @@ struct FaultStarted {
   bool may_not_match = false;                   // the rule may meet no message
   std::optional<node::MachineFault> machine{};  // of a fault of the nodes' machines
   std::string process{};  // of a fault that hits only one process of each node
+  std::string action{};   // of a maintenance or a recovery: its name
 
   // A fault that this release does not know may do anything for as long as it lasts.
   squall::FaultTraits traits() const;

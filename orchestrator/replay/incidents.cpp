@@ -55,12 +55,14 @@ void Incidents::begin_fault(const evidence::FaultStarted& fault,
   faults_.push_back(
       {{event.at, lasts ? raft::Time::max() : event.at},
        event.where,
-       fault.fault,
+       fault.action.empty() ? fault.fault : fault.action,
        fault.rule || fault.targets.empty() ? "" : evidence::names_of_nodes(fault.targets),
        lasts,
        !fault.process.empty(),
        clock == nullptr ? std::nullopt : std::optional(*clock),
-       clock != nullptr || only_delays(fault)});
+       clock != nullptr || only_delays(fault),
+       fault.rule ? std::vector<raft::NodeId>() : fault.targets,
+       fault.fault == evidence::FaultStarted::kRecovery});
 }
 
 void Incidents::end_fault(const std::string& id, raft::Time at) {
@@ -101,6 +103,13 @@ raft::Time Incidents::stable_since(raft::Time at) const {
   for (const Election& election : elections_)
     consider({election.at, election.at});
   return since;
+}
+
+const Incidents::Fault* Incidents::recovery_before(raft::Time at) const {
+  const Fault* latest = nullptr;
+  for (const Fault& fault : faults_)
+    if (fault.is_recovery && fault.from <= at) latest = &fault;
+  return latest;
 }
 
 std::string Incidents::clock(raft::Time at, int digits) const {

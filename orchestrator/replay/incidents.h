@@ -30,7 +30,9 @@ class Incidents {
     bool lasts = false;
     bool hits_one_process = false;  // of a node with several
     std::optional<node::SetClock> clock;
-    bool cuts_off_nobody = false;  // all nodes run, and all messages arrive
+    bool cuts_off_nobody = false;       // all nodes run, and all messages arrive
+    std::vector<raft::NodeId> nodes{};  // that it is aimed at; empty: any
+    bool is_recovery = false;           // a new cluster has replaced the old one
   };
   // From a process exit or a disk error until the next process is ready. A server may refuse writes
   // after such an error.
@@ -65,6 +67,8 @@ class Incidents {
 
   // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
   raft::Time stable_since(raft::Time at) const;
+  // The latest recovery that had begun by then; null if there is none.
+  const Fault* recovery_before(raft::Time at) const;
   // "4.1 s", since the start of the run.
   std::string clock(raft::Time at, int digits = 1) const;
 

@@ -321,6 +321,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::StepFired& step) {
 ConsoleLog::Line ConsoleLog::line_for(const run::FaultStarted& fault) {
   // A kill starts no fault that could be healed: killed nodes have a line of their own.
   if (node::process_fault(fault.fault) != nullptr) return {};
+  if (!fault.action.empty()) {
+    actions_.insert(fault.id);
+    return {pop_name(step_.effect) + fault_text(fault), Colour::strong};
+  }
   const std::string duration =
       step_.effect == Step::Effect::fault ? std::exchange(step_.duration, {}) : "";
   return {fmt::format("{}{} '{}': {}{}", pop_name(Step::Effect::fault), fault.fault, fault.id,
@@ -329,6 +333,7 @@ ConsoleLog::Line ConsoleLog::line_for(const run::FaultStarted& fault) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const run::FaultEnded& fault) {
+  if (actions_.erase(fault.id) > 0) return {};
   add_to_group(fmt::format("'{}'", fault.id), "healed", Step::Effect::heal);
   return {};
 }

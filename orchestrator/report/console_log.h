@@ -6,6 +6,7 @@
 #pragma once
 
 #include <deque>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -111,8 +112,9 @@ class ConsoleLog {
   Line line_for(const run::LeaderSeen& leader);
 
   ConsoleStyle style_;
-  std::vector<Step> steps_;  // step N is steps_[N - 1], as the interpreter counts them
-  Step step_;                // the current one
+  std::set<std::string> actions_;  // the ids of those that run; their end is no heal
+  std::vector<Step> steps_;        // step N is steps_[N - 1], as the interpreter counts them
+  Step step_;                      // the current one
   raft::Duration step_at_{};
   raft::Duration now_{};  // of the event that is being shown
   Group group_;

@@ -78,6 +78,7 @@ std::string rule_text(const proxy::Rule& rule) {
 
 std::string fault_text(const evidence::FaultStarted& fault) {
   if (fault.rule) return rule_text(*fault.rule);
+  if (!fault.action.empty()) return fault.action + " on " + run::describe(fault.targets);
   if (!fault.process.empty()) return fault.process + " on " + run::describe(fault.targets);
   const std::string parameters = fault.machine ? run::describe(*fault.machine) : "";
   return run::describe(fault.targets) + (parameters.empty() ? "" : ", ") + parameters;

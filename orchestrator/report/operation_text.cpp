@@ -49,9 +49,12 @@ std::string request_words(node::OpKind op, const node::RequestFields& request) {
   if (op == OpKind::add) return evidence::in_quotes(request.element);
   if (op == OpKind::txn) return steps_text(request.txn, false);
   if (op == OpKind::acquire) return fmt::format("for {} ms", request.ttl_ms);
-  if (op == OpKind::watch)
-    return fmt::format("stream {} after revision {}", request.stream, request.after);
-  return op == OpKind::read_set ? "" : fmt::format("token {}", request.token);
+  if (op == OpKind::watch) {
+    return fmt::format("stream {} after revision {}{}", request.stream, request.after,
+                       request.progress ? ", asks for progress" : "");
+  }
+  return op == OpKind::read_set || op == OpKind::remove ? ""
+                                                        : fmt::format("token {}", request.token);
 }
 
 std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
@@ -59,12 +62,20 @@ std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
   if (op == OpKind::read_set) return evidence::count(reply.elements.size(), "element");
   if (op == OpKind::txn) return steps_text(reply.txn, true);
   if (op == OpKind::acquire) return fmt::format("token {}", reply.token);
+  if (op == OpKind::remove)
+    return reply.revision == 0 ? "no such key" : fmt::format("revision {}", reply.revision);
   if (op != OpKind::watch) return {};
-  if (reply.events.empty()) return "no event";
+  const std::string end =
+      reply.compacted == 0 ? "" : fmt::format(", compacted up to revision {}", reply.compacted);
+  if (reply.events.empty()) return "no event" + end;
   const auto show = [](const node::WatchEvent& event) {
-    return fmt::format("{}:{}", event.revision, quoted_item(event.value));
+    using Type = node::WatchEvent::Type;
+    if (event.type == Type::write)
+      return fmt::format("{}:{}", event.revision, quoted_item(event.value));
+    return fmt::format("{}:{}", event.revision,
+                       event.type == Type::deletion ? "delete" : "progress");
   };
-  return evidence::count(reply.events.size(), "event") + ' ' + last_items(reply.events, show);
+  return evidence::count(reply.events.size(), "event") + ' ' + last_items(reply.events, show) + end;
 }
 
 }  // namespace

@@ -181,6 +181,17 @@ struct NodeSentence {
   std::string operator()(const evidence::MessageSent& e) const {
     return fmt::format("sends to {}: {}", e.to, e.body);
   }
+  std::string operator()(const evidence::ReplicaSample& e) const {
+    return fmt::format("has the digest {} at position {}", e.content, e.position);
+  }
+  std::string operator()(const evidence::NamedLeader& e) const {
+    return fmt::format("names {} as the leader of term {}", node::node_name(e.leader),
+                       e.term.value);
+  }
+  std::string operator()(const evidence::Forbidden& e) const {
+    return e.is_assertion ? fmt::format("fails the assertion '{}' at {}", e.name, e.text)
+                          : "prints a forbidden line: " + e.text;
+  }
   std::string operator()(const evidence::Stopped& e) const {
     if (e.applied_index == raft::Index{}) return "stops";
     return fmt::format("stops, applied up to {}", e.applied_index.value);

@@ -51,6 +51,9 @@ struct TopicOf {
   Topic operator()(const evidence::Refused&) const { return Topic::error; }
   Topic operator()(const evidence::Printed&) const { return Topic::output; }
   Topic operator()(const evidence::MessageSent&) const { return Topic::net; }
+  Topic operator()(const evidence::ReplicaSample&) const { return Topic::commit; }
+  Topic operator()(const evidence::NamedLeader&) const { return Topic::term; }
+  Topic operator()(const evidence::Forbidden&) const { return Topic::error; }
   Topic operator()(const evidence::Discarded&) const { return Topic::error; }
   Topic operator()(const evidence::Stalled&) const { return Topic::error; }
 };

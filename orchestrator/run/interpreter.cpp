@@ -72,7 +72,15 @@ Output Interpreter::start(raft::Time now) {
     running_ = begin_steps(std::span(scenario_.steps).first(early_steps_));
     advance();
   }
-  return context_.release_output();
+  Output output = context_.release_output();
+  // A real process runs at once, and could pass the disk call at which a fault waits for it.
+  if (origin_.cluster == "processes") {
+    std::stable_partition(output.actions.begin(), output.actions.end(), [](const Action& action) {
+      const auto* disk = std::get_if<OrderDisk>(&action);
+      return disk != nullptr && std::holds_alternative<node::HaltAt>(disk->order);
+    });
+  }
+  return output;
 }
 
 Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
@@ -150,6 +158,10 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     if (running_) running_->on_answer(event.node, *answer, context_);
   } else if (const auto* changed = std::get_if<node::MachineChanged>(&event.message)) {
     context_.faults().on_confirmed(changed->id);
+  } else if (const auto* sampled = std::get_if<node::Sampled>(&event.message)) {
+    if (context_.sampler()) context_.sampler()->on_sampled(event.node, *sampled);
+  } else if (const auto* maintained = std::get_if<node::Maintained>(&event.message)) {
+    if (phase_ != Phase::over) context_.maintenance().on_maintained(*maintained);
   }
 }
 
@@ -329,6 +341,7 @@ bool Interpreter::advance_forming() {
 void Interpreter::begin_stepping() {
   running_ = begin_steps(std::span(scenario_.steps).subspan(early_steps_));
   if (context_.workload()) context_.workload()->run(context_.now());
+  if (context_.sampler()) context_.sampler()->begin(context_.now());
   phase_ = Phase::stepping;
   context_.mark("");
 }

@@ -33,6 +33,10 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::has_clerks(scenario));
   }
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
+  const bool checks_agreement =
+      scenario.checks.empty() || std::ranges::count(scenario.checks, "state_machine_safety") > 0;
+  if (checks_agreement && scenario::offers(scenario, "replicas"))
+    sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);
   if (!scenario::knows_leader(scenario)) {
     guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
     view_.set_suspects(view_.all());
@@ -91,7 +95,19 @@ void RunContext::start(raft::NodeId node) {
   const std::uint32_t incarnation = view_.at(node).incarnation + 1;
   view_.on_started(node, incarnation);
   record(NodeStarted{node, incarnation});
-  out_.actions.push_back(StartNode{node, incarnation, settings_[node]});
+  out_.actions.push_back(StartNode{node, incarnation, settings_for_start(node)});
+}
+
+const scenario::NodeSettings* RunContext::settings_for_start(raft::NodeId node) {
+  const scenario::NodeSettings*& usual = settings_[node];
+  const auto special = starts_as_.find(node);
+  if (special == starts_as_.end()) return usual;
+  // The cluster keeps the settings of a start, so later ones must name the usual ones.
+  if (usual == nullptr) usual = &scenario::settings_of(scenario_.cluster, node);
+  special->second.has_begun = true;
+  scenario::NodeSettings& settings = special_settings_.emplace_back(*usual);
+  settings.kind.value().server.start_as = special->second.as;
+  return &settings;
 }
 
 void RunContext::kill(raft::NodeId node, std::optional<raft::Duration> restart_after,
@@ -149,6 +165,8 @@ void RunContext::withdraw_join(raft::NodeId node) {
 void RunContext::on_ready(raft::NodeId node) {
   view_.on_ready(node);
   faults_.on_ready(node);
+  if (starts_as_.contains(node) && starts_as_.at(node).has_begun) starts_as_.erase(node);
+  if (sampler_) sampler_->hurry(now_);  // a snapshot may soon erase what the restart got wrong
   if (watch_) send(node, *watch_);
   if (const auto join = joins_.find(node); join != joins_.end()) send(node, join->second);
 }
@@ -156,12 +174,16 @@ void RunContext::on_ready(raft::NodeId node) {
 void RunContext::on_exited(raft::NodeId node) {
   view_.on_exited(node);
   faults_.on_exited(node);
+  maintenance_.on_exited(node);
+  if (sampler_) sampler_->on_exited(node);
   look_for_lost_writes();
   if (const auto after = restart_after_.extract(node)) restart_at_[node] = now_ + after.mapped();
 }
 
 void RunContext::run_due() {
   faults_.run_due();
+  maintenance_.run_due();
+  if (sampler_) sample_replicas();
   if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
     const auto restart = restart_at_.find(node);
@@ -169,8 +191,18 @@ void RunContext::run_due() {
   }
 }
 
+void RunContext::sample_replicas() {
+  std::vector<raft::NodeId> awake = view_.all();
+  std::erase_if(awake, [this](raft::NodeId node) {
+    return !view_.is_running(node) || !view_.at(node).ready || faults_.is_paused(node);
+  });
+  for (const auto& [node, request] : sampler_.value().run_due(now_, awake))
+    send(node, request);
+}
+
 std::optional<raft::Time> RunContext::wake_at() const {
-  std::optional<raft::Time> next = faults_.wake_at();
+  std::optional<raft::Time> next = earlier(faults_.wake_at(), maintenance_.wake_at());
+  if (sampler_) next = earlier(next, sampler_->wake_at());
   if (guess_) next = earlier(next, guess_->wake_at());
   for (const auto& [node, at] : restart_at_)
     next = std::min(next.value_or(at), at);

@@ -3,6 +3,7 @@
 // ids that steps have defined, and the output that the current call has produced so far.
 #pragma once
 
+#include <list>
 #include <map>
 #include <set>
 #include <string>
@@ -16,6 +17,8 @@
 #include "orchestrator/run/faults/faults.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/leader_guess.h"
+#include "orchestrator/run/maintenance.h"
+#include "orchestrator/run/replica_sampler.h"
 #include "orchestrator/run/resolve.h"
 #include "orchestrator/scenario/time_scale.h"
 
@@ -53,6 +56,9 @@ class RunContext {
   Workload* workload() { return workload_ ? &*workload_ : nullptr; }
   // Null unless the reads of the kinds may be stale.
   const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
+  Maintenance& maintenance() { return maintenance_; }
+  // Null unless the run compares the replicas of servers.
+  ReplicaSampler* sampler() { return sampler_ ? &*sampler_ : nullptr; }
   raft::Time now() const { return now_; }
   void set_now(raft::Time now) { now_ = now; }
 
@@ -93,6 +99,8 @@ class RunContext {
   void configure(raft::NodeId node, const scenario::NodeSettings& settings) {
     settings_[node] = &settings;
   }
+  // Of a server. It holds for the node's next starts, until one of them is ready.
+  void start_next_as(raft::NodeId node, node::StartAs as) { starts_as_[node] = {std::move(as)}; }
   // start() ignores a node that is up. A node that is
   // started while its old process ends starts as soon as that has exited.
   void start(raft::NodeId node);
@@ -157,6 +165,13 @@ class RunContext {
   void append(ClientOutput out);
   bool refuse_for_absent_node(const Request& request);
   void look_for_lost_writes();
+  const scenario::NodeSettings* settings_for_start(raft::NodeId node);
+  void sample_replicas();
+
+  struct SpecialStart {
+    node::StartAs as;
+    bool has_begun = false;
+  };
 
   const scenario::Scenario& scenario_;
   std::optional<node::Watch> watch_;  // sent to each process when it is ready
@@ -172,6 +187,8 @@ class RunContext {
   std::map<std::string, Moment> moments_;
   std::map<const scenario::Step*, int> numbers_;
   std::map<raft::NodeId, const scenario::NodeSettings*> settings_;
+  std::map<raft::NodeId, SpecialStart> starts_as_;
+  std::list<scenario::NodeSettings> special_settings_;
   std::map<std::string, std::string> fault_kinds_;  // by fault id
   // A node has at most one restart ahead. It is forgotten when the node starts for another reason.
   std::map<raft::NodeId, raft::Duration>
@@ -180,6 +197,8 @@ class RunContext {
   std::map<raft::NodeId, node::Join> joins_;
   std::set<raft::NodeId> disk_may_not_match_;
   Faults faults_{*this};
+  Maintenance maintenance_{*this};
+  std::optional<ReplicaSampler> sampler_;
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles
   std::set<std::uint64_t> guess_commands_;  // that ask for its totals
   std::uint64_t last_status_request_ = 0;

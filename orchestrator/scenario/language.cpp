@@ -58,6 +58,15 @@ void fields_beyond_registers(Form& f, WorkloadSpec& w) {
   const bool has_locks = w.type == WorkloadSpec::Type::locks;
   if (has_locks || !f.writing()) f.optional("ttl", duration(w.ttl, milliseconds(10), hours(1)));
   f.check(has_locks || w.ttl == WorkloadSpec{}.ttl, {"ttl"}, "only `type: locks` has a ttl");
+  const auto of_watches = [&](std::string_view key, double& share) {
+    if (share != 0 || !f.writing()) f.optional(key, percent(share));
+    f.check(w.type == WorkloadSpec::Type::watch || share == 0, {key},
+            fmt::format("only `type: watch` has {}", key));
+  };
+  of_watches("deletes", w.deletes);
+  of_watches("jumps", w.jumps);
+  of_watches("progress_requests", w.progress_requests);
+  of_watches("slow_reads", w.slow_reads);
   f.check(w.is_of_registers() || (!w.private_keys && w.value_bytes == 0),
           {"private_keys", "value_size"},
           fmt::format("`type: {}` has no private_keys and no value_size", name_of(w.type)));

@@ -30,6 +30,7 @@ void condition_fields(Form& f, Condition& field);
 Value condition_value(const std::string& name, Condition& field);
 std::vector<Alternative> block_actions(Step& field);
 std::vector<Alternative> client_actions(Step& field);
+std::vector<Alternative> operator_actions(Step& field);
 // The key `client`, which names a clerk of an earlier step.
 void known_clerk_field(Form& f, std::string& field);
 void set_fields(Form& f, SetStep& field);

@@ -16,6 +16,7 @@
 #include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
 #include "orchestrator/scenario/kinds/kind.h"
+#include "orchestrator/scenario/operator_steps.h"
 #include "orchestrator/scenario/target.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"
@@ -103,7 +104,12 @@ struct WorkloadSpec {
   };
   Type type = Type::mixed;
   bool is_of_registers() const { return type < Type::set; }
-  Duration ttl{1'000'000};       // of a lock
+  Duration ttl{1'000'000};  // of a lock
+  // Of watches, in percent:
+  double deletes = 0;            // of the writes
+  double jumps = 0;              // of the answers with events: the watcher begins anew elsewhere
+  double progress_requests = 0;  // of the polls
+  double slow_reads = 0;         // of the streams
   bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
   std::uint64_t operations = 0;  // of each client; 0: no limit
   friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
@@ -362,10 +368,11 @@ struct ForEachStep {
 };
 
 struct Step {
-  proxy::Outlined<std::variant<
-      FaultStep, RestartStep, HealStep, ReleaseStep, SleepStep, WaitForStep, ExpectStep, AgreeStep,
-      StartStep, MembersStep, TransferStep, RepeatStep, BlockStep, AttemptsStep, ForEachStep,
-      MarkStep, ElectStep, DisconnectStep, SetStep, OperationStep, ResendStep, ClientsStep>>
+  proxy::Outlined<
+      std::variant<FaultStep, RestartStep, HealStep, ReleaseStep, SleepStep, WaitForStep,
+                   ExpectStep, AgreeStep, StartStep, MembersStep, TransferStep, RepeatStep,
+                   BlockStep, AttemptsStep, ForEachStep, MarkStep, ElectStep, DisconnectStep,
+                   SetStep, OperationStep, ResendStep, ClientsStep, RunStep, RecoverStep>>
       action{};
   std::string name{};  // free text, shown when the step starts
   int line = 0;        // 1-based; 0: the step comes from no file

@@ -288,7 +288,7 @@ std::vector<Alternative> step_actions(Step& step) {
       members("remove", {Change::remove}, step),
       alternative<TransferStep>("transfer", step.action, transfer_fields),
   };
-  for (const auto& more : {client_actions(step), block_actions(step)})
+  for (const auto& more : {client_actions(step), operator_actions(step), block_actions(step)})
     all.insert(all.end(), more.begin(), more.end());
   return all;
 }

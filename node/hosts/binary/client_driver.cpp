@@ -90,6 +90,14 @@ void ClientDriver::send(const TransferLeadership& transfer) {
   send_line(protocol_.transfer(transfer));
 }
 
+void ClientDriver::send(const SampleReplica& sample) {
+  send_line(protocol_.replica(sample));
+}
+
+void ClientDriver::send_action(std::uint64_t id, const std::string& name) {
+  send_line(protocol_.action(id, name));
+}
+
 void ClientDriver::send_line(std::string_view line) {
   RAFT_ASSERT(serves());
   process_.value().program().send(line);
@@ -112,7 +120,12 @@ void ClientDriver::on_reply(DriverReply reply) {
     if (std::exchange(status_error_, reply.error) != reply.error) log_error(reply.error);
     return owner_.on_status(*status);
   }
+  if (const auto* sample = std::get_if<DriverSample>(&reply.content)) {
+    if (std::exchange(sample_error_, reply.error) != reply.error) log_error(reply.error);
+    return owner_.on_sampled(*sample);
+  }
   log_error(reply.error);
+  if (const auto* end = std::get_if<Maintained>(&reply.content)) owner_.on_answer(*end);
   if (auto* result = std::get_if<ClientReply>(&reply.content)) owner_.on_answer(std::move(*result));
   if (const auto* answer = std::get_if<Answer>(&reply.content)) owner_.on_answer(*answer);
   if (std::holds_alternative<DriverReady>(reply.content) && phase_ == Phase::starting) {

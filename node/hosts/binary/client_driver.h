@@ -20,6 +20,7 @@ class ClientDriver {
     virtual void on_driver_ready() = 0;
     // An empty status if the server has not answered in time.
     virtual void on_status(const DriverStatus& status) = 0;
+    virtual void on_sampled(const DriverSample& sample) = 0;
     // For a client or the orchestrator.
     virtual void on_answer(FromNode answer) = 0;
   };
@@ -44,6 +45,8 @@ class ClientDriver {
   void send(const std::vector<ClientRequest>& requests);
   void send(const ChangeMembers& change);
   void send(const TransferLeadership& transfer);
+  void send(const SampleReplica& sample);
+  void send_action(std::uint64_t id, const std::string& name);
 
  private:
   enum class Phase : std::uint8_t { absent, starting, serving, ending };
@@ -69,6 +72,7 @@ class ClientDriver {
   raft::Duration started_at_{};
   std::optional<raft::Duration> status_asked_at_;
   std::string status_error_;  // of the last reply
+  std::string sample_error_;  // the same
   std::size_t errors_ = 0;    // in this second
 };
 

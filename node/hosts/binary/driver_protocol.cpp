@@ -20,6 +20,7 @@ using Refusal = raft::Proposal::Refusal;
 constexpr std::size_t kMaxPendingDriverRequests = 100'000;  // a driver need not answer
 constexpr int kMaxReplyDepth = 20;
 constexpr int kTransactionConflict = 30;
+constexpr std::size_t kMaxDigestBytes = 200;
 
 class BadReply : public std::runtime_error {
  public:
@@ -67,6 +68,16 @@ std::variant<OpResult, ClientError> outcome_of_driver_error(int code, OpKind op)
   if (op == OpKind::read_set && code == kKeyDoesNotExist)
     return OpResult{text_of(op, ReplyFields{})};
   return outcome_of_error(code, op);
+}
+
+DriverSample read_sample(std::uint64_t id, const DriverJson& body) {
+  const DriverJson& position = body.at("position");
+  const DriverJson& digest = body.at("digest");
+  if (!position.is_number_unsigned()) throw BadReply("has a position that is not a whole number");
+  if (!digest.is_string() || digest.get<std::string>().size() > kMaxDigestBytes)
+    throw BadReply(
+        fmt::format("has a digest that is no string of up to {} bytes", kMaxDigestBytes));
+  return {{id, position.get<std::uint64_t>()}, digest, optional_field(body, "from_files") == true};
 }
 
 }  // namespace
@@ -127,6 +138,16 @@ std::string DriverProtocol::transfer(const TransferLeadership& transfer) {
   return line_for({.type = "transfer", .id = transfer.id}, {{"to", node_name(transfer.target)}});
 }
 
+std::string DriverProtocol::replica(const SampleReplica& sample) {
+  DriverJson body = DriverJson::object();
+  if (sample.position) body["position"] = *sample.position;
+  return line_for({.type = "replica", .id = sample.id}, std::move(body));
+}
+
+std::string DriverProtocol::action(std::uint64_t id, const std::string& name) {
+  return line_for({.type = "action", .id = id}, {{"name", name}});
+}
+
 squall::Result<DriverReply> DriverProtocol::read(std::string_view line) {
   const auto shallow = [](int depth, DriverJson::parse_event_t, DriverJson&) {
     if (depth > kMaxReplyDepth) throw BadReply("is nested too deeply");
@@ -159,6 +180,8 @@ DriverReply DriverProtocol::read_body(const DriverJson& body) {
     throw BadReply(fmt::format("answers {0} with neither {0}_ok nor error", pending.type));
   if (pending.type == "init") return {DriverReady{}};
   if (pending.type == "status") return {read_status(body)};
+  if (pending.type == "replica") return {read_sample(pending.id, body)};
+  if (pending.type == "action") return {Maintained{pending.id}};
   if (pending.client.empty()) return {Answer{pending.id, Refusal::none, {}}};
   OpResult result{{}, pending.op == OpKind::cas};
   if (!is_of_register(pending.op)) result.value = checked_fields(pending.op, pending.fields, body);
@@ -179,6 +202,9 @@ DriverReply DriverProtocol::read_error(const Pending& pending, const DriverJson&
   error += " failed with code " + number.dump();
   if (!text.is_null()) error += ": " + (text.is_string() ? text.get<std::string>() : text.dump());
   if (pending.type == "status") return {DriverStatus{}, error};
+  if (pending.type == "replica") return {DriverSample{{pending.id}}, error};
+  if (pending.type == "action")
+    return {Maintained{pending.id, Maintained::Outcome::failed, error}, error};
   if (pending.client.empty()) return {Answer{pending.id, refusal_of_error(code), {}}, error};
   auto outcome = outcome_of_driver_error(code, pending.op);
   const auto* failure = std::get_if<ClientError>(&outcome);
@@ -220,6 +246,11 @@ std::vector<FromNode> DriverProtocol::abandon() {
     if (!pending.client.empty()) {
       answers.emplace_back(
           ClientReply{pending.client, pending.id, ClientError::indefinite, {}, {}, {}});
+    } else if (pending.type == "replica") {
+      answers.emplace_back(Sampled{pending.id});
+    } else if (pending.type == "action") {
+      answers.emplace_back(
+          Maintained{pending.id, Maintained::Outcome::aborted, "the server has stopped"});
     } else if (pending.type != "init" && pending.type != "status") {
       answers.emplace_back(Answer{pending.id, Refusal::not_leader, {}});
     }

@@ -23,9 +23,18 @@ struct DriverStatus {
   std::optional<raft::Configuration> configuration{};
 };
 
+// The content of the local replica at a position of the replicated history.
+struct DriverSample {
+  Sampled answer{};  // without a position, the other fields are not set
+  std::string digest{};
+  bool is_of_files = false;  // the driver read them itself, without the server's checksums
+};
+
 struct DriverReply {
   // std::monostate: nobody waits for this reply.
-  std::variant<std::monostate, DriverReady, DriverStatus, ClientReply, Answer> content{};
+  std::variant<std::monostate, DriverReady, DriverStatus, DriverSample, ClientReply, Answer,
+               Maintained>
+      content{};
   std::string error{};  // for the log; empty also for the ordinary results "absent" and "mismatch"
 };
 
@@ -39,6 +48,8 @@ class DriverProtocol {
   std::string status();  // replaces the previous one, whose reply is then ignored
   std::string change_members(const ChangeMembers& change);
   std::string transfer(const TransferLeadership& transfer);
+  std::string replica(const SampleReplica& sample);
+  std::string action(std::uint64_t id, const std::string& name);
 
   // The error completes the sentence "The line ...".
   squall::Result<DriverReply> read(std::string_view line);

@@ -41,7 +41,8 @@ NodeProcess::News NodeProcess::read() {
       line.insert(0, spec_.name + ": ");
   }
   if (!end) return news;
-  news.end = End{*end, process_->tail(), is_ready_, signalled_ >= ProcessState::terminated};
+  news.end = End{*end, process_->tail(), is_ready_,
+                 signalled_ >= ProcessState::terminated || is_draining_};
   drop();
   return news;
 }
@@ -66,9 +67,14 @@ bool NodeProcess::obey() {
   return next == ProcessState::running ? is_ready_ : is_stopped_;
 }
 
+void NodeProcess::signal(int number, bool stops) {
+  process_.value().program().signal(number);
+  is_draining_ = is_draining_ || stops;
+}
+
 void NodeProcess::drop() {
   process_.reset();
-  is_ready_ = is_stopped_ = false;
+  is_ready_ = is_stopped_ = is_draining_ = false;
 }
 
 std::string NodeProcess::named_lines(std::string_view bytes) {

@@ -46,6 +46,9 @@ class NodeProcess {
   void order(ProcessState state) { ordered_ = state; }
   // Sends the signals that the order asks for. Returns true if the process is in the ordered state.
   bool obey();
+  // Precondition: runs(). If the signal `stops` it, its next end counts as ordered.
+  void signal(int number, bool stops);
+  bool is_draining() const { return is_draining_; }
   // Ends the process, and waits for that.
   void drop();
 
@@ -61,7 +64,8 @@ class NodeProcess {
   bool is_ready_ = false;
   ProcessState ordered_ = ProcessState::running;
   ProcessState signalled_ = ProcessState::running;
-  bool is_stopped_ = false;  // in a pause
+  bool is_stopped_ = false;   // in a pause
+  bool is_draining_ = false;  // it has got a signal on which it exits
   bool is_within_line_ = false;
 };
 

@@ -23,6 +23,12 @@ bool may_refuse_root(std::string output) {
       kWords, [&output](const char* word) { return output.find(word) != std::string::npos; });
 }
 
+std::string with_replaced(std::string text, std::string_view from, const std::string& to) {
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+  return text;
+}
+
 }  // namespace
 
 ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
@@ -63,6 +69,24 @@ WatchedProcess::Plan ServerCommands::driver() const {
   WatchedProcess::Plan plan = plan_for("the driver", spec_.driver, folder_.config());
   plan.options.errors = ProgramOptions::Errors::own_pipe;
   return plan;
+}
+
+ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& command,
+                                                 const std::vector<raft::NodeId>& states) const {
+  constexpr std::string_view kShared = "{shared}";
+  constexpr std::string_view kStates = "{states}";
+  ServerSpec::Command filled;
+  for (std::string word : command) {
+    if (word.find(kShared) != std::string::npos)
+      word = with_replaced(word, kShared, folder_.shared());
+    if (states.empty() || word.find(kStates) == std::string::npos) {
+      filled.push_back(std::move(word));
+      continue;
+    }
+    for (const raft::NodeId node : states)
+      filled.push_back(with_replaced(word, kStates, folder_.work_of(node)));
+  }
+  return filled;
 }
 
 std::string ServerCommands::program_of(const ServerSpec::Command& command) const {

@@ -34,6 +34,11 @@ class ServerCommands {
                                         const ServerSpec::Command& command) const;
   WatchedProcess::Plan driver() const;
 
+  // Fills in {shared}, and repeats a word with {states} for each of these nodes. Only the commands
+  // of actions, recoveries, steps and the final check have these two placeholders.
+  ServerSpec::Command with_folders(const ServerSpec::Command& command,
+                                   const std::vector<raft::NodeId>& states = {}) const;
+
   std::string program_of(const ServerSpec::Command& command) const;
   // For the end of an error about a command with this output, if that may have refused root.
   std::string advice_on_root(const OutputTail& output) const;

@@ -8,6 +8,7 @@
 
 #include "node/hosts/binary/client_driver.h"
 #include "node/hosts/binary/cluster_bootstrap.h"
+#include "node/hosts/binary/operator_commands.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_lifecycle.h"
 #include "node/hosts/binary/shared_memory.h"
@@ -21,6 +22,7 @@ constexpr unsigned kPacketsBit = 1;
 constexpr unsigned kServerBit = 2;
 constexpr unsigned kDriverBit = 4;
 constexpr unsigned kBootstrapBit = 8;
+constexpr unsigned kOperatorBit = 16;
 
 std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
   std::vector<std::string> paths{work, spec.here};
@@ -42,8 +44,8 @@ std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::stri
   return paths;
 }
 
-// Connects the packets, the server's lifecycle, the cluster's bootstrap and the driver with each
-// other and with the run. They do not know each other.
+// Connects the packets, the server's lifecycle, the cluster's bootstrap, the operator's commands
+// and the driver with each other and with the run. They do not know each other.
 class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owner {
  public:
   ServerHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
@@ -58,6 +60,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
                    [this](std::string_view text) { log_printed(text); }),
+        operator_(
+            commands_, poller_, kOperatorBit, [this](std::string_view text) { log_printed(text); },
+            [this](Maintained end) { on_maintained(std::move(end)); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time())
@@ -111,6 +116,27 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     guarded([&] { lifecycle_.set_process(set); });
   }
 
+  void on_sample(const SampleReplica& sample) override {
+    if (driver_.serves()) return driver_.send(sample);
+    on_answer(Sampled{sample.id});
+  }
+
+  void on_maintain(const Maintain& order) override {
+    guarded([&] {
+      if (order.action.empty()) return operator_.start(order, order.command);
+      const auto found = spec_.actions.find(order.action);
+      const auto refuse = [&](const char* why) {
+        on_maintained({order.id, Maintained::Outcome::aborted, why});
+      };
+      if (found == spec_.actions.end()) return refuse("the node's kind has no such action");
+      const ServerAction& action = found->second;
+      if (!action.command.empty()) return operator_.start(order, action.command);
+      if (action.signal != 0) return lifecycle_.signal(order.id, action);
+      if (!driver_.serves()) return refuse("the server is not running");
+      driver_.send_action(order.id, action.request);
+    });
+  }
+
   void on_wake() override {
     guarded([this] {
       const unsigned readable = poller_.readable();
@@ -118,6 +144,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       if ((readable & kServerBit) != 0) lifecycle_.read();
       if ((readable & kDriverBit) != 0) driver_.read();
       if ((readable & kBootstrapBit) != 0) bootstrap_.read();
+      if ((readable & kOperatorBit) != 0) operator_.read();
     });
   }
 
@@ -133,6 +160,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     lifecycle_.on_pulse(kPulse);
     bootstrap_.on_pulse(kPulse);
+    operator_.on_pulse(kPulse);
   }
 
   void on_message(const squall_message& message) override {
@@ -171,6 +199,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_stop_request() override {
     if (failure_) std::rethrow_exception(failure_);
     bootstrap_.give_up();
+    operator_.kill_all();
     driver_.on_server_stopping();
     lifecycle_.request_stop();
   }
@@ -207,6 +236,17 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_server_stopped() override { stop(); }
   void on_process_set(std::uint64_t id) override { on_answer(MachineChanged{id}); }
 
+  void on_maintained(Maintained end) override { on_answer(std::move(end)); }
+
+  void on_forbidden(const Sighting& sighting) override {
+    auto text = line("forbidden", "produces output that its kind forbids");
+    text.field("assertion", sighting.rule->is_assertion).field("name", sighting.name);
+    text.field("text", sighting.text).begin_array("explained_by");
+    for (const std::string& fault : sighting.rule->explained_by)
+      text.element(fault);
+    text.end_array().end_line();
+  }
+
   void on_server_gone() override {
     driver_.drop();
     on_status({});
@@ -224,6 +264,26 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (status.configuration) status_.configuration = *status.configuration;
     log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower,
              std::max(status_.term, status.term), {}, nullptr);
+    if (spec_.tells_terms) log_named_leader(status.leader, status.term);
+  }
+
+  void log_named_leader(raft::NodeId leader, raft::Term term) {
+    if (leader == raft::NodeId{} || term == raft::Term{}) return;
+    if (std::exchange(named_leader_, {leader, term}) == std::pair(leader, term)) return;
+    line("named_leader", "names the leader of term ", term.value)
+        .field("leader", node_name(leader))
+        .field("leader_term", term.value)
+        .end_line();
+  }
+
+  void on_sampled(const DriverSample& sample) override {
+    if (const std::optional<std::uint64_t>& position = sample.answer.position) {
+      auto text = line("replica", "reports its replica at position ", *position);
+      text.field("position", *position).field("content", sample.digest);
+      if (sample.is_of_files) text.field("from_files", true);
+      text.end_line();
+    }
+    on_answer(sample.answer);
   }
 
   // From both
@@ -240,7 +300,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   Poller poller_;
   ServerLifecycle lifecycle_;
   ClusterBootstrap bootstrap_;
+  OperatorCommands operator_;
   ClientDriver driver_;
+  std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   Transcript transcript_;
   std::exception_ptr failure_;
 };

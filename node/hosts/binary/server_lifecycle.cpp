@@ -43,12 +43,20 @@ ServerLifecycle::ServerLifecycle(Owner& owner, const ServerSpec& spec,
       folder_(folder),
       commands_(commands),
       poller_(poller),
-      bit_(bit) {
-  for (const ServerProcess& process : spec.processes)
+      bit_(bit),
+      scanner_(spec.forbidden) {
+  for (const ServerProcess& process : spec.processes) {
     processes_.emplace_back(settings.raft.self, process, processes_.size());
+    if (!scanner_.wants_assertions()) continue;
+    assertions_.emplace(process.name,
+                        folder.config() / fmt::format("assertions.{}.jsonl", processes_.size()));
+  }
 }
 
 void ServerLifecycle::begin() {
+  const StartAs& as = spec_.start_as;
+  if (!as.recovery.empty()) return recover(spec_.recoveries.at(as.recovery));
+  if (as.is_outsider) folder_.store({Standing::Stage::left});
   begin_as(folder_.standing());
 }
 
@@ -57,17 +65,24 @@ void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle || members.empty()) return;
   folder_.empty_work();
   commands_.site().sync(folder_.work());
-  const Standing standing{Standing::Stage::joining, members};
+  const Standing standing{
+      spec_.setup_to_join.empty() ? Standing::Stage::joining : Standing::Stage::invited, members};
   folder_.store(standing);
   begin_as(standing);
 }
 
 void ServerLifecycle::on_pulse(raft::Duration elapsed) {
   in_phase_ += elapsed;
+  read_assertions();
   if (phase_ == Phase::between_joins && in_phase_ >= kJoinRetryDelay) start_server();
   for (NodeProcess& process : processes_)
     await_process(process, elapsed);
   reconcile_processes();
+  const NodeProcess& main = processes_.front();
+  if (phase_ == Phase::serving && main.is_ready() && !main.is_draining()) {
+    for (const std::uint64_t id : std::exchange(draining_, {}))
+      owner_.on_maintained({id});
+  }
   if (phase_ == Phase::setting_up && in_phase_ > spec_.ready_timeout) {
     throw std::runtime_error(fmt::format("{} did not end {}{}", setup_name(),
                                          within_ready_timeout(spec_),
@@ -81,6 +96,8 @@ void ServerLifecycle::read() {
     const NodeProcess::News news = process.read();
     log(news.output);
     if (!news.end) continue;
+    scan("\n");  // its last line may be unfinished
+    read_assertions();
     finish_output();
     on_process_end(process, *news.end);
   }
@@ -95,6 +112,15 @@ void ServerLifecycle::set_process(const SetProcess& set) {
   process->order(set.state);
   unconfirmed_[set.id] = &*process;
   reconcile_processes();
+}
+
+void ServerLifecycle::signal(std::uint64_t id, const ServerAction& action) {
+  NodeProcess& main = processes_.front();
+  if (phase_ != Phase::serving || !main.is_ready())
+    return owner_.on_maintained({id, Maintained::Outcome::aborted, "the server is not running"});
+  main.signal(action.signal, action.stops);
+  if (action.stops) return draining_.push_back(id);
+  owner_.on_maintained({id});
 }
 
 void ServerLifecycle::request_stop() {
@@ -131,23 +157,44 @@ void ServerLifecycle::begin_as(const Standing& standing) {
   using Stage = Standing::Stage;
   const raft::NodeId self = settings_.raft.self;
   const raft::Configuration& first = settings_.raft.first_configuration;
-  is_joining_ = standing.stage == Stage::joining;
+  is_joining_ = standing.stage == Stage::invited || standing.stage == Stage::joining;
   has_joined_ = is_joining_ || standing.stage == Stage::joined;
   if (standing.stage == Stage::left || (!has_joined_ && !first.contains(self)))
     return become_ready(Phase::idle);
   commands_.configure(has_joined_ ? standing.members : first.members());
   const bool is_first = self.value == 1 && !spec_.setup_of_first.empty();
   const auto& setup = is_first ? spec_.setup_of_first : spec_.setup;
-  if (standing.stage != Stage::fresh || setup.empty()) return start_server();
+  const bool is_invited = standing.stage == Stage::invited;
+  if (!is_invited && (standing.stage != Stage::fresh || setup.empty())) return start_server();
   folder_.empty_work();  // a kill may have interrupted the setup
-  setup_.assign(setup.begin(), setup.end());
+  if (is_invited) return begin_setup(spec_.setup_to_join, {Stage::joining, standing.members});
+  begin_setup(setup, {Stage::set_up});
+}
+
+void ServerLifecycle::recover(const ServerRecovery& recovery) {
+  Standing standing{Standing::Stage::joined};
+  for (const std::uint64_t member : spec_.start_as.members)
+    standing.members.push_back({member});
+  has_joined_ = true;
+  commands_.configure(standing.members);
+  flags_once_ = commands_.with_folders(recovery.flags);
+  std::vector<ServerSpec::Command> setup = recovery.setup;
+  for (ServerSpec::Command& command : setup)
+    command = commands_.with_folders(command);
+  begin_setup(setup, std::move(standing));
+}
+
+void ServerLifecycle::begin_setup(const std::vector<ServerSpec::Command>& commands,
+                                  Standing after) {
+  setup_.assign(commands.begin(), commands.end());
+  after_setup_ = std::move(after);
   continue_setup();
 }
 
 void ServerLifecycle::continue_setup() {
   if (setup_.empty()) {
     commands_.site().sync(folder_.work());
-    folder_.store({Standing::Stage::set_up});
+    folder_.store(after_setup_);
     return start_server();
   }
   enter(Phase::setting_up);
@@ -189,8 +236,16 @@ void ServerLifecycle::start_process(NodeProcess& process) {
   if (is_first_node && !spec.command_of_first.empty()) command = &spec.command_of_first;
   if (is_first_node && is_first_start && !spec.bootstrap.empty()) command = &spec.bootstrap;
   if (has_joined_ && process.is_main() && !spec_.join.empty()) command = &spec_.join;
-  WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), *command);
+  ServerSpec::Command words = *command;
+  if (process.is_main()) words.insert(words.end(), flags_once_.begin(), flags_once_.end());
+  if (process.is_main()) flags_once_.clear();
+  WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), words);
   if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
+  if (const auto file = assertions_.find(spec.name); file != assertions_.end()) {
+    read_assertions();  // those of a node that was killed
+    file->second.remove();
+    plan.options.environment["ANTITHESIS_SDK_LOCAL_OUTPUT"] = file->second.path();
+  }
   process.start(std::move(plan), poller_, bit_);
 }
 
@@ -205,6 +260,20 @@ void ServerLifecycle::log(const WatchedProcess::News& news) {
   commands_.site().print(output_.admit(news.log));
   for (const std::string& text : news.log_lines)
     owner_.on_server_printed(text);
+  scan(news.log);
+}
+
+void ServerLifecycle::scan(std::string_view output) {
+  for (const Sighting& sighting : scanner_.on_output(output))
+    owner_.on_forbidden(sighting);
+}
+
+void ServerLifecycle::read_assertions() {
+  for (auto& [process, file] : assertions_) {
+    for (const std::string& line : file.new_lines()) {
+      if (const auto sighting = scanner_.on_sdk_line(line)) owner_.on_forbidden(*sighting);
+    }
+  }
 }
 
 void ServerLifecycle::read_setup() {
@@ -228,7 +297,14 @@ void ServerLifecycle::on_process_end(const NodeProcess& process, const NodeProce
   if (has_left) folder_.store({Standing::Stage::left});
   if (phase_ == Phase::stopping) return on_end_while_stopping(process, end);
   if (!has_left) {
-    if (end.was_ordered && !own_exit_of(process, end).is_crash()) return reconcile_processes();
+    if (end.was_ordered && !own_exit_of(process, end).is_crash()) {
+      // The driver of a single process need not know how to reconnect.
+      if (!draining_.empty() && processes_.size() == 1) {
+        owner_.on_server_gone();
+        enter(Phase::awaiting_server);
+      }
+      return reconcile_processes();
+    }
     if (!process.is_main() || !tries_to_join() || is_crash(end.how, end.tail) ||
         daemonizes(end.how))
       throw_for_end(process, end);

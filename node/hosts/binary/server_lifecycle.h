@@ -10,6 +10,7 @@
 
 #include "node/hosts/binary/node_process.h"
 #include "node/hosts/binary/output_limit.h"
+#include "node/hosts/binary/output_scanner.h"
 #include "node/hosts/binary/server_commands.h"
 #include "node/hosts/program/own_exit.h"
 
@@ -32,6 +33,9 @@ class ServerLifecycle {
     virtual void on_server_stopped() = 0;
     // After set_process() with this id.
     virtual void on_process_set(std::uint64_t id) = 0;
+    // After signal() with this id.
+    virtual void on_maintained(Maintained end) = 0;
+    virtual void on_forbidden(const Sighting& sighting) = 0;
   };
 
   // `bit` is in poller.readable() when read() has something to do.
@@ -45,6 +49,7 @@ class ServerLifecycle {
   void on_pulse(raft::Duration elapsed);
   void read();
   void set_process(const SetProcess& set);
+  void signal(std::uint64_t id, const ServerAction& action);
   void request_stop();
   // Writes the held-back end of the server's output.
   void finish_output();
@@ -68,6 +73,9 @@ class ServerLifecycle {
   void enter(Phase phase);
   void become_ready(Phase phase);
   void begin_as(const Standing& standing);
+  void recover(const ServerRecovery& recovery);
+  // Then the node stores `after`, and starts its server.
+  void begin_setup(const std::vector<ServerSpec::Command>& commands, Standing after);
   void continue_setup();
   void start_server();
   // Starts, stops and confirms whatever is due.
@@ -75,6 +83,8 @@ class ServerLifecycle {
   void start_process(NodeProcess& process);
   void await_process(NodeProcess& process, raft::Duration elapsed);
   void log(const WatchedProcess::News& news);
+  void scan(std::string_view output);
+  void read_assertions();
   void read_setup();
   void on_process_end(const NodeProcess& process, const NodeProcess::End& end);
   void on_end_while_stopping(const NodeProcess& process, const NodeProcess::End& end);
@@ -94,10 +104,15 @@ class ServerLifecycle {
 
   std::deque<ServerSpec::Command> setup_;  // the commands that have not ended
   std::optional<WatchedProcess> running_setup_;
+  Standing after_setup_;
+  ServerSpec::Command flags_once_;  // for the next start of the main process
   std::deque<NodeProcess> processes_;
+  std::vector<std::uint64_t> draining_;  // the ids of signal() that await a restart
   std::map<std::uint64_t, const NodeProcess*> unconfirmed_;  // by the id of set_process()
   std::optional<OwnExit> own_exit_;                          // while it stops
   OutputLimit output_;
+  OutputScanner scanner_;
+  std::map<std::string, FollowedFile> assertions_;  // by the name of the process
 
   Phase phase_ = Phase::idle;
   raft::Duration in_phase_{};

@@ -14,8 +14,8 @@
 namespace node {
 namespace {
 
-constexpr std::array<std::string_view, 5> kStageNames{"fresh", "set_up", "joining", "joined",
-                                                      "left"};
+constexpr std::array<std::string_view, 6> kStageNames{"fresh",   "set_up", "invited",
+                                                      "joining", "joined", "left"};
 
 // Atomic: a kill leaves the old file or the new one.
 void replace_file(const std::filesystem::path& path, std::string_view text) {
@@ -39,6 +39,16 @@ ServerFolder::ServerFolder(const std::string& work)
       standing_(work_.parent_path() / "standing") {
   std::filesystem::create_directories(work_);
   std::filesystem::create_directories(config_);
+}
+
+std::filesystem::path ServerFolder::shared() const {
+  std::filesystem::path folder = work_.parent_path().parent_path() / "shared";
+  std::filesystem::create_directories(folder);
+  return folder;
+}
+
+std::filesystem::path ServerFolder::work_of(raft::NodeId node) const {
+  return work_.parent_path().parent_path() / node_name(node) / work_.filename();
 }
 
 // "joined n1 n2 n4"
@@ -78,6 +88,26 @@ void ServerFolder::give_to(uid_t user, gid_t group) const {
 void ServerFolder::empty_work() const {
   for (const auto& entry : std::filesystem::directory_iterator(work_))
     std::filesystem::remove_all(entry.path());
+}
+
+std::vector<std::string> FollowedFile::new_lines() {
+  std::error_code absent;
+  const std::uintmax_t size = std::filesystem::file_size(path_, absent);
+  if (absent || size == read_) return {};
+  if (size < read_) read_ = 0;
+  std::ifstream file(path_);
+  file.seekg(static_cast<std::streamoff>(read_));
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(file, line) && !file.eof();) {
+    read_ += line.size() + 1;
+    lines.push_back(line);
+  }
+  return lines;
+}
+
+void FollowedFile::remove() {
+  std::filesystem::remove(path_);
+  read_ = 0;
 }
 
 std::string search_path_with(const std::string& folders) {

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <sys/types.h>
@@ -17,8 +18,9 @@ namespace node {
 
 // What a node remembers across restarts. A wipe removes it.
 struct Standing {
-  // An added node is `joining` until its server first knows a leader.
-  enum class Stage : std::uint8_t { fresh, set_up, joining, joined, left };
+  // An added node is `invited` until its setup is over, and `joining` until its server first knows
+  // a leader.
+  enum class Stage : std::uint8_t { fresh, set_up, invited, joining, joined, left };
   Stage stage = Stage::fresh;
   std::vector<raft::NodeId> members{};  // when it joined
   friend bool operator==(const Standing&, const Standing&) = default;
@@ -33,6 +35,10 @@ class ServerFolder {
   const std::filesystem::path& work() const { return work_; }
   const std::filesystem::path& config() const { return config_; }
 
+  // The folder that all nodes see, for backups. No fault reaches it. The call creates it.
+  std::filesystem::path shared() const;
+  std::filesystem::path work_of(raft::NodeId node) const;
+
   Standing standing() const;
   void store(const Standing& standing) const;
   void write_config(const std::string& name, std::string_view text) const;
@@ -44,6 +50,21 @@ class ServerFolder {
   std::filesystem::path work_;
   std::filesystem::path config_;
   std::filesystem::path standing_;
+};
+
+// A file to which another process appends lines, and which it may truncate.
+class FollowedFile {
+ public:
+  explicit FollowedFile(std::filesystem::path path) : path_(std::move(path)) {}
+
+  const std::filesystem::path& path() const { return path_; }
+  // The complete lines since the last call.
+  std::vector<std::string> new_lines();
+  void remove();
+
+ private:
+  std::filesystem::path path_;
+  std::uintmax_t read_ = 0;  // bytes
 };
 
 // PATH, followed by these folders. All are separated by colons.

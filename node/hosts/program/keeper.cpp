@@ -63,10 +63,13 @@ void unblock_signals() {
 // The keeper's order for the program. It only ever gets more urgent.
 enum class Order : std::uint8_t { keep, terminate, quit, kill };
 
-// Waits for the next signal. A SIGTERM from sigqueue() has no limit of time.
-Order next_order(const sigset_t& signals, unsigned grace_seconds) {
+// Waits for the next signal. A SIGTERM from sigqueue() has no limit of time. SIGRTMIN carries the
+// number of a signal for `program`, unless that is 0.
+Order next_order(const sigset_t& signals, unsigned grace_seconds, pid_t program = 0) {
   siginfo_t info{};
-  switch (::sigwaitinfo(&signals, &info)) {
+  const int signal = ::sigwaitinfo(&signals, &info);
+  if (signal == SIGRTMIN && program != 0) ::kill(program, info.si_value.sival_int);
+  switch (signal) {
     case SIGTERM:
       if (info.si_code == SI_QUEUE) return Order::terminate;
       ::alarm(grace_seconds);
@@ -89,7 +92,7 @@ struct ProgramEnd {
 
 ProgramEnd await_program(pid_t program, const sigset_t& signals, unsigned grace_seconds) {
   for (ProgramEnd end;;) {
-    const Order order = next_order(signals, grace_seconds);
+    const Order order = next_order(signals, grace_seconds, program);
     if (order == Order::terminate) ::kill(program, SIGTERM);
     if (order == Order::quit) ::kill(program, SIGQUIT);
     if (order == Order::kill) ::kill(program, SIGKILL);
@@ -131,7 +134,7 @@ void terminate_orphans(const sigset_t& signals, unsigned grace_seconds) {
   if (!plan.keeper_name.empty()) ::prctl(PR_SET_NAME, plan.keeper_name.c_str());
   sigset_t signals;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD})
+  for (const int signal : {SIGHUP, SIGTERM, SIGQUIT, SIGALRM, SIGCHLD, SIGRTMIN})
     ::sigaddset(&signals, signal);
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);  // the host may be gone
@@ -193,6 +196,8 @@ class KeptChild final : public Child {
 
   void terminate() override { ::sigqueue(keeper_, SIGTERM, {}); }
   void quit() override { ::kill(keeper_, SIGQUIT); }
+
+  void signal(int number) override { ::sigqueue(keeper_, SIGRTMIN, {.sival_int = number}); }
 
   void kill() override {
     kill_all(descendants_of(keeper_));

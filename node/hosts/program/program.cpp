@@ -98,6 +98,10 @@ void Program::kill() const {
   if (!end_) child_->kill();
 }
 
+void Program::signal(int number) const {
+  if (!end_) child_->signal(number);
+}
+
 bool Program::pause() const {
   return !end_ && child_->pause();
 }

@@ -55,6 +55,8 @@ class Program {
 
   // Sends SIGKILL to the program and to all processes that it has started.
   void kill() const;
+  // Sends any signal to the program alone.
+  void signal(int number) const;
   // As those of Child.
   bool pause() const;
   void resume() const;

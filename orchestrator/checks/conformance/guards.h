@@ -115,6 +115,11 @@ inline void guard(Rules&, const State&, const evidence::NodeEvent&, const eviden
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Stalled&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Printed&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::MessageSent&) {}
+// Only the host of a server logs these, and a server reports no steps.
+inline void guard(Rules&, const State&, const evidence::NodeEvent&,
+                  const evidence::ReplicaSample&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::NamedLeader&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Forbidden&) {}
 // steps.cpp
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Refused& e);

@@ -4,8 +4,12 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/format.h>
+
 namespace checks {
 namespace {
+
+constexpr std::size_t kMaxFaultsNamed = 3;
 
 using Harm = replay::DiskHistory::Harm;
 
@@ -38,6 +42,23 @@ std::vector<const replay::Incidents::Fault*> faults_during(const Violation& viol
       found.push_back(&fault);
   }
   return found;
+}
+
+std::string text_of_faults(std::string_view title, const Violation& violation,
+                           const replay::Incidents& incidents) {
+  const auto faults = faults_during(violation, incidents);
+  std::string text;
+  // The latest ones are closest to the violation.
+  const std::size_t skipped = faults.size() - std::min(faults.size(), kMaxFaultsNamed);
+  for (std::size_t i = skipped; i < faults.size(); ++i) {
+    const replay::Incidents::Fault& fault = *faults[i];
+    text += fmt::format("{} {}{}{} {} {}", text.empty() ? fmt::format(" {}:", title) : ",",
+                        fault.name, fault.targets.empty() ? "" : " of ", fault.targets,
+                        fault.lasts ? "from" : "at", incidents.clock(fault.from));
+    if (fault.lasts && fault.to != raft::Time::max()) text += " to " + incidents.clock(fault.to);
+  }
+  if (skipped > 0) text += fmt::format(" and {} before them", skipped);
+  return text.empty() ? text : text + '.';
 }
 
 std::vector<Harm> disk_causes(const Violation& violation, const replay::DiskHistory& disks) {

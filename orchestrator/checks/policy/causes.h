@@ -3,6 +3,8 @@
 // goes on after a violation, and most faults have nothing to do with it.
 #pragma once
 
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "orchestrator/checks/violation.h"
@@ -13,6 +15,10 @@ namespace checks {
 // The faults active between the affected operation and the proof.
 std::vector<const replay::Incidents::Fault*> faults_during(const Violation& violation,
                                                            const replay::Incidents& incidents);
+
+// The same as a sentence after a space, which begins with `title`. Empty if there are none.
+std::string text_of_faults(std::string_view title, const Violation& violation,
+                           const replay::Incidents& incidents);
 
 // At most one harm for each disk, in the order of the nodes.
 std::vector<replay::DiskHistory::Harm> disk_causes(const Violation& violation,

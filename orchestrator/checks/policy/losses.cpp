@@ -37,6 +37,8 @@ std::vector<Interval> separations_in(const Incidents& incidents) {
 
 class LossFinder {
  public:
+  using Cause = PermittedLoss::Cause;
+
   explicit LossFinder(const Incidents& incidents)
       : incidents_(incidents),
         separations_(separations_in(incidents)),
@@ -44,18 +46,21 @@ class LossFinder {
 
   std::vector<PermittedLoss> find() {
     const bool survives_failover = incidents_.promises().survives_failover;
+    const bool survives_power_loss = incidents_.promises().survives_power_loss;
     for (const Incidents::Outage& outage : incidents_.outages()) {
       const std::string name = node::node_name(outage.node);
-      if (outage.how == node::ProcessEnd::power_lost) {
-        add(true, "the power loss of " + name, outage.where, outage.from, outage.from);
+      if (outage.how == node::ProcessEnd::power_lost &&
+          !(survives_power_loss && survives_failover)) {
+        add(Cause::power_loss, "the power loss of " + name, outage.where, outage.from, outage.from);
       } else if (outage.process_ended && !survives_failover) {
-        add(false, "the end of " + name, outage.where, outage.from, outage.from);
+        add(Cause::failover, "the end of " + name, outage.where, outage.from, outage.from);
       }
     }
     if (!survives_failover) {
       add_faults_that_hide_failovers();
       add_failovers();
     }
+    if (!incidents_.promises().survives_recovery) add_recoveries();
     std::ranges::stable_sort(losses_, {}, &PermittedLoss::from);
     return std::move(losses_);
   }
@@ -65,7 +70,15 @@ class LossFinder {
   void add_faults_that_hide_failovers() {
     for (const Incidents::Fault& fault : incidents_.faults()) {
       if (!fault.lasts || (incidents_.reports_leader() && !fault.hits_one_process)) continue;
-      add(false, "the fault `" + fault.name + "`", fault.where, fault.from, fault.from);
+      add(Cause::failover, "the fault `" + fault.name + "`", fault.where, fault.from, fault.from);
+    }
+  }
+
+  void add_recoveries() {
+    for (const Incidents::Fault& fault : incidents_.faults()) {
+      if (!fault.is_recovery) continue;
+      losses_.push_back({Cause::recovery, "the recovery by " + fault.name, fault.where, fault.from,
+                         fault.to, raft::NodeId{}, fault.to});
     }
   }
 
@@ -79,8 +92,8 @@ class LossFinder {
       const bool skips_term = election.term.value > std::exchange(term, election.term).value + 1;
       if (before == raft::NodeId{} || (before == leader && !skips_term) || election.at < first_step)
         continue;
-      PermittedLoss& loss = add(false, "the failover to " + node::node_name(leader), election.where,
-                                start_of_failover(election.at), election.at);
+      PermittedLoss& loss = add(Cause::failover, "the failover to " + node::node_name(leader),
+                                election.where, start_of_failover(election.at), election.at);
       loss.deposed = before == leader ? raft::NodeId{} : before;
       loss.deposed_until = saturated_sum(loss.until, kDeposedLeaderTime);
     }
@@ -99,7 +112,7 @@ class LossFinder {
     return std::max(start, noticed - failover_time_);
   }
 
-  PermittedLoss& add(bool is_power_loss, std::string fault, evidence::Where where, raft::Time from,
+  PermittedLoss& add(Cause cause, std::string fault, evidence::Where where, raft::Time from,
                      raft::Time at) {
     const bool fails_over = !incidents_.promises().survives_failover;
     const raft::Duration settling =
@@ -108,7 +121,7 @@ class LossFinder {
     const bool is_alone = incidents_.nodes() == 1;
     const raft::Time until = is_alone ? at : settled_after(at, settling);
     const bool may_depose = fails_over && !is_alone && !incidents_.reports_leader();
-    losses_.push_back({is_power_loss, std::move(fault), where, from, until, raft::NodeId{},
+    losses_.push_back({cause, std::move(fault), where, from, until, raft::NodeId{},
                        may_depose ? saturated_sum(until, kDeposedLeaderTime) : until});
     return losses_.back();
   }
@@ -132,8 +145,7 @@ class LossFinder {
 }  // namespace
 
 std::vector<PermittedLoss> permitted_losses(const Incidents& incidents) {
-  const node::Promises& promises = incidents.promises();
-  if (promises.survives_power_loss && promises.survives_failover) return {};
+  if (incidents.promises().keeps_writes()) return {};
   return LossFinder(incidents).find();
 }
 

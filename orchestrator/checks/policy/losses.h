@@ -4,6 +4,7 @@
 // write can win a later election. But it never affects a write that began after it was over.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -13,8 +14,9 @@
 namespace checks {
 
 struct PermittedLoss {
-  bool is_power_loss = false;  // else a failover
-  std::string fault;           // "the power loss of n2"
+  enum class Cause : std::uint8_t { power_loss, failover, recovery };
+  Cause cause = Cause::failover;
+  std::string fault;  // "the power loss of n2"
   evidence::Where where;
   raft::Time from{};   // no client can have seen it earlier
   raft::Time until{};  // it can lose the writes that began until then

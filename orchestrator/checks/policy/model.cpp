@@ -10,7 +10,7 @@ Model model_of(const node::Promises& promises) {
           .fresh_set_reads = promises.fresh_set_reads,
           .fresh_probe = !promises.may_lag(),
           .writes_once = promises.writes_once,
-          .keeps_writes = promises.survives_power_loss && promises.survives_failover,
+          .keeps_writes = promises.keeps_writes(),
           .isolation = promises.isolation};
 }
 

@@ -37,7 +37,12 @@ constexpr std::array kByLostWrites{
     rules::kIncompatibleOrders, rules::kRealTimeCycle,     rules::kTokenGoesBack,
     rules::kOutdatedToken,      rules::kLeaseEndsEarly,    rules::kReleaseIgnored,
     rules::kWatchersDisagree,   rules::kEventOutOfOrder,   rules::kEventOfRepeatedWrite,
-    rules::kSilentWatch,        rules::kMissingEvent};
+    rules::kSilentWatch,        rules::kMissingEvent,      rules::kRevisionGoesBack,
+    rules::kReplicasDiffer,     rules::kTwoNamedLeaders};
+// A recovery loses a write on all nodes alike.
+constexpr std::array kBetweenNodes{rules::kAnswersDiffer, rules::kElementLostOnNode,
+                                   rules::kAppendLostOnNode, rules::kReplicasDiffer,
+                                   rules::kTwoNamedLeaders};
 // No node has the write in the end, so it does not matter which one showed that first.
 constexpr std::array kLostEverywhere{rules::kLostElement, rules::kLostAppend};
 // A refused acquire that took effect holds the lock, unknown to all clients.
@@ -90,13 +95,14 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
 }  // namespace
 
 bool may_be_documented(std::string_view rule, const Promises& promises) {
-  const bool may_lose = !promises.survives_power_loss || !promises.survives_failover;
+  const bool may_lose = !promises.keeps_writes();
   return relaxation_for(rule, promises) != nullptr || (may_lose && is_among(rule, kByLostWrites));
 }
 
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
   return !may_be_documented(violation.broken.rule, run.incidents().promises()) &&
-         violation.stopped_by == node::DiskExcuse::none && !stall_for(violation, run.lateness());
+         violation.explained_by.empty() && violation.stopped_by == node::DiskExcuse::none &&
+         !stall_for(violation, run.lateness());
 }
 
 // ---- Documented behaviour ----
@@ -108,6 +114,7 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
   if (const Relaxation* relaxation = relaxation_for(violation.broken.rule, incidents_.promises()))
     return Excuse{relaxation->id};
   if (auto excuse = fast_clock(violation)) return excuse;
+  if (auto excuse = explaining_fault(violation)) return excuse;
   return permitted_loss(violation);
 }
 
@@ -119,15 +126,34 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
   const PermittedLoss* cause = nullptr;
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
+    if (loss.cause == PermittedLoss::Cause::recovery &&
+        is_among(violation.broken.rule, kBetweenNodes))
+      continue;
     if (loss.can_take(*violation.missing) ||
         (is_of_one_node && loss.has_deposed(violation.nodes.front())))
       cause = &loss;
   }
   if (cause == nullptr) return std::nullopt;
-  return Excuse{.id = cause->is_power_loss ? "power_loss" : "failover",
+  constexpr std::array<std::string_view, 3> kIds{"power_loss", "failover", "recovery"};
+  return Excuse{.id = kIds.at(static_cast<std::size_t>(cause->cause)),
                 .fault = cause->fault,
                 .where = cause->where,
                 .is_loss = true};
+}
+
+// A fault explains only the output of the nodes that it has hit, unless it destroys data: the node
+// that notices the loss may be another one.
+std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) const {
+  constexpr std::array<std::string_view, 3> kDestroyData{"power_loss", "corrupt_file", "wipe"};
+  std::optional<Excuse> latest;
+  for (const Incidents::Fault& fault : incidents_.faults()) {
+    if (violation.nodes.empty() || fault.from - Incidents::kLogDelay > violation.seen) break;
+    const bool has_hit = fault.nodes.empty() || std::ranges::count(kDestroyData, fault.name) > 0 ||
+                         std::ranges::count(fault.nodes, violation.nodes.front().node) > 0;
+    if (has_hit && std::ranges::count(violation.explained_by, fault.name) > 0)
+      latest = Excuse{"explained_output", "the fault `" + fault.name + "`", fault.where};
+  }
+  return latest;
 }
 
 // No server can measure a lease with a wrong monotonic clock, so the lease is shorter by the time
@@ -200,11 +226,24 @@ std::optional<Excuse> Policy::unsound_evidence(const Violation& violation) const
   return Excuse{.id = "evidence", .doubt = "The evidence is incomplete"};
 }
 
+// A recovered cluster counts on no disk of the old one.
+std::optional<replay::Wipe> Policy::wipe_before(raft::Time seen) const {
+  const Incidents::Fault* recovery = run_.incidents().recovery_before(seen);
+  if (recovery == nullptr) return wipe_ && wipe_->at <= seen ? wipe_ : std::nullopt;
+  for (const Incidents::Outage& outage : run_.incidents().outages()) {
+    if (outage.how == node::ProcessEnd::wiped && outage.where.line > recovery->where.line &&
+        outage.from <= seen)
+      return replay::Wipe{outage.node, outage.from, outage.where};
+  }
+  return std::nullopt;
+}
+
 // Raft assumes stable storage (replay/amnesia.h).
 std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
-  if (wipe_ && wipe_->at <= violation.seen && !is_among(violation.broken.rule, kNeverByWipe)) {
-    const std::string name = node::node_name(wipe_->node);
-    return Excuse{"wipe", "the wipe of " + name, wipe_->where,
+  const std::optional<replay::Wipe> wipe = wipe_before(violation.seen);
+  if (wipe && !is_among(violation.broken.rule, kNeverByWipe)) {
+    const std::string name = node::node_name(wipe->node);
+    return Excuse{"wipe", "the wipe of " + name, wipe->where,
                   fmt::format("The scenario wiped {} while the cluster counted on its disk, and "
                               "Raft promises nothing then",
                               name)};

@@ -45,6 +45,7 @@ class Weaknesses {
 
  private:
   std::optional<Excuse> permitted_loss(const Violation& violation) const;
+  std::optional<Excuse> explaining_fault(const Violation& violation) const;
   std::optional<Excuse> fast_clock(const Violation& violation) const;
 
   const replay::Incidents& incidents_;
@@ -68,6 +69,7 @@ class Policy {
  private:
   std::optional<Excuse> unsound_evidence(const Violation& violation) const;
   std::optional<Excuse> stop_on_disk_fault(const Violation& violation) const;
+  std::optional<replay::Wipe> wipe_before(raft::Time seen) const;
   std::optional<Excuse> lost_storage(const Violation& violation) const;
   std::optional<Excuse> harness_problem(const Violation& violation) const;
 

@@ -39,8 +39,11 @@ Violation& Analysis::add(const Rule& rule, std::string account,
 Picture picture_of(const Record& record) {
   const Decision decide = decision_on(record.workload);
   if (decide == nullptr || !record.unreadable.empty()) return {};
-  Analysis analysis = decide(record, model_of(record.incidents.promises()));
-  const Weaknesses weaknesses(record.incidents);
+  return picture_of(decide(record, model_of(record.incidents.promises())), record.incidents);
+}
+
+Picture picture_of(Analysis analysis, const replay::Incidents& incidents) {
+  const Weaknesses weaknesses(incidents);
   for (Picture::Shape& shape : analysis.picture.shapes) {
     for (const std::size_t place : shape.violations) {
       const bool is_excused =

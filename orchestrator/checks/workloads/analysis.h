@@ -30,7 +30,9 @@ Analysis decide_locks(const Record& record, const Model& model);
 Analysis decide_watch(const Record& record, const Model& model);
 using Decision = Analysis (*)(const Record&, const Model&);
 
-// With the tones that the kind's promises give. Empty if the workload has no check of its own.
+// With the tones that the kind's promises give.
+Picture picture_of(Analysis analysis, const replay::Incidents& incidents);
+// Empty if the workload has no check of its own.
 Picture picture_of(const Record& record);
 
 // A node still lacked a write when the finish stopped waiting for it. `first` and `last` are its

@@ -16,7 +16,21 @@ bool has_same_request(const linearizability::Transaction::Step& a,
   return a.appends == b.appends && a.key == b.key && a.element == b.element;
 }
 
+void sort_events(Call& call) {
+  using Type = node::WatchEvent::Type;
+  std::vector<node::WatchEvent>& events = call.reply.events;
+  for (node::WatchEvent& event : events)
+    if (event.type == Type::deletion) event.value = value_of_delete(event.revision);
+  if (std::ranges::count(events, Type::progress, &node::WatchEvent::type) == 0) return;
+  call.notified = events;
+  std::erase_if(events, [](const node::WatchEvent& one) { return one.type == Type::progress; });
+}
+
 }  // namespace
+
+std::string value_of_delete(std::int64_t revision) {
+  return fmt::format("delete@{}", revision);
+}
 
 std::string Call::name() const {
   return evidence::request_name(client, number);
@@ -67,6 +81,8 @@ void Recorder::complete(const evidence::Operation& event, Call& call) {
     if (!std::ranges::equal(steps, call.steps, has_same_request))
       return note_unreadable(call, "reply", "has other steps than the request");
     call.steps = std::move(steps);
+    sort_events(call);
+    if (call.reply.revision != 0) call.asked.value = value_of_delete(call.reply.revision);
     for (const std::string& element : std::exchange(call.reply.elements, {}))
       call.elements.push_back(record_.elements.number_of(element));
   }

@@ -44,6 +44,8 @@ struct Call {
   // texts of `asked` and `reply`. They index Record::keys and Record::elements.
   std::vector<std::uint32_t> elements{};  // the one of an add, or those of a read_set
   std::vector<linearizability::Transaction::Step> steps{};
+  // Of a watch: all its events, if one is a progress notification. `reply` has only the changes.
+  std::vector<node::WatchEvent> notified{};
 
   bool ok() const { return outcome == Outcome::ok; }
   bool failed() const { return outcome == Outcome::fail; }
@@ -56,6 +58,10 @@ struct Call {
   Write as_write() const { return {began.at, node}; }
   std::string name() const;  // "c1/7"
 };
+
+// A delete has no value that could tell it from others. So the record gives one to its event, and
+// to its call if that is acknowledged.
+std::string value_of_delete(std::int64_t revision);
 
 // Interns strings, with ids from 0.
 class Numbering {

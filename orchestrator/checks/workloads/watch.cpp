@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The workload `watch`: every watcher gets every write of its key once, in the order of the writes.
-// Written values are unique, so an event names its write.
+// Written values are unique, so an event names its write. Each subscription of a client counts as a
+// watcher of its own.
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <map>
 #include <set>
 
@@ -11,6 +13,7 @@
 #include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/checks/workloads/silence.h"
+#include "orchestrator/checks/workloads/watch_revisions.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::workloads {
@@ -62,6 +65,7 @@ struct OneWatcher {
   std::vector<const Call*> answers;
   std::vector<Arrival> arrivals;
   std::size_t lane = 0;
+  bool is_last = true;  // of its client's subscriptions
 
   // It has not asked for the events up to this revision.
   std::int64_t floor() const { return answers.front()->asked.after; }
@@ -69,7 +73,9 @@ struct OneWatcher {
 
 struct WatchedKey {
   std::map<std::string, const Call*> writes;  // by value
-  std::map<std::string, OneWatcher> watchers;
+  std::vector<const Call*> deletes;           // in the order of their invocations
+  std::map<std::pair<std::string, std::int64_t>, OneWatcher>
+      watchers;  // by client and subscription
   // The first arrival at any watcher.
   std::map<std::int64_t, Arrival> by_revision;
   std::map<std::string, Arrival> by_value;
@@ -148,15 +154,22 @@ class WatchDecision {
                                 {Tone::wrong, "violation"}};
     for (auto& [name, key] : keys_) {
       if (!key.watchers.empty()) draw_writes(name, key);
-      for (auto& [client, watcher] : key.watchers) {
-        watcher.lane = analysis_.picture.add_lane(fmt::format("{} {}", name, client));
-        judge_watcher(key, client, watcher);
+      bool begins_client = true;
+      for (auto one = key.watchers.begin(); one != key.watchers.end(); ++one) {
+        const std::string& client = one->first.first;
+        if (begins_client) analysis_.picture.add_lane(fmt::format("{} {}", name, client));
+        const auto next = std::next(one);
+        begins_client = one->second.is_last =
+            next == key.watchers.end() || next->first.first != client;
+        one->second.lane = analysis_.picture.lanes.size() - 1;
+        judge_watcher(key, client, one->second);
       }
     }
     for (std::size_t harm = 0; harm < kWatchHarms; ++harm) {
       const bool is_of_writes = harm == kMissingEvent || harm == kSilent;
       findings_.tallies.push_back({kWatchRules[harm], is_of_writes ? due_ : events_});
     }
+    judge_revisions(record_, analysis_);
     findings_.saw = fmt::format("{} at {}, with {}", evidence::count(events_, "event"),
                                 evidence::count(watchers_, "watcher"),
                                 evidence::count(reconnections_, "reconnection"));
@@ -173,7 +186,8 @@ class WatchDecision {
   void collect() {
     std::vector<const Call*> answers;
     for (const Call& call : record_.calls) {
-      if (call.op == node::OpKind::watch) keys_[call.key].watchers.try_emplace(call.client);
+      if (call.op == node::OpKind::watch)
+        keys_[call.key].watchers.try_emplace({call.client, call.asked.subscription});
       if (call.op == node::OpKind::watch && call.ok()) answers.push_back(&call);
     }
     // Steps may use other keys as registers, whose values need not be unique.
@@ -182,6 +196,8 @@ class WatchDecision {
         write_starts_.push_back(call.began.at);
         write_ends_.push_back(call.ended.at);
       }
+      if (call.op == node::OpKind::remove && keys_.contains(call.key))
+        keys_[call.key].deletes.push_back(&call);
       if (call.op != node::OpKind::put || !keys_.contains(call.key)) continue;
       if (!keys_[call.key].writes.emplace(call.asked.value, &call).second)
         findings_.unknown = fmt::format("{} writes a value for the second time", call.name());
@@ -190,7 +206,7 @@ class WatchDecision {
     std::ranges::sort(answers, {}, [](const Call* call) { return call->ended.line; });
     for (const Call* call : answers) {
       WatchedKey& key = keys_[call->key];
-      OneWatcher& watcher = key.watchers[call->client];
+      OneWatcher& watcher = key.watchers[{call->client, call->asked.subscription}];
       watcher.answers.push_back(call);
       for (const node::WatchEvent& event : call->reply.events) {
         watcher.arrivals.push_back({call, &event});
@@ -202,15 +218,43 @@ class WatchDecision {
         ++events_;
       }
     }
+    for (auto& [name, key] : keys_)
+      match_deletes(key);
+  }
+
+  // An event without an acknowledged delete gets the earliest one with an unknown outcome that is
+  // left. If that began too late for the event, all others did too.
+  void match_deletes(WatchedKey& key) {
+    std::deque<const Call*> open;
+    for (const Call* call : key.deletes) {
+      if (call->reply.revision != 0) key.writes.try_emplace(call->asked.value, call);
+      if (!call->ok() && !call->failed()) open.push_back(call);
+    }
+    std::set<std::int64_t> revisions;
+    for (const auto& [value, arrival] : key.by_value) {
+      if (arrival.event->type == node::WatchEvent::Type::deletion && !key.writes.contains(value))
+        revisions.insert(arrival.event->revision);
+    }
+    if (!model_.writes_once && !key.deletes.empty()) {  // any delete may have several events
+      Call& any = repeatable_deletes_.emplace_back(*key.deletes.front());
+      any.outcome = Call::Outcome::info;
+      open.assign(revisions.size(), &any);
+    }
+    for (auto revision = revisions.begin(); revision != revisions.end() && !open.empty();
+         ++revision) {
+      key.writes.emplace(value_of_delete(*revision), open.front());
+      open.pop_front();
+    }
   }
 
   // "c1/7 got "c3.17" as revision 7 of w1 from n2 at 4.120 s"
   std::string shown(const Arrival& arrival) const {
     const Call& call = *arrival.call;
+    const bool is_delete = arrival.event->type == node::WatchEvent::Type::deletion;
     return fmt::format("{} got {} as revision {} of {} from {} at {}", call.name(),
-                       evidence::in_quotes(arrival.event->value), arrival.event->revision,
-                       evidence::in_quotes(call.key), node::node_name(call.node),
-                       record_.clock(call.ended.at));
+                       is_delete ? "a delete" : evidence::in_quotes(arrival.event->value),
+                       arrival.event->revision, evidence::in_quotes(call.key),
+                       node::node_name(call.node), record_.clock(call.ended.at));
   }
   static const char* between(const Call& earlier, const Call& later) {
     return earlier.asked.stream == later.asked.stream ? "on the same stream"
@@ -232,8 +276,9 @@ class WatchDecision {
   }
 
   void judge_watcher(const WatchedKey& key, const std::string& client, const OneWatcher& watcher) {
-    ++watchers_;
+    watchers_ += watcher.is_last ? 1U : 0U;
     if (watcher.answers.empty()) {
+      if (!watcher.is_last) return;
       ++behind_;
       for (const auto& [value, write] : key.writes)
         note_unjudged(client, *write);
@@ -374,7 +419,7 @@ class WatchDecision {
       if (judge_silence(key, watcher, received, gap, silences)) continue;
       if (next < std::ssize(lines)) {
         report_gap(key, watcher, received, gap);
-      } else {
+      } else if (watcher.is_last) {
         is_behind = true;
         note_unjudged(watcher.answers.front()->client, *write);
       }
@@ -395,6 +440,7 @@ class WatchDecision {
   static bool is_due(const WatchedKey& key, const OneWatcher& watcher, const Call& write,
                      const Arrival* elsewhere) {
     if (elsewhere != nullptr) return elsewhere->event->revision > watcher.floor();
+    if (write.reply.revision != 0) return write.reply.revision > watcher.floor();
     if (!write.ok() || watcher.floor() == 0) return write.ok();
     const auto start = key.by_revision.lower_bound(watcher.floor());
     const Call* earlier = start == key.by_revision.end() ? nullptr : key.write_of(start->second);
@@ -404,6 +450,11 @@ class WatchDecision {
   std::string evidence_of(const Gap& gap) const {
     if (gap.elsewhere != nullptr) return shown(*gap.elsewhere);
     const Call& write = *gap.write;
+    if (write.op == node::OpKind::remove) {
+      return fmt::format("{} acknowledged the delete {} of {} as revision {} at {}",
+                         node::node_name(write.node), write.name(), evidence::in_quotes(write.key),
+                         write.reply.revision, record_.clock(write.ended.at));
+    }
     return fmt::format("{} acknowledged the write {} of {} to {} at {}",
                        node::node_name(write.node), write.name(),
                        evidence::in_quotes(write.asked.value), evidence::in_quotes(write.key),
@@ -518,6 +569,7 @@ class WatchDecision {
   const Record& record_;
   const Model& model_;
   std::map<std::string, WatchedKey> keys_;
+  std::deque<Call> repeatable_deletes_;
   std::vector<raft::Time> write_starts_, write_ends_;  // of the acknowledged ones, sorted
   std::uint64_t events_ = 0;
   std::uint64_t due_ = 0;  // events without duplicates, and those that are missing

@@ -28,6 +28,7 @@ class ScheduledChild final : public node::Child {
   void terminate() override { supervisor_.signal(program_, SIGTERM); }
   void quit() override { supervisor_.signal(program_, SIGQUIT); }
   void kill() override { supervisor_.signal(program_, SIGKILL); }
+  void signal(int number) override { supervisor_.signal(program_, number); }
   void resume() override { supervisor_.pause(program_, false); }
 
   bool pause() override {

@@ -75,12 +75,19 @@ void PageData::add(const LogEvent& event) {
 void PageData::record_workload(const LogEvent& event) {
   const auto* fault = std::get_if<const evidence::FaultEvent*>(&event);
   const bool begins = fault && std::holds_alternative<evidence::RunStarted>((*fault)->detail);
-  if (!begins && workload_.record().workload.empty()) return;
+  if (begins) {
+    const unsigned offers = std::get<evidence::RunStarted>((*fault)->detail).offers();
+    has_replicas_ = (offers & evidence::offer::kReplicas) != 0;
+  }
+  const bool has_workload = !workload_.record().workload.empty();
+  if (!begins && !has_workload && !has_replicas_) return;
   if (fault != nullptr) {
+    replicas_.on_fault(**fault);
     workload_.on_fault(**fault);
   } else if (const auto* operation = std::get_if<const evidence::Operation*>(&event)) {
-    workload_.on_operation(**operation);
+    if (has_workload) workload_.on_operation(**operation);
   } else if (const auto* of_node = std::get_if<const evidence::NodeEvent*>(&event)) {
+    replicas_.on_node(**of_node);
     workload_.on_node(**of_node);
   } else {
     workload_.on_network(*std::get<const evidence::NetworkEvent*>(event));
@@ -117,7 +124,8 @@ void PageData::on(const evidence::NodeEvent& event) {
   EventRow row;
   row.is_detail =
       has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed, AppendRejected,
-                 ProgressChanged, Discarded, Printed, MessageSent>(event) &&
+                 ProgressChanged, Discarded, Printed, MessageSent, ReplicaSample, NamedLeader>(
+          event) &&
       !proof_.contains(event.where);
   if (row.is_detail && details_to_) return;
   const auto* cause = std::get_if<MessageCause>(&event.cause);
@@ -308,7 +316,11 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   write_events(line, packed);
   messages_.write(line, packed);
   write_operations(line, packed);
-  write_workload_picture(line, workload_.record(), options_.plain);
+  const replay::Incidents& incidents = workload_.record().incidents;
+  write_picture(line, "workload", picture_of(workload_.record()), incidents.start(),
+                options_.plain);
+  write_picture(line, "replicas", picture_of(replicas_.compare(incidents), incidents),
+                incidents.start(), options_.plain);
   line.end_line();
   return out;
 }

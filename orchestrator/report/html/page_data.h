@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/checks/servers/replicas.h"
 #include "orchestrator/checks/workloads/record.h"
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
@@ -110,6 +111,8 @@ class PageData {
   NameList kinds_;
   NameList clients_;
   checks::workloads::Recorder workload_;
+  checks::from_servers::ReplicaRecord replicas_;
+  bool has_replicas_ = false;
 };
 
 }  // namespace report

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/report/html/table.h"
 #include "orchestrator/text/printable.h"
 
@@ -38,11 +37,10 @@ void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& pictu
 
 }  // namespace
 
-void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Record& record,
-                            bool plain) {
-  const checks::workloads::Picture picture = checks::workloads::picture_of(record);
+void write_picture(proxy::JsonLine& json, std::string_view field,
+                   const checks::workloads::Picture& picture, raft::Time start, bool plain) {
   if (picture.shapes.empty()) return;
-  json.begin_object("workload").field("title", picture.title).begin_object("legend");
+  json.begin_object(field).field("title", picture.title).begin_object("legend");
   for (const auto& [tone, meaning] : picture.legend)
     json.field(words_of(tone).at(static_cast<std::size_t>(tone)), meaning);
   json.end_object().begin_array("lanes");
@@ -54,8 +52,7 @@ void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Reco
     json.field("label", arrow.label).end_object();
   }
   json.end_array();
-  write_shapes(json, picture, record.incidents.start(),
-               !plain && picture.shapes.size() > kMaxPlainShapes);
+  write_shapes(json, picture, start, !plain && picture.shapes.size() > kMaxPlainShapes);
   json.end_object();
 }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the field `workload` of docs/reference/report-data.md.
+// Writes the fields `workload` and `replicas` of docs/reference/report-data.md.
 #pragma once
 
-#include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/checks/workloads/picture.h"
 #include "proxy/wire/json.h"
 
 namespace report {
 
-// Writes nothing if the run's workload has no picture.
-void write_workload_picture(proxy::JsonLine& json, const checks::workloads::Record& record,
-                            bool plain);
+// Writes nothing if the picture is empty. The run began at `start`.
+void write_picture(proxy::JsonLine& json, std::string_view field,
+                   const checks::workloads::Picture& picture, raft::Time start, bool plain);
 
 }  // namespace report

@@ -101,6 +101,13 @@ struct ShortWords {
   std::string operator()(const evidence::MessageSent& e) const {
     return fmt::format(">{} {}", e.to, e.type);
   }
+  std::string operator()(const evidence::ReplicaSample& e) const {
+    return fmt::format("@{} {}", e.position, e.content);
+  }
+  std::string operator()(const evidence::NamedLeader& e) const {
+    return fmt::format("{} leads {}", node::node_name(e.leader), e.term.value);
+  }
+  std::string operator()(const evidence::Forbidden&) const { return "FORBIDDEN"; }
   std::string operator()(const evidence::Stopped&) const { return "stops"; }
 };
 

@@ -135,8 +135,9 @@ void Client::on_error(raft::NodeId from, const node::ClientReply& reply, raft::T
   last_error_ = error;
   if (settings_.has_clerk) return give_up(now, out);
   // Each attempt gets at most one reply, so counting the attempts without effect is enough. A proxy
-  // may have repeated the request, and the copy can still take effect.
-  const bool has_no_copy = !settings_.through_proxy;
+  // may have repeated the request, and the copy can still take effect; it never does so for a kind
+  // without sessions.
+  const bool has_no_copy = !settings_.through_proxy || !settings_.sessions;
   if (node::is_certain(error) && has_no_copy && pending_attempts_ > 0) --pending_attempts_;
   switch (error) {
     case Error::malformed:

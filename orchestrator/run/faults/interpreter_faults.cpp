@@ -10,6 +10,7 @@
 #include "orchestrator/run/faults/process_termination.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/running_step.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 
 namespace run {
@@ -42,6 +43,19 @@ std::vector<const scenario::Target*> fault_targets(const scenario::FaultStep& st
 bool is_about_leaders(const scenario::FaultStep& step) {
   const auto* partition = std::get_if<scenario::PartitionFault>(&step.fault);
   return partition != nullptr && partition->shape == scenario::PartitionFault::Shape::primaries;
+}
+
+// Without sessions, a server would execute each copy of a client's request.
+void spare_clients(proxy::Match& match, const RunContext& context) {
+  const scenario::Scenario& scenario = context.scenario();
+  if (!scenario.workload || !scenario.workload->through_proxy ||
+      scenario::offers(scenario, "sessions"))
+    return;
+  for (std::vector<proxy::Address>* end : {&match.src, &match.dst}) {
+    if (!end->empty()) continue;
+    for (const raft::NodeId node : context.view().all())
+      end->push_back(static_cast<proxy::Address>(node.value));
+  }
 }
 
 class RunningFault final : public RunningStep {
@@ -157,6 +171,7 @@ class RunningFault final : public RunningStep {
              RunContext& context) {
     const auto as_fault = [](const auto& effect) -> proxy::Fault { return effect; };
     proxy::Rule rule{step_.id, match_of(fault.link, resolved), std::visit(as_fault, fault.effect)};
+    if (std::holds_alternative<proxy::Duplicate>(fault.effect)) spare_clients(rule.match, context);
     context.faults().begin({step_.id, std::string(squall::name_of(fault.effect)), targets_,
                             std::move(rule), step_.may_not_match},
                            {}, step_.duration);

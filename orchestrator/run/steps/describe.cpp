@@ -236,6 +236,15 @@ std::string words(const scenario::ResendStep& s) {
   return fmt::format("{} sends its request again, to {}", s.client, describe(s.at));
 }
 
+std::string words(const scenario::RunStep& s) {
+  return fmt::format("run {}{}{}", s.action, fmt::join(s.command, " "),
+                     s.target ? " on " + describe(*s.target) : "");
+}
+
+std::string words(const scenario::RecoverStep& s) {
+  return fmt::format("recover the cluster on {} by {}", describe(s.nodes), s.by);
+}
+
 std::string words(const scenario::ClientsStep& s) {
   return fmt::format("clients: {}",
                      scenario::ClientsStep::kOrders[static_cast<std::size_t>(s.order)]);

@@ -62,7 +62,7 @@ bool may_have_lost_writes(const RunContext& context) {
   const ClusterView& view = context.view();
   const bool has_restarted = std::ranges::any_of(
       view.all(), [&view](raft::NodeId node) { return view.at(node).incarnation > 1; });
-  if (promises.survives_failover) return has_restarted && !promises.survives_power_loss;
+  if (promises.survives_failover) return has_restarted && !promises.keeps_writes();
   return has_restarted || view.leaders().size() > 1;
 }
 

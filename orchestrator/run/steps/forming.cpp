@@ -31,7 +31,9 @@ class RunningFormation final : public RunningStep {
         time_for_followers_(kMinFormingLimit / 3) {
     if (scenario::kind_of(context.scenario().cluster.settings).serves_within)
       time_for_followers_ = limit / 3;
-    for (const raft::NodeId node : context.view().configuration().members())
+    // Not those of the view: a first node that has founded the cluster may still be alone in it.
+    for (const raft::NodeId node :
+         scenario::first_configuration(context.scenario().cluster).members())
       members_[node].ask_at = began_;
     for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
       if (!kind->server.initiate.empty() || !kind->server.formed.empty()) poll_hosts_at_ = began_;
@@ -130,10 +132,14 @@ class RunningFormation final : public RunningStep {
     const std::vector<raft::NodeId> nodes = serving();
     const bool is_alone = nodes.size() == 1 && !scenario::knows_leader(context.scenario()) &&
                           context.now() >= *written_at_ + time_for_followers_;
+    const bool joins_by_itself =
+        !scenario::kind_of(context.scenario().cluster.settings).server.setup_to_join.empty();
     return std::ranges::all_of(members_, [&](const auto& entry) {
       const auto& [node, member] = entry;
       const std::optional<node::Status>& status = context.view().at(node).status;
       const bool follows = status && contains(nodes, status->leader);
+      // Servers that join by themselves serve a moment before the leader's status lists them.
+      if (joins_by_itself && !context.view().configuration().contains(node)) return false;
       return member.serves || (member.refusals >= kConsecutiveRefusals && (follows || is_alone));
     });
   }

@@ -93,6 +93,8 @@ Running begin(const scenario::SetStep& step, int number, RunContext& context);
 Running begin(const scenario::OperationStep& step, int number, RunContext& context);
 Running begin(const scenario::ResendStep& step, int number, RunContext& context);
 Running begin(const scenario::ClientsStep& step, int number, RunContext& context);
+Running begin(const scenario::RunStep& step, int number, RunContext& context);
+Running begin(const scenario::RecoverStep& step, int number, RunContext& context);
 
 // Runs the steps one after the other, and records their outcomes, except for a failure: it ends
 // the sequence and becomes its outcome.

@@ -10,6 +10,7 @@
 #include "orchestrator/run/steps/applied_so_far.h"
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/final_inspection.h"
 #include "orchestrator/run/steps/final_reads.h"
 #include "orchestrator/run/steps/final_requests.h"
 #include "orchestrator/run/steps/running_step.h"
@@ -63,7 +64,8 @@ class RunningFinish final : public RunningStep {
       advance_phase(context);
       if (phase_ == Phase::over) return true;
       const bool has_deadline = phase_ != Phase::restarting && phase_ != Phase::draining &&
-                                phase_ != Phase::requesting && !insists_on_a_node();
+                                phase_ != Phase::requesting && phase_ != Phase::inspecting &&
+                                !insists_on_a_node();
       if (has_deadline && context.now() >= deadline_) return not_converged(context);
       if (phase_ == before) return false;
     }
@@ -77,6 +79,8 @@ class RunningFinish final : public RunningStep {
         return clients_until_;
       case Phase::requesting:
         return requests_->wake_at();
+      case Phase::inspecting:
+        return inspection_->wake_at();
       default:
         break;
     }
@@ -98,7 +102,16 @@ class RunningFinish final : public RunningStep {
   }
 
  private:
-  enum class Phase { restarting, draining, probing, requesting, reading, converging, over };
+  enum class Phase {
+    restarting,
+    draining,
+    probing,
+    requesting,
+    reading,
+    converging,
+    inspecting,
+    over
+  };
 
   // A node may stop on an error of its disk only after the fault has ended; it starts again. The
   // cluster goes on without nodes that refuse their files, if the others are a quorum.
@@ -130,7 +143,8 @@ class RunningFinish final : public RunningStep {
       case Phase::restarting:
         // A node that never confirms the end of a fault will not converge either.
         healed_ = healed_ || context.faults().is_settled("") || context.now() >= healed_by_;
-        if (restart_->advance(context) && healed_ && !restart_after_disk_errors(context))
+        if (restart_->advance(context) && healed_ && !context.maintenance().awaits_restart() &&
+            !restart_after_disk_errors(context))
           phase_ = Phase::draining;
         return;
       case Phase::draining:
@@ -158,10 +172,16 @@ class RunningFinish final : public RunningStep {
       case Phase::converging:
         if (!sees_entries_) {  // the check compares the answers to the reads
           context.record(Converged{});
-          phase_ = Phase::over;
+          inspection_ = begin_final_inspection(context);
+          phase_ = Phase::inspecting;
           return;
         }
         if (probe(context)) check_convergence(context);
+        return;
+      case Phase::inspecting:
+        if (!inspection_->advance(context)) return;
+        outcome = inspection_->outcome;
+        phase_ = Phase::over;
         return;
       case Phase::over:
         return;
@@ -314,6 +334,7 @@ class RunningFinish final : public RunningStep {
   std::string no_probe_ = "the probe was not committed";
   std::optional<FinalRequests> requests_;
   std::optional<FinalReads> reads_;
+  Running inspection_;
   bool sees_entries_;
   unsigned probes_ = 0;
   raft::Time probe_sent_at_{};

@@ -55,6 +55,7 @@ class LeaderRequest : public RunningStep {
     if (answer.refusal == Refusal::none) {
       accepted_ = true;
       configuration_before_ = configuration_when_asked_;
+      on_accepted(context);
       return;
     }
     if (answer.refusal == Refusal::no_change) no_change_left_ = true;
@@ -86,7 +87,8 @@ class LeaderRequest : public RunningStep {
 
  private:
   virtual void resolve(RunContext& context) = 0;
-  virtual void on_done(RunContext& /*context*/) const {}
+  virtual void on_accepted(RunContext& /*context*/) {}
+  virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
   virtual bool has_its_nodes(const ClusterView& view) const = 0;
@@ -167,8 +169,26 @@ class RunningMembers final : public LeaderRequest {
     return node::ChangeMembers{id, voters_, learners_, removed_};
   }
 
-  void on_done(RunContext& context) const override {
-    if (!scenario::kind_of(context.scenario().cluster.settings).speaks.starts_once_added) return;
+  // Such a server may have to ask for its membership itself.
+  void on_accepted(RunContext& context) override {
+    if (!scenario::kind_of(context.scenario().cluster.settings).server.setup_to_join.empty())
+      start_added(context);
+  }
+
+  void on_done(RunContext& context) override {
+    const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
+    if (kind.speaks.starts_once_added) start_added(context);
+    if (!kind.stops_removed) return;
+    for (const raft::NodeId node : removed_) {
+      if (context.view().configuration().contains(node)) continue;  // the step has not waited
+      context.start_next_as(node, {.is_outsider = true});
+      if (context.view().is_running(node))
+        context.kill(node, raft::Duration{}, node::ProcessEnd::killed);
+    }
+  }
+
+  void start_added(RunContext& context) {
+    if (std::exchange(has_started_added_, true)) return;
     Nodes added = voters_;
     added.insert(added.end(), learners_.begin(), learners_.end());
     std::set<raft::NodeId> members(added.begin(), added.end());
@@ -228,6 +248,7 @@ class RunningMembers final : public LeaderRequest {
   Nodes voters_;
   Nodes learners_;
   Nodes removed_;
+  bool has_started_added_ = false;
 };
 
 class RunningTransfer final : public LeaderRequest {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +26,15 @@ struct ProgramTraits {
   bool has_disk = true;      // false: its way to persist is not under test
 
   friend bool operator==(const ProgramTraits&, const ProgramTraits&) = default;
+};
+
+// How steps and soaks use a maintenance action. node::ServerAction says what it does.
+struct ActionUse {
+  enum class On : std::uint8_t { one, leader, follower };
+  On target = On::one;  // of a step that names none
+  unsigned weight = 1;  // among the actions that a soak runs
+
+  friend bool operator==(const ActionUse&, const ActionUse&) = default;
 };
 
 struct NodeKind {
@@ -49,6 +59,10 @@ struct NodeKind {
   Words ignores{};
   Words operations{};
   Words workloads{};  // beyond registers
+  Words watches{};    // what its watches can do: any_revision, progress, slow_reads
+  std::map<std::string, ActionUse> actions{};
+  Words final_check{};         // a command over the folders of all members
+  bool stops_removed = false;  // a server that was removed would keep running
   node::Promises promises{};
   // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
   bool promises_by_default = true;

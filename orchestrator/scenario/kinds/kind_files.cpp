@@ -79,8 +79,10 @@ void start_fields(Form& f, NodeKind& k) {
 
 void evidence_fields(Form& f, NodeKind& k) {
   if (k.speaks.is_polled) {
-    f.optional("evidence", some_of(k.evidence, {"leader"}));
-    k.server.tells_leader = !k.evidence.empty();
+    f.optional("evidence", some_of(k.evidence, {"leader", "terms", "replicas"}));
+    k.server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
+    k.server.tells_terms = std::ranges::count(k.evidence, "terms") > 0;
+    f.check(k.server.tells_leader || !k.server.tells_terms, {"evidence"}, "'terms' needs 'leader'");
     f.check(k.server.tells_leader || k.serves.empty(), {"serves"},
             "changes of members and transfers go to the leader: add 'evidence: [leader]'");
     return;
@@ -303,7 +305,7 @@ void kind_fields(Form& f, NodeKind& k) {
   k.operations = {"read", "put", "cas"};
   if (k.speaks.has_texts) k.operations.emplace_back("append");
   NodeKind::Words possible = k.operations;
-  if (k.speaks.has_driver) possible.emplace_back("append");
+  if (k.speaks.has_driver) possible.insert(possible.end(), {"append", "delete"});
   f.optional("operations", some_of(k.operations, {possible.begin(), possible.end()}));
   for (const char* needed : {"read", "put"}) {
     f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},

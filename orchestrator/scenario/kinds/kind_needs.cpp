@@ -141,7 +141,22 @@ const std::vector<KindNeed>& kind_needs() {
        {"reads_from=any", "=read_index", "=unconfirmed", "=read_served"}},
       {[](const NodeKind& k) { return k.sessions; },
        "has no sessions, so it would execute a repeated request twice",
-       {"through_proxy=true", "resend", "append"}},
+       {"resend", "append"}},
+      {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
+       "has no sessions, so it would execute a repeated request twice",
+       {"through_proxy=true"}},
+      {[](const NodeKind& k) { return lists(k.operations, "delete"); },
+       "has no delete",
+       {"deletes"}},
+      {[](const NodeKind& k) { return lists(k.watches, "any_revision"); },
+       "does not list any_revision in its watches",
+       {"jumps"}},
+      {[](const NodeKind& k) { return lists(k.watches, "progress"); },
+       "does not list progress in its watches",
+       {"progress_requests"}},
+      {[](const NodeKind& k) { return lists(k.watches, "slow_reads"); },
+       "does not list slow_reads in its watches",
+       {"slow_reads"}},
       {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
        "has no sessions, so it would execute a repeated request twice",
        {"put", "cas"}},
@@ -228,6 +243,20 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
     refuse_needs(child, node.key.empty() ? above : node.key, aims ? Guess::here : guess, kind,
                  reading);
   }
+}
+
+// Without sessions, a copy of a request would be executed, and one of a reply would count twice.
+void refuse_copies_for_clients(const YamlNode& node, const NodeKind& kind, Reading& reading) {
+  const auto says = [&node](const char* key, std::string_view text) {
+    return node.find(key) != nullptr && node.find(key)->text == text;
+  };
+  if (says("fault", proxy::Duplicate::kName) &&
+      (says("src", "clients") || says("dst", "clients"))) {
+    reading.fail(node.at, fmt::format("'fault: duplicate' of clients {} {} has no sessions",
+                                      kNotForKind, kind.name));
+  }
+  for (const YamlNode& child : node.children)
+    refuse_copies_for_clients(child, kind, reading);
 }
 
 // A black-box scenario sends reads to any node, but does not expect a follower to serve them.
@@ -344,6 +373,10 @@ bool offers(const Scenario& scenario, std::string_view word) {
 
 node::Promises promises_of(const Scenario& scenario) {
   node::Promises weakest;
+  for (const Step* step : all_steps(scenario.steps)) {
+    const auto* recovery = std::get_if<RecoverStep>(&step->action);
+    if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
+  }
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds_of(scenario)) {
@@ -391,8 +424,8 @@ bool numbers_attempts(const Scenario& scenario) {
 }
 
 std::vector<std::string> offered_by(const Scenario& scenario) {
-  std::vector<std::string> words{"roles", "applied",  "commits", "causes",
-                                 "store", "sessions", "leader",  "creates"};
+  std::vector<std::string> words{"roles",    "applied", "commits", "causes",   "store",
+                                 "sessions", "leader",  "creates", "replicas", "terms"};
   std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
   return words;
 }
@@ -447,6 +480,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
     }
     if (const YamlNode* needs = file.find("needs")) refuse_stated_needs(*needs, *kind, reading);
     if (!scenario.workload) continue;
+    if (scenario.workload->through_proxy && !kind->sessions)
+      refuse_copies_for_clients(file, *kind, reading);
     if (swaps_for_appends(*kind)) replace_appends_by_swaps(*scenario.workload);
     Mix& mix = scenario.workload->mix;
     if (!lists(kind->operations, "append")) mix.put += std::exchange(mix.append, 0);

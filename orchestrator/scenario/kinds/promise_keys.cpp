@@ -57,6 +57,7 @@ void fields_of_promises(Form& f, NodeKind& kind) {
 
 void promise_fields(Form& f, NodeKind& kind) {
   f.optional("workloads", any_of_words(kind.workloads, {"set", "transactions", "locks", "watch"}));
+  f.optional("watches", any_of_words(kind.watches, {"any_revision", "progress", "slow_reads"}));
   f.optional("promises",
              map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/operator_keys.h"
 #include "orchestrator/scenario/kinds/process_keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/promise_keys.h"
@@ -128,7 +129,10 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("user", text(server.user, kMaxKindNameLength));
   f.required("driver", command_value(server.driver));
   f.optional("join", command_value(server.join));
+  f.optional("setup_to_join", list<ServerCommand>(server.setup_to_join, "commands", command_value));
   f.optional("left", text(server.left_text, kMaxServerWordLength));
+  f.optional("stop_removed", flag(kind.stops_removed));
+  operator_fields(f, kind);
   f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
   threshold_field(f, kind);
   promise_fields(f, kind);

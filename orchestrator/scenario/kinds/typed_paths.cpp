@@ -14,17 +14,20 @@ namespace {
 // `Kind` is NodeKind, with or without const.
 template <class Kind>
 auto commands_of(Kind& kind) {
-  std::vector all{&kind.command,
-                  &kind.server.driver,
-                  &kind.server.join,
-                  &kind.server.formed,
-                  &kind.program.lockstep_command,
-                  &kind.program.clerks,
-                  &kind.version_command};
+  std::vector all{&kind.command,        &kind.server.driver,  &kind.server.join,
+                  &kind.server.formed,  &kind.final_check,    &kind.program.lockstep_command,
+                  &kind.program.clerks, &kind.version_command};
   for (auto& process : kind.server.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
-  for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first, &kind.server.initiate}) {
+  for (auto& [name, action] : kind.server.actions)
+    all.push_back(&action.command);
+  for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first, &kind.server.setup_to_join,
+                      &kind.server.initiate}) {
     for (auto& command : *setup)
+      all.push_back(&command);
+  }
+  for (auto& [name, recovery] : kind.server.recoveries) {
+    for (auto& command : recovery.setup)
       all.push_back(&command);
   }
   return all;

@@ -32,9 +32,14 @@ void SweepPoints::on_fault(const evidence::FaultEvent& event) {
     knows_roles_ = (run->offers() & evidence::offer::kRoles) != 0;
   if (std::holds_alternative<evidence::StepFired>(event.detail)) in_steps_ = true;
   if (std::holds_alternative<evidence::Finishing>(event.detail)) in_steps_ = false;
+  const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+  if (fault != nullptr && !fault->action.empty()) actions_[fault->id] = fault->action;
+  if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail))
+    actions_.erase(ended->id);
   const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
   if (disk != nullptr && in_steps_ && disk->report.effect == node::DiskEffect::called)
-    calls_.push_back({event.at, disk->node, disk->report.call, disk->report.file});
+    calls_.push_back({event.at, disk->node, disk->report.call, disk->report.file,
+                      actions_.empty() ? "" : actions_.rbegin()->second});
 }
 
 void SweepPoints::on_node(const evidence::NodeEvent& event) {
@@ -65,7 +70,8 @@ std::vector<SweepPoint> SweepPoints::all() const {
     const std::uint64_t nth = counts[{call.node, call.call, file}];
     for (const bool after : {false, true}) {
       for (const bool all_nodes : {false, true})
-        points.push_back({{file, call.call, after, role_at(call), all_nodes}, call.node, nth});
+        points.push_back(
+            {{file, call.call, after, role_at(call), all_nodes, call.action}, call.node, nth});
     }
   }
   std::ranges::stable_sort(points, {}, &SweepPoint::type);
@@ -106,8 +112,8 @@ scenario::Scenario with_power_loss(scenario::Scenario scenario, const SweepPoint
 }
 
 std::string moment_text(const PointClass& type) {
-  return fmt::format("{} {} {}", type.after ? "after" : "before", squall::json_value(type.call),
-                     type.file);
+  return fmt::format("{} {} {}{}", type.after ? "after" : "before", squall::json_value(type.call),
+                     type.file, type.action.empty() ? "" : " in " + type.action);
 }
 
 }  // namespace search

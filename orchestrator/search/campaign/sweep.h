@@ -19,6 +19,7 @@ struct PointClass {
   bool after = false;
   std::string role;        // of the node at its call: "leader", "follower", or "node" if unknown
   bool all_nodes = false;  // lose power; otherwise that node alone
+  std::string action{};    // of the kind, if one was running on any node
 
   friend auto operator<=>(const PointClass&, const PointClass&) = default;
 };
@@ -46,6 +47,7 @@ class SweepPoints final : public evidence::Observer {
     raft::NodeId node;
     node::DiskCall call = node::DiskCall::any;
     std::string file;
+    std::string action;
   };
 
   std::string role_at(const Call& call) const;
@@ -53,6 +55,7 @@ class SweepPoints final : public evidence::Observer {
   bool knows_roles_ = false;
   bool in_steps_ = false;
   std::vector<Call> calls_;
+  std::map<std::string, std::string> actions_;                // those that run, by id
   std::map<raft::NodeId, std::map<raft::Time, bool>> leads_;  // from this time on
 };
 

@@ -5,7 +5,7 @@
 //   2T, 0.5T..3T      a multiple of the variable T, a duration
 //   {one_of: [a, b]}  one of these; {weight: 3, value: a} counts three times; `~` omits the key
 //   $name             the value of a variable, or a new draw of a rule; $node is any node,
-//                     and $process any process of the kind
+//                     $process any process of the kind, and $action any of its actions
 //   with: ...         in a map: the keys of this map, or of these maps
 #pragma once
 
@@ -33,6 +33,7 @@ class Drawer {
   void set_nodes(std::uint64_t nodes) { nodes_ = nodes; }
   // Precondition: there is one at least.
   void set_processes(std::vector<std::string> names) { processes_ = std::move(names); }
+  void set_actions(std::vector<std::string> names) { actions_ = std::move(names); }  // the same
 
   // Draws the entries of the map in their order, and keeps them as variables.
   void let(const Tree& map);
@@ -54,6 +55,7 @@ class Drawer {
   Tree variables_{.kind = Tree::Kind::map};
   std::uint64_t nodes_ = 1;
   std::vector<std::string> processes_{"main"};
+  std::vector<std::string> actions_{"compact"};
   std::size_t drawn_ = 0;  // values so far
   std::size_t depth_ = 0;  // of rules that are being drawn
 };

@@ -155,7 +155,7 @@ void allow_to_miss(Tree& tree) {
     put(tree, "as", scalar("sent"));
   if (tree.find("fault") && !tree.find("may_not_match")) put(tree, "may_not_match", scalar("true"));
   const bool waits = tree.key == "when" || tree.key == "wait_for" || tree.key == "transfer" ||
-                     tree.key == "elect" || changes_members(tree.key);
+                     tree.key == "elect" || tree.key == "run" || changes_members(tree.key);
   if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
 }
 
@@ -184,8 +184,8 @@ void number_ids(Tree& steps, std::size_t number) {
     if ((tree.key == "id" || tree.key == "as" || tree.key == "mark") && !is_role)
       ids.insert(tree.text);
   });
-  static const Words kKeysOfWords = {"fault",     "type", "shape", "in_flight",
-                                     "direction", "name", "file",  "text"};
+  static const Words kKeysOfWords = {"fault", "type", "shape", "in_flight", "direction",
+                                     "name",  "file", "text",  "action"};
   walk(steps, [&](Tree& tree) {
     const std::string id = tree.text.substr(0, tree.text.find('+'));
     if (ids.contains(id) && !kKeysOfWords.contains(tree.key))
@@ -308,7 +308,7 @@ class Generator {
   }
 
   void fit_to_kind(Tree& root) {
-    const KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"), ~plan_.frame);
+    KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"), ~plan_.frame);
     for (const std::string& word : kind.thresholds) {
       std::string& source = entry(entry(root, "cluster"), "kind").text;
       source = scenario::source_with(source, word);
@@ -316,6 +316,9 @@ class Generator {
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
+    if (!kind.actions.empty()) drawer_.set_actions(kind.actions);
+    kind.has_remote_clients =
+        has_clients_ && text_at(entry(root, "workload"), "through_proxy") == "true";
     const std::string workload =
         choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);
     if (const Tree* changes = grammar_.workloads.find(workload))

@@ -74,8 +74,8 @@ Motif read_motif(const Tree& tree) {
   }
   if (const Tree* condition = tree.find("only_for")) {
     std::vector<std::string_view> words(kWorkloads.begin(), kWorkloads.end());
-    words.insert(words.end(),
-                 {"data_files", "processes", "members", "clerks", "clock_jump", "clock_rate"});
+    words.insert(words.end(), {"data_files", "processes", "members", "clerks", "clock_jump",
+                               "clock_rate", "actions", "through_proxy"});
     if (std::ranges::count(words, condition->text) == 0)
       throw GrammarError(condition->at, fmt::format("expected one of {}", fmt::join(words, ", ")));
     motif.only_for = condition->text;
@@ -89,6 +89,7 @@ void add_fault_words(const Tree& tree, std::set<std::string>& words, bool is_nam
   if (changes_members(tree.key)) words.insert("membership");
   if (tree.key == "elect") words.emplace(node::FreezeTimers::kName);
   if (tree.key == "transfer") words.insert("transfer");
+  if (tree.key == "run") words.insert("maintenance");
   for (const Tree& child : tree.children)
     add_fault_words(child, words, is_name);
 }

@@ -56,7 +56,8 @@ struct Grammar {
   Tree between;    // after each motif,
   Tree last;       // and at the end
   std::vector<Motif> motifs;
-  std::vector<std::string> faults;  // that they can draw, and `membership` and `transfer`
+  std::vector<std::string>
+      faults;  // that they can draw, with `membership`, `transfer`, `maintenance`
 };
 
 // Adds the words of Grammar::faults that occur in a template or a scenario.

@@ -26,6 +26,8 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
           !read->promises.survives_power_loss || !read->promises.survives_failover,
       .changes_members = std::ranges::count(read->serves, "members") > 0,
       .thresholds = scenario::draw_thresholds(*read, random)};
+  for (const auto& [name, use] : read->actions)
+    features.actions.insert(features.actions.end(), use.weight, name);
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);
@@ -68,6 +70,8 @@ bool applies(const Motif& motif, const std::string& workload, const KindFeatures
     return wanted.empty() || std::ranges::count(wanted, kWorkloads.front()) > 0;
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "members") return kind.changes_members;
+  if (motif.only_for == "actions") return !kind.actions.empty();
+  if (motif.only_for == "through_proxy") return kind.has_remote_clients;
   if (motif.only_for == "processes") return !kind.processes.empty();
   for (const std::string& clock : kind.tolerated_clocks) {
     if (motif.only_for == "clock_" + clock) return true;

@@ -19,6 +19,8 @@ struct KindFeatures {
   bool needs_fault_free_start = false;  // it does not promise to survive a power loss
   bool changes_members = true;
   std::vector<std::string> thresholds{};  // drawn: words for after its colon
+  std::vector<std::string> actions{};     // each as often as its weight says
+  bool has_remote_clients = false;        // of the scenario: its clients are behind the proxy
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind, std::uint64_t seed = 0);

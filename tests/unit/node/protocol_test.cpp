@@ -175,7 +175,7 @@ TEST(Protocol, explains_why_a_request_does_not_decode) {
       {request(R"("client":"c","request":1,"op":"get")"), "key is missing"},
       {request(R"("client":"c","request":1,"op":"put","key":"k")"), "value is missing"},
       {request(R"("client":"c","request":1,"op":"cas","key":"k","value":"v")"), "expected is miss"},
-      {request(R"("client":"c","request":1,"op":"delete","key":"k")"), "unknown op"},
+      {request(R"("client":"c","request":1,"op":"erase","key":"k")"), "unknown op"},
       {request(R"("client":"c","request":0,"op":"get","key":"k")"), "count from 1"},
       {request(R"("client":"","request":1,"op":"get","key":"k")"), "client is empty"},
       {request(R"("client":")" + std::string(65, 'c') + R"(","request":1,"op":"get","key":"k")"),

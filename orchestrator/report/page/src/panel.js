@@ -24,11 +24,12 @@ export class Panel {
     Object.assign(this, {run, live, view: new View(0, run.duration), filter: new Filter(run), violation: run.violations[0]});
     this.timeline = new Timeline(this);
     this.workload = run.data.workload && new WorkloadPicture(this);
+    this.replicas = run.data.replicas && new WorkloadPicture(this, "replicas");
     this.film = scrolling("Logs of the nodes");
     this.inspector = element("div.card.inspector", {tabindex: -1});
     this.status = element("output.unseen");
     this.box = element("section.run", !live && verdictOf(this), element("div.work",
-      element("div.card", this.timeline.box, this.workload?.box, this.film, !live && new Plots(run, this.view).box), this.inspector), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
+      element("div.card", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
     parent.append(this.box);
     this.load(run);
   }

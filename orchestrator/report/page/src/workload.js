@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The picture of a set, of transactions, locks or watches, on the time axis of the timeline.
+// The picture of a set, of transactions, locks, watches or replicas, on the time axis of the timeline.
 
 import {button, element, fill, oncePerFrame} from "./dom.js";
 import {Frame, kLeft, kOverview} from "./frame.js";
@@ -19,10 +19,15 @@ export class WorkloadPicture {
   /** @type {?LaneFrame} */
   frame = null;
 
-  /** @param {Panel} panel whose run has a workload */
-  constructor(panel) {
-    const {title, legend, lanes, arrows, shapes} = panel.run.data.workload;
+  /**
+   * @param {Panel} panel whose run has this picture
+   * @param {"workload" | "replicas"} field
+   */
+  constructor(panel, field = "workload") {
+    const {title, legend, lanes, arrows, shapes} = panel.run.data[field];
     this.panel = panel;
+    /** @type {string[]} the log that has the lines of each lane */
+    this.files = lanes.map((/** @type {string} */ lane) => field === "replicas" ? `nodes/${lane}.jsonl` : "history.jsonl");
     this.shapes = /** @type {import("./lanes.js").Shapes} */ (readTable(shapes));
     /** @type {import("./lanes.js").Arrow[]} */
     this.arrows = arrows;
@@ -34,7 +39,7 @@ export class WorkloadPicture {
     const signs = kTones.map(({name, colour, sign}, tone) => used.has(tone) &&
       element("span", element("i", {style: `color:var(--${colour})`, "aria-hidden": true}, sign), legend[name]));
     const closeUp = [...used].some(isNotable) && button("Zoom to it", () => this.#closeUp());
-    this.box = element("div.workload", element("p.legend", element("b", title), signs, closeUp), element("div.picture", this.canvas, this.tip));
+    this.box = element(field === "replicas" ? "div.workload.replicas" : "div.workload", element("p.legend", element("b", title), signs, closeUp), element("div.picture", this.canvas, this.tip));
     const draw = oncePerFrame(() => this.#paint());
     panel.view.onChange(draw);
     onTheme(draw);
@@ -79,7 +84,7 @@ export class WorkloadPicture {
     return offsetX < kLeft ? null : this.frame?.itemAt(offsetX, offsetY + kOverview) ?? null;
   }
   /** @param {number} row */
-  #operationOf(row) { return this.panel.run.itemAt(`history.jsonl:${this.shapes.line[row]}`); }
+  #operationOf(row) { return this.panel.run.itemAt(`${this.files[this.shapes.lane[row]]}:${this.shapes.line[row]}`); }
 
   /** @param {MouseEvent} event */
   #hover(event) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/run/scripted_cluster.h"
 
 namespace run {
@@ -312,6 +313,17 @@ TEST(Steps, a_refused_rule_is_a_harness_error) {
   cluster.boot();
   EXPECT_THROW(cluster.deliver(cluster::NetworkReport{proxy::Refused{1, "no node n9"}}),
                evidence::HarnessError);
+}
+
+TEST(Steps, a_disk_knows_where_to_halt_before_its_process_starts) {
+  const auto read = scenario::read_scenario(
+      "version: 1\nname: early\n"
+      "steps: [while_starting: [{fault: power_loss, target: n2, after: {call: create}}]]\n",
+      "early.yaml");
+  Interpreter interpreter(std::get<scenario::Scenario>(read), {"processes", "", ""});
+  const Output output = interpreter.start(raft::Time(0));
+  ASSERT_FALSE(output.actions.empty());
+  EXPECT_TRUE(std::holds_alternative<OrderDisk>(output.actions.front()));
 }
 
 TEST(Steps, a_node_that_does_not_become_ready_is_a_harness_error) {

@@ -137,7 +137,8 @@ TEST(Reference, lists_every_setting_that_a_kind_can_get) {
 
 // ---- Checks ----
 
-const Names kEvidenceWords{"roles", "applied", "commits", "causes", "store", "sessions"};
+const Names kEvidenceWords{"roles", "applied",  "commits",  "causes",
+                           "store", "sessions", "replicas", "terms"};
 
 std::type_index judge_of(const std::string& name, const std::vector<std::string>& offered) {
   evidence::RunStarted started;

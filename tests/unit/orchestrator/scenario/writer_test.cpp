@@ -119,8 +119,11 @@ TEST(Writer, random_scenarios_use_every_key) {
   for (const Word& word : all_words().words) {
     // The reader turns these into other words.
     const std::set<std::string> replaced = {"include", "with", "variables", "submit"};
-    // Only a server has ports, locks, processes and output; shipped files have them.
-    const std::set<std::string> of_servers = {"port", "ttl", "process", "text", "new"};
+    // Only a server has ports, locks, watches, processes, output and operators; shipped files have
+    // them.
+    const std::set<std::string> of_servers = {
+        "port",       "ttl", "process", "text",    "new", "deletes", "jumps", "progress_requests",
+        "slow_reads", "run", "recover", "may_lose"};
     if (replaced.contains(word.key) || of_servers.contains(word.key)) continue;
     EXPECT_NE(all.find(word.key + ":"), all.npos) << word.map << ": " << word.key;
   }

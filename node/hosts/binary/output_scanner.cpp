@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/output_scanner.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "proxy/wire/utf8.h"
+
+namespace node {
+namespace {
+
+constexpr std::size_t kMaxScannedLine = 1 << 20;
+constexpr std::size_t kMaxSightingBytes = 500;
+constexpr std::size_t kBytesBeforeMatch = 200;
+constexpr int kMaxAssertionDepth = 20;
+
+// Sometimes and Reachable concern a whole campaign, so one run cannot fail them.
+bool has_failed(const nlohmann::json& assertion) {
+  if (!assertion.value("hit", false)) return false;  // only an entry of the catalog
+  const std::string type = assertion.value("assert_type", "");
+  if (type == "always") return !assertion.value("condition", true);
+  return type == "reachability" && !assertion.value("must_hit", true);
+}
+
+std::string place_and_details(const nlohmann::json& assertion) {
+  const nlohmann::json place = assertion.value("location", nlohmann::json::object());
+  const nlohmann::json details = assertion.value("details", nlohmann::json());
+  std::string text = fmt::format("{}:{}", place.value("file", "?"), place.value("begin_line", 0));
+  if (!details.empty())
+    text += ' ' + details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return std::string(squall::first_bytes(text, kMaxSightingBytes));
+}
+
+}  // namespace
+
+bool OutputScanner::wants_assertions() const {
+  return std::ranges::any_of(forbidden_, &ForbiddenOutput::is_assertion);
+}
+
+std::vector<Sighting> OutputScanner::on_output(std::string_view bytes) {
+  std::vector<Sighting> found;
+  if (forbidden_.empty()) return found;
+  while (!bytes.empty()) {
+    const std::size_t end = bytes.find('\n');
+    unfinished_ += bytes.substr(0, end);
+    bytes.remove_prefix(end == std::string_view::npos ? bytes.size() : end + 1);
+    if (end == std::string_view::npos && unfinished_.size() < kMaxScannedLine) break;
+    if (auto sighting = on_line(unfinished_)) found.push_back(*std::move(sighting));
+    unfinished_.clear();
+  }
+  return found;
+}
+
+std::optional<Sighting> OutputScanner::on_line(std::string_view line) {
+  for (const ForbiddenOutput& rule : forbidden_) {
+    const std::size_t at = rule.is_assertion ? std::string_view::npos : line.find(rule.text);
+    if (at == std::string_view::npos) continue;
+    if (!reported_.insert(rule.text).second) break;
+    const std::string_view before = squall::last_bytes(line.substr(0, at), kBytesBeforeMatch);
+    line.remove_prefix(at - before.size());
+    return Sighting{&rule, rule.text, std::string(squall::first_bytes(line, kMaxSightingBytes))};
+  }
+  return std::nullopt;
+}
+
+std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) try {
+  const auto shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) {
+    return depth <= kMaxAssertionDepth;
+  };
+  const nlohmann::json assertion = nlohmann::json::parse(line, shallow).at("antithesis_assert");
+  if (!has_failed(assertion)) return std::nullopt;
+  const std::string message = assertion.at("message");
+  const auto rule = std::ranges::find_if(forbidden_, [&message](const ForbiddenOutput& one) {
+    return one.is_assertion && (one.text == ForbiddenOutput::kAnyAssertion ||
+                                message.find(one.text) != std::string::npos);
+  });
+  if (rule == forbidden_.end() || !reported_.insert(message).second) return std::nullopt;
+  return Sighting{&*rule, std::string(squall::first_bytes(message, kMaxSightingBytes)),
+                  place_and_details(assertion)};
+} catch (const nlohmann::json::exception&) {
+  return std::nullopt;
+}
+
+}  // namespace node

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the output that a server's kind forbids: texts in what it prints, and failed assertions in
+// the JSON lines of an Antithesis SDK.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/protocol/server_spec.h"
+
+namespace node {
+
+struct Sighting {
+  const ForbiddenOutput* rule = nullptr;
+  std::string name;  // the forbidden text, or the assertion's message
+  std::string text;  // the line, or the assertion's place and details
+};
+
+// It reports each name once.
+class OutputScanner {
+ public:
+  // `forbidden` outlives this.
+  explicit OutputScanner(const std::vector<ForbiddenOutput>& forbidden) : forbidden_(forbidden) {}
+
+  bool wants_assertions() const;
+  // A line is scanned when it is complete, or too long to wait for.
+  std::vector<Sighting> on_output(std::string_view bytes);
+  // Ignores a line that is not a failed assertion.
+  std::optional<Sighting> on_sdk_line(std::string_view line);
+
+ private:
+  std::optional<Sighting> on_line(std::string_view line);
+
+  const std::vector<ForbiddenOutput>& forbidden_;
+  std::string unfinished_;
+  std::set<std::string> reported_;
+};
+
+}  // namespace node

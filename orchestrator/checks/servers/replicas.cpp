@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/servers/replicas.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/client_rules.h"
+#include "orchestrator/checks/policy/causes.h"
+#include "orchestrator/checks/servers/from_servers.h"
+#include "orchestrator/evidence/describe.h"
+
+namespace checks::from_servers {
+namespace {
+
+using Sample = ReplicaRecord::Sample;
+using workloads::Tone;
+using NodeSet = std::set<raft::NodeId>;
+
+constexpr Rule kEqualContent{rules::kReplicasDiffer, {}, "replica comparisons differ"};
+
+// The samples at one position: the first one of each node with each content, in the order of time.
+struct Level {
+  std::vector<const Sample*> samples;
+
+  NodeSet nodes_with(const std::string& content) const {
+    NodeSet nodes;
+    for (const Sample* sample : samples)
+      if (sample->content == content) nodes.insert(sample->node);
+    return nodes;
+  }
+  bool agrees() const { return nodes_with(samples.front()->content).size() == samples.size(); }
+  // The first sample with the content that most nodes have; null if there is a tie.
+  const Sample* majority() const {
+    const auto support = [this](const Sample* one) { return nodes_with(one->content).size(); };
+    const Sample* best = *std::ranges::max_element(samples, {}, support);
+    const bool is_tied = std::ranges::any_of(samples, [&](const Sample* one) {
+      return one->content != best->content && support(one) == support(best);
+    });
+    return is_tied ? nullptr : best;
+  }
+  NodeSet nodes_without(const std::string& content) const {
+    NodeSet nodes;
+    for (const Sample* sample : samples)
+      if (sample->content != content) nodes.insert(sample->node);
+    return nodes;
+  }
+};
+
+// Judges one history, from its lowest position to its highest.
+class HistoryComparison {
+ public:
+  HistoryComparison(std::vector<Level> levels, raft::Time began, const replay::Incidents& incidents,
+                    workloads::Analysis& analysis)
+      : levels_(std::move(levels)), began_(began), incidents_(incidents), analysis_(analysis) {}
+
+  // Returns the number of comparisons.
+  std::uint64_t judge() {
+    std::uint64_t comparisons = 0;
+    for (std::size_t place = 0; place < levels_.size(); ++place) {
+      const Level& level = levels_[place];
+      comparisons += level.samples.size() - 1;
+      if (level.samples.size() == 1) {
+        draw(*level.samples.front(), Tone::plain);
+      } else {
+        judge_level(level, level.agrees() ? level.samples.front() : reference_at(place));
+      }
+    }
+    return comparisons;
+  }
+
+ private:
+  // Null if nothing shows which side is odd. If only two sides were seen, the next majority tells.
+  const Sample* reference_at(std::size_t place) const {
+    const Level& level = levels_[place];
+    if (const Sample* own = level.majority()) return own;
+    NodeSet odd;
+    for (const auto& [node, violation] : diverged_)
+      if (is_named_.contains(violation)) odd.insert(node);
+    for (std::size_t later = place + 1; odd.empty() && later < levels_.size(); ++later) {
+      const Sample* majority = levels_[later].majority();
+      if (majority == nullptr) continue;
+      odd = levels_[later].nodes_without(majority->content);
+      if (odd.empty() && levels_[later].samples.size() > 2) break;  // it has healed
+    }
+    const auto sound = std::ranges::find_if(level.samples, [&](const Sample* one) {
+      return std::ranges::includes(odd, level.nodes_without(one->content));
+    });
+    return sound == level.samples.end() ? nullptr : *sound;
+  }
+
+  void judge_level(const Level& level, const Sample* reference) {
+    std::vector<const Sample*> odd;
+    for (const Sample* sample : level.samples) {
+      if (reference == nullptr || sample->content != reference->content) odd.push_back(sample);
+    }
+    const auto is_known = [this](const Sample* one) { return diverged_.contains(one->node); };
+    const bool is_new = reference != nullptr ? !std::ranges::all_of(odd, is_known)
+                                             : std::ranges::none_of(odd, is_known);
+    if (is_new) report(level, reference, odd);
+    for (const Sample* sample : level.samples) {
+      const bool is_odd = std::ranges::count(odd, sample) > 0;
+      auto& shape = draw(*sample, Tone::good);
+      if (is_odd && is_known(sample)) shape.violations = {diverged_.at(sample->node)};
+      if (is_odd && !is_known(sample)) shape.tone = Tone::open;
+      // A node that has both contents stays diverged.
+      if (is_odd || std::ranges::count(odd, sample->node, &Sample::node) > 0) continue;
+      if (level.nodes_with(sample->content).size() < 2) continue;
+      agreed_[sample->node] = sample;
+      diverged_.erase(sample->node);
+    }
+  }
+
+  void report(const Level& level, const Sample* reference, std::vector<const Sample*> odd) {
+    if (reference != nullptr)
+      std::erase_if(odd, [this](const Sample* one) { return diverged_.contains(one->node); });
+    const Sample& first = *odd.front();
+    const Sample& other = **std::ranges::find_if(level.samples, [&](const Sample* one) {
+      return reference != nullptr ? one == reference : one->content != first.content;
+    });
+    const auto agreed = agreed_.find(first.node);
+    const Sample* before = agreed == agreed_.end() ? nullptr : agreed->second;
+    const raft::Time since = before != nullptr ? std::min(before->at, first.at) : began_;
+    Violation violation{.broken = {std::string(kEqualContent.id)},
+                        .account = describe(level, first, other, reference != nullptr, before),
+                        .lines = {first.where, other.where},
+                        .seen = std::max(first.at, other.at),
+                        .nodes = {{first.node, first.at}},
+                        .counted = kEqualContent.counted,
+                        .subject_at = since,
+                        .missing = Write{since, first.node}};
+    if (before != nullptr) violation.lines.push_back(before->where);
+    violation.account += text_of_faults("Faults in between", violation, incidents_);
+    // After a permitted loss, the position may have had its other content long before.
+    violation.missing = Write{std::min(since, other.at), first.node};
+    analysis_.findings.violations.push_back(std::move(violation));
+    for (const Sample* sample : odd)
+      diverged_[sample->node] = analysis_.latest();
+    if (reference != nullptr) is_named_.insert(analysis_.latest());
+  }
+
+  std::string describe(const Level& level, const Sample& odd, const Sample& other, bool is_named,
+                       const Sample* before) const {
+    const auto names = [&level](const Sample& one) {
+      const NodeSet nodes = level.nodes_with(one.content);
+      return evidence::names_of_nodes({nodes.begin(), nodes.end()});
+    };
+    const std::string name = node::node_name(odd.node);
+    return fmt::format(
+        "State Machine Safety (Figure 3): replicas at the same position have the same content. {} "
+        "At position {}, {} reported {} at {}, but {} reported {}. {}",
+        is_named ? fmt::format("The replica of {} has diverged.", name)
+                 : "No majority shows which replica has diverged.",
+        odd.position, names(odd), evidence::in_quotes(odd.content), incidents_.clock(odd.at, 3),
+        names(other), evidence::in_quotes(other.content),
+        before == nullptr ? fmt::format("No earlier comparison included {}.", name)
+                          : fmt::format("{} last agreed at position {}, at {}.", name,
+                                        before->position, incidents_.clock(before->at, 3)));
+  }
+
+  workloads::Picture::Shape& draw(const Sample& sample, Tone tone) {
+    return analysis_.picture.shapes.emplace_back(
+        workloads::Picture::Shape{sample.node.value - 1, sample.at, sample.at, tone,
+                                  sample.where.line, std::to_string(sample.position)});
+  }
+
+  const std::vector<Level> levels_;
+  const raft::Time began_;
+  const replay::Incidents& incidents_;
+  workloads::Analysis& analysis_;
+  std::map<raft::NodeId, const Sample*> agreed_;  // last
+  std::map<raft::NodeId, std::size_t> diverged_;  // with their violations, until they agree again
+  std::set<std::size_t> is_named_;                // the violations that name the odd replica
+};
+
+std::vector<Level> levels_of(std::vector<const Sample*> samples) {
+  std::ranges::sort(samples, {}, [](const Sample* one) {
+    return std::tuple(one->position, one->at, one->node, one->where.line);
+  });
+  std::vector<Level> levels;
+  for (const Sample* sample : samples) {
+    if (levels.empty() || levels.back().samples.front()->position != sample->position)
+      levels.emplace_back();
+    Level& level = levels.back();
+    if (!level.nodes_with(sample->content).contains(sample->node)) level.samples.push_back(sample);
+  }
+  return levels;
+}
+
+// It never stops a run, since later samples tell which replica is the odd one.
+class ReplicasAgree final : public Check {
+ public:
+  void on_node(const evidence::NodeEvent& event) override { record_.on_node(event); }
+  void on_fault(const evidence::FaultEvent& event) override { record_.on_fault(event); }
+
+ private:
+  Conclusion conclude(const Ending& /*ending*/) override {
+    Findings findings = record_.compare(run().incidents()).findings;
+    if (!findings.saw.empty()) return findings;
+    if (!record_.has_converged() || run().incidents().nodes() == 1 || record_.has_one_member())
+      return {{}, {}, false};
+    return cannot_tell(record_.has_samples()
+                           ? "no two replicas reported the same position, so none were compared"
+                           : "no driver answered `replica`, so no replicas were compared");
+  }
+
+  ReplicaRecord record_;
+};
+
+}  // namespace
+
+void ReplicaRecord::on_node(const evidence::NodeEvent& event) {
+  if (const auto* sample = std::get_if<evidence::ReplicaSample>(&event.detail))
+    samples_.push_back({*sample, event.node, event.at, event.where});
+  if (std::holds_alternative<evidence::ReplicaSample>(event.detail) ||
+      std::holds_alternative<evidence::RoleChanged>(event.detail) ||
+      std::holds_alternative<evidence::Printed>(event.detail))
+    servers_.insert(event.node);
+}
+
+void ReplicaRecord::on_fault(const evidence::FaultEvent& event) {
+  if (std::holds_alternative<evidence::Converged>(event.detail)) has_converged_ = true;
+  const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
+  if (disk == nullptr) return;
+  const node::DiskEffect effect = disk->report.effect;
+  if (effect == node::DiskEffect::damaged || effect == node::DiskEffect::torn)
+    damaged_at_.try_emplace(disk->node, event.at);
+}
+
+bool ReplicaRecord::is_of_damaged_files(const Sample& sample) const {
+  const auto damage = damaged_at_.find(sample.node);
+  return sample.is_of_files && damage != damaged_at_.end() && damage->second <= sample.at;
+}
+
+std::vector<raft::NodeId> ReplicaRecord::servers_without_samples() const {
+  NodeSet silent = servers_;
+  for (const Sample& sample : samples_)
+    if (!is_of_damaged_files(sample)) silent.erase(sample.node);
+  return {silent.begin(), silent.end()};
+}
+
+workloads::Analysis ReplicaRecord::compare(const replay::Incidents& incidents) const {
+  workloads::Analysis analysis;
+  analysis.picture.title = "Samples of each replica, with their positions";
+  analysis.picture.legend = {{Tone::good, "agrees"},
+                             {Tone::plain, "not compared"},
+                             {Tone::open, "differs from a diverged replica"},
+                             {Tone::documented, "diverged, as documented"},
+                             {Tone::wrong, "diverged"}};
+  for (raft::NodeId node{1}; node.value <= incidents.nodes(); ++node)
+    analysis.picture.add_lane(node::node_name(node));
+  std::map<raft::Time, std::vector<const Sample*>> histories;  // by their beginnings
+  for (const Sample& sample : samples_) {
+    const replay::Incidents::Fault* recovery = incidents.recovery_before(sample.at);
+    // During a recovery, a sample may be of either cluster.
+    if (is_of_damaged_files(sample) || (recovery != nullptr && sample.at < recovery->to)) continue;
+    if (sample.node.value > incidents.nodes()) continue;
+    histories[recovery != nullptr ? recovery->from : incidents.start()].push_back(&sample);
+  }
+  std::uint64_t comparisons = 0;
+  for (auto& [began, samples] : histories) {
+    comparisons +=
+        HistoryComparison(levels_of(std::move(samples)), began, incidents, analysis).judge();
+  }
+  analysis.findings.tallies = {{kEqualContent, comparisons}};
+  if (comparisons > 0) {
+    analysis.findings.saw = fmt::format("{} among {}", evidence::count(comparisons, "comparison"),
+                                        evidence::count(samples_.size(), "replica sample"));
+    const std::vector<raft::NodeId> silent = servers_without_samples();
+    if (!silent.empty()) analysis.findings.saw += ", none of " + evidence::names_of_nodes(silent);
+  }
+  return analysis;
+}
+
+std::unique_ptr<Check> state_machine_safety() {
+  return std::make_unique<ReplicasAgree>();
+}
+
+}  // namespace checks::from_servers

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares the samples of servers' replicas: equal positions have equal content. Lag is no
+// violation. A recovery starts a new history, whose positions are compared only with each other.
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "orchestrator/checks/workloads/analysis.h"
+
+namespace checks::from_servers {
+
+class ReplicaRecord final : public evidence::Observer {
+ public:
+  struct Sample : evidence::ReplicaSample {
+    raft::NodeId node;
+    raft::Time at{};
+    evidence::Where where;
+  };
+
+  void on_node(const evidence::NodeEvent& event) override;
+  void on_fault(const evidence::FaultEvent& event) override;
+
+  bool has_samples() const { return !samples_.empty(); }
+  // Whether the other nodes never started their servers.
+  bool has_one_member() const { return has_samples() && servers_.size() == 1; }
+  // Whether the run reached the finish, at which all replicas are due.
+  bool has_converged() const { return has_converged_; }
+  // The picture has a lane for each node, and its shapes have lines of that node's log.
+  workloads::Analysis compare(const replay::Incidents& incidents) const;
+
+ private:
+  // Its files may then have bytes that its server would reject.
+  bool is_of_damaged_files(const Sample& sample) const;
+  std::vector<raft::NodeId> servers_without_samples() const;
+
+  std::set<raft::NodeId> servers_;  // the nodes on which a server has run
+  std::vector<Sample> samples_;
+  std::map<raft::NodeId, raft::Time> damaged_at_;  // first
+  bool has_converged_ = false;
+};
+
+}  // namespace checks::from_servers

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules of the workload `watch` that concern revisions alone: a progress notification comes
+// after all events up to its revision, and no revision goes back.
+#pragma once
+
+#include "orchestrator/checks/workloads/analysis.h"
+
+namespace checks::workloads {
+
+// Adds their violations and their tallies.
+void judge_revisions(const Record& record, Analysis& analysis);
+
+}  // namespace checks::workloads

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/maintenance.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/run_context.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+
+namespace run {
+namespace {
+
+// The host's own timeout comes first, since its answer quotes the command's output.
+constexpr raft::Duration kWaitForHostTimeout = std::chrono::milliseconds(500);
+
+// Empty if the server keeps running. A kind may lose writes when a process exits.
+std::string process_stopped_by(const node::Maintain& order, const scenario::Scenario& scenario) {
+  const node::ServerSpec& server = scenario::kind_of(scenario.cluster.settings).server;
+  const auto action = server.actions.find(order.action);
+  if (action == server.actions.end() || !action->second.stops) return {};
+  const std::string& name = server.processes.front().name;
+  return name.empty() ? "server" : name;
+}
+
+}  // namespace
+
+std::uint64_t Maintenance::begin(raft::NodeId node, node::Maintain order, const std::string& name) {
+  const std::uint64_t id = order.id = run_.new_id();
+  if (!run_.view().is_running(node) || !run_.view().at(node).ready) {
+    ended_[id] = {id, node::Maintained::Outcome::aborted, "the node is down"};
+    return id;
+  }
+  Work work{node, run_.now() + order.timeout + kWaitForHostTimeout, {}};
+  const std::string stopped = process_stopped_by(order, run_.scenario());
+  if (!stopped.empty()) {
+    const scenario::NodeKind& kind = scenario::kind_of(run_.scenario().cluster.settings);
+    work.restart_due = work.deadline + kind.stop_timeout + kind.server.ready_timeout;
+  }
+  if (!name.empty()) {
+    work.fault_id = fmt::format("run.{}", ++logged_);  // a scenario cannot give an id with a dot
+    run_.record(FaultStarted{.id = work.fault_id,
+                             .fault = std::string(FaultStarted::kMaintenance),
+                             .targets = {node},
+                             .process = stopped,
+                             .action = name});
+  }
+  running_.emplace(id, std::move(work));
+  run_.send(node, std::move(order));
+  return id;
+}
+
+std::optional<node::Maintained> Maintenance::take_end(std::uint64_t id) {
+  auto end = ended_.extract(id);
+  return end ? std::optional(std::move(end.mapped())) : std::nullopt;
+}
+
+bool Maintenance::awaits_restart() const {
+  return std::ranges::any_of(running_,
+                             [](const auto& one) { return one.second.restart_due.has_value(); });
+}
+
+void Maintenance::on_maintained(const node::Maintained& end) {
+  const auto work = running_.extract(end.id);
+  if (!work) return;
+  if (!work.mapped().fault_id.empty()) run_.record(FaultEnded{work.mapped().fault_id});
+  ended_[end.id] = end;
+}
+
+template <class Predicate>
+void Maintenance::abort_if(const Predicate& is_it, const char* why) {
+  std::vector<std::uint64_t> ids;
+  for (const auto& [id, work] : running_)
+    if (is_it(work)) ids.push_back(id);
+  for (const std::uint64_t id : ids)
+    on_maintained({id, node::Maintained::Outcome::aborted, why});
+}
+
+void Maintenance::on_exited(raft::NodeId node) {
+  abort_if([node](const Work& work) { return work.node == node; }, "the node went down");
+}
+
+void Maintenance::run_due() {
+  constexpr const char* kLate = "it did not end in time";
+  for (auto& [id, work] : running_) {
+    if (work.deadline > run_.now() || !work.restart_due) continue;
+    ended_[id] = {id, node::Maintained::Outcome::aborted, kLate};
+    work.deadline = *work.restart_due;
+  }
+  abort_if([this](const Work& work) { return work.deadline <= run_.now(); }, kLate);
+}
+
+std::optional<raft::Time> Maintenance::wake_at() const {
+  std::optional<raft::Time> next;
+  for (const auto& [id, work] : running_)
+    next = earlier(next, work.deadline);
+  return next;
+}
+
+}  // namespace run

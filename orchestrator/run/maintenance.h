@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The actions and commands that run on servers' nodes. They go on if their step is given up.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "node/protocol/protocol.h"
+
+namespace run {
+
+class RunContext;
+
+class Maintenance {
+ public:
+  explicit Maintenance(RunContext& run) : run_(run) {}
+
+  // Returns the id for take_end(). Work with a `name` is logged as a disturbance of the node.
+  std::uint64_t begin(raft::NodeId node, node::Maintain order, const std::string& name);
+  // Once, after the work has ended.
+  std::optional<node::Maintained> take_end(std::uint64_t id);
+  // Whether a server is still shutting down or restarting, even if its step has timed out.
+  bool awaits_restart() const;
+
+  void on_maintained(const node::Maintained& end);
+  void on_exited(raft::NodeId node);
+  void run_due();
+  std::optional<raft::Time> wake_at() const;
+
+ private:
+  struct Work {
+    raft::NodeId node;
+    raft::Time deadline{};
+    std::string fault_id;  // empty if it is not logged
+    // For an action that stops its server: the work goes on until then, even after `deadline`.
+    std::optional<raft::Time> restart_due{};
+  };
+
+  template <class Predicate>
+  void abort_if(const Predicate& is_it, const char* why);
+
+  RunContext& run_;
+  std::map<std::uint64_t, Work> running_;
+  std::map<std::uint64_t, node::Maintained> ended_;
+  unsigned logged_ = 0;
+};
+
+}  // namespace run
