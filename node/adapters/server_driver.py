@@ -6,21 +6,22 @@ themselves, and then nobody knows whether a failed request had an effect.
 """
 import asyncio
 import contextlib
+import hashlib
 import json
 import os
 import sys
 import time
-from collections.abc import AsyncGenerator, Awaitable, Callable
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Iterable
 from typing import Any, NamedTuple
 
 Json = dict[str, Any]
 Connection = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 Step = list[Any]  # of a transaction: ["r", key, list or None] or ["append", key, element]
-Changes = AsyncGenerator[tuple[int, str], None]  # of one key: each revision with its value
 
 NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10, 11, 12, 13, 21, 22
 CONFLICT = 30
 LONGEST_LINE = 1 << 26
+STREAM_BUFFER = 4096  # bytes; a small one lets the server notice a slow reader
 CHUNKED = b"\r\ntransfer-encoding: chunked"
 PATIENCE_SECONDS = 30  # squall's clients time out by themselves; this only frees the connection
 STATUS_SECONDS = 1
@@ -35,6 +36,36 @@ class Failure(Exception):
 
 # Raised when a server is down, slow or partitioned. Any other exception is a driver bug.
 TROUBLE = (Failure, OSError, EOFError, asyncio.TimeoutError)
+
+
+class Compacted(Exception):
+    """The server no longer has the revision at which a watch would continue."""
+
+    def __init__(self, first_available: int) -> None:
+        super().__init__(f"the revisions before {first_available} are compacted")
+        self.first_available = first_available
+
+
+class Progress(NamedTuple):
+    """The server's promise that a watch has delivered all changes up to this revision."""
+    revision: int
+
+
+# Of one key: each revision with its value, which is None for a delete.
+Changes = AsyncGenerator[tuple[int, str | None] | Progress, None]
+
+
+class Replica(NamedTuple):
+    """The local copy. Replicas at the same position must have the same digest."""
+    position: int
+    digest: str
+    from_files: bool = False  # squall then ignores it after it has damaged those files
+
+
+def digest_of(records: Iterable[object], unit: str) -> str:
+    """Hashes records in their order. The count helps a reader to see what differs."""
+    texts = [repr(record) for record in records]
+    return f"{len(texts)} {unit}, hash {hashlib.sha256(str(texts).encode()).hexdigest()[:12]}"
 
 
 class Grant(NamedTuple):
@@ -75,6 +106,10 @@ class Driver:
             if await self.cas(key, old, (old or "") + value):
                 return
 
+    async def delete(self, key: str) -> int | None:
+        """The revision of the delete, or None if the key was absent."""
+        raise Failure(NOT_SUPPORTED, "delete")
+
     async def add(self, key: str, element: str) -> None:
         raise Failure(NOT_SUPPORTED, "add")
 
@@ -105,8 +140,21 @@ class Driver:
         raises when the stream breaks, and cleans up in a `finally`."""
         raise Failure(NOT_SUPPORTED, "watch")
 
+    def watch_with_progress(self, key: str, after: int, wanted: asyncio.Event) -> Changes:
+        """Like `watch`. Whenever `wanted` is set, it clears it and requests progress."""
+        return self.watch(key, after)
+
     async def status(self) -> Json:
         raise Failure(NOT_SUPPORTED, "status")
+
+    async def replica(self, position: int | None) -> Replica:
+        """Reads only the local copy: at `position` if the server keeps old versions, or else at
+        its present position."""
+        raise Failure(NOT_SUPPORTED, "replica")
+
+    async def action(self, name: str) -> None:
+        """A maintenance action that the kind file declares as a `request`."""
+        raise Failure(NOT_SUPPORTED, name)
 
     async def change_members(self, voters: list[str], learners: list[str],
                              remove: list[str]) -> None:
@@ -148,9 +196,8 @@ def choice(variable: str, *values: str) -> str:
     return value
 
 
-async def connect(address: str, port: int) -> Connection:
-    connection: Connection = await harmless(
-        asyncio.open_connection(address, port, limit=LONGEST_LINE))
+async def connect(address: str, port: int, buffer: int = LONGEST_LINE) -> Connection:
+    connection: Connection = await harmless(asyncio.open_connection(address, port, limit=buffer))
     return connection
 
 
@@ -176,11 +223,14 @@ class Http:
             self.idle.append((reader, writer))
         return int(head.split(None, 2)[1]), answer
 
-    async def lines(self, line: str, body: str, headers: str = "") -> AsyncGenerator[bytes, None]:
-        """The lines of an answer that may never end, as they arrive."""
-        reader, writer = await self.connection()
+    async def lines(self, line: str, body: str | AsyncIterator[str],
+                    headers: str = "") -> AsyncGenerator[bytes, None]:
+        """The lines of an answer that may never end, as they arrive. A body in parts is sent
+        meanwhile, on a connection with a small buffer."""
+        reader, writer = await (self.connection() if isinstance(body, str)
+                                else connect(self.address, self.port, STREAM_BUFFER))
+        sender = spawn(self.send(writer, line, body, headers))
         try:
-            writer.write(self.message(line, body, headers))
             head = (await reader.readuntil(b"\r\n\r\n")).lower()
             rest = b"" if CHUNKED in head else await self.content(reader, head)
             while CHUNKED in head and (chunk := await self.chunk(reader)):
@@ -190,7 +240,21 @@ class Http:
             for one in rest.splitlines():
                 yield one
         finally:
+            sender.cancel()
             writer.close()
+
+    async def send(self, writer: asyncio.StreamWriter, line: str, body: str | AsyncIterator[str],
+                   headers: str) -> None:
+        if isinstance(body, str):
+            writer.write(self.message(line, body, headers))
+            return
+        # Go's server answers before the end of a request only on a connection that will close.
+        writer.write(f"{line} HTTP/1.1\r\nHost: {self.address}\r\n{headers}Connection: close\r\n"
+                     "Transfer-Encoding: chunked\r\n\r\n".encode())
+        async for part in body:
+            if not writer.is_closing():
+                writer.write(b"%x\r\n%s\r\n" % (len(part.encode()), part.encode()))
+        writer.write(b"0\r\n\r\n")
 
     def message(self, line: str, body: str, headers: str) -> bytes:
         content = body.encode()
@@ -223,26 +287,43 @@ class Http:
         return (await reader.readexactly(size + 2))[:-2] if size else b""
 
 
+def event_of(change: tuple[int, str | None] | Progress) -> Json:
+    if isinstance(change, Progress):
+        return {"revision": change.revision, "progress": True}
+    revision, value = change
+    if value is None:
+        return {"revision": revision, "deleted": True}
+    return {"revision": revision, "value": value}
+
+
 class Stream:
     """The changes that have arrived for one watcher, and that it has not fetched yet."""
 
-    def __init__(self, number: int, changes: Changes) -> None:
-        self.number = number
+    def __init__(self, driver: Driver, request: Json) -> None:
+        self.number: int = request["stream"]
         self.events: list[Json] = []
         self.broken: str | None = None  # the reason
+        self.compacted: int | None = None
         self.news = asyncio.Event()
+        self.wants_progress = asyncio.Event()
         self.wanted_until = time.monotonic()
-        self.task = spawn(self.collect(changes))
+        changes = driver.watch_with_progress(request["key"], request["after"], self.wants_progress)
+        self.task = spawn(self.collect(changes, request.get("pause_ms", 0) / 1000))
 
-    async def collect(self, changes: Changes) -> None:
+    async def collect(self, changes: Changes, pause_seconds: float) -> None:
         try:
             async with contextlib.aclosing(changes):
-                async for revision, value in changes:
-                    self.events.append({"revision": revision, "value": value})
+                async for change in changes:
+                    self.events.append(event_of(change))
                     self.news.set()
                     if time.monotonic() > self.wanted_until + ABANDONED_SECONDS:
                         break
+                    if pause_seconds:
+                        await asyncio.sleep(pause_seconds)
             self.end("the stream has ended")
+        except Compacted as error:
+            self.compacted = error.first_available
+            self.end(describe(error))
         except TROUBLE as error:
             self.end(describe(error))
 
@@ -254,17 +335,22 @@ class Stream:
         self.task.cancel()
         self.end("the client has opened another stream")
 
-    async def fetch(self, seconds: float) -> list[Json]:
+    async def fetch(self, request: Json) -> Json:
+        seconds = request["wait_ms"] / 1000
         self.wanted_until = time.monotonic() + seconds
+        if request.get("progress"):
+            self.wants_progress.set()
         if not self.events and self.broken is None:
             self.news.clear()
             with contextlib.suppress(asyncio.TimeoutError):
                 async with asyncio.timeout(seconds):
                     await self.news.wait()
-        if not self.events and self.broken is not None:
-            raise Failure(NO_EFFECT, self.broken)
         events, self.events = self.events, []
-        return events
+        if self.compacted is not None:
+            return {"events": events, "compacted": self.compacted}
+        if not events and self.broken is not None:
+            raise Failure(NO_EFFECT, self.broken)
+        return {"events": events}
 
 
 streams: dict[str, Stream] = {}  # by the name of the client
@@ -272,10 +358,12 @@ streams: dict[str, Stream] = {}  # by the name of the client
 
 def stream_of(driver: Driver, client: str, body: Json) -> Stream:
     stream = streams.get(client)
+    if stream is not None and body["stream"] < stream.number:  # a delayed link has reordered them
+        raise Failure(NO_EFFECT, "the client has opened another stream")
     if stream is None or stream.number != body["stream"]:
         if stream is not None:
             stream.close()
-        stream = streams[client] = Stream(body["stream"], driver.watch(body["key"], body["after"]))
+        stream = streams[client] = Stream(driver, body)
     return stream
 
 
@@ -301,6 +389,9 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
         case "cas":
             if not await driver.cas(body["key"], body["from"], body["to"]):
                 raise Failure(MISMATCH, "the key holds another value")
+        case "delete":
+            revision = await driver.delete(body["key"])
+            return {} if revision is None else {"revision": revision}
         case "add":
             await driver.add(body["key"], body["element"])
         case "read_set":
@@ -320,7 +411,12 @@ async def perform(driver: Driver, body: Json, client: str = "") -> Json:
             if not await use_lock(driver, body):
                 raise Failure(MISMATCH, "the lease has ended")
         case "watch":
-            return {"events": await stream_of(driver, client, body).fetch(body["wait_ms"] / 1000)}
+            return await stream_of(driver, client, body).fetch(body)
+        case "replica":
+            async with asyncio.timeout(STATUS_SECONDS):
+                return (await driver.replica(body.get("position")))._asdict()
+        case "action":
+            await driver.action(body["name"])
         case "status":
             try:
                 async with asyncio.timeout(STATUS_SECONDS):

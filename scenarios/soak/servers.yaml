@@ -1,6 +1,6 @@
 # The grammar that `squall soak` uses for an unmodified server. --kind replaces etcd.
 grammar: servers
-description: The black-box faults, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
+description: The black-box faults, maintenance, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
 extends: blackbox
 
 let:
@@ -17,7 +17,9 @@ scenario:
     snapshot_threshold: {one_of: [~, 10..50, 50..300]}
     pre_vote: {one_of: [{weight: 5, value: ~}, false]}
   # Operations take most of the processor time, so a low rate buys more faults.
-  workload: {rate: {one_of: [25..60, 25..60, 100..250]}}
+  workload:
+    rate: {one_of: [25..60, 25..60, 100..250]}
+    with: {one_of: [{weight: 3, value: ~}, {through_proxy: true}]}
   finish: {timeout: 35T}
   promises: kind
 
@@ -26,7 +28,14 @@ workloads:
   set: {keys: 1..4}
   transactions: {keys: 2..5, request_timeout: 1T, mix: {one_of: [{read: 50, put: 50}, {read: 70, put: 30}]}}
   locks: {keys: 2..4, ttl: 1s, request_timeout: 1.5T}
-  watch: {keys: 1..3}
+  # A kind gets only those keys that it can serve. Each seed leaves some out, so that a frequent bug
+  # does not hide a rare one.
+  watch:
+    keys: 1..3
+    deletes: {one_of: [~, 20..50, 20..50]}
+    jumps: {one_of: [~, 5..30, 5..30]}
+    progress_requests: {one_of: [~, 10..50]}
+    slow_reads: {one_of: [~, ~, 10..50]}
 
 rules:
   _disk_point:
@@ -59,6 +68,7 @@ rules:
     - sleep: 0.4T
     - {fault: partition, isolate: {of: gone, except: $who}, duration: 3T}
     - sleep: 3T
+  _maintain: {run: {action: $action, timeout: 3T}}
   _once: {key: asked, retry: false, may_fail: true, timeout: 1T}
   _write_elsewhere:
     - wait_for: {leader: one, is_not: old, timeout: 3T}
@@ -175,6 +185,51 @@ motifs:
           - add: {nodes: $frail, timeout: 12T}
           - {when: {event: $_event, as: actor, timeout: 12T}, with: $_strike}
       - $settle
+
+  maintenance:
+    only_for: actions
+    weight: 12
+    steps:
+      - repeat: {times: 1..2, steps: [$_maintain, {sleep: 0.1T..1T}, $_maintain, {sleep: 0.1T..1T}]}
+
+  fault_within_maintenance:
+    only_for: actions
+    weight: 8
+    let: {who: $node}
+    steps:
+      - {one_of: [~, $_maintain]}
+      - parallel:
+          - run: {action: $action, target: $who, timeout: 3T}
+          - one_of:
+              - {weight: 3, value: {with: $_at_a_disk_call, target: $who, restart_after: 0ms}}
+              - [{sleep: 0ms..0.05T}, $_strike]
+      - {one_of: [$settle, $_let_it_lead]}
+
+  # The others do their maintenance without the node, and it does its own while it catches up.
+  maintenance_while_behind:
+    only_for: actions
+    weight: 6
+    let: {who: $node}
+    steps:
+      - {fault: partition, isolate: $who}
+      - sleep: 1T..3T
+      - run: {action: $action, target: {of: all, except: $who}, timeout: 3T}
+      - {one_of: [~, [{fault: kill, target: {of: all, except: $who}, restart_after: 0ms}, $settle]]}
+      - heal: all
+      - repeat: {times: 1..3, steps: [{sleep: 0ms..0.2T}, {run: {action: $action, target: $who, timeout: 3T}}]}
+      - $settle
+
+  clients_far_away:
+    only_for: through_proxy
+    weight: 12
+    let: {link: {one_of: [{src: $victim, dst: clients}, {src: clients, dst: $victim}, {dst: clients}]}}
+    steps:
+      - one_of:
+          - {fault: delay, with: $link, latency: 0.2T..4T, duration: $a_while}
+          - {fault: hold, with: $link, duration: $a_while}
+          - {fault: loss, with: $link, percent: 100, duration: $a_while}
+      - {one_of: [~, [{mark: old, nodes: leader}, $depose]]}
+      - sleep: 3T
 
   broken_connections:
     weight: 2

@@ -25,6 +25,8 @@ promises: {clocks: [jump, rate]}
 options:
   READS=plain: {promises: {stale: [read, read_set], clocks: [jump, rate]}}
 data_files: ["*/0*-0*", "*/open-*", "*/snapshot-*"]
+actions:
+  drain: {signal: SIGTERM, stops: true}  # it hands its roles over first
 evidence: [leader]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 20  # dqlite-demo has no flag for its election timeout of 3 to 6 s

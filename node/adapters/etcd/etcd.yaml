@@ -39,7 +39,8 @@ join:
 left: the member has been permanently removed from the cluster
 ready: {port: 2379}
 driver: [/usr/bin/python3, -SB, "{here}/etcd_driver.py"]
-operations: [read, put, cas, append]
+operations: [read, put, cas, append, delete]
+watches: [any_revision, progress, slow_reads]
 workloads: [set, transactions, locks, watch]
 promises: {clocks: [jump, rate]}
 options:
@@ -47,11 +48,38 @@ options:
   READS=serializable: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
 # Not snap/db: its pages have no checksums, and etcd does not promise to notice damage there.
 data_files: ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"]
-# They decide how far the database lags behind the log when a node ends.
+# Client options under which all promises hold. With RANGES=past, a write is a transaction that also
+# counts the keys at an earlier revision.
+environment: {REQUESTS: require_leader, WATCHES: any, EVENTS: plain, RANGES: present}
 thresholds:
+  REQUESTS: [any]
+  WATCHES: [require_leader]
+  EVENTS: [prev_kv]
+  RANGES: [past, present]  # less often, since its bug ends a run early
+  # They decide how far the database lags behind the log when a node ends.
   --backend-batch-limit: [10, 100]
   --backend-batch-interval: [1s, 5s]
-evidence: [leader]
+actions:
+  compact: {request: compact, weight: 5}
+  defragment: {request: defragment, weight: 2}
+  snapshot: {request: snapshot}
+  step_down: {request: step_down, target: leader}
+  drain: {signal: SIGTERM, stops: true}
+  # `backup` and `restore` need the package etcd-client.
+  backup:
+    command: [etcdctl, "--endpoints=http://{address}:2379", snapshot, save, "{shared}/etcd.backup"]
+    weight: 0
+recoveries:
+  restore:
+    setup:
+      - [rm, -rf, "{state}/etcd"]
+      - [sh, -c, 'exec "$(command -v etcdutl || echo etcdctl)" "$@"', sh, snapshot, restore,
+         "{shared}/etcd.backup", "--name={name}", "--data-dir={state}/etcd",
+         "--initial-advertise-peer-urls=http://{address}:2380",
+         "--initial-cluster={members:{name}=http://{address}:2380}"]
+  force_new_cluster: {flags: [--force-new-cluster]}
+forbidden: [{text: "WARNING: DATA RACE"}]
+evidence: [leader, terms, replicas]
 serves: [members, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]
 # etcd refuses an election timeout below five heartbeats, and most scenarios have three.

@@ -1,28 +1,41 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for etcd 3.4 and later, on the JSON gateway of its gRPC API."""
+import asyncio
 import base64
+import collections
 import contextlib
 import json
 import math
 import time
+from collections.abc import AsyncIterator
 
-from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Changes, Driver,
-                           Failure, Grant, Hold, Http, Json, Step, choice, harmless, run_steps,
-                           serve)
+from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Changes, Compacted,
+                           Driver, Failure, Grant, Hold, Http, Json, Progress, Replica, Step,
+                           choice, digest_of, harmless, run_steps, serve)
 
 SERIALIZABLE = choice("READS", "linearizable", "serializable") == "serializable"
 PLAIN_RENEWALS = choice("RENEWALS", "confirmed", "plain") == "plain"
+PAST_RANGES = choice("RANGES", "present", "past") == "past"
+PREVIOUS_VALUES = choice("EVENTS", "plain", "prev_kv") == "prev_kv"
 
 # With this header a member that knows no leader refuses at once, instead of waiting for one.
-NEEDS_LEADER = "Grpc-Metadata-hasleader: true\r\n"
+REQUIRE_LEADER = {"require_leader": "Grpc-Metadata-hasleader: true\r\n", "any": ""}
+REQUEST_HEADERS = REQUIRE_LEADER[choice("REQUESTS", "require_leader", "any")]
+WATCH_HEADERS = REQUIRE_LEADER[choice("WATCHES", "any", "require_leader")]
+# A transaction with a range at such a revision fails as a whole.
+NO_SUCH_REVISION = {"etcdserver: mvcc: required revision has been compacted",
+                    "etcdserver: mvcc: required revision is a future revision"}
 # etcd gives these answers before it proposes anything. The gRPC codes do not tell: "no leader"
 # shares its code with "request timed out".
 REFUSALS = {"etcdserver: no leader", "etcdserver: too many requests", "etcdserver: not leader",
             "etcdserver: rpc not supported for learner", "etcdserver: unhealthy cluster",
             "etcdserver: requested lease not found",  # found out later, but before any change
             "etcdserver: re-configuration failed due to not enough started members",
-            "etcdserver: can only promote a learner member which is in sync with leader"}
+            "etcdserver: can only promote a learner member which is in sync with leader",
+            *NO_SUCH_REVISION}
 MEMBERS_SECONDS = 0.5  # how long status caches the member list
+REMEMBERED_REVISIONS = 8
+ALL_KEYS = {"key": "AA==", "range_end": "AA=="}
 
 
 def encode(text: str) -> str:
@@ -68,23 +81,33 @@ class Etcd(Driver):
         self.http = Http(self.address, 2379)
         self.members: dict[str, Json] = {}
         self.members_expire = 0.0
+        self.revisions: collections.deque[int] = collections.deque(maxlen=REMEMBERED_REVISIONS)
 
-    async def call(self, path: str, request: Json, headers: str = NEEDS_LEADER) -> Json:
+    async def call(self, path: str, request: Json, headers: str = REQUEST_HEADERS) -> Json:
         status, content = await self.http.request(f"POST /v3/{path}", json.dumps(request), headers)
         answer = parse(content)
         if status != 200:
             text = answer.get("message") or f"HTTP {status}: {content[:200]!r}"
+            if text in NO_SUCH_REVISION and path == "kv/txn":
+                self.revisions.clear()
             raise Failure(NO_EFFECT if text in REFUSALS else UNKNOWN, text)
         return answer
 
     async def range(self, request: Json, serializable: bool = False) -> Json:
         return await self.call("kv/range", {**request, "serializable": serializable},
-                               "" if serializable else NEEDS_LEADER)
+                               "" if serializable else REQUEST_HEADERS)
 
     async def provided(self, comparisons: list[Json], *changes: Json) -> int | None:
         """Returns the revision of the changes, or None if a comparison has failed."""
-        answer = await self.call("kv/txn", {"compare": comparisons, "success": changes})
-        return int(answer["header"]["revision"]) if answer.get("succeeded") else None
+        steps = list(changes)
+        if PAST_RANGES and self.revisions:
+            steps.insert(0, {"request_range": {**ALL_KEYS, "count_only": True,
+                                               "revision": self.revisions[0]}})
+        answer = await self.call("kv/txn", {"compare": comparisons, "success": steps})
+        if not answer.get("succeeded"):
+            return None
+        self.revisions.append(int(answer["header"]["revision"]))
+        return self.revisions[-1]
 
     async def get(self, key: str, serializable: bool) -> str | None:
         answer = await self.range({"key": encode_key(key)}, serializable)
@@ -94,7 +117,14 @@ class Etcd(Driver):
         return await self.get(key, SERIALIZABLE)
 
     async def write(self, key: str, value: str) -> None:
-        await self.call("kv/put", {"key": encode_key(key), "value": encode(value)})
+        if PAST_RANGES:
+            await self.provided([], put(key, value))
+        else:
+            await self.call("kv/put", put(key, value)["request_put"])
+
+    async def delete(self, key: str) -> int | None:
+        answer = await self.call("kv/deleterange", {"key": encode_key(key)})
+        return int(answer["header"]["revision"]) if int(answer.get("deleted", 0)) else None
 
     async def cas(self, key: str, old: str | None, new: str) -> bool:
         holds = ({"target": "VERSION", "version": 0} if old is None
@@ -124,7 +154,7 @@ class Etcd(Driver):
         reads = [{"request_range": {"key": encode_key(key), "serializable": SERIALIZABLE}}
                  for key in keys]
         answer = await harmless(
-            self.call("kv/txn", {"success": reads}, "" if SERIALIZABLE else NEEDS_LEADER))
+            self.call("kv/txn", {"success": reads}, "" if SERIALIZABLE else REQUEST_HEADERS))
         pairs = {key: response["response_range"].get("kvs", [{}])[0]
                  for key, response in zip(keys, answer["responses"], strict=True)}
         lists = {key: decode(pair.get("value", "")).split() for key, pair in pairs.items()}
@@ -173,16 +203,53 @@ class Etcd(Driver):
     async def fenced_write(self, hold: Hold, value: str) -> bool:
         return await self.while_held(hold, put(f"{hold.key}/guarded", value))
 
-    async def watch(self, key: str, after: int) -> Changes:
-        request = {"create_request": {"key": encode_key(key), "start_revision": after + 1}}
-        lines = self.http.lines("POST /v3/watch", json.dumps(request), NEEDS_LEADER)
+    async def watch_with_progress(self, key: str, after: int, wanted: asyncio.Event) -> Changes:
+        async def requests() -> AsyncIterator[str]:
+            yield json.dumps({"create_request": {
+                "key": encode_key(key), "start_revision": after + 1, "prev_kv": PREVIOUS_VALUES}})
+            while await wanted.wait():
+                wanted.clear()
+                yield json.dumps({"progress_request": {}})
+
+        lines = self.http.lines("POST /v3/watch", requests(), WATCH_HEADERS)
         async with contextlib.aclosing(lines):
             async for line in lines:
                 result = result_of(parse(line))
-                for event in result.get("events", []):
-                    yield int(event["kv"]["mod_revision"]), decode(event["kv"].get("value", ""))
+                if int(result.get("compact_revision", 0)):
+                    raise Compacted(int(result["compact_revision"]))
                 if result.get("canceled"):
                     raise Failure(UNKNOWN, f"etcd has canceled the watch: {json.dumps(result)}")
+                for event in result.get("events", []):
+                    value = decode(event["kv"].get("value", ""))
+                    yield (int(event["kv"]["mod_revision"]),
+                           None if event.get("type") == "DELETE" else value)
+                if not result.get("events") and not result.get("created"):
+                    yield Progress(int(result["header"]["revision"]))
+
+    async def replica(self, position: int | None) -> Replica:
+        """Not HashKV: the gateway of 3.4 lacks it, and its hash depends on compaction."""
+        answer = await self.range({**ALL_KEYS, "revision": position or 0}, serializable=True)
+        pairs = (sorted(pair.items()) for pair in answer.get("kvs", []))
+        return Replica(position or int(answer["header"]["revision"]), digest_of(pairs, "keys"))
+
+    async def action(self, name: str) -> None:
+        match name:
+            case "compact":
+                header = (await self.range({**ALL_KEYS, "count_only": True}))["header"]
+                await self.call("kv/compaction", {"revision": header["revision"], "physical": True})
+            case "defragment":
+                await self.call("maintenance/defragment", {}, "")
+            case "snapshot":
+                async for line in self.http.lines("POST /v3/maintenance/snapshot", "{}"):
+                    result_of(parse(line))
+            case "step_down":
+                voters = (await self.status())["voters"]
+                others = [voter for voter in voters if voter != self.name]
+                if not others:
+                    raise Failure(IMPOSSIBLE, "there is no other voter")
+                await self.transfer(next((one for one in others if one > self.name), others[0]))
+            case _:
+                await super().action(name)
 
     def peer_url(self, name: str) -> str:
         return f"http://{self.addresses[name]}:2380"

@@ -20,9 +20,10 @@ command:
   - --cluster=nats://{address}:6222
   - --routes={peers:nats://{address}:6222}
 ready: {port: 4222}
-driver: [/usr/bin/python3, -SB, "{here}/nats_driver.py"]
+driver: [/usr/bin/python3, -SB, "{here}/nats_driver.py", "{state}"]
 operations: [read, put, cas, append]
 workloads: [set, watch]
+watches: [slow_reads]
 promises: {survives: [failover], events: at_least_once, by_default: false}
 options:
   SYNC=always:
@@ -41,9 +42,21 @@ options:
       - --cluster_name=squall
       - --cluster=nats://{address}:6222
       - --routes={peers:nats://{address}:6222}
+    forbidden:
+      - {text: "WARNING: DATA RACE"}
+      - {assertion: "*", explained_by: [disk_error, disk_full, corrupt_file]}
     caveats: {}
 data_files: ["jetstream/*/streams/*/msgs/*.blk"]
-evidence: [leader]
+actions:
+  step_down: {request: step_down, target: leader, weight: 2}
+  drain: {signal: SIGUSR2, stops: true}  # lame duck mode
+# A build with the Antithesis SDK asserts Raft's safety, which needs synced logs, and that no I/O
+# fails.
+forbidden:
+  - {text: "WARNING: DATA RACE"}
+  - {assertion: "*", explained_by: [power_loss, disk_error, disk_full, corrupt_file]}
+# No terms: some versions raise a leader's term before it steps down.
+evidence: [leader, replicas]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 20  # its election timeout is fixed
 caveats:

@@ -7,6 +7,8 @@ two plain reads of the client libraries.
 
 A set is the messages of one subject. Its reads, and watches, use a consumer without
 acknowledgements, as the "ordered consumer" of the client libraries does.
+
+The argument is the server's store directory.
 """
 import asyncio
 import base64
@@ -15,10 +17,12 @@ import json
 import sys
 import time
 from collections.abc import AsyncGenerator
+from pathlib import Path
 
 from nats_client import Client
+from nats_store import stored_messages
 from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Changes, Driver, Failure, Http, Json,
-                           choice, describe, harmless, serve, spawn)
+                           Replica, choice, describe, digest_of, harmless, serve, spawn)
 
 READS = choice("READS", "fenced", "leader", "direct")
 choice("SYNC", "late", "always")  # the kind file acts on it, but would ignore a misspelt value
@@ -200,13 +204,34 @@ class Nats(Driver):
             async for sequence, _, value in messages:
                 yield sequence, value
 
+    async def local_streams(self) -> list[Json]:
+        """The bucket's stream, if the server has it. The monitoring port asks no other node."""
+        status, content = await self.monitor.request("GET /jsz?accounts=true&streams=true")
+        accounts = json.loads(content).get("account_details", []) if status == 200 else []
+        return [stream for account in accounts for stream in account.get("stream_detail", [])
+                if stream["name"] == STREAM]
+
+    async def replica(self, position: int | None) -> Replica:
+        """From the files, since another replica may answer a direct get unnoticed. They count only
+        as far as the server has them loaded."""
+        loaded = [stream["state"]["last_seq"] for stream in await self.local_streams()]
+        messages = stored_messages(Path(sys.argv[1], "jetstream/$G/streams", STREAM, "msgs"))
+        last = min(max(loaded, default=0), max(messages, default=0))
+        if last == 0 or last < (position or 0):
+            raise Failure(NO_EFFECT, "the replica lacks that position")
+        last = position or last
+        content = sorted(message for message in messages.items() if message[0] <= last)
+        return Replica(last, digest_of(content, "messages"), from_files=True)
+
+    async def action(self, name: str) -> None:
+        if name != "step_down":
+            return await super().action(name)
+        succeeded(await self.client.call(f"$JS.API.STREAM.LEADER.STEPDOWN.{STREAM}"))
+
     async def status(self) -> Json:
-        """The leader of the bucket's stream. The monitoring port answers without other nodes."""
+        """The leader of the bucket's stream."""
         if time.monotonic() > self.leader_expires:
-            status, content = await self.monitor.request("GET /jsz?accounts=true&streams=true")
-            accounts = json.loads(content).get("account_details", []) if status == 200 else []
-            groups = [stream.get("cluster", {}) for account in accounts
-                      for stream in account.get("stream_detail", []) if stream["name"] == STREAM]
+            groups = [stream.get("cluster", {}) for stream in await self.local_streams()]
             # Until a restarted server has joined the group, it names itself, without replicas.
             leaders = [group.get("leader") for group in groups
                        if group.get("replicas") or len(self.addresses) == 1]

@@ -34,6 +34,11 @@ setup_of_first:
 setup:
   - [ovsdb-tool, join-cluster, "{state}/squall.db", squall, "tcp:{address}:6644",
      "tcp:{first_address}:6644"]
+setup_to_join:
+  - [sh, -c, 'exec ovsdb-tool join-cluster squall.db squall "$0" $(echo "$1" | tr , " ")',
+     "tcp:{address}:6644", "{peers:tcp:{address}:6644}"]
+left: server has left the cluster and cannot be added back
+stop_removed: true
 command:
   - ovsdb-server
   - --remote=ptcp:6641:{address}
@@ -54,7 +59,12 @@ data_files: [squall.db]
 # By itself the server takes no snapshot in its first ten minutes. The driver can ask for them.
 environment: {COMPACT_SECONDS: 0}
 thresholds: {COMPACT_SECONDS: [2, 7]}
-evidence: [leader]
+actions:
+  snapshot: {request: snapshot, weight: 3}
+  stop: {signal: SIGTERM, stops: true}
+final_check: [ovsdb-tool, check-cluster, "{states}/squall.db"]
+evidence: [leader, terms, replicas]
+serves: [members]
 settings: [election_timeout]
 ignores: [heartbeat_interval]
 time_scale: 4  # the server adds up to a second to each election timeout

@@ -20,8 +20,9 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from server_driver import (TROUBLE, UNKNOWN, Connection, Driver, Failure, Json, Step, choice,
-                           connect, harmless, run_steps, serve, spawn)
+from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, TROUBLE, UNKNOWN, Connection,
+                           Driver, Failure, Json, Replica, Step, choice, connect, digest_of,
+                           harmless, run_steps, serve, spawn)
 
 LOCAL_READS = choice("READS", "fenced", "local") == "local"
 PLAIN_WRITES = choice("WRITES", "fenced", "plain") == "plain"
@@ -29,6 +30,7 @@ PLAIN_ADDS = choice("ADDS", "fenced", "plain") == "plain"
 COMPACT_SECONDS = float(os.environ.get("COMPACT_SECONDS", 0))  # 0: never
 
 DATABASE = "squall"
+SAMPLE_ATTEMPTS = 3
 
 
 class Rpc:
@@ -197,6 +199,44 @@ class Ovsdb(Driver):
         succeeded(results)
         return done
 
+    async def applied_index(self) -> int:
+        select = {"op": "select", "table": "Database", "where": [["name", "==", DATABASE]],
+                  "columns": ["index"]}
+        found = succeeded(await self.database.call("transact", "_Server", select))[0]["rows"]
+        if not found or not isinstance(found[0]["index"], int):
+            raise Failure(NO_EFFECT, "the server has not joined")
+        return found[0]["index"]
+
+    async def replica(self, position: int | None) -> Replica:
+        """The server answers a connection's requests in order. If its index is the same before
+        and after the selects, they belong to that index."""
+        selects = [{"op": "select", "table": table, "where": [],
+                    "columns": ["_uuid", "key", "value"]} for table in ("Pair", "Element")]
+        for _ in range(SAMPLE_ATTEMPTS):
+            before = await self.applied_index()
+            tables = await self.perform(*selects, fenced=False)
+            if await self.applied_index() == before:
+                found = [sorted(row.items()) for table in tables for row in table["rows"]]
+                return Replica(before, digest_of(sorted(found), "rows"))
+        raise Failure(NO_EFFECT, "the replica keeps changing")
+
+    async def action(self, name: str) -> None:
+        if name != "snapshot":
+            return await super().action(name)
+        await self.control.call("ovsdb-server/compact", DATABASE)
+
+    async def change_members(self, voters: list[str], learners: list[str],
+                             remove: list[str]) -> None:
+        """A new server asks for its membership itself, so an addition needs no request."""
+        if learners:
+            raise Failure(IMPOSSIBLE, "ovsdb has no learners")
+        members = (await harmless(self.status()))["voters"]
+        kicked = [name for name in remove if name in members]
+        if not kicked and all(name in members for name in voters):
+            raise Failure(NOTHING_TO_CHANGE, "the members are as asked")
+        for name in kicked:
+            await self.control.call("cluster/kick", DATABASE, f"tcp:{self.addresses[name]}:6644")
+
     async def status(self) -> Json:
         text = await self.control.call("cluster/status", DATABASE)
         fields = dict(re.findall(r"^(\w+): (.*)$", text, re.MULTILINE))
@@ -205,7 +245,8 @@ class Ovsdb(Driver):
                    for server, address in re.findall(r"\((\w+) at tcp:([\d.]+):", text)}
         leader = fields.get("Leader")
         return {"leader": self.name if leader == "self" else servers.get(leader),
-                "term": int(fields.get("Term", 0))}
+                "term": int(fields.get("Term", 0)),
+                "voters": sorted(filter(None, servers.values())), "learners": []}
 
 
 if __name__ == "__main__":

@@ -46,6 +46,10 @@ workloads: [set]
 # Replication is asynchronous, the log is synced once a second, and a deposed primary serves on.
 promises: {stale: [read, read_set], survives: []}
 data_files: ["appendonlydir/*.aof", "appendonlydir/*.rdb"]
+actions:
+  rewrite_log: {command: [redis-cli, BGREWRITEAOF]}
+  snapshot: {command: [redis-cli, BGSAVE]}
+  stop: {signal: SIGTERM, stops: true}
 evidence: [leader]
 settings: [election_timeout]
 ignores: [heartbeat_interval]

@@ -22,6 +22,8 @@ files:
     minSessionTimeout=1
     maxSessionTimeout=3600000
     standaloneEnabled=false
+    reconfigEnabled=true
+    skipACL=yes
     admin.enableServer=false
     preAllocSize=64
     snapCount={SNAP_COUNT}
@@ -49,11 +51,17 @@ files:
 setup:
   - [sh, -c, "test -e /usr/share/java/zookeeper.jar || { echo install libzookeeper-java; exit 1; }"]
   - [sh, -c, "echo {number} > myid"]
+  # The server records changes of members in its configuration, so it gets a copy of its own.
+  - [cp, "{config}/zoo.cfg", "{config}/live.cfg"]
+setup_to_join:
+  - [sh, -c, "echo {number} > myid"]
+  - [cp, "{config}/zoo.cfg", "{config}/live.cfg"]
+stop_removed: true
 command:
   - java
   - "@{config}/java.options"
   - org.apache.zookeeper.server.quorum.QuorumPeerMain
-  - "{config}/zoo.cfg"
+  - "{config}/live.cfg"
 ready: {port: 2181, timeout: 60s, serves_within: 60s}
 driver: [/usr/bin/python3, -B, "{here}/zookeeper_driver.py", "{state}"]
 operations: [read, put, cas, append]
@@ -62,6 +70,11 @@ promises: {stale: [read, read_set], events: at_most_once, clocks: [jump, rate]}
 options:
   READS=linearizable: {promises: {events: at_most_once, clocks: [jump, rate]}}
 data_files: ["version-2/log.*", "version-2/snapshot.*"]
-evidence: [leader]
+actions:
+  stop: {signal: SIGTERM, stops: true}
+forbidden: [{text: Digests are not matching}]
+# No terms: the driver reads the leader and the epoch one after the other.
+evidence: [leader, replicas]
+serves: [members]
 ignores: [election_timeout, heartbeat_interval]
 time_scale: 4

@@ -8,6 +8,7 @@ import asyncio
 import contextlib
 import json
 import logging
+import re
 import socket
 import struct
 import sys
@@ -16,8 +17,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import quote, unquote
 
-from server_driver import (NO_EFFECT, UNKNOWN, Changes, Connection, Driver, Failure, Grant, Hold,
-                           Json, Step, choice, connect, harmless, run_steps, serve)
+from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Changes, Connection,
+                           Driver, Failure, Grant, Hold, Json, Replica, Step, choice, connect,
+                           digest_of, harmless, run_steps, serve)
 
 try:
     from kazoo import exceptions, security  # type: ignore[import]
@@ -27,7 +29,7 @@ except ImportError as error:
     sys.exit(f"{error}: install python3-kazoo")
 
 LINEARIZABLE = choice("READS", "sync", "linearizable") == "linearizable"
-CLIENT_PORT, QUORUM_PORT = 2181, 2888
+CLIENT_PORT, QUORUM_PORT, ELECTION_PORT = 2181, 2888, 3888
 ANY_VERSION, PERSISTENT, EPHEMERAL = -1, 0, 1
 # The leader orders these refusals like writes, so they are definite and never stale.
 REFUSALS = (exceptions.NoNodeError, exceptions.NodeExistsError, exceptions.BadVersionError)
@@ -130,11 +132,12 @@ class ZooKeeper(Driver):
             f"{self.address}:{CLIENT_PORT}", timeout=60,
             connection_retry={"max_tries": -1, "delay": 0.05, "backoff": 1, "max_jitter": 0})
         # A server closes the connections of its clients whenever it gives up its role.
-        self.client.add_listener(lambda _: self.loop.call_soon_threadsafe(self.forget_status))
+        self.client.add_listener(self.forget_status)
         self.client.start_async()
 
-    def forget_status(self) -> None:
-        self.known_status = None
+    def forget_status(self, _: object) -> None:
+        """Called from one of kazoo's threads."""
+        self.loop.call_soon_threadsafe(setattr, self, "known_status", None)
 
     def relay(self) -> tuple[asyncio.Future[Any], Callable[[Any], None]]:
         """A future, and a function that completes it from one of kazoo's threads."""
@@ -284,16 +287,50 @@ class ZooKeeper(Driver):
             if (await fired).type == "NONE":
                 raise Failure(NO_EFFECT, "the connection is lost")
 
+    async def replica(self, position: int | None) -> Replica:
+        """Each reply carries the server's last zxid. If that stays, all reads belong to it."""
+        await self.call(self.client.exists_async, "/")
+        before = self.client.last_zxid
+        names = sorted(set(await self.call(self.client.get_children_async, "/")) - {"zookeeper"})
+        znodes = await asyncio.gather(
+            *(self.call(self.client.get_async, "/" + name) for name in names),
+            return_exceptions=True)
+        if self.client.last_zxid != before or any(isinstance(one, Exception) for one in znodes):
+            raise Failure(NO_EFFECT, "the replica has changed meanwhile")
+        content = [(name, data, stat.czxid, stat.mzxid, stat.version, stat.numChildren)
+                   for name, (data, stat) in zip(names, znodes)]
+        return Replica(before, digest_of(content, "znodes"))
+
+    async def voters(self) -> list[str]:
+        config, _ = await self.call(self.client.get_async, "/zookeeper/config", self.forget_status)
+        listed = re.findall(r"^server\.\d+=([\d.]+):", config.decode(), re.MULTILINE)
+        return sorted(name for name, address in self.addresses.items() if address in listed)
+
+    async def change_members(self, voters: list[str], learners: list[str],
+                             remove: list[str]) -> None:
+        if learners:
+            raise Failure(IMPOSSIBLE, "this kind has no observers")
+        members = await harmless(self.voters())
+        joining = [f"server.{name[1:]}={self.addresses[name]}:{QUORUM_PORT}:{ELECTION_PORT}"
+                   f";{CLIENT_PORT}" for name in voters if name not in members]
+        leaving = [name[1:] for name in remove if name in members]
+        if not joining and not leaving:
+            raise Failure(NOTHING_TO_CHANGE, "the members are as asked")
+        await self.call(self.client.reconfig_async, ",".join(joining) or None,
+                        ",".join(leaving) or None, None, ANY_VERSION)
+
     async def status(self) -> Json:
         if not self.client.connected:
             return {"leader": None}
         if self.known_status is None:
+            voters = await self.voters()
             address = leader_address(Path("/proc/net/tcp").read_text(), self.address)
             names = {address: name for name, address in self.addresses.items()}
             epoch = Path(sys.argv[1], "version-2/currentEpoch").read_text()
             if address not in names or not epoch.isdigit():
                 return {"leader": None}
-            self.known_status = {"leader": names[address], "term": int(epoch)}
+            self.known_status = {"leader": names[address], "term": int(epoch), "voters": voters,
+                                 "learners": []}
         return self.known_status
 
 
