@@ -73,7 +73,7 @@ class Nats(ServerCase):
         self.assertIn("That is documented", output)
 
     def test_a_deposed_leader_keeps_messages_that_were_never_committed(self):
-        self.finds("set", SERVERS / "nats/diverged_replica.yaml", tries=2)
+        self.finds("state_machine_safety", SERVERS / "nats/diverged_replica.yaml", tries=2)
 
     def test_direct_reads_are_stale(self):
         self.finds("linearizable", SERVERS / "nats/stale_direct_read.yaml", tries=2)

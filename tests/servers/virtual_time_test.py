@@ -4,6 +4,7 @@ import json
 import pathlib
 import platform
 import re
+import shutil
 import subprocess
 import sys
 import unittest
@@ -186,10 +187,15 @@ class KnownBugs(ClockCase):
     # What the account says of each, so that another failure does not pass for it.
     SIGNS = {"dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
              "dqlite/write_twice.yaml": "fail linearizable",
+             "etcd/delete_lost_at_compaction.yaml": "fail watch.missing_event.* got a delete",
+             "etcd/early_progress.yaml": "fail watch.early_progress",
+             "etcd/progress_before_start.yaml": "fail watch.* revisions went back",
+             "etcd/range_at_compacted_revision.yaml": "fail state_machine_safety.replicas_differ",
+             "etcd/watch_across_snapshot.yaml": "fail watch.repeated_event.* on the same stream",
              "etcd/lease_after_clock_jump.yaml": "fail locks.* Lease never ends",
              "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
              "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
-             "nats/diverged_replica.yaml": "fail set.* (Lost write|Resurrected element):",
+             "nats/diverged_replica.yaml": "fail state_machine_safety.* replica of n. has diverged",
              "nats/double_swap.yaml": "fail linearizable",
              "nats/failed_write.yaml": "fail watch.* Watchers disagree",
              "nats/flipped_bit.yaml": "fail acknowledged_writes_survive",
@@ -211,6 +217,8 @@ class KnownBugs(ClockCase):
             with self.subTest(path.name):
                 if "not here" in kind:
                     self.skipTest(f"{path.parent.name} is not installed")
+                if "etcdctl" in path.read_text() and not shutil.which("etcdctl"):
+                    self.skipTest("etcd-client is not installed")
                 if "known_bug" in path.read_text():
                     self.squall(FAIL, "run", "--simulate", path,
                                 says=self.SIGNS[f"{path.parent.name}/{path.name}"])

@@ -7,7 +7,11 @@ from node import Node
 
 name, ledger, peers = sys.argv[1:]
 node_type = Node
-if (plant := os.environ.get("PLANT")) == "liberties":
+plant = os.environ.get("PLANT")
+if os.environ.get("OPERATED") == "yes":
+    import operated
+    node_type = operated.node_with(plant)
+elif plant == "liberties":
     import liberties
     node_type = liberties.Liberties
 elif plant:

@@ -20,6 +20,14 @@ evidence: [leader]
 ignores: [all]
 time_scale: 1
 options:
+  OPERATED=yes:
+    operations: [read, put, cas, delete]
+    watches: [any_revision, progress]
+    evidence: [leader, terms, replicas]
+    actions:
+      compact: {request: compact}
+      snapshot: {request: snapshot}
+      stop: {signal: SIGTERM, stops: true}
   PROMISE=stale_reads: {promises: {stale: [read, read_set]}}
   PROMISE=loses_at_power_loss: {promises: {survives: [failover]}}
   PROMISE=loses_at_failover: {promises: {survives: []}}
