@@ -14,7 +14,7 @@ scenario:
   # A kind gets only those settings that its file lists.
   cluster:
     kind: etcd
-    snapshot_threshold: {one_of: [~, 10..50, 50..300]}
+    snapshot_threshold: {one_of: [~, 5..15, 10..50, 50..300]}
     pre_vote: {one_of: [{weight: 5, value: ~}, false]}
   # Operations take most of the processor time, so a low rate buys more faults.
   workload:
@@ -32,8 +32,9 @@ workloads:
   # does not hide a rare one.
   watch:
     keys: 1..3
-    deletes: {one_of: [~, 20..50, 20..50]}
-    jumps: {one_of: [~, 5..30, 5..30]}
+    rate: 60..150  # half of the operations are polls
+    deletes: {one_of: [~, {weight: 3, value: 30..60}]}
+    jumps: {one_of: [~, {weight: 3, value: 10..40}]}
     progress_requests: {one_of: [~, 10..50]}
     slow_reads: {one_of: [~, ~, 10..50]}
 
@@ -190,7 +191,7 @@ motifs:
     only_for: actions
     weight: 12
     steps:
-      - repeat: {times: 1..2, steps: [$_maintain, {sleep: 0.1T..1T}, $_maintain, {sleep: 0.1T..1T}]}
+      - repeat: {times: 1..3, steps: [$_maintain, {sleep: 0.1T..1T}, $_maintain, {sleep: 0.1T..1T}, $_maintain]}
 
   fault_within_maintenance:
     only_for: actions
@@ -323,13 +324,24 @@ motifs:
     weight: 3
     steps: [{fault: kill, target: all, restart_after: 0ms}, {sleep: 4T}]
 
-  # Watchers of a node fall behind, and then reconnect to it or to another one.
+  # Maintenance may discard the history that a watcher is about to ask for.
+  maintenance_under_watchers:
+    only_for: watch
+    weight: 25
+    steps:
+      - repeat: {times: 6..12, steps: [$_maintain, {sleep: 0.2T..0.6T}]}
+
+  # Watchers of a node fall behind, and then reconnect to it or to another one. Or they stay, while
+  # it catches up from peers that have restarted.
   watchers_fall_behind:
     only_for: watch
-    weight: 6
+    weight: 30
     steps:
       - {mark: old, nodes: $victim}
       - {fault: partition, isolate: old, duration: 2T..4T}
       - sleep: 2T
-      - one_of: [~, {fault: kill, target: old, restart_after: $downtime}]
+      - one_of:
+          - ~
+          - {fault: kill, target: old, restart_after: $downtime}
+          - {weight: 2, value: {fault: kill, target: {of: all, except: old}, restart_after: 0ms}}
       - sleep: 3T

@@ -49,13 +49,13 @@ options:
 # Not snap/db: its pages have no checksums, and etcd does not promise to notice damage there.
 data_files: ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"]
 # Client options under which all promises hold. With RANGES=past, a write is a transaction that also
-# counts the keys at an earlier revision.
+# counts the keys at an earlier revision. An option that can hide other bugs is drawn less often.
 environment: {REQUESTS: require_leader, WATCHES: any, EVENTS: plain, RANGES: present}
 thresholds:
   REQUESTS: [any]
-  WATCHES: [require_leader]
+  WATCHES: [require_leader, any]
   EVENTS: [prev_kv]
-  RANGES: [past, present]  # less often, since its bug ends a run early
+  RANGES: [past, present]
   # They decide how far the database lags behind the log when a node ends.
   --backend-batch-limit: [10, 100]
   --backend-batch-interval: [1s, 5s]
