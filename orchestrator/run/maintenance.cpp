@@ -86,6 +86,9 @@ void Maintenance::run_due() {
   constexpr const char* kLate = "it did not end in time";
   for (auto& [id, work] : running_) {
     if (work.deadline > run_.now() || !work.restart_due) continue;
+    // As with `terminate`, a server that does not exit in time is killed, and has not failed.
+    if (work.deadline == *work.restart_due && !run_.view().at(work.node).ending)
+      run_.kill(work.node, raft::Duration{}, node::ProcessEnd::killed);
     ended_[id] = {id, node::Maintained::Outcome::aborted, kLate};
     work.deadline = *work.restart_due;
   }

@@ -126,6 +126,13 @@ class Maintenance(Operations):
         self.simulate(PASS, kind, "run: {action: stop, target: all, timeout: 1ms, may_fail: true}",
                       "finish: {timeout: 2s}")
 
+    def test_a_server_that_never_ends_its_drain_is_killed_and_restarted(self):
+        kind = self.toy_with(before="trap '' USR1", stop_timeout="1s",
+                             actions={"stop": {"signal": "SIGUSR1", "stops": True}})
+        self.simulate(PASS, kind, "run: {action: stop, target: n2, timeout: 1ms, may_fail: true}",
+                      "")
+        self.assertEqual(self.lines("logs", "--node", "n2").count("the toy is up"), 2)
+
     def test_a_shrunk_scenario_keeps_only_the_guilty_action(self):
         steps = ("sleep: 400ms, run: compact, run: {action: snapshot, target: n2}, run: compact, "
                  "sleep: 400ms")
