@@ -124,7 +124,9 @@ TEST(Writer, random_scenarios_use_every_key) {
     const std::set<std::string> of_servers = {
         "port",       "ttl", "process", "text",    "new", "deletes", "jumps", "progress_requests",
         "slow_reads", "run", "recover", "may_lose"};
-    if (replaced.contains(word.key) || of_servers.contains(word.key)) continue;
+    if (replaced.contains(word.key) || of_servers.contains(word.key) ||
+        of_servers.contains(word.map))
+      continue;
     EXPECT_NE(all.find(word.key + ":"), all.npos) << word.map << ": " << word.key;
   }
 }

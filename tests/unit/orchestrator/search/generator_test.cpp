@@ -62,7 +62,7 @@ TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
 TEST(Generator, draws_a_motif_only_where_it_applies) {
   std::map<std::string, std::string> drawn;
   for (const std::string workload : {"locks", "watch"}) {
-    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 60; ++seed) {
       drawn[workload] += scenario::write_scenario(
           generate(built_in_grammar("servers"), {seed}, {.kind = "etcd", .workloads = {workload}}));
     }
