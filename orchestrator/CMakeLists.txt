@@ -108,7 +108,7 @@ add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
 squall_use_pch(model_pch squall)
 squall_optimize(-Og report engine web traces commands squall)
-squall_optimize(-O1 history scenario search supervisor)
+squall_optimize(-O1 history scenario search)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

@@ -54,10 +54,12 @@ enum class DiskEffect : std::uint8_t {
   idle,       // the same, since squall made the first files durable
   differed,   // the node has met a behaviour that Linux does not have
   unsynced,   // a power loss met changes, but no sync since squall made the first files durable
+  preempted,  // the scheduler has interrupted a thread at a point that a replay may not hit
 };
-constexpr std::array<std::string_view, 15> words_of(DiskEffect) {
-  return {"called",    "delayed", "failed",  "full",      "halted", "lost",     "damaged", "torn",
-          "undamaged", "unseen",  "refused", "unwritten", "idle",   "differed", "unsynced"};
+constexpr std::array<std::string_view, 16> words_of(DiskEffect) {
+  return {"called",  "delayed",  "failed",    "full",     "halted",  "lost",
+          "damaged", "torn",     "undamaged", "unseen",   "refused", "unwritten",
+          "idle",    "differed", "unsynced",  "preempted"};
 }
 
 // The errors that a failing disk can give. A scenario that names none gets EIO.

@@ -16,6 +16,7 @@
 #include "orchestrator/cluster/serialize_round_trip.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/start_date.h"
 
 namespace cluster {
 namespace {
@@ -53,17 +54,19 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
     : scenario_(scenario),
       messages_(messages),
       has_scheduled_nodes_(scenario::has_scheduled_kind(scenario)),
+      wall_origin_(scenario::wall_origin_of(scenario)),
       queue_(scenario.seed),
       folder_(folder),
       memory_(memory),
-      network_(scenario, folder.network_log(), kWallOrigin,
+      network_(scenario, folder.network_log(), wall_origin_,
                memory != nullptr ? &memory->network : nullptr),
       transport_(scenario, network_, queue_, nodes_),
       log_(folder.cluster_log()) {
   if (memory_ == nullptr) folder.make_nodes();
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
-    Node& node = nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
-                                     node::Disk(disk_seed(scenario, id), scenario.log_disk));
+    Node& node =
+        nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
+                            node::Disk(disk_seed(scenario, id), scenario.log_disk), wall_origin_);
     if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
     if (has_scheduled_nodes_) node.supervisor = serial_supervisor_for(scenario, folder, id);
   }
@@ -160,7 +163,8 @@ Event SimulatedCluster::next(Time deadline) {
 }
 
 bool SimulatedCluster::advance(Time deadline) {
-  if (++events_since_signal_check_ % kEventsPerSignalCheck == 0 || has_scheduled_nodes_) {
+  if (++events_since_signal_check_ % kEventsPerSignalCheck == 0 ||
+      (has_scheduled_nodes_ && Interrupts::has_come())) {
     if (const auto signal = interrupts_.read())
       events_.emplace_back(queue_.now, Interrupted{*signal});
   }

@@ -34,7 +34,7 @@ class SimulatedCluster : public Cluster {
                    Messages messages = Messages::values, evidence::MemoryLogs* memory = nullptr);
 
   Time now() const override { return queue_.now; }
-  Time wall() const override { return kWallOrigin + queue_.now; }
+  Time wall() const override { return wall_origin_ + queue_.now; }
   void configure(NodeId id, const scenario::NodeSettings& settings) override {
     scenario_.cluster.node_settings[id] = settings;
   }
@@ -124,6 +124,7 @@ class SimulatedCluster : public Cluster {
   scenario::Scenario scenario_;
   const Messages messages_;
   const bool has_scheduled_nodes_;
+  const raft::Duration wall_origin_;  // the wall time at virtual time 0
   Interrupts interrupts_;
   unsigned events_since_signal_check_ = 0;
   std::uint64_t fork_seed_ = 0;  // see reseed()

@@ -20,20 +20,17 @@
 
 namespace cluster {
 
-// Virtual time 0 is this wall time: 2000-01-01T00:00:00Z.
-inline constexpr raft::Duration kWallOrigin = std::chrono::seconds(946'684'800);
-
 struct SimulatedNode {
   enum class Source : std::uint8_t { disk, network, control, timer };
   static constexpr Source kSources[] = {Source::disk, Source::network, Source::control,
                                         Source::timer};
 
-  SimulatedNode(const node::Owner& owner, node::Disk model)
-      : id(owner.node), disk(owner, std::move(model)) {}
+  SimulatedNode(const node::Owner& owner, node::Disk model, raft::Duration origin)
+      : id(owner.node), disk(owner, std::move(model)), wall_origin(origin) {}
 
   node::Disk& disk_model() { return supervisor ? supervisor->disk() : disk.model(); }
   // The time that the node's clocks show.
-  node::Instant clock(raft::Time now) const { return machine.at(now, kWallOrigin); }
+  node::Instant clock(raft::Time now) const { return machine.at(now, wall_origin); }
   // Whether the node can handle an event as soon as it arrives.
   bool is_free() const;
   // Whether an event waits.
@@ -60,6 +57,7 @@ struct SimulatedNode {
   raft::NodeId id;
   std::optional<BufferedLog> log;  // unless the run has its logs in memory
   SimulatedDisk disk;
+  raft::Duration wall_origin;                    // the wall time at virtual time 0
   std::unique_ptr<SerialSupervisor> supervisor;  // of a server or program; it has the real disk
   std::uint32_t incarnation = 0;
   bool up = false;                     // from SimulatedCluster::start() until the process ends

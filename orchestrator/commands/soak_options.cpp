@@ -4,9 +4,25 @@
 
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/soak.h"
+#include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/time_scale.h"
 
 namespace command_line {
+namespace {
+
+std::string why_no_start_date(const std::string& text) {
+  if (text == scenario::kStartNow || scenario::parse_date(text)) return {};
+  return "expected now, or a date such as 2026-03-01 or 2026-03-01T12:00:00Z";
+}
+
+CLI::callback_t seeds_into(const std::shared_ptr<commands::SoakOptions>& o) {
+  return [o](const auto& text) {
+    if (parse_seeds(text[0], *o)) return true;
+    throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
+  };
+}
+
+}  // namespace
 
 void add_soak(CLI::App& app, Command& chosen) {
   auto o = std::make_shared<commands::SoakOptions>();
@@ -14,10 +30,7 @@ void add_soak(CLI::App& app, Command& chosen) {
   const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
     return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
   };
-  const CLI::callback_t seeds = [o](const auto& text) {
-    if (parse_seeds(text[0], *o)) return true;
-    throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
-  };
+  const CLI::callback_t seeds = seeds_into(o);
   const CLI::callback_t shard = [o](const auto& text) {
     if (parse_shard(text[0], *o)) return true;
     throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
@@ -62,6 +75,8 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--time-scale", only.time_scale, "N",
       "the time scale, if the kind declares none (default: measure it)")
       ->check(whole_number(1, scenario::kMaxTimeScale));
+  add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
+      ->check(why_no_start_date);
   add_duration(*soak, "--length", only.length, "minimum duration of each scenario");
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')

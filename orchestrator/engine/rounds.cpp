@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/simulated_date.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -23,15 +24,19 @@ namespace {
 namespace fs = std::filesystem;
 using Colour = report::ConsoleLog::Colour;
 
-std::string command_for(const RunOptions& options, const std::string& path, std::uint64_t seed) {
-  std::string command =
-      fmt::format("{} run {}{} --seed {}", program(),
-                  cluster_flags(options.simulate, options.encoded), shell_quoted_path(path), seed);
+std::string command_for(const RunOptions& options, const ScenarioFile& file, std::uint64_t seed) {
+  std::string command = fmt::format("{} run {}{} --seed {}", program(),
+                                    cluster_flags(options.simulate, options.encoded),
+                                    shell_quoted_path(file.path), seed);
   if (options.time_limit) {
     command += fmt::format(" --time-limit {}", scenario::duration_text(*options.time_limit));
   }
-  for (const std::string& assignment : options.overrides)
-    command += " --set " + shell_quoted(assignment);
+  const auto date = options.simulate ? date_for_now(file.scenario) : std::nullopt;
+  for (const std::string& assignment : options.overrides) {
+    if (!date || !assignment.starts_with("start_date="))
+      command += " --set " + shell_quoted(assignment);
+  }
+  if (date) command += " --set start_date=" + *date;
   return command;
 }
 
@@ -120,7 +125,7 @@ class Rounds {
     if (round > std::numeric_limits<std::uint64_t>::max() - first) return std::nullopt;
     if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
     return RunRecord{file.path, file.scenario.name, first + round,
-                     command_for(options_, file.path, first + round)};
+                     command_for(options_, file, first + round)};
   }
 
   RunRecord perform(std::uint64_t task, RunProgress* progress) const {

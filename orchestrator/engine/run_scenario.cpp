@@ -23,6 +23,7 @@
 #include "orchestrator/engine/report_pages.h"
 #include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/engine/service_failure_report.h"
+#include "orchestrator/engine/simulated_date.h"
 #include "orchestrator/engine/stuck_nodes.h"
 #include "orchestrator/engine/watcher.h"
 #include "orchestrator/evidence/describe.h"
@@ -128,7 +129,8 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   // Under the scheduler, this process takes a steady share of the processor time.
   const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
   if (options.simulate) watcher.limit_cpu_time(scaled.time_limit, has_lockstep);
-  if (scenario::has_scheduled_kind(scaled)) watcher.poll_after_each_event();
+  if (options.simulate && scenario::has_scheduled_kind(scaled))
+    watcher.limit_real_time(scaled.time_limit);
   run::Runner runner(scaled, *cluster, run.folder, origin_of(scenario, options), watcher,
                      memory.get());
   if (options.player) {
@@ -374,6 +376,14 @@ void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleL
 
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console) {
+  if (const auto date = options.simulate ? date_for_now(scenario) : std::nullopt) {
+    scenario::Scenario dated = scenario;
+    dated.start_date = *date;
+    return run_scenario(dated, options, console);
+  }
+  const auto hint_on_date = [&](const FinishedRun& finished) {
+    return options.simulate ? certificate_hint(scenario, finished.folder) : std::string();
+  };
   cluster::Interrupts interrupts;
   const Logs logs = begins_in_memory(scenario, options) && can_hold_runs(options.out)
                         ? Logs::in_memory
@@ -389,6 +399,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   }
   if (!run.error.empty()) {
     run.error += repeated_error_of_servers(run.folder);
+    if (const std::string hint = hint_on_date(run); !hint.empty()) run.error += ". " + hint;
     pack_kept_folder(run, interrupts);
     return run;
   }
@@ -416,6 +427,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
     for (const std::string& quote : report::server_errors(run.folder))
       run.stuck += report::indented(quote, 2);
+    if (const std::string hint = hint_on_date(run); !hint.empty())
+      run.stuck += report::indented(hint, 2);
   }
   console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
   keep_or_delete(run, options, console);

@@ -57,8 +57,7 @@ std::string suspects_in(const std::string& library) {
 
 std::string suspects_of(const scenario::NodeKind& kind) {
   if (!scenario::is_scheduled(kind)) return suspects_in(kind.library);
-  return "Look for a file outside its state folder, the times of files, or random numbers from the "
-         "processor (rdtsc, rdrand).";
+  return "Look for a file outside its state folder, or random numbers from the CPU (rdrand).";
 }
 
 int verify_repetition(const scenario::NodeKind& kind, Page& page) {
@@ -67,6 +66,7 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
   if (scenario::is_scheduled(kind)) {
     std::get<scenario::RepeatStep>(twice.steps.front().action).times = 1;
     twice = scenario::fitted_to_time_scale(twice, kind.time_scale.value_or(1));
+    twice.log_syscalls = true;
   }
   std::string out = std::filesystem::temp_directory_path() / "squall-twice-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
@@ -103,7 +103,9 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
       fmt::format(
           "{} is not deterministic: two runs with one seed differ at {}{}. {} The runs are in {}",
           kind.name, twins.first_difference,
-          twins.have_same_history ? ", though their clients saw the same" : "", suspects_of(kind),
+          twins.have_same_history ? ", though their clients saw the same" : "",
+          twins.first_differing_call + (twins.first_differing_call.empty() ? "" : " ") +
+              suspects_of(kind),
           out),
       0));
   return kFail;

@@ -7,6 +7,7 @@
 #include "orchestrator/engine/cpu_budget.h"
 #include "orchestrator/engine/read_ahead.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "proxy/edge/descriptor.h"
 
 namespace commands {
 
@@ -42,8 +43,10 @@ class Watcher final : public run::RunObserver {
     return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted());
   }
   bool too_costly() override {
+    constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
     if (programs_) return programs_->is_spent();
-    return cpu_deadline_ && ++events_ % events_per_poll_ == 0 && std::clock() > *cpu_deadline_;
+    if (real_deadline_ && proxy::monotonic_now() > *real_deadline_) return true;
+    return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
   }
 
   // CPU time does not depend on the machine's load. A short limit is raised, so that ordinary
@@ -56,8 +59,12 @@ class Watcher final : public run::RunObserver {
     if (has_programs) programs_.emplace(seconds);
   }
 
-  // For runs in which one event may take long.
-  void poll_after_each_event() { events_per_poll_ = 1; }
+  // For runs in which one event may take long, while the servers compute.
+  void limit_real_time(raft::Duration limit) {
+    constexpr std::chrono::minutes kMinLimit{5};
+    real_deadline_ = proxy::monotonic_now() +
+                     std::max<raft::Duration>(CpuBudget::kRealTimeFactor * limit, kMinLimit);
+  }
 
   void report_to(RunProgress* progress, const run::ClusterView& view) {
     progress_ = progress;
@@ -109,9 +116,9 @@ class Watcher final : public run::RunObserver {
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;
   std::optional<std::clock_t> cpu_deadline_;
+  std::optional<raft::Time> real_deadline_;
   std::optional<CpuBudget> programs_;
   unsigned events_ = 0;
-  unsigned events_per_poll_ = 256;  // reading the clock costs more than most events
 };
 
 }  // namespace commands

@@ -35,6 +35,10 @@ struct RunFolder {
   std::filesystem::path node_output(raft::NodeId node) const {
     return nodes() / (node::node_name(node) + ".stderr");
   }
+  // With `log_syscalls`.
+  std::filesystem::path node_syscalls(raft::NodeId node) const {
+    return nodes() / (node::node_name(node) + ".syscalls");
+  }
   // Of a kind's own clerks. Their log and their output are beside it, as for a node.
   std::filesystem::path clerks() const { return nodes() / "clerks"; }
   std::filesystem::path network_output() const { return root / "proxy.stderr"; }

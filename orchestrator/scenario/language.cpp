@@ -8,6 +8,7 @@
 
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
@@ -217,6 +218,8 @@ Value scenario_value(Scenario& s) {
         {"pcap", Scenario::LogNetwork::pcap}};
     f.optional("log_network", word(s.log_network, kLogs));
     if (s.log_disk || !f.writing()) f.optional("log_disk", flag(s.log_disk));
+    if (s.log_syscalls || !f.writing()) f.optional("log_syscalls", flag(s.log_syscalls));
+    f.optional("start_date", as_criterion(start_date_value(s.start_date)));
   });
 }
 

@@ -431,7 +431,9 @@ struct Scenario {
   // proxy::kLogCap. With `pcap`, each server also has a file with its packets.
   enum class LogNetwork : std::uint8_t { capped, all, pcap };
   LogNetwork log_network = LogNetwork::capped;
-  bool log_disk = false;  // faults.jsonl has a line for each change and sync in a state folder
+  bool log_disk = false;      // faults.jsonl has a line for each change and sync in a state folder
+  bool log_syscalls = false;  // each simulated node has a trace of its trapped syscalls
+  std::string start_date{};   // see start_date.h
   Thresholds thresholds{};
   unsigned time_scale = 1;  // see in_real_time()
   // If set, the durations suit the kinds, since they were multiplied by this (time_scale.h).

@@ -206,6 +206,7 @@ Answer serve_call(Call& call) {
     case Syscall::splice:
       return serve_write_call(call);
     case Syscall::read:
+    case Syscall::readv:
     case Syscall::ftruncate:
     case Syscall::fallocate:
     case Syscall::fsync:
@@ -223,6 +224,9 @@ Answer serve_call(Call& call) {
       return call.refuse("io_uring_setup", ENOSYS);
     case Syscall::openat2:  // it resolves paths by rules of its own; programs fall back on openat
       return call.refuse("openat2", ENOSYS);
+    case Syscall::mknod:  // such files hold no data
+    case Syscall::mknodat:
+      return Answer::pass();
     case Syscall::sigaction:
       return serve_sigaction(call);
     case Syscall::ptrace:  // a process can have one tracer only

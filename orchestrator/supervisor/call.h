@@ -64,6 +64,12 @@ struct Request {
   std::int64_t served_blocks = 0;  // of an io_submit
 };
 
+// The kernel turns these results into EINTR or into a restart of the call. Only a thread with a
+// signal may get them.
+inline constexpr int kRestartIfHandlerAsks = 512;  // ERESTARTSYS
+inline constexpr int kRestartInAnyCase = 513;      // ERESTARTNOINTR
+inline constexpr int kRestartIfNoHandler = 514;    // ERESTARTNOHAND
+
 struct Answer {
   enum class Kind : std::uint8_t { pass, hold, result };
 

@@ -28,6 +28,16 @@ constexpr int kMaxSymlinks = 40;        // as in the kernel
   throw Unreachable(detail + ": " + std::generic_category().message(errno));
 }
 
+// The kernel gives out the lowest free number.
+bool leaves_spare_descriptors(int newest) {
+  static const rlim_t kLimit = [] {
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    return limit.rlim_cur;
+  }();
+  return static_cast<rlim_t>(newest) < kLimit / 2;
+}
+
 bool is_in_proc(int folder) {
   struct statfs system {};
   checked(::fstatfs(folder, &system), "fstatfs");
@@ -157,7 +167,7 @@ std::uint64_t Caller::file_size_limit() const {
 // After a signal the kernel waits for the answer in a state that only SIGKILL interrupts.
 bool Caller::is_signalled() const {
   const Signals now = signals();
-  return ((now.for_thread | now.for_process) & ~now.blocked) != 0 && state() == 'D';
+  return (now.pending() & ~now.blocked) != 0 && state() == 'D';
 }
 
 pid_t Caller::process() const {
@@ -180,27 +190,37 @@ bool Caller::read(std::uint64_t address, void* into, std::size_t bytes) const {
   return read({&part, 1}, into, bytes) == bytes;
 }
 
-bool Caller::write(std::uint64_t address, const void* from, std::size_t bytes) const {
+bool Caller::write(std::span<const iovec> parts, const void* from, std::size_t bytes) const {
+  if (bytes == 0) return true;
   const iovec local{const_cast<void*>(from), bytes};
-  const iovec part = remote_part(address, bytes);
-  const ssize_t written = ::process_vm_writev(thread_, &local, 1, &part, 1, 0);
+  const ssize_t written = ::process_vm_writev(thread_, &local, 1, parts.data(), parts.size(), 0);
   if (written < 0 && errno != EFAULT) give_up("process_vm_writev");
   return std::cmp_equal(written, bytes);
 }
 
+bool Caller::write(std::uint64_t address, const void* from, std::size_t bytes) const {
+  const iovec part = remote_part(address, bytes);
+  return write({&part, 1}, from, bytes);
+}
+
 std::optional<std::string> Caller::read_path(std::uint64_t address) const {
-  // The text may end directly before a page that is not mapped.
-  const std::size_t first = PATH_MAX - address % PATH_MAX;
-  const iovec parts[] = {remote_part(address, first),
-                         remote_part(address + first, PATH_MAX - first)};
+  // The text may end directly before a page that is not mapped. Most paths are short.
+  constexpr std::size_t kShortPath = 256;
   char text[PATH_MAX];
-  char* const limit = text + read(parts, text, sizeof text);
-  char* const end = std::find(text, limit, '\0');
-  if (end == limit) return std::nullopt;
-  return std::string(text, end);
+  for (const std::size_t size : {kShortPath, sizeof text}) {
+    const std::size_t first = std::min(size, PATH_MAX - address % PATH_MAX);
+    const iovec parts[] = {remote_part(address, first), remote_part(address + first, size - first)};
+    char* const limit = text + read(parts, text, size);
+    if (char* const end = std::find(text, limit, '\0'); end != limit) return std::string(text, end);
+  }
+  return std::nullopt;
 }
 
 std::optional<FileStatus> Caller::status_of(int fd) const {
+  if (files_ != nullptr) {
+    const SharedOpenFile file = open_file(fd);
+    return file ? std::optional(file->handle.status_now()) : std::nullopt;
+  }
   FileStatus status{};
   if (::stat(proc("fd/" + std::to_string(fd)).c_str(), &status) == 0) return status;
   if (errno != ENOENT) give_up("stat a descriptor in /proc");
@@ -208,7 +228,11 @@ std::optional<FileStatus> Caller::status_of(int fd) const {
 }
 
 std::string Caller::path_of(int fd) const {
-  return link_text(AT_FDCWD, proc("fd/" + std::to_string(fd)));
+  const SharedOpenFile file = files_ != nullptr ? open_file(fd) : nullptr;
+  if (file && !file->path.empty()) return file->path;
+  std::string path = link_text(AT_FDCWD, proc("fd/" + std::to_string(fd)));
+  if (file) file->path = path;
+  return path;
 }
 
 std::optional<Handle> Caller::fetch(int fd) const {
@@ -220,8 +244,25 @@ std::optional<Handle> Caller::fetch(int fd) const {
   const proxy::Descriptor owner(static_cast<int>(pidfd), "pidfd_open");
   const long copy = ::syscall(SYS_pidfd_getfd, owner.get(), fd, 0);
   if (copy >= 0) return Handle(static_cast<int>(copy));
-  if (errno == EBADF && !status_of(fd)) return std::nullopt;  // another thread has closed it
+  if (errno == EBADF && !Caller(thread_).status_of(fd))
+    return std::nullopt;  // another thread has closed it
   give_up("pidfd_getfd");
+}
+
+SharedOpenFile Caller::open_file(int fd) const {
+  if (files_ != nullptr) {
+    if (const auto known = files_->find(fd); known != files_->end()) return known->second;
+  }
+  std::optional<Handle> handle = fetch(fd);
+  if (!handle) return nullptr;
+  const auto file = std::make_shared<OpenFile>(OpenFile{*std::move(handle)});
+  file->flags = checked(::fcntl(file->get(), F_GETFL), "fcntl");
+  if (file->is_socket()) {
+    file->domain = file->socket_option(SO_DOMAIN);
+    file->type = file->socket_option(SO_TYPE);
+  }
+  if (files_ != nullptr && leaves_spare_descriptors(file->get())) files_->emplace(fd, file);
+  return file;
 }
 
 Place Caller::locate(int folder, std::uint64_t address, bool follows, bool may_be_empty) const {

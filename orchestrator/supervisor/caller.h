@@ -3,12 +3,16 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
+#include <fcntl.h>
+#include <sys/socket.h>
 #include <sys/uio.h>
 
 #include "orchestrator/supervisor/handle.h"
@@ -43,12 +47,39 @@ struct SharedFile {
   bool is_writable = false;  // the file was opened so, whatever the protection of the pages is
 };
 
+// The supervisor's copy of one of the caller's descriptors.
+struct OpenFile {
+  int get() const { return handle.get(); }
+  bool blocks() const { return (flags & O_NONBLOCK) == 0; }
+  bool is_socket() const { return S_ISSOCK(handle.status().st_mode); }
+  // Of the level SOL_SOCKET.
+  template <class Value = int>
+  Value socket_option(int option) const {
+    Value value{};
+    socklen_t size = sizeof value;
+    ::getsockopt(get(), SOL_SOCKET, option, &value, &size);
+    return value;
+  }
+  bool is_internet_socket() const { return domain == AF_INET || domain == AF_INET6; }
+
+  Handle handle;
+  int flags = 0;   // O_*
+  int domain = 0;  // these two are of a socket
+  int type = 0;
+  mutable std::string path{};  // for Caller::path_of(); empty until it is needed
+};
+using SharedOpenFile = std::shared_ptr<const OpenFile>;
+// The copies that the supervisor keeps of a process's descriptors, by their numbers. Their owner
+// must drop one before the process closes it, and all when the flags or the path of any may change.
+using OpenFiles = std::map<int, SharedOpenFile>;
+
 // The functions throw Unreachable. It reads the thread's status once, so make a new one for each
 // poll.
 class Caller {
  public:
-  // With the `pidfd` of its process, fetch() is faster.
-  explicit Caller(pid_t thread, int pidfd = -1) : thread_(thread), pidfd_(pidfd) {}
+  // With the `pidfd` of its process, fetch() is faster, and with `files`, open_file() is.
+  explicit Caller(pid_t thread, int pidfd = -1, OpenFiles* files = nullptr)
+      : thread_(thread), pidfd_(pidfd), files_(files) {}
 
   pid_t thread() const { return thread_; }
   pid_t process() const;
@@ -70,6 +101,8 @@ class Caller {
     std::uint64_t for_thread = 0;  // pending
     std::uint64_t for_process = 0;
     std::uint64_t blocked = 0;
+
+    std::uint64_t pending() const { return for_thread | for_process; }
   };
   Signals signals() const;
   // The text of a file in the thread's folder in /proc; empty if it is gone.
@@ -79,7 +112,8 @@ class Caller {
   std::size_t read(std::span<const iovec> parts, void* into, std::size_t bytes) const;
   // Returns whether all bytes could be read.
   bool read(std::uint64_t address, void* into, std::size_t bytes) const;
-  // Returns whether all bytes could be written.
+  // These return whether all bytes could be written.
+  bool write(std::span<const iovec> parts, const void* from, std::size_t bytes) const;
   bool write(std::uint64_t address, const void* from, std::size_t bytes) const;
   template <class Value>
   std::optional<Value> load(std::uint64_t address) const {
@@ -98,6 +132,8 @@ class Caller {
   std::string path_of(int fd) const;
   // The same open file description, with its offset, flags and locks. Drop it before the answer.
   std::optional<Handle> fetch(int fd) const;
+  // The same, or null.
+  SharedOpenFile open_file(int fd) const;
 
   // Resolves the path at `address` as the caller would. An empty path is `folder` itself, if
   // allowed.
@@ -116,6 +152,7 @@ class Caller {
 
   pid_t thread_;
   int pidfd_;
+  OpenFiles* files_;
   mutable std::string status_;  // from /proc; empty until it is needed
 };
 

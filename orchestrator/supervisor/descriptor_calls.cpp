@@ -114,6 +114,7 @@ Answer serve_ioctl(Call& call) {
 Answer serve_descriptor_call(Call& call) {
   switch (call.syscall) {
     case Syscall::read:
+    case Syscall::readv:
       return serve_read(call);
     case Syscall::ftruncate:
       return serve_ftruncate(call);

@@ -7,7 +7,8 @@ namespace {
 // The frequent calls.
 bool moves_data(Syscall call) {
   return call == Syscall::write || call == Syscall::pwrite || call == Syscall::writev ||
-         call == Syscall::pwritev || call == Syscall::pwritev2 || call == Syscall::read;
+         call == Syscall::pwritev || call == Syscall::pwritev2 || call == Syscall::read ||
+         call == Syscall::readv;
 }
 
 Answer serve_if_reachable(Call& call) {
@@ -24,11 +25,10 @@ Answer serve_if_reachable(Call& call) {
 
 }  // namespace
 
-Answer DiskCalls::serve(Request& request, Syscall syscall, std::chrono::microseconds now,
-                        std::chrono::microseconds sync_latency) {
+Answer DiskCalls::serve(Request& request, Syscall syscall, const Caller& caller,
+                        std::chrono::microseconds now, std::chrono::microseconds sync_latency) {
   const std::size_t held_files = folder.held();
   request.poll_again_at = node::kHangs;
-  const Caller caller(static_cast<pid_t>(request.notification.pid));
   Call call{model, folder, request, syscall, caller, now, sync_latency};
   const Answer answer = serve_if_reachable(call);
   // Pruning searches the log, and a plain write ends no mention.

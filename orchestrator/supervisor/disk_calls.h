@@ -12,8 +12,8 @@ namespace cluster::supervision {
 
 struct DiskCalls {
   // One attempt. After Answer::hold(), try again at request.wake_at(), and after each order.
-  Answer serve(Request& request, Syscall syscall, std::chrono::microseconds now,
-               std::chrono::microseconds sync_latency = {});
+  Answer serve(Request& request, Syscall syscall, const Caller& caller,
+               std::chrono::microseconds now, std::chrono::microseconds sync_latency = {});
   // Returns whether the power was lost.
   bool process_ended();
   void wipe();

@@ -40,7 +40,7 @@ void await_either(int first, int second) {
 }
 
 void try_supervision(bool with_clock) {
-  Filter filter(Traps{});
+  Filter filter(kDiskFaults);
   int ends[2] = {-1, -1};
   checked(::pipe2(ends, O_CLOEXEC | O_NONBLOCK), "pipe");
   const proxy::Descriptor errors(ends[0], "pipe");

@@ -10,20 +10,20 @@
 #include <utility>
 
 #include <fcntl.h>
-#include <linux/audit.h>
 #include <poll.h>
 #include <sys/ptrace.h>
+#include <sys/socket.h>
 #include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/process/proc_fs.h"
+#include "orchestrator/supervisor/time/timed_call.h"
+#include "orchestrator/supervisor/tracee.h"
+#include "orchestrator/supervisor/wait_alarm.h"
 
 namespace cluster::supervision {
 namespace {
-
-// It interrupts the wait of a tracing thread. A process ignores it by default.
-constexpr int kWakeSignal = SIGURG;
 
 long trace_request(__ptrace_request request, pid_t thread, long data) {
   return ::ptrace(request, thread, nullptr, data);
@@ -45,12 +45,13 @@ bool opening_blocks(const Caller& caller, int folder, std::uint64_t path) {
 }
 
 // If a call would not block now, its restart is what Linux does when the signal comes a moment
-// before the call. True for the calls that no filter traps.
-bool may_block(const Caller& caller, Syscall call, const user_regs_struct& registers) {
-  const std::uint64_t first = registers.rdi;
-  const std::uint64_t second = registers.rsi;
+// before the call. The timed waits have other codes for their own interruption.
+bool may_block(const Caller& caller, Syscall call, const seccomp_data& data) {
+  const std::uint64_t first = data.args[0];
+  const std::uint64_t second = data.args[1];
   switch (call) {
     case Syscall::foreign:
+    case Syscall::mq_timed:
       return true;
     case Syscall::write:
     case Syscall::pwrite:
@@ -58,14 +59,20 @@ bool may_block(const Caller& caller, Syscall call, const user_regs_struct& regis
     case Syscall::pwritev:
     case Syscall::pwritev2:
       return blocks_on(caller, first, POLLOUT);
+    case Syscall::recvmsg:
+    case Syscall::recvmmsg:
+      if ((data.args[call == Syscall::recvmsg ? 2 : 3] & MSG_DONTWAIT) != 0) return false;
+      [[fallthrough]];
     case Syscall::read:
+    case Syscall::readv:
       return blocks_on(caller, first, POLLIN);
     case Syscall::sendfile:
       return blocks_on(caller, first, POLLOUT) || blocks_on(caller, second, POLLIN);
     case Syscall::splice:
-      return blocks_on(caller, first, POLLIN) || blocks_on(caller, registers.rdx, POLLOUT);
-    case Syscall::ioctl:
-      return !is_file_request(static_cast<std::uint32_t>(second));
+      return blocks_on(caller, first, POLLIN) || blocks_on(caller, data.args[2], POLLOUT);
+    case Syscall::futex:
+      return waits_on_futex(static_cast<int>(second)) &&
+             caller.load<std::uint32_t>(first) == static_cast<std::uint32_t>(data.args[2]);
     case Syscall::open:
     case Syscall::creat:
       return opening_blocks(caller, AT_FDCWD, first);
@@ -78,11 +85,10 @@ bool may_block(const Caller& caller, Syscall call, const user_regs_struct& regis
 
 // Whether a seccomp wait may have caused the interruption.
 bool is_spurious(const Filter& filter, pid_t thread, const user_regs_struct& registers) {
-  seccomp_data call{};
-  call.nr = static_cast<int>(registers.orig_rax);
-  call.arch = AUDIT_ARCH_X86_64;
+  const seccomp_data call = call_in(registers, registers.orig_rax);
+  const SyscallRule* const rule = filter.rule_of(call);
   try {
-    return !may_block(Caller(thread), filter.syscall_of(call), registers);
+    return rule != nullptr && !may_block(Caller(thread), rule->call, call);
   } catch (const std::runtime_error&) {
     return false;  // the thread was killed, or hides its descriptors
   }
@@ -90,9 +96,6 @@ bool is_spurious(const Filter& filter, pid_t thread, const user_regs_struct& reg
 
 // The thread is about to get a signal. The result of its call is still one of the kernel's own.
 void restart_call(const Filter& filter, pid_t thread, int signal) {
-  constexpr long long kRestartByHandler = -512;       // ERESTARTSYS
-  constexpr long long kRestartAlways = -513;          // ERESTARTNOINTR
-  constexpr long long kRestartWithoutHandler = -514;  // ERESTARTNOHAND
   constexpr unsigned kSegmentOf64Bits = 0x33;
   user_regs_struct registers{};
   if (::ptrace(PTRACE_GETREGS, thread, nullptr, &registers) != 0 ||
@@ -102,11 +105,11 @@ void restart_call(const Filter& filter, pid_t thread, int signal) {
     ::ptrace(PTRACE_POKEUSER, thread, offsetof(user_regs_struct, rax), result);
   };
   const auto result = static_cast<long long>(registers.rax);
-  if (result == kRestartByHandler && is_spurious(filter, thread, registers))
-    replace_result(kRestartAlways);
+  if (result == -kRestartIfHandlerAsks && is_spurious(filter, thread, registers))
+    replace_result(-kRestartInAnyCase);
   // Only under a tracer does an ignored signal end a wait such as epoll_wait. A pause always does.
   if (result == -EINTR && signal != SIGSTOP && signal != SIGCONT)
-    replace_result(kRestartWithoutHandler);
+    replace_result(-kRestartIfNoHandler);
 }
 #else
 // Other kernels decide on the restart before a tracer can look.
@@ -143,16 +146,6 @@ void resume(const Filter& filter, pid_t thread, int status) {
   } else {
     trace_request(PTRACE_CONT, thread, 0);
   }
-}
-
-void accept_wake_signal() {
-  struct sigaction action {};
-  action.sa_handler = [](int) {};
-  ::sigaction(kWakeSignal, &action, nullptr);
-  sigset_t signals;
-  ::sigemptyset(&signals);
-  ::sigaddset(&signals, kWakeSignal);
-  ::pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
 }
 
 }  // namespace

@@ -26,6 +26,12 @@ proxy::Descriptor new_event() {
   return {::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd"};
 }
 
+Modes modes_of(const SupervisorSettings& settings) {
+  return (settings.serves_disk ? kDiskFaults : 0) |
+         (settings.serves_disk && settings.sees_reads ? kReadFaults : 0) |
+         (settings.serves_clock ? kClockFaults : 0);
+}
+
 void clear_event(const proxy::Descriptor& event) {
   eventfd_t count = 0;
   ::eventfd_read(event.get(), &count);
@@ -39,7 +45,7 @@ class Supervisor::Impl {
   explicit Impl(const SupervisorSettings& settings)
       : name_("the supervisor of " + settings.folder.string()),
         guards_answers_(settings.guards_answers),
-        filter_({settings.serves_disk, settings.sees_reads, settings.serves_clock}),
+        filter_(supervision::modes_of(settings)),
         disk_{supervision::StateFolder(settings.folder),
               node::Disk(settings.seed, settings.reports_calls)} {
     if (settings.serves_clock) clock_.emplace(settings.host);
@@ -152,6 +158,7 @@ class Supervisor::Impl {
     if (watched_[1].revents != 0) accept_listeners();
     retry_held();
     if (clock_) clock_->tend();
+    if (clock_) clock_->report_unmodelled_to(disk_.model);
     // The main thread only appends listeners, so the first ones are those watched.
     auto listener = listeners_.begin();
     for (std::size_t i = kFirstListener; i < end_of_listeners; ++i) {
@@ -197,9 +204,17 @@ class Supervisor::Impl {
       return;
     }
     note_interruption(listener, request.notification.id);
-    const supervision::Syscall syscall = filter_.syscall_of(request.notification.data);
-    if (!is_of_disk(syscall)) return clock_.value().serve(request, syscall);
+    const supervision::SyscallRule& rule = rule_of(request);
+    if (rule.handler != supervision::Handler::disk &&
+        rule.handler != supervision::Handler::transfers)
+      return clock_.value().serve(request, rule);
     if (!attempt(request)) held_.push_back(request);
+  }
+
+  const supervision::SyscallRule& rule_of(const supervision::Request& request) const {
+    const supervision::SyscallRule* const rule = filter_.rule_of(request.notification.data);
+    RAFT_ASSERT(rule != nullptr);
+    return *rule;
   }
 
   // The kernel numbers the calls, so a gap shows that a signal has interrupted one.
@@ -233,8 +248,9 @@ class Supervisor::Impl {
 
   // Returns false if the call must wait.
   bool attempt(supervision::Request& request) {
-    const supervision::Syscall syscall = filter_.syscall_of(request.notification.data);
-    const supervision::Answer answer = disk_.serve(request, syscall, proxy::monotonic_now());
+    const supervision::Caller caller(static_cast<pid_t>(request.notification.pid));
+    const supervision::Answer answer =
+        disk_.serve(request, rule_of(request).call, caller, proxy::monotonic_now());
     if (answer.kind == supervision::Answer::Kind::hold) return false;
     supervision::send_answer(request, answer);
     return true;

@@ -180,13 +180,12 @@ Answer copy_file(Call& call, const InsideFile& file) {
 // The supervisor must not block, so it holds the call and polls.
 Answer await_data(Call& call, const Handle& pipe, unsigned flags) {
   constexpr std::chrono::milliseconds kPause{1};
-  constexpr int kRestartByHandler = 512;  // ERESTARTSYS: EINTR or a restart, as the handler says
   pollfd watched{pipe.get(), POLLIN, 0};
   checked(::poll(&watched, 1, 0), "poll a pipe");
   if (watched.revents == POLLHUP) return Answer::of(0);  // it has no writer
   if ((flags & SPLICE_F_NONBLOCK) != 0 || (::fcntl(pipe.get(), F_GETFL) & O_NONBLOCK) != 0)
     return Answer::error(EAGAIN);
-  if (call.caller.is_signalled()) return Answer::error(kRestartByHandler);
+  if (call.caller.is_signalled()) return Answer::error(kRestartIfHandlerAsks);
   call.request.due = node::kHangs;
   call.request.needs_delay = true;
   call.request.poll_again_at = call.now + kPause;

@@ -15,6 +15,7 @@ constexpr std::size_t kMaxScannedLine = 1 << 20;
 constexpr std::size_t kMaxSightingBytes = 500;
 constexpr std::size_t kBytesBeforeMatch = 200;
 constexpr int kMaxAssertionDepth = 20;
+constexpr std::string_view kUndefinedBehaviour = ": runtime error: ";
 
 // Sometimes and Reachable concern a whole campaign, so one run cannot fail them.
 bool has_failed(const nlohmann::json& assertion) {
@@ -33,6 +34,27 @@ std::string place_and_details(const nlohmann::json& assertion) {
   return std::string(squall::first_bytes(text, kMaxSightingBytes));
 }
 
+// These are forbidden for every kind. Go's race detector is ThreadSanitizer with another headline.
+const std::vector<ForbiddenOutput>& sanitizer_reports() {
+  static const std::vector<ForbiddenOutput> kReports{
+      {"ERROR: AddressSanitizer"},  {"ERROR: LeakSanitizer"}, {"WARNING: ThreadSanitizer"},
+      {"WARNING: MemorySanitizer"}, {"WARNING: DATA RACE"},   {std::string(kUndefinedBehaviour)}};
+  return kReports;
+}
+
+// UBSan's text follows a place in the code, and not an address with its port. Go has the same words
+// for a panic, from which the program may have recovered.
+std::size_t find_report(std::string_view line, const ForbiddenOutput& report) {
+  const std::size_t at = line.find(report.text);
+  if (at == std::string_view::npos || report.text != kUndefinedBehaviour) return at;
+  const std::string_view before = line.substr(0, at);
+  const std::string_view file = before.substr(0, before.find_last_not_of(":0123456789") + 1);
+  const bool has_line = before.substr(file.size()).starts_with(':') && !file.ends_with('.') &&
+                        !file.ends_with(']') && !file.ends_with(".go");
+  const bool is_place = has_line || before.ends_with("<unknown>");
+  return is_place && before.find("panic") == std::string_view::npos ? at : std::string_view::npos;
+}
+
 }  // namespace
 
 bool OutputScanner::wants_assertions() const {
@@ -41,7 +63,6 @@ bool OutputScanner::wants_assertions() const {
 
 std::vector<Sighting> OutputScanner::on_output(std::string_view bytes) {
   std::vector<Sighting> found;
-  if (forbidden_.empty()) return found;
   while (!bytes.empty()) {
     const std::size_t end = bytes.find('\n');
     unfinished_ += bytes.substr(0, end);
@@ -54,15 +75,24 @@ std::vector<Sighting> OutputScanner::on_output(std::string_view bytes) {
 }
 
 std::optional<Sighting> OutputScanner::on_line(std::string_view line) {
+  // The kind's own rules come first, so that it can name faults that explain a report.
   for (const ForbiddenOutput& rule : forbidden_) {
     const std::size_t at = rule.is_assertion ? std::string_view::npos : line.find(rule.text);
-    if (at == std::string_view::npos) continue;
-    if (!reported_.insert(rule.text).second) break;
-    const std::string_view before = squall::last_bytes(line.substr(0, at), kBytesBeforeMatch);
-    line.remove_prefix(at - before.size());
-    return Sighting{&rule, rule.text, std::string(squall::first_bytes(line, kMaxSightingBytes))};
+    if (at != std::string_view::npos) return sight(rule, line, at);
+  }
+  for (const ForbiddenOutput& report : sanitizer_reports()) {
+    const std::size_t at = find_report(line, report);
+    if (at != std::string_view::npos) return sight(report, line, at);
   }
   return std::nullopt;
+}
+
+std::optional<Sighting> OutputScanner::sight(const ForbiddenOutput& rule, std::string_view line,
+                                             std::size_t at) {
+  if (!reported_.insert(rule.text).second) return std::nullopt;
+  const std::string_view before = squall::last_bytes(line.substr(0, at), kBytesBeforeMatch);
+  line.remove_prefix(at - before.size());
+  return Sighting{&rule, rule.text, std::string(squall::first_bytes(line, kMaxSightingBytes))};
 }
 
 std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) try {

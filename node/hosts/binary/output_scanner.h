@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the output that a server's kind forbids: texts in what it prints, and failed assertions in
-// the JSON lines of an Antithesis SDK.
+// the JSON lines of an Antithesis SDK. The reports of sanitizers are always forbidden.
 #pragma once
 
 #include <optional>
@@ -33,6 +33,7 @@ class OutputScanner {
 
  private:
   std::optional<Sighting> on_line(std::string_view line);
+  std::optional<Sighting> sight(const ForbiddenOutput& rule, std::string_view line, std::size_t at);
 
   const std::vector<ForbiddenOutput>& forbidden_;
   std::string unfinished_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/pump.h"
 
+#include <algorithm>
+
 namespace node {
 namespace {
 
@@ -11,6 +13,19 @@ raft::Time true_time(Instant now) {
   return now.mono - now.error;
 }
 
+// With its timers stopped, the kernel acknowledges each segment at once. Linux would have left that
+// to the reply which follows.
+bool is_needless_ack(const Packet& packet, std::span<const std::string_view> later) {
+  if (!packet.tcp || packet.tcp->flags != Segment::kAck || packet.tcp->end != packet.tcp->seq)
+    return false;
+  return std::ranges::any_of(later, [&packet](std::string_view bytes) {
+    const std::optional<Packet> reply = parse_packet(bytes);
+    return reply && reply->tcp && reply->dst == packet.dst && reply->src_port == packet.src_port &&
+           reply->dst_port == packet.dst_port && reply->tcp->has(Segment::kAck) &&
+           reply->tcp->end != reply->tcp->seq;
+  });
+}
+
 }  // namespace
 
 Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap,
@@ -18,6 +33,7 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string
     : self_(self),
       nodes_(nodes),
       to_peer_(std::move(to_peer)),
+      drops_needless_acks_(site.is_in_virtual_time()),
       socket_(site.enter_network(self)),
       flows_(self, site.is_in_virtual_time() ? KernelTimers::stopped : KernelTimers::running) {
   if (!pcap.empty()) capture_.emplace(pcap);
@@ -25,13 +41,15 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string
 
 bool Pump::forward(Instant now) {
   const auto packets = socket_.receive();
-  for (const std::string_view bytes : packets) {
+  for (std::size_t i = 0; i < packets.size(); ++i) {
+    const std::string_view bytes = packets[i];
     const auto packet = parse_packet(bytes);
     if (!packet || packet->dst.value == 0 || packet->dst.value > nodes_ || packet->dst == self_)
       continue;
     const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
-    if (goes_on) pass(*packet, bytes, now);
+    if (goes_on && !(drops_needless_acks_ && is_needless_ack(*packet, packets.subspan(i + 1))))
+      pass(*packet, bytes, now);
   }
   return !packets.empty();
 }

@@ -39,6 +39,7 @@ class Pump {
   raft::NodeId self_;
   std::uint64_t nodes_;
   ToPeer to_peer_;
+  bool drops_needless_acks_;
   PacketSocket socket_;
   Flows flows_;
   Flows::Added added_;

@@ -44,7 +44,15 @@ struct SandboxPaths {
   std::string nodes;
   std::string hosts;
   std::string name;
+  std::string last_pid;
 };
+
+// A server may find its old PID in a file, and check that nobody has it.
+std::string last_pid_before(std::uint32_t incarnation) {
+  constexpr std::uint32_t kPidsPerStart = 1000;
+  constexpr std::uint32_t kStartsPerRound = 30;  // below the smallest default of pid_max
+  return std::to_string(1 + (incarnation - 1) % kStartsPerRound * kPidsPerStart);
+}
 
 pid_t clone_process(int flags) {
   return static_cast<pid_t>(::syscall(SYS_clone, flags | SIGCHLD, 0, 0, 0, 0));
@@ -72,6 +80,11 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     return "mount the folder of the nodes";
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return "mount /proc";
+  // Without this file, each start has the same PIDs, as in a container.
+  const int pids = ::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
+  [[maybe_unused]] const ssize_t written =
+      ::write(pids, paths.last_pid.data(), paths.last_pid.size());
+  ::close(pids);
   return ::sethostname(paths.name.data(), paths.name.size()) == 0 ? nullptr : "set the host name";
 }
 
@@ -123,8 +136,6 @@ struct SpawnPlan {
   if (::chdir(plan.child.folder.c_str()) != 0) program.exit_unexecuted(" in its folder: ");
   if (plan.user && !plan.user->enter()) program.exit_unexecuted(" as another user: ");
   if (!plan.enter()) program.exit_unexecuted(" under the scheduler: ");
-  // The exec waits for its turn, and must not keep the files of other programs open meanwhile.
-  ::close_range(STDERR_FILENO + 1, ~0U, 0);
   program.exec();
   program.exit_unexecuted(": ");
 }
@@ -140,7 +151,8 @@ struct SpawnPlan {
 
 Sandbox::Sandbox(const Plan& plan) {
   const node::NamespaceSetup setup;
-  SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node)};
+  SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node),
+                     last_pid_before(plan.incarnation)};
   if (!plan.has_network || !node::write_host_names(plan.nodes, paths.hosts)) paths.hosts.clear();
   namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
                 (setup.needs_user() ? CLONE_NEWUSER : 0);

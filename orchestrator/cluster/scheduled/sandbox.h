@@ -24,6 +24,7 @@ class Sandbox {
     std::uint64_t nodes = 0;
     std::filesystem::path state{};  // absolute
     bool has_network = false;       // otherwise only a loopback device
+    std::uint32_t incarnation = 1;
   };
 
   explicit Sandbox(const Plan& plan);

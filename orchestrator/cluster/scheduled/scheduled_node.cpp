@@ -53,10 +53,13 @@ std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario
   return std::make_unique<SerialSupervisor>(SerialSettings{
       .folder = folder.node_state(node) / node::kWorkFolder,
       .alias = std::filesystem::path(kNodesInSandbox) / node::node_name(node) / node::kWorkFolder,
+      .first_file = folder.scenario(),
       .disk_seed = disk_seed(scenario, node),
       .reports_calls = scenario::disk_needs_of(scenario).reports,
       .sees_reads = scenario::disk_needs_of(scenario).reads,
-      .sync_latency = DrawnLatencies(scenario.seed).sync});
+      .sync_latency = DrawnLatencies(scenario.seed).sync,
+      .syscall_trace =
+          scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path()});
 }
 
 ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,
@@ -66,11 +69,12 @@ ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scena
       site_(supervisor,
             {settings.raft.self, scenario.cluster.nodes,
              made_state_folder(folder, settings.raft.self),
-             kind_at(scenario, settings.raft.self).speaks.has_own_network},
+             kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation},
             folder.node_output(settings.raft.self)),
       paths_(made_state_folder(folder, settings.raft.self)),
       stop_limit_(kind_at(scenario, settings.raft.self).stop_timeout) {
-  supervisor_.boot(settings.seed);
+  // A longer one would be a fault, which only the scenario may inject.
+  supervisor_.boot(settings.seed, settings.raft.election_timeout_min / 2);
   node::Launch how =
       launch_of(scenario.cluster, settings, {std::filesystem::absolute(folder.root)},
                 scenario.log_network == scenario::Scenario::LogNetwork::pcap, &paths_);
@@ -80,7 +84,7 @@ ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scena
 
 node::Output& ScheduledNode::start(node::Instant now) {
   take(host_->start(now));
-  return finish_step(now);
+  return finish_step(now, /*has_input=*/false);
 }
 
 node::Output& ScheduledNode::step(node::Instant now, node::Input&& input) {
@@ -89,8 +93,9 @@ node::Output& ScheduledNode::step(node::Instant now, node::Input&& input) {
   const auto* control = std::get_if<node::Control>(&input);
   if (control != nullptr && std::holds_alternative<node::Stop>(control->message) && !stop_asked_at_)
     stop_asked_at_ = now.mono;
-  if (!std::holds_alternative<node::Wake>(input)) step_host(now, std::move(input));
-  return finish_step(now);
+  const bool has_input = !std::holds_alternative<node::Wake>(input);
+  if (has_input) step_host(now, std::move(input));
+  return finish_step(now, has_input);
 }
 
 // An exception would take the earlier output of this step with it.
@@ -113,26 +118,39 @@ void ScheduledNode::take(node::Output& output) {
   move_behind(out_.replies, output.replies);
   out_.stop = output.stop;
   host_wake_at_ = output.wake_at;
+  has_host_acted_ = may_be_readable_ = true;
 }
 
 void ScheduledNode::attend_host(node::Instant now) {
   if (stop_asked_at_ && !killed_after_ && now.mono >= *stop_asked_at_ + stop_limit_) {
     killed_after_ = stop_limit_;
     supervisor_.kill_all();
+    has_host_acted_ = may_be_readable_ = true;
   }
   for (int wakes = 0; wakes < kMaxWakesPerStep && !failure_ && !out_.stop; ++wakes) {
-    if (host_wake_at_.value_or(raft::Time::max()) > now.mono && !is_readable(host_->descriptor()))
+    const bool is_due = host_wake_at_.value_or(raft::Time::max()) <= now.mono;
+    if (!is_due && !(std::exchange(may_be_readable_, false) && is_readable(host_->descriptor())))
       break;
     step_host(now, node::Wake{});
   }
 }
 
+void ScheduledNode::run_programs(node::Instant now) {
+  if (failure_ || out_.stop) return;
+  defer_failure_of([&] {
+    if (supervisor_.run(now, std::exchange(has_host_acted_, false))) may_be_readable_ = true;
+  });
+}
+
 // The threads run ahead of the cluster's time. Their output waits until that has caught up, so that
 // nothing is seen before it has happened.
-node::Output& ScheduledNode::finish_step(node::Instant now) {
+node::Output& ScheduledNode::finish_step(node::Instant now, bool has_input) {
+  // After an input, the programs go first. The host then finds the kernel's ACK and their reply
+  // together.
+  if (has_input && now.mono >= supervisor_.busy_until()) run_programs(now);
   if (now.mono >= supervisor_.busy_until()) {
     attend_host(now);
-    if (!failure_ && !out_.stop) defer_failure_of([&] { supervisor_.run(now); });
+    run_programs(now);
   }
   if (failure_ || supervisor_.busy_until() > now.mono) {
     out_.wake_at = std::max(now.mono, supervisor_.busy_until());

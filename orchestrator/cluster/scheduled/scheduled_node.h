@@ -49,7 +49,8 @@ class ScheduledNode final : public node::Node {
   void step_host(node::Instant now, node::Input&& input);
   void take(node::Output& output);
   void attend_host(node::Instant now);
-  node::Output& finish_step(node::Instant now);
+  void run_programs(node::Instant now);
+  node::Output& finish_step(node::Instant now, bool has_input);
 
   SerialSupervisor& supervisor_;
   ScheduledSite site_;
@@ -57,7 +58,9 @@ class ScheduledNode final : public node::Node {
   std::unique_ptr<node::Node> host_;
   node::Output out_;
   std::optional<raft::Time> host_wake_at_;
-  std::exception_ptr failure_;  // of the host or the supervisor
+  bool has_host_acted_ = true;   // since the programs last ran
+  bool may_be_readable_ = true;  // the host's descriptor
+  std::exception_ptr failure_;   // of the host or the supervisor
   raft::Duration stop_limit_;
   std::optional<raft::Time> stop_asked_at_;
   std::optional<raft::Duration> killed_after_;

@@ -2,6 +2,7 @@
 #include "orchestrator/cluster/scheduled/scheduled_site.h"
 
 #include <csignal>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -99,7 +100,11 @@ std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*no
 }
 
 std::vector<node::Listener> ScheduledSite::listeners() const {
-  return node::read_listeners("/proc/" + std::to_string(sandbox_.first_process()));
+  // The kernel visits its whole table of connections for this.
+  if (const std::uint64_t now = supervisor_.listener_changes();
+      std::exchange(listener_changes_, now) != now)
+    listeners_ = node::read_listeners("/proc/" + std::to_string(sandbox_.first_process()));
+  return listeners_;
 }
 
 }  // namespace cluster

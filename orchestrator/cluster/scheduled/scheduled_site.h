@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "node/hosts/binary/listeners.h"
 #include "node/hosts/site.h"
 #include "orchestrator/cluster/scheduled/sandbox.h"
 
@@ -32,6 +33,8 @@ class ScheduledSite final : public node::Site {
   const std::string nodes_folder_;
   proxy::AppendFile output_;
   Sandbox sandbox_;
+  mutable std::vector<node::Listener> listeners_;
+  mutable std::uint64_t listener_changes_ = 0;  // when they were read
 };
 
 }  // namespace cluster

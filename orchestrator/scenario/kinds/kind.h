@@ -74,6 +74,7 @@ struct NodeKind {
   bool persists = true;                  // false: a restarted node has forgotten everything
   unsigned names_from = 1;               // a program calls the first node n1, or n0
   std::optional<unsigned> time_scale{};  // see time_scale.h
+  std::string start_date{};              // see start_date.h
   node::ServerSpec server{};             // if it sends packets; its main command is the one above
   ProgramTraits program{};
   Words build{};           // see program_kinds.h

@@ -16,6 +16,7 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/time_scale.h"
@@ -317,6 +318,7 @@ void kind_fields(Form& f, NodeKind& k) {
   f.optional("time_scale", maybe<unsigned>(k.time_scale, [](unsigned& scale) {
                return number(scale, 1, kMaxTimeScale);
              }));
+  f.optional("start_date", start_date_value(k.start_date));
   f.optional("names_from", number(k.names_from, 0, 1));
   f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
           "only the nodes of a program can have other names");

@@ -11,6 +11,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/simulated_date.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
@@ -53,6 +54,7 @@ std::string drawing_flags(const SoakOptions& options) {
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
   if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
   if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
+  if (!limits.start_date.empty()) flags += fmt::format("--start-date {} ", limits.start_date);
   if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
   return flags;
 }
@@ -73,6 +75,10 @@ class Soak {
     drop_disk_faults_if_needed();
     campaign_.id = campaign_id(options_, grammar);
     campaign_.commit = options.commit;
+    // After the id, which the shards of a campaign share.
+    if (options_.simulate)
+      options_.limits.start_date =
+          date_for_now(scenario_of({options_.seed})).value_or(options_.limits.start_date);
     campaign_.shard = options.shard;
     if (!options.seeds && !options.until_fail && !time_) time_ = kSoakTime;
   }

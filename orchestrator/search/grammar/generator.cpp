@@ -253,6 +253,7 @@ class Generator {
     if (needs_true_clock_) std::erase_if(steps_.children, has_inherited_clock_fault);
     if (needs_calm_start_) std::erase_if(steps_.children, is_inherited_early_strike);
     put(root, "steps", std::move(steps_));
+    if (!limits_.start_date.empty()) put(root, "start_date", scalar(limits_.start_date));
     if (!root.find("time_limit")) {
       const Duration limit = std::chrono::ceil<std::chrono::minutes>(
           10 * slept_ + std::chrono::seconds(60 + 20 * motifs_));

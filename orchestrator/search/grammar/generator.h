@@ -25,6 +25,7 @@ struct Limits {
   bool spares_disks = false;             // the machine allows no disk faults
   std::vector<std::string> without{};    // no step has one of these faults
   std::vector<std::string> workloads{};  // one of these, named as in kWorkloads
+  std::string start_date{};
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,

@@ -20,6 +20,8 @@ bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario
   if (!is_equal) {
     simulated.inquiry().say(fmt::format("It does not reproduce: a second run differs at {}.",
                                         second->twins.first_difference));
+    if (const std::string call = simulated.find_differing_call(scenario); !call.empty())
+      simulated.inquiry().say(call);
   } else if (!second->fails_alike) {
     simulated.inquiry().say(
         "It does not reproduce: a second run had the same history, but not this failure.");

@@ -68,6 +68,22 @@ std::optional<Repetition> Reruns::compare_with_failure(const scenario::Scenario&
   return second;
 }
 
+std::string Reruns::find_differing_call(scenario::Scenario scenario) const {
+  constexpr unsigned kMaxRuns = 4;
+  scenario.log_syscalls = true;
+  std::filesystem::path first;
+  std::string sentence;
+  repeat(
+      scenario, kMaxRuns,
+      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
+      [&](const search::Trial& trial) {
+        if (first.empty()) first = trial.folder;
+        sentence = compare_runs(first, trial.folder, scenario.cluster.nodes).first_differing_call;
+        return sentence.empty();
+      });
+  return sentence;
+}
+
 std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario) const {
   std::unique_ptr<search::Story> story;
   repeat(

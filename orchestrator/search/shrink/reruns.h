@@ -49,6 +49,8 @@ class Reruns {
 
   // Runs the scenario of the investigated failure once more. Nullopt if the time is up.
   std::optional<Repetition> compare_with_failure(const scenario::Scenario& scenario) const;
+  // Runs it with syscall traces until two runs differ. Empty if a few do not, or the time is up.
+  std::string find_differing_call(scenario::Scenario scenario) const;
   // Null if the run passes this time, crashes before it has written its evidence, or has no time.
   std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
 

@@ -11,12 +11,13 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/statfs.h>
-#include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/sysmacros.h>
 #include <sys/times.h>
 #include <unistd.h>
 
+#include "orchestrator/supervisor/socket_messages.h"
+#include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace cluster::supervision {
@@ -24,16 +25,17 @@ namespace {
 
 constexpr std::uint64_t kMemory = std::uint64_t{8} << 30;
 
-constexpr std::pair<std::string_view, std::string_view> kFixedProcFiles[] = {
+constexpr std::pair<std::string_view, std::string_view> kFixedFiles[] = {
     {"/proc/meminfo",
      "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    4194304 kB\n"
      "Buffers:               0 kB\nCached:                0 kB\nSwapTotal:             0 kB\n"
      "SwapFree:              0 kB\n"},
-    {"/proc/stat", "cpu  1 0 1 1000 0 0 0 0 0 0\ncpu0 1 0 1 1000 0 0 0 0 0 0\nbtime 946683800\n"},
+    {"/sys/devices/system/cpu/online", "0\n"},
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 1\n"},
-    {"/proc/uptime", "1000.00 1000.00\n"},
     {"/proc/diskstats", ""},
     {"/proc/vmstat", ""},
+    {"/proc/sys/fs/file-nr", "1000\t0\t1000000\n"},
+    {"/proc/net/sockstat", "sockets: used 100\n"},
     {"/proc/mounts", "/dev/root / ext4 rw 0 0\n"}};
 
 // In /proc/PID.
@@ -84,9 +86,30 @@ std::string deterministic_status(const std::string& text) {
   return fixed;
 }
 
-std::optional<std::string> deterministic_text_of(const Caller& caller, std::string path,
+// Of the first CPU, without what changes.
+std::string deterministic_cpuinfo(const std::string& text) {
+  std::istringstream lines(text.substr(0, text.find("\n\n") + 1));
+  std::string fixed;
+  for (std::string line; std::getline(lines, line);) {
+    const std::string key = line.substr(0, line.find(':') + 1);
+    if (key.starts_with("cpu MHz")) line = fmt::format("{} {}.000", key, kVirtualCpuMegahertz);
+    if (key.starts_with("siblings") || key.starts_with("cpu cores")) line = key + " 1";
+    if (!key.starts_with("bogomips")) fixed += line + '\n';
+  }
+  return fixed + '\n';
+}
+
+std::optional<std::string> deterministic_text_of(const TimedCall& call, std::string path,
                                                  raft::Random& random) {
-  for (const auto& [known, text] : kFixedProcFiles) {
+  const Caller& caller = call.caller;
+  if (path == "/proc/cpuinfo") return deterministic_cpuinfo(caller.text_of("root" + path));
+  if (path == "/proc/uptime")
+    return fmt::format("{0:.2f} {0:.2f}\n", std::chrono::duration<double>(call.now.mono).count());
+  if (path == "/proc/stat") {
+    return fmt::format("cpu  1 0 1 1000 0 0 0 0 0 0\ncpu0 1 0 1 1000 0 0 0 0 0 0\nbtime {}\n",
+                       call.now.wall_offset / std::chrono::seconds(1));
+  }
+  for (const auto& [known, text] : kFixedFiles) {
     if (path == known) return std::string(text);
   }
   if (path == "/proc/sys/kernel/random/uuid" || path == "/proc/sys/kernel/random/boot_id") {
@@ -111,9 +134,12 @@ std::optional<Answer> serve_path(const TimedCall& call, std::size_t argument,
   const std::string path = call.caller.read_path(call.argument(argument)).value_or("");
   // The JVM names a file there after its PID, which many nodes share. It can do without.
   if (path.starts_with("/tmp/hsperfdata_")) return Answer::error(EACCES);
-  if (path.starts_with("/sys/fs/cgroup/")) return Answer::error(ENOENT);
-  if (call.syscall == Syscall::mkdir || !path.starts_with("/proc/")) return std::nullopt;
-  const std::optional<std::string> text = deterministic_text_of(call.caller, path, random);
+  for (const char* of_machine : {"/sys/fs/cgroup/", "/sys/block/", "/proc/pressure/"}) {
+    if (path.starts_with(of_machine)) return Answer::error(ENOENT);
+  }
+  if (call.syscall == Syscall::mkdir || !(path.starts_with("/proc/") || path.starts_with("/sys/")))
+    return std::nullopt;
+  const std::optional<std::string> text = deterministic_text_of(call, path, random);
   if (!text) return std::nullopt;
   const proxy::Descriptor file(::memfd_create("steady", MFD_CLOEXEC), "memfd_create");
   checked(::pwrite(file.get(), text->data(), text->size(), 0), "write a file in memory");
@@ -141,14 +167,6 @@ Answer serve_statfs(const TimedCall& call) {
   return stored_at(call, 1, system);
 }
 
-// std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
-// has mapped all libraries when it sets up the first thread.
-void mask_cpu_vendor(const Caller& caller) {
-  const ProcessCode code(caller);
-  for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
-    code.replace("/libstdc++.so", vendor_prefix, "None");
-}
-
 Answer serve_sysinfo(const TimedCall& call) {
   struct sysinfo machine {};
   machine.uptime = call.now.mono / std::chrono::seconds(1);
@@ -161,15 +179,16 @@ Answer serve_sysinfo(const TimedCall& call) {
 
 }  // namespace
 
-std::optional<Answer> serve_deterministic_syscall(const TimedCall& call, raft::Random& random) {
+std::optional<Answer> serve_machine_file(const TimedCall& call, raft::Random& random) {
+  if (call.syscall == Syscall::open || call.syscall == Syscall::mkdir)
+    return serve_path(call, 0, random);
+  return call.syscall == Syscall::openat ? serve_path(call, 1, random) : std::nullopt;
+}
+
+Answer serve_machine_call(const TimedCall& call, raft::Random& random) {
   switch (call.syscall) {
     case Syscall::getrandom:
       return store_random_bytes(call.caller, call.argument(0), call.argument(1), random);
-    case Syscall::open:
-    case Syscall::mkdir:
-      return serve_path(call, 0, random);
-    case Syscall::openat:
-      return serve_path(call, 1, random);
     case Syscall::getrusage:
       return stored_at(call, 1, rusage{});
     case Syscall::times:
@@ -185,24 +204,35 @@ std::optional<Answer> serve_deterministic_syscall(const TimedCall& call, raft::R
     case Syscall::getcpu:
       stored_at(call, 1, 0U);
       return stored_at(call, 0, 0U);
-    case Syscall::arch_prctl:
-      if (call.caller.thread() == call.process) mask_cpu_vendor(call.caller);
-      return Answer::pass();
-    case Syscall::rseq:  // it would show the CPU number
-      return Answer::error(ENOSYS);
     default:
-      return std::nullopt;
+      return Answer::pass();
   }
 }
 
 std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& file,
                                           raft::Random& random) {
   const FileStatus& status = file.status();
-  const int number = call.request.notification.data.nr;
-  if (!S_ISCHR(status.st_mode) || (number != SYS_read && number != SYS_pread64) ||
+  if (!S_ISCHR(status.st_mode) ||
       (status.st_rdev != makedev(1, 8) && status.st_rdev != makedev(1, 9)))
     return std::nullopt;
-  return store_random_bytes(call.caller, call.argument(1), call.argument(2), random);
+  if (call.syscall == Syscall::read)
+    return store_random_bytes(call.caller, call.argument(1), call.argument(2), random);
+  const std::optional<Message> into = load_buffers(call.caller, call.argument(1), call.argument(2));
+  if (!into) return std::nullopt;
+  std::int64_t size = 0;
+  for (const iovec& part : into->buffers)
+    size += store_random_bytes(call.caller, reinterpret_cast<std::uintptr_t>(part.iov_base),
+                               part.iov_len, random)
+                .value;
+  return result_of(size);
+}
+
+// std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
+// has mapped all libraries when it sets up the first thread.
+void mask_cpu_vendor(const Caller& caller) {
+  const ProcessCode code(caller);
+  for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
+    code.replace("/libstdc++.so", vendor_prefix, "None");
 }
 
 void seed_new_program(const Caller& caller, raft::Random& random) {

@@ -11,12 +11,16 @@
 
 namespace cluster::supervision {
 
-// Nothing for any other call.
-std::optional<Answer> serve_deterministic_syscall(const TimedCall& call, raft::Random& random);
+// For the calls of Handler::machine.
+Answer serve_machine_call(const TimedCall& call, raft::Random& random);
+// Nothing unless the call opens a file that shows the state of the machine.
+std::optional<Answer> serve_machine_file(const TimedCall& call, raft::Random& random);
 // Nothing unless the call reads /dev/random or /dev/urandom, which is `file`.
 std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& file,
                                           raft::Random& random);
 // The kernel gives each new program 16 random bytes.
 void seed_new_program(const Caller& caller, raft::Random& random);
+// Keeps std::random_device from using rdseed. Call it when a program sets up its first thread.
+void mask_cpu_vendor(const Caller& caller);
 
 }  // namespace cluster::supervision

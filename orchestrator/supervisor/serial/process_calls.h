@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Signals and children under the scheduler. A blocked thread notices neither by itself, so the
-// supervisor ends its wait when the kernel would.
+// Signals, children and tracers under the scheduler. A blocked thread notices none of them by
+// itself, so the supervisor ends its wait when the kernel would.
 #pragma once
 
 #include <optional>
 
+#include "orchestrator/supervisor/serial/signal_files.h"
 #include "orchestrator/supervisor/serial/tasks.h"
 #include "orchestrator/supervisor/time/node_clock.h"
 
@@ -12,10 +13,12 @@ namespace cluster::supervision {
 
 class ProcessCalls {
  public:
-  ProcessCalls(Tasks& tasks, NodeClock& clock) : tasks_(tasks), clock_(clock) {}
+  ProcessCalls(Tasks& tasks, NodeClock& clock)
+      : tasks_(tasks), clock_(clock), signal_files_(tasks) {}
 
-  // Nothing for a call that concerns neither.
-  std::optional<Served> serve(Thread& thread, const TimedCall& call);
+  // For the calls of Handler::processes.
+  Answer serve(Thread& thread, const TimedCall& call);
+  SignalFiles& signal_files() { return signal_files_; }
   void send(Process& process, int signal);
   // Any thread may have got a signal.
   void expect_signals() { polls_all_threads_ = true; }
@@ -24,15 +27,19 @@ class ProcessCalls {
   bool settle();
 
  private:
-  Answer serve_kill(const Thread& thread, const TimedCall& call);
-  Served serve_wait_for_child(Thread& thread, const TimedCall& call);
+  Answer serve_kill(const TimedCall& call);
+  Answer serve_ptrace(const TimedCall& call);
+  void follow_tracers();
+  void retry_waits_for_children();
   void on_ended(const Process& process);
   void poll_thread(ThreadId id);
 
   Tasks& tasks_;
   NodeClock& clock_;
+  SignalFiles signal_files_;
   bool polls_all_threads_ = false;
   std::optional<ThreadId> thread_to_poll_;
+  std::optional<ThreadId> traced_;  // by the latest call
 };
 
 }  // namespace cluster::supervision

@@ -43,6 +43,10 @@ Programs::End reap_child(pid_t pid) {
 
 // The end of the node's PID namespace takes the other processes with it.
 Programs::~Programs() {
+  try {
+    kill_all();
+  } catch (const std::exception&) {  // the supervisor has failed before
+  }
   for (const auto& [number, program] : programs_) {
     if (program.end) continue;
     ::kill(program.first, SIGKILL);

@@ -27,6 +27,9 @@ class Programs {
   void signal(int program, int number);
   void kill_all();
   End collect(int program);
+  std::uint64_t collected() const {
+    return static_cast<std::uint64_t>(started_) - programs_.size();
+  }
   // Call it after each call of a thread.
   void settle();
 

@@ -2,153 +2,181 @@
 #include "orchestrator/supervisor/serial/serial_calls.h"
 
 #include <algorithm>
-#include <array>
 
-#include <fcntl.h>
-#include <sys/file.h>
-
+#include "orchestrator/supervisor/serial/aio_ring.h"
+#include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/serial/deterministic_syscalls.h"
+#include "orchestrator/supervisor/serial/retried_calls.h"
+#include "orchestrator/supervisor/serial/short_sleeps.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
+#include "orchestrator/supervisor/time/tsc.h"
+#include "orchestrator/supervisor/time/vdso.h"
 
 namespace cluster::supervision {
 namespace {
 
 using std::chrono::microseconds;
 
-// Go's sysmon thread sleeps for 20 microseconds in a loop, and would make most of all calls. Linux
-// may end a sleep late, too.
-constexpr microseconds kMinSleep{1000};
-constexpr microseconds kTimeOfYield{50};
-constexpr microseconds kLockInterval{1000};
-
-// The first words of the kernel's struct aio_ring.
-struct RingHead {
-  std::uint32_t id = 0;
-  std::uint32_t size = 0;
-  std::uint32_t head = 0;
-  std::uint32_t tail = 0;
-};
-
-Blocking pause_of(const TimedCall& call, Nanos time, bool is_served_again) {
-  return {.wait = {Deadline::after(call.now, time)},
-          .on_signal = 0,
-          .is_served_again = is_served_again};
-}
-
-// The lock belongs to the open file, so the supervisor's copy can take it.
-Served serve_flock(const TimedCall& call) {
-  const std::optional<Handle> file = call.caller.fetch(call.integer(0));
-  if (!file || (call.integer(1) & (LOCK_NB | LOCK_UN)) != 0 ||
-      ::flock(file->get(), call.integer(1) | LOCK_NB) == 0 || errno != EWOULDBLOCK)
-    return Answer::pass();
-  Blocking blocking = pause_of(call, kLockInterval, true);
-  blocking.on_signal = kRestartIfHandlerAsks;
-  return blocking;
-}
-
-// Requests complete at once, so only another thread's io_submit ends the wait.
-Served serve_io_getevents(const TimedCall& call) {
-  const RingHead ring = call.caller.load<RingHead>(call.argument(0)).value_or(RingHead{});
-  const std::optional<timespec> timeout = call.caller.load<timespec>(call.argument(4));
-  const std::optional<Nanos> time = timeout ? nanos_of(*timeout) : std::nullopt;
-  if (ring.size == 0 || (ring.tail + ring.size - ring.head) % ring.size >= call.argument(1) ||
-      time == Nanos{})
-    return Answer::pass();
-  // A wait that ends early without events is no error.
-  return pause_of(call, std::min<Nanos>(time.value_or(kLockInterval), kLockInterval), !time);
-}
-
 bool opens_for_change(const TimedCall& call) {
   return (call.integer(call.syscall == Syscall::open ? 1 : 2) & (O_CREAT | O_TRUNC)) != 0;
+}
+
+bool moves_or_removes_name(Syscall call) {
+  return call == Syscall::rename || call == Syscall::renameat || call == Syscall::renameat2 ||
+         call == Syscall::unlink || call == Syscall::unlinkat || call == Syscall::rmdir;
+}
+
+bool reads(Syscall call) {
+  return call == Syscall::read || call == Syscall::readv;
 }
 
 }  // namespace
 
 Served SerialCalls::serve(Thread& thread, const TimedCall& call) {
   if (std::exchange(thread.process->has_new_program, false)) seed_new_program(call.caller, random_);
-  if (may_wait_for_stream(call.syscall)) return serve_descriptor(thread, call);
-  if (const std::optional<Answer> answer = serve_deterministic_syscall(call, random_))
-    return *answer;
-  if (std::optional<Served> served = processes_.serve(thread, call)) return *std::move(served);
-  switch (call.syscall) {
-    case Syscall::foreign:
-      refuse_to_simulate(call.caller, "makes a system call of another architecture");
-    case Syscall::open:
-    case Syscall::openat:
-      return opens_for_change(call) ? serve_on_disk(call) : Answer::pass();
-    case Syscall::bind:
-      return ports_.serve_bind(call);
-    case Syscall::connect:
-      return ports_.serve_connect(thread, call);
-    case Syscall::flock:
-      return serve_flock(call);
-    case Syscall::io_getevents:
-      return serve_io_getevents(call);
-    case Syscall::yield:
-      return pause_of(call, kTimeOfYield, false);
+  const bool yields = call.syscall == Syscall::yield || thread.parked;
+  Served served = yields ? pause_after_yield(thread, call) : dispatch(thread, call);
+  if (!yields) end_yields(thread, served);
+  auto* const blocking = std::get_if<Blocking>(&served);
+  if (blocking == nullptr) return served;
+  for (const Blocking::Watched& one : blocking->watched) {
+    if (parts_.processes.signal_files().on_watched(*one.file, *thread.process) &&
+        blocking->has_ready_descriptor())
+      return Answer::pass();
+  }
+  adjust_sleeps(parts_.tasks, parts_.clock.held, thread, call, *blocking);
+  return served;
+}
+
+Served SerialCalls::dispatch(Thread& thread, const TimedCall& call) {
+  switch (call.handler) {
+    case Handler::transfers:
+      return serve_transfer(thread, call);
+    case Handler::disk:
+      return serve_file_call(thread, call);
+    case Handler::code:
+      return serve_new_code(thread, call);
+    case Handler::processes:
+      return parts_.processes.serve(thread, call);
+    case Handler::retried:
+      return serve_retried_call(parts_.tasks, parts_.clock.held, thread, call);
+    case Handler::sockets:
+      return parts_.sockets.serve(thread, call);
+    case Handler::descriptors:
+      return serve_descriptor_change(thread, call);
+    case Handler::machine:
+      return serve_machine_call(call, random_);
     default:
-      return is_of_disk(call.syscall) ? serve_on_disk(call) : serve_by_clock(call);
+      return parts_.clock.serve(call);
   }
 }
 
-Served SerialCalls::serve_descriptor(Thread& thread, const TimedCall& call) {
-  std::optional<Handle> file = call.caller.fetch(call.integer(0));
+Served SerialCalls::serve_transfer(Thread& thread, const TimedCall& call) {
+  if (call.syscall == Syscall::sendfile || call.syscall == Syscall::splice ||
+      call.syscall == Syscall::tee) {
+    if (std::optional<Served> served = transfers_.serve_copy(thread, call))
+      return *std::move(served);
+    return call.syscall == Syscall::tee ? Answer::pass() : serve_on_disk(call);
+  }
+  const SharedOpenFile& file = file_of_call(thread.progress.file, call, 0);
   if (!file) return Answer::pass();
-  if (file->is_regular() || file->is_folder()) {
-    const bool is_seen =
-        call.syscall == Syscall::read ? disk_options_.sees_reads : is_of_disk(call.syscall);
-    file.reset();
+  PlainSockets& plain = thread.process->plain_sockets;
+  if (file->type == SOCK_STREAM && !file->blocks() && call.argument(0) < plain.size() &&
+      thread.progress.waits == 0)
+    plain.set(call.argument(0));
+  if (file->handle.is_regular() || file->handle.is_folder()) {
+    const bool writes = call.syscall == Syscall::write || call.syscall == Syscall::writev ||
+                        call.syscall == Syscall::pwritev2;
+    const bool is_seen = writes || (reads(call.syscall) && parts_.disk_options.sees_reads);
     return is_seen ? serve_on_disk(call) : Answer::pass();
   }
-  if (const std::optional<Answer> answer = serve_random_device(call, *file, random_))
-    return *answer;
-  return serve_stream_call(thread, call, *std::move(file));
+  if (reads(call.syscall)) {
+    if (const std::optional<Answer> answer = serve_random_device(call, file->handle, random_))
+      return *answer;
+    SignalFiles& signal_files = parts_.processes.signal_files();
+    if (signal_files.has(*file)) return signal_files.serve_read(thread, call);
+  }
+  return transfers_.serve(thread, call);
+}
+
+Served SerialCalls::serve_file_call(Thread& thread, const TimedCall& call) {
+  if (call.syscall == Syscall::foreign)
+    refuse_to_simulate(call.caller, "makes a system call of another architecture");
+  // Looking at each file that is opened would be slow.
+  may_have_fifos_ =
+      may_have_fifos_ || call.syscall == Syscall::mknod || call.syscall == Syscall::mknodat;
+  if (moves_or_removes_name(call.syscall)) {
+    for (auto& [id, process] : parts_.tasks.processes())
+      process.files.clear();
+  }
+  if (const std::optional<Answer> answer = serve_machine_file(call, random_)) return *answer;
+  if (call.syscall != Syscall::open && call.syscall != Syscall::openat) return serve_on_disk(call);
+  if (std::optional<Served> served = may_have_fifos_ ? serve_fifo_open(thread, call) : std::nullopt)
+    return *std::move(served);
+  return opens_for_change(call) ? serve_on_disk(call) : Answer::pass();
 }
 
 Served SerialCalls::serve_on_disk(const TimedCall& call) {
-  const auto most = static_cast<std::uint64_t>(disk_options_.sync_latency.count());
-  const Answer answer =
-      disk_.serve(call.request, call.syscall, std::chrono::floor<microseconds>(call.now.mono),
-                  microseconds(random_.between(most / 2, most)));
+  const auto most = static_cast<std::uint64_t>(parts_.disk_options.sync_latency.count());
+  file_changes_.before(call);
+  const Answer answer = parts_.disk.serve(call.request, call.syscall, call.caller,
+                                          std::chrono::floor<microseconds>(call.now.mono),
+                                          microseconds(random_.between(most / 2, most)));
   if (answer.kind == Answer::Kind::hold) {
+    file_changes_.after(call.now.wall());
     Blocking blocking{.on_signal = 0, .is_served_again = true};
     if (call.request.wake_at() != node::kHangs) blocking.wait.deadline = {call.request.wake_at()};
     return blocking;
   }
   if (answer.kind != Answer::Kind::pass) return answer;
   if (call.syscall == Syscall::io_submit) {
-    if (const std::optional<RingHead> ring = call.caller.load<RingHead>(call.argument(0)))
+    if (const std::optional<AioRing> ring = call.caller.load<AioRing>(call.argument(0)))
       submitted_ = {call.caller.thread(), call.argument(0), ring->tail, call.argument(1)};
   }
   // The model has made the data durable. No real disk needs to.
   const bool syncs_all = call.syscall == Syscall::sync || call.syscall == Syscall::syncfs;
   if (syncs_all || call.syscall == Syscall::msync) return result_of(0);
   if (call.syscall != Syscall::fsync) return answer;
-  const std::optional<Handle> file = call.caller.fetch(call.integer(0));
-  return file && (file->is_regular() || file->is_folder()) ? result_of(0) : answer;
+  const SharedOpenFile file = call.caller.open_file(call.integer(0));
+  return file && (file->handle.is_regular() || file->handle.is_folder()) ? result_of(0) : answer;
 }
 
-Served SerialCalls::serve_by_clock(const TimedCall& call) {
-  Served served = clock_.serve(call);
-  auto* const blocking = std::get_if<Blocking>(&served);
-  const bool sleeps =
-      call.syscall == Syscall::nanosleep || call.syscall == Syscall::clock_nanosleep;
-  if (sleeps && blocking != nullptr && blocking->wait.deadline->is_relative) {
-    Nanos& end = blocking->wait.deadline->at;
-    end = std::max(end, call.now.mono + kMinSleep);
+Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {
+  if (call.syscall == Syscall::arch_prctl && call.caller.thread() == call.process)
+    mask_cpu_vendor(call.caller);
+  replace_tsc_reads(call.caller, ClockUse::virtual_time,
+                    [&] { return parts_.tasks.try_stop(thread); });
+  return thread.tracee ? Answer::error(kRestartInAnyCase) : Answer::pass();
+}
+
+// Processes may share their descriptors, so the copies of all are dropped.
+Answer SerialCalls::serve_descriptor_change(const Thread& thread, const TimedCall& call) {
+  const bool sets_async = call.syscall == Syscall::set_flags && call.integer(1) == F_SETFL &&
+                          (call.integer(2) & O_ASYNC) != 0;
+  may_signal_on_io_ = may_signal_on_io_ || sets_async || call.syscall == Syscall::signal_on_io;
+  SignalFiles& signal_files = parts_.processes.signal_files();
+  if (call.syscall == Syscall::epoll_ctl && !signal_files.is_empty()) {
+    if (const SharedOpenFile file = call.caller.open_file(call.integer(2)))
+      signal_files.on_watched(*file, *thread.process);
   }
-  return served;
+  for (auto& [id, process] : parts_.tasks.processes()) {
+    if (call.syscall == Syscall::close) process.forget_descriptor(call.integer(0));
+    if (call.syscall == Syscall::dup2) process.forget_descriptor(call.integer(1));
+    if (call.syscall == Syscall::close_range || call.syscall == Syscall::set_flags)
+      process.forget_descriptors();
+  }
+  return Answer::pass();
 }
 
 // A request that the kernel has rejected never completes.
 void SerialCalls::await_kernel() try {
   constexpr int kTimeoutMs = 2000;
+  file_changes_.after(parts_.clock.page.read().wall());
   if (!submitted_) return;
   const Completions awaited = *std::exchange(submitted_, {});
   for (int waited = 0; waited < kTimeoutMs; ++waited) {
-    const RingHead ring = Caller(awaited.tid).load<RingHead>(awaited.ring).value_or(RingHead{});
-    if (ring.size == 0 || (ring.tail + ring.size - awaited.tail) % ring.size >= awaited.count)
-      return;
+    const AioRing ring = Caller(awaited.tid).load<AioRing>(awaited.ring).value_or(AioRing{});
+    if (ring.size == 0 || ring.completed_since(awaited.tail) >= awaited.count) return;
     ::poll(nullptr, 0, 1);
   }
 } catch (const Unreachable&) {  // the process has ended

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers or blocks each trapped syscall under the scheduler. It dispatches them to the disk, the
-// clock and the other parts.
+// clock and the other parts, as the syscall table says.
 #pragma once
 
 #include <optional>
 
 #include "orchestrator/supervisor/disk_calls.h"
 #include "orchestrator/supervisor/serial/process_calls.h"
-#include "orchestrator/supervisor/serial/socket_calls.h"
+#include "orchestrator/supervisor/serial/transfer_calls.h"
+#include "orchestrator/supervisor/time/file_times.h"
 #include "raft/random.h"
 
 namespace cluster::supervision {
@@ -19,20 +20,28 @@ struct DiskOptions {
 
 class SerialCalls {
  public:
-  SerialCalls(DiskCalls& disk, DiskOptions disk_options, NodeClock& clock, ProcessCalls& processes,
-              std::uint64_t seed)
-      : disk_(disk),
-        disk_options_(disk_options),
-        clock_(clock),
-        processes_(processes),
+  struct Parts {
+    DiskCalls& disk;
+    DiskOptions disk_options;
+    NodeClock& clock;
+    Tasks& tasks;
+    ProcessCalls& processes;
+    SocketCalls& sockets;
+  };
+
+  SerialCalls(const Parts& parts, std::uint64_t seed)
+      : parts_(parts),
         random_(seed),
-        ports_(random_.next()) {}
+        transfers_(parts.tasks, parts.sockets, parts.clock.timestamps),
+        file_changes_(parts.clock.timestamps) {}
   void reseed(std::uint64_t seed) { random_ = raft::Random(seed); }
 
   Served serve(Thread& thread, const TimedCall& call);
   // Call it when the thread has had its answer. The kernel may go on with the call's work in real
   // time, which must be over before anything else happens.
   void await_kernel();
+  // Whether a program has asked for SIGIO or the like, which no trapped call sends.
+  bool may_signal_on_io() const { return may_signal_on_io_; }
 
  private:
   // The ring in the caller's memory, in which the kernel completes the requests of io_submit.
@@ -43,16 +52,19 @@ class SerialCalls {
     std::uint64_t count = 0;
   };
 
-  Served serve_descriptor(Thread& thread, const TimedCall& call);
+  Served dispatch(Thread& thread, const TimedCall& call);
+  Served serve_transfer(Thread& thread, const TimedCall& call);
+  Served serve_file_call(Thread& thread, const TimedCall& call);
   Served serve_on_disk(const TimedCall& call);
-  Served serve_by_clock(const TimedCall& call);
+  Answer serve_new_code(Thread& thread, const TimedCall& call);
+  Answer serve_descriptor_change(const Thread& thread, const TimedCall& call);
 
-  DiskCalls& disk_;
-  const DiskOptions disk_options_;
-  NodeClock& clock_;
-  ProcessCalls& processes_;
+  Parts parts_;
   raft::Random random_;
-  Ports ports_;
+  TransferCalls transfers_;
+  FileChanges file_changes_;
+  bool may_have_fifos_ = false;
+  bool may_signal_on_io_ = false;
   std::optional<Completions> submitted_;
 };
 

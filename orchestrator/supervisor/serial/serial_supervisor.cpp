@@ -3,11 +3,16 @@
 
 #include <algorithm>
 
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/serial/programs.h"
 #include "orchestrator/supervisor/serial/scheduler.h"
 #include "orchestrator/supervisor/serial/serial_calls.h"
+#include "orchestrator/supervisor/serial/syscall_trace.h"
 #include "orchestrator/supervisor/time/vdso.h"
+#include "orchestrator/supervisor/wait_alarm.h"
 
 namespace cluster {
 namespace {
@@ -25,9 +30,22 @@ constexpr Nanos kClockReadCost{50};
 constexpr Nanos kClockReadCostInSpin{10'000};
 
 bool spins_on_clock(const Thread& thread) {
-  return thread.syscall == supervision::Syscall::from_vdso &&
+  return thread.syscall() == supervision::Syscall::from_vdso &&
          thread.request.notification.data.args[0] ==
              static_cast<std::uint64_t>(supervision::VdsoRequest::yield);
+}
+
+// Every call that can make a descriptor ready is trapped, apart from those that only inotify sees.
+bool may_change_descriptors(const Thread& thread) {
+  return thread.rule->handler != supervision::Handler::clock &&
+         thread.rule->handler != supervision::Handler::machine;
+}
+
+bool is_plain_call(const Thread& thread) {
+  const seccomp_data& call = thread.request.notification.data;
+  const supervision::PlainSockets& sockets = thread.process->plain_sockets;
+  return (call.nr == SYS_read || call.nr == SYS_write || call.nr == SYS_writev) &&
+         call.args[0] < sockets.size() && sockets.test(call.args[0]);
 }
 
 supervision::ClockReading reading_of(node::Instant now) {
@@ -36,6 +54,12 @@ supervision::ClockReading reading_of(node::Instant now) {
 
 raft::Time node_time_of(Nanos mono) {
   return std::chrono::ceil<raft::Time>(mono - kUptime);
+}
+
+Nanos stamp_of(const std::filesystem::path& file) {
+  supervision::FileStatus status{};
+  if (::stat(file.c_str(), &status) != 0) return supervision::coarse_true_wall();
+  return supervision::nanos_of(status.st_mtim).value();
 }
 
 // A failure of the supervisor is never one of the node.
@@ -55,43 +79,60 @@ auto supervising(const Act& act) {
 
 }  // namespace
 
-// All that ends with the node's processes.
+// All that outlives the node's processes.
+struct SerialSupervisor::Machine {
+  supervision::Filter filter{supervision::kScheduled};
+  supervision::DiskCalls disk;
+  supervision::DiskOptions disk_options;
+  supervision::Timestamps timestamps;
+  supervision::Unmodelled unmodelled{};
+  std::unique_ptr<supervision::SyscallTrace> trace;
+  std::shared_ptr<supervision::WaitAlarm> alarm = supervision::WaitAlarm::of_this_thread();
+};
+
+// All that ends with them.
 class SerialSupervisor::Session {
  public:
-  Session(supervision::Filter& filter, supervision::DiskCalls& disk,
-          supervision::DiskOptions disk_options, std::uint64_t seed)
-      : scheduler(seed),
-        tasks(filter, {[this](Thread& thread) { make_ready(thread); },
-                       [this](ThreadId id) { forget(id); }}),
+  Session(Machine& machine, std::uint64_t seed, Nanos max_starvation)
+      : clock{machine.timestamps, {machine.unmodelled, [this] { return live_processes(); }}},
+        scheduler(seed, max_starvation),
+        tasks(machine.filter, machine.unmodelled,
+              {[this](Thread& thread) { make_ready(thread); }, [this](ThreadId id) { forget(id); },
+               [this](const supervision::Process& process) { clock.timers.on_exec(process.pid); },
+               [this](ThreadId id, bool is_suspended) { scheduler.suspend(id, is_suspended); }}),
         processes(tasks, clock),
         programs(tasks, processes),
-        serial_calls(disk, disk_options, clock, processes, raft::mix(seed)) {}
+        sockets(tasks, machine.unmodelled, raft::mix(seed + 1)),
+        serial_calls({machine.disk, machine.disk_options, clock, tasks, processes, sockets},
+                     raft::mix(seed)),
+        machine_(machine) {}
 
-  void run(supervision::ClockReading now) {
+  bool run(supervision::ClockReading now, bool has_input) {
     clock.page.advance_to(now);
     end_of_slice_ = now.mono + kSlice;
     clock.page.end_turn_at(end_of_slice_ + kSlice);
+    must_poll_ = must_poll_ || has_input;
+    has_output_ = false;
     while (mono() <= end_of_slice_) {
       notice_events();
       const std::optional<ThreadId> next = scheduler.take_next(mono());
       if (!next) break;
       give_turn(*tasks.find(*next));
     }
+    machine_.unmodelled.report_to(machine_.disk.model);
+    return has_output_;
   }
 
   // The calls that wait for the disk meet its new state.
   void retry_disk_calls(bool delay_has_changed) {
     for (const ThreadId id : tasks.thread_ids()) {
       Thread& thread = *tasks.find(id);
-      if (!is_of_disk(thread.syscall)) continue;
+      const supervision::Handler handler = thread.rule->handler;
+      if (handler != supervision::Handler::disk && handler != supervision::Handler::transfers)
+        continue;
       thread.request.needs_delay = thread.request.needs_delay || delay_has_changed;
       clock.held.serve_again(id);
     }
-  }
-
-  void take_woken() {
-    for (const ThreadId id : clock.held.pop_woken())
-      make_ready(*tasks.find(id));
   }
 
   Nanos mono() const { return clock.page.read().mono; }
@@ -101,24 +142,44 @@ class SerialSupervisor::Session {
   supervision::Tasks tasks;
   supervision::ProcessCalls processes;
   supervision::Programs programs;
+  supervision::SocketCalls sockets;
   supervision::SerialCalls serial_calls;
 
  private:
+  std::vector<pid_t> live_processes() {
+    std::vector<pid_t> pids;
+    for (const auto& [id, process] : tasks.processes()) {
+      if (!process.has_ended) pids.push_back(process.pid);
+    }
+    return pids;
+  }
+
   void make_ready(const Thread& thread) {
     scheduler.make_ready(thread.id, thread.process->family->number, mono());
   }
 
+  void take_woken() {
+    for (const ThreadId id : clock.held.pop_woken())
+      make_ready(*tasks.find(id));
+  }
+
+  // A process closes its descriptors when it ends.
   void forget(ThreadId id) {
     scheduler.remove(id);
     clock.held.forget(id);
+    note_io();
   }
 
+  void note_io() { must_poll_ = has_output_ = true; }
+
   void notice_events() {
-    if (clock.timers.fire(clock.page.read())) {
+    const supervision::Timers::Fired fired = clock.timers.fire(clock.page.read());
+    if (sockets.retransmit_syns(mono()) || fired.any) must_poll_ = true;
+    if (fired.signal || (must_poll_ && serial_calls.may_signal_on_io())) {
       processes.expect_signals();
       programs.settle();
     }
-    clock.held.poll_descriptors();
+    if (std::exchange(must_poll_, false)) clock.held.poll_descriptors();
     clock.held.expire(clock.page.read());
     take_woken();
   }
@@ -130,31 +191,62 @@ class SerialSupervisor::Session {
 
   // Nothing if the thread waits.
   std::optional<Answer> answer_for(Thread& thread) {
+    if (may_change_descriptors(thread)) note_io();
     if (clock.held.holds(thread.id)) {
       const std::optional<Answer> answer = clock.held.release(thread.id, clock.page.read());
       if (!answer) notice_own_signals(thread);
       if (!answer || answer->kind != Answer::Kind::hold) return answer;
     }
     const supervision::TimedCall call{thread.request,
-                                      thread.syscall,
+                                      thread.syscall(),
                                       thread.caller(),
                                       thread.process->pid,
                                       supervision::ClockUse::virtual_time,
-                                      clock.page.read()};
+                                      clock.page.read(),
+                                      thread.rule->handler,
+                                      thread.process->memory};
     supervision::Served served = serial_calls.serve(thread, call);
     if (const auto* answer = std::get_if<Answer>(&served)) return *answer;
-    clock.held.hold(thread.id, call, std::get<supervision::Blocking>(std::move(served)));
+    auto& blocking = std::get<supervision::Blocking>(served);
+    must_poll_ = must_poll_ || blocking.takes_events;
+    clock.held.hold(thread.id, call, std::move(blocking));
     notice_own_signals(thread);
     return std::nullopt;
   }
 
+  // Plain calls that bypass the filter are accounted as if they had been trapped, so a trace, which
+  // needs the traps, does not change the run.
+  bool run_thread(Thread& thread, const Answer& answer, bool is_plain) {
+    const bool needs_no_settling = is_plain || thread.rule->handler == supervision::Handler::clock;
+    const Nanos begin = mono();
+    const std::uint64_t allowed =
+        needs_no_settling && !machine_.trace && !thread.parked && !thread.may_have_signal
+            ? scheduler.calls_before_preemption(begin, end_of_slice_)
+            : 0;
+    clock.page.add_per_reading(spins_on_clock(thread) ? kClockReadCostInSpin : kClockReadCost);
+    clock.page.allow_plain_calls(allowed, end_of_slice_, thread.process->plain_sockets);
+    const bool has_called = tasks.run(thread, answer);
+    const std::uint64_t made = allowed - clock.page.take_plain_calls();
+    scheduler.skip_calls(made, begin);
+    if (made > 0) note_io();
+    return has_called;
+  }
+
   void give_turn(Thread& thread) {
     const ThreadId id = thread.id;
-    while (const std::optional<Answer> answer = answer_for(thread)) {
-      const bool exits = thread.syscall == supervision::Syscall::exit;
-      clock.page.add_per_reading(spins_on_clock(thread) ? kClockReadCostInSpin : kClockReadCost);
-      const bool has_called = tasks.run(thread, *answer);
-      clock.page.advance_by(scheduler.draw_cost());
+    while (true) {
+      const bool is_plain = is_plain_call(thread) && !thread.progress.file;
+      const bool exits = thread.syscall() == supervision::Syscall::exit;
+      if (is_plain) note_io();
+      std::optional<Answer> answer = is_plain ? Answer::pass() : answer_for(thread);
+      if (!answer) return;
+      if (machine_.trace)
+        answer = machine_.trace->add(tasks, thread, *answer, node_time_of(mono()));
+      take_woken();
+      clock.page.advance_by(is_plain ? supervision::kPlainCallCost : scheduler.draw_cost());
+      const bool has_called = run_thread(thread, *answer, is_plain);
+      // What the attempt has found must still be true when the call waits.
+      if (has_called && thread.progress.is_restarting) continue;
       serial_calls.await_kernel();
       programs.settle();
       if (exits) clock.held.wake_changed_futexes();
@@ -164,98 +256,110 @@ class SerialSupervisor::Session {
     }
   }
 
+  Machine& machine_;
   Nanos end_of_slice_{};
-};
-
-struct SerialSupervisor::Parts {
-  supervision::Filter filter{{.scheduler = true}};
-  supervision::DiskCalls disk;
-  supervision::DiskOptions disk_options;
-  std::optional<Session> session{};
+  bool must_poll_ = true;  // a descriptor of a held call may have become ready
+  bool has_output_ = false;
 };
 
 SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
-    : parts_(supervising([&settings] {
-        return new Parts{.disk = {supervision::StateFolder(settings.folder, settings.alias),
-                                  node::Disk(settings.disk_seed, settings.reports_calls)},
-                         .disk_options = {settings.sync_latency, settings.sees_reads}};
+    : machine_(supervising([&settings] {
+        return new Machine{
+            .disk = {supervision::StateFolder(settings.folder, settings.alias),
+                     node::Disk(settings.disk_seed, settings.reports_calls)},
+            .disk_options = {settings.sync_latency, settings.sees_reads},
+            .timestamps = supervision::Timestamps(supervision::ClockUse::virtual_time,
+                                                  stamp_of(settings.first_file)),
+            .trace = settings.syscall_trace.empty()
+                         ? nullptr
+                         : std::make_unique<supervision::SyscallTrace>(settings.syscall_trace)};
       })) {}
 
 SerialSupervisor::~SerialSupervisor() = default;
 
 node::Disk& SerialSupervisor::disk() {
-  return parts_->disk.model;
+  return machine_->disk.model;
 }
 
 void SerialSupervisor::order(const node::DiskOrder& order) {
   disk().order(order);
-  if (parts_->session)
-    parts_->session->retry_disk_calls(std::holds_alternative<node::SlowDisk>(order));
+  if (session_) session_->retry_disk_calls(std::holds_alternative<node::SlowDisk>(order));
 }
 
 void SerialSupervisor::process_stopping() {
   disk().process_stopping();
-  if (parts_->session) parts_->session->retry_disk_calls(true);
+  if (session_) session_->retry_disk_calls(true);
 }
 
 void SerialSupervisor::process_ended() {
-  supervising([this] { parts_->disk.process_ended(); });
+  supervising([this] { machine_->disk.process_ended(); });
 }
 
 void SerialSupervisor::wipe() {
-  supervising([this] { parts_->disk.wipe(); });
+  supervising([this] { machine_->disk.wipe(); });
 }
 
-void SerialSupervisor::boot(std::uint64_t seed) {
-  supervising(
-      [&] { parts_->session.emplace(parts_->filter, parts_->disk, parts_->disk_options, seed); });
+void SerialSupervisor::boot(std::uint64_t seed, std::chrono::microseconds max_starvation) {
+  supervising([&] { session_ = std::make_unique<Session>(*machine_, seed, max_starvation); });
 }
 
 void SerialSupervisor::halt() noexcept {
-  parts_->session.reset();
+  session_.reset();
 }
 
 void SerialSupervisor::reseed(std::uint64_t seed) {
-  if (!parts_->session) return;
-  parts_->session->scheduler.reseed(seed);
-  parts_->session->serial_calls.reseed(raft::mix(seed));
+  if (!session_) return;
+  session_->scheduler.reseed(seed);
+  session_->serial_calls.reseed(raft::mix(seed));
 }
 
 int SerialSupervisor::start(const std::function<pid_t(const Enter& enter)>& spawn, int output) {
   return supervising([&] {
-    const pid_t pid = spawn([this] { return parts_->filter.enter(); });
-    return parts_->session.value().programs.add(pid, output);
+    const pid_t pid = spawn([this] {
+      // The exec waits for its turn, and must not keep the files of other programs open meanwhile.
+      if (!machine_->filter.enter()) return false;
+      ::syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0, 0, 0, supervision::kFilterBypass);
+      ::syscall(SYS_getpid, 0, 0, 0, 0, 0, 0);  // the register would keep the mark for later calls
+      return true;
+    });
+    return session_->programs.add(pid, output);
   });
 }
 
 void SerialSupervisor::signal(int program, int number) {
-  supervising([&] { parts_->session.value().programs.signal(program, number); });
+  supervising([&] { session_->programs.signal(program, number); });
 }
 
 void SerialSupervisor::pause(int program, bool is_paused) {
-  parts_->session.value().scheduler.pause(program, is_paused);
+  session_->scheduler.pause(program, is_paused);
 }
 
 SerialSupervisor::End SerialSupervisor::collect(int program) {
-  return supervising([&] { return parts_->session.value().programs.collect(program); });
+  return supervising([&] { return session_->programs.collect(program); });
 }
 
 void SerialSupervisor::kill_all() {
-  supervising([this] { parts_->session.value().programs.kill_all(); });
+  supervising([this] { session_->programs.kill_all(); });
 }
 
-void SerialSupervisor::run(node::Instant now) {
-  supervising([&] { parts_->session.value().run(reading_of(now)); });
+std::uint64_t SerialSupervisor::listener_changes() const {
+  const std::uint64_t listens = session_->sockets.listen_calls();
+  return listens == 0 ? 0 : listens + session_->programs.collected();
+}
+
+bool SerialSupervisor::run(node::Instant now, bool has_input) {
+  return supervising([&] { return session_->run(reading_of(now), has_input); });
 }
 
 raft::Time SerialSupervisor::busy_until() const {
-  return node_time_of(parts_->session.value().mono());
+  return node_time_of(session_->mono());
 }
 
 std::optional<raft::Time> SerialSupervisor::wake_at() const {
-  const Session& session = parts_->session.value();
-  const Nanos at = std::min(session.clock.next_deadline().value_or(Nanos::max()),
-                            session.scheduler.next_turn().value_or(Nanos::max()));
+  const Session& session = *session_;
+  const Nanos at = std::min({session.clock.next_deadline().value_or(Nanos::max()),
+                             session.sockets.next_retransmit().value_or(Nanos::max()),
+                             session.scheduler.next_turn().value_or(Nanos::max())});
   return at == Nanos::max() ? std::nullopt : std::optional(node_time_of(at));
 }
 

@@ -20,12 +20,14 @@
 namespace cluster {
 
 struct SerialSettings {
-  std::filesystem::path folder{};  // for the disk model; the supervisor creates it
-  std::string alias{};             // where the processes have that folder
+  std::filesystem::path folder{};      // for the disk model; the supervisor creates it
+  std::string alias{};                 // where the processes have that folder
+  std::filesystem::path first_file{};  // of the run; the nodes see newer ones in virtual time
   std::uint64_t disk_seed = 0;
   bool reports_calls = false;
   bool sees_reads = false;
   std::chrono::microseconds sync_latency{};  // the max, without a fault
+  std::filesystem::path syscall_trace{};     // none if it is empty
 };
 
 // The caller and all processes must be pinned to one CPU. The functions throw HarnessError.
@@ -46,14 +48,15 @@ class SerialSupervisor {
   void wipe();
 
   // ---- One start of the node.
-  void boot(std::uint64_t seed);
+  // The scheduler may hold a thread that is ready for up to `max_starvation`.
+  void boot(std::uint64_t seed, std::chrono::microseconds max_starvation);
   // Kills all programs.
   void halt() noexcept;
   void reseed(std::uint64_t seed);
 
   // A program is a process with its descendants, as with node::Child. `spawn` forks a child of this
-  // process, which calls `enter` directly before its exec. The program keeps a copy of `output`
-  // until it is over.
+  // process, which calls `enter` directly before its exec. That closes all but its stdio. The
+  // program keeps a copy of `output` until it is over.
   using Enter = std::function<bool()>;
   int start(const std::function<pid_t(const Enter& enter)>& spawn, int output);
   void signal(int program, int number);
@@ -66,17 +69,23 @@ class SerialSupervisor {
   // Kills the program unless it is over, and forgets it.
   End collect(int program);
   void kill_all();
+  // It grows whenever a program begins to listen on a TCP port, or ends. It is 0 before the first
+  // listens.
+  std::uint64_t listener_changes() const;
 
   // Runs threads until all block, or for one slice. Their clock is then ahead of `now`.
-  void run(node::Instant now);
+  // `has_input`: the caller may have used their descriptors since the last call. Returns whether
+  // they may have used the caller's.
+  bool run(node::Instant now, bool has_input);
   // These are times on the node's monotonic clock.
   raft::Time busy_until() const;
   std::optional<raft::Time> wake_at() const;
 
  private:
   class Session;
-  struct Parts;
-  std::unique_ptr<Parts> parts_;
+  struct Machine;
+  std::unique_ptr<Machine> machine_;
+  std::unique_ptr<Session> session_;  // from boot() until halt()
 };
 
 }  // namespace cluster

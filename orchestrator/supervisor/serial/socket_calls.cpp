@@ -3,157 +3,89 @@
 
 #include <algorithm>
 #include <array>
-#include <climits>
+#include <cstring>
+#include <sstream>
 
-#include <fcntl.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
+#include <fmt/format.h>
+#include <linux/filter.h>
+#include <netinet/tcp.h>
+
+#include "orchestrator/supervisor/serial/attempts.h"
 
 namespace cluster::supervision {
 namespace {
 
-// A pipe or a socket that polls as writable takes this many bytes without blocking.
-constexpr std::size_t kNonBlockingWriteBytes = PIPE_BUF;
+constexpr std::chrono::seconds kSynInterval{1};
+constexpr int kPassPidfd = 76;  // SO_PASSPIDFD, since Linux 6.5
 
-bool writes_to_stream(Syscall call) {
-  return call == Syscall::write || call == Syscall::writev || call == Syscall::sendto ||
-         call == Syscall::sendmsg || call == Syscall::sendfile;
+// These would start a timer of the kernel, so they are only remembered.
+bool is_idle_option(const OpenFile& socket, int level, int option) {
+  if (!socket.is_internet_socket() || socket.type != SOCK_STREAM) return false;
+  if (level == SOL_SOCKET) return option == SO_KEEPALIVE || option == SO_RCVLOWAT;
+  return level == IPPROTO_TCP &&
+         (option == TCP_USER_TIMEOUT || option == TCP_CORK || option == TCP_DEFER_ACCEPT);
 }
 
-bool asks_not_to_wait(const TimedCall& call) {
-  const bool in_third = call.syscall == Syscall::recvmsg || call.syscall == Syscall::sendmsg;
-  const bool in_fourth = call.syscall == Syscall::recvfrom || call.syscall == Syscall::sendto ||
-                         call.syscall == Syscall::recvmmsg;
-  return (in_third || in_fourth) && (call.integer(in_third ? 2 : 3) & MSG_DONTWAIT) != 0;
+bool has_sent_syn(const Handle& socket) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  return ::getsockopt(socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
+         info.tcpi_state == TCP_SYN_SENT;
 }
 
-template <class Value>
-Value socket_option(const Handle& socket, int option) {
-  Value value{};
-  socklen_t size = sizeof value;
-  ::getsockopt(socket.get(), SOL_SOCKET, option, &value, &size);
-  return value;
+// No setting stops the kernel from retransmitting a SYN after one real second. So listeners ignore
+// packets with this TTL, which the socket has until its retransmit is due in virtual time.
+constexpr int kIgnoredTtl = 1;
+constexpr int kDefaultTtl = -1;
+
+void set_for_both_families(const Handle& socket, int of_ipv4, int of_ipv6, int value) {
+  ::setsockopt(socket.get(), IPPROTO_IP, of_ipv4, &value, sizeof value);
+  ::setsockopt(socket.get(), IPPROTO_IPV6, of_ipv6, &value, sizeof value);
 }
 
-short poll_once(const Handle& file, short events) {
-  pollfd watched{file.get(), events, 0};
-  while (::poll(&watched, 1, 0) < 0 && errno == EINTR) {
+void set_ttl(const Handle& socket, int ttl) {
+  set_for_both_families(socket, IP_TTL, IPV6_UNICAST_HOPS, ttl);
+}
+
+// The sockets of the node that listen on the port, or have bound it for UDP.
+std::uint32_t sockets_on_port(const Caller& caller, const OpenFile& socket, std::uint16_t port) {
+  const bool is_tcp = socket.type == SOCK_STREAM;
+  std::istringstream table(caller.text_of(
+      fmt::format("net/{}{}", is_tcp ? "tcp" : "udp", socket.domain == AF_INET6 ? "6" : "")));
+  std::uint32_t count = 0;
+  for (std::string line; std::getline(table, line);) {
+    std::string slot;
+    std::string local;
+    std::string remote;
+    std::string state;
+    std::istringstream(line) >> slot >> local >> remote >> state;
+    if (local.ends_with(fmt::format(":{:04X}", port)) && state == (is_tcp ? "0A" : "07")) ++count;
   }
-  return watched.revents;
-}
-
-Blocking until_ready(const TimedCall& call, Handle file, short events, int error_of_timeout) {
-  Blocking blocking{.on_signal = kRestartIfHandlerAsks, .is_served_again = true};
-  const auto limit = socket_option<timeval>(file, events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO);
-  if (const Nanos time = nanos_of(limit).value_or(Nanos{}); time != Nanos{}) {
-    blocking.wait.deadline = Deadline::after(call.now, time);
-    blocking.on_timeout = -error_of_timeout;
-    blocking.on_signal = EINTR;
-  }
-  blocking.watch(std::move(file), events);
-  return blocking;
-}
-
-// Empty if only the kernel can send it.
-std::vector<iovec> buffers_to_write(const TimedCall& call) {
-  if (call.syscall == Syscall::write || call.syscall == Syscall::sendto)
-    return {remote_part(call.argument(1), call.argument(2))};
-  std::uint64_t address = call.argument(1);
-  std::size_t count = call.syscall == Syscall::writev ? call.argument(2) : 0;
-  if (call.syscall == Syscall::sendmsg) {
-    const msghdr message = call.caller.load<msghdr>(address).value_or(msghdr{});
-    address = reinterpret_cast<std::uintptr_t>(message.msg_iov);
-    count = message.msg_controllen == 0 ? message.msg_iovlen : 0;
-  }
-  std::vector<iovec> parts(count > IOV_MAX ? 0 : count);
-  if (!call.caller.read(address, parts.data(), parts.size() * sizeof(iovec))) return {};
-  return parts;
-}
-
-std::size_t size_of_buffers(const std::vector<iovec>& parts) {
-  std::size_t size = 0;
-  for (const iovec& part : parts)
-    size += part.iov_len;
-  return size;
-}
-
-std::vector<iovec> without_first(std::vector<iovec> parts, std::size_t bytes) {
-  for (iovec& part : parts) {
-    const std::size_t skipped = std::min(bytes, part.iov_len);
-    part = remote_part(reinterpret_cast<std::uintptr_t>(part.iov_base) + skipped,
-                       part.iov_len - skipped);
-    bytes -= skipped;
-  }
-  return parts;
-}
-
-// Returns what write() does, without blocking and without SIGPIPE.
-ssize_t write_part(const Handle& file, const char* bytes, std::size_t size) {
-  if (S_ISSOCK(file.status().st_mode))
-    return ::send(file.get(), bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
-  const short events = poll_once(file, POLLOUT);
-  if (events == POLLOUT) return ::write(file.get(), bytes, std::min(size, kNonBlockingWriteBytes));
-  errno = events == 0 ? EAGAIN : EPIPE;
-  return -1;
-}
-
-// The kernel would block in the middle of a long write. And a socket takes data long after it has
-// ceased to poll as writable. So the supervisor writes as much as fits.
-Served write_in_parts(Thread& thread, const TimedCall& call, Handle file,
-                      const std::vector<iovec>& parts) {
-  std::vector<char> bytes(S_ISSOCK(file.status().st_mode) ? 16 * kNonBlockingWriteBytes
-                                                          : kNonBlockingWriteBytes);
-  int error = 0;
-  while (error == 0 && thread.progress < size_of_buffers(parts)) {
-    const std::size_t size =
-        call.caller.read(without_first(parts, thread.progress), bytes.data(), bytes.size());
-    const ssize_t written = size == 0 ? 0 : write_part(file, bytes.data(), size);
-    thread.progress += static_cast<std::uint64_t>(std::max<ssize_t>(written, 0));
-    if (written <= 0) error = written == 0 ? EFAULT : errno;
-  }
-  const auto done = static_cast<std::int64_t>(thread.progress);
-  if (error == EPIPE && done == 0) return Answer::pass();  // the kernel sends the signal
-  if (error != EAGAIN) return result_of(done > 0 ? done : -error);
-  Blocking blocking = until_ready(call, std::move(file), POLLOUT, EAGAIN);
-  if (done == 0) return blocking;
-  blocking.on_signal = 0;  // it must not restart
-  if (blocking.wait.deadline) blocking.on_timeout = done;
-  return blocking;
+  return count;
 }
 
 }  // namespace
 
-bool may_wait_for_stream(Syscall call) {
-  return writes_to_stream(call) || call == Syscall::read || call == Syscall::recvfrom ||
-         call == Syscall::recvmsg || call == Syscall::recvmmsg || call == Syscall::accept;
-}
-
-Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file) {
-  const mode_t type = file.status().st_mode;
-  if (asks_not_to_wait(call) || (::fcntl(file.get(), F_GETFL) & O_NONBLOCK) != 0)
-    return Answer::pass();
-  const short events = writes_to_stream(call.syscall) ? POLLOUT : POLLIN;
-  const bool is_ready = poll_once(file, events) != 0;
-  if (events == POLLOUT) {
-    const std::vector<iovec> parts = buffers_to_write(call);
-    if (size_of_buffers(parts) > (is_ready && thread.progress == 0 ? kNonBlockingWriteBytes : 0) &&
-        (S_ISFIFO(type) || socket_option<int>(file, SO_TYPE) == SOCK_STREAM))
-      return write_in_parts(thread, call, std::move(file), parts);
+Served SocketCalls::serve(Thread& thread, const TimedCall& call) {
+  const SharedOpenFile& socket = file_of_call(thread.progress.file, call, 0);
+  if (!socket || !socket->is_socket()) return Answer::pass();
+  switch (call.syscall) {
+    case Syscall::accept:
+      return serve_accept(thread, call);
+    case Syscall::connect:
+      return serve_connect(thread, call);
+    case Syscall::bind:
+      return serve_bind(call, *socket);
+    case Syscall::listen:
+      return serve_listen(call, *socket);
+    case Syscall::setsockopt:
+      return serve_setsockopt(call, *socket);
+    default:
+      return serve_getsockopt(call, *socket);
   }
-  if (is_ready) return Answer::pass();
-  return until_ready(call, std::move(file), events, EAGAIN);
 }
 
-// The family and the port have the same offset in IPv4 and IPv6.
-struct Ports::Address {
-  const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&bytes); }
-
-  sockaddr_in6 bytes{};
-  socklen_t size = sizeof bytes;
-};
-
-std::optional<Ports::Address> Ports::internet_address_of(const TimedCall& call) {
+std::optional<SocketCalls::Address> SocketCalls::internet_address_of(const TimedCall& call) {
   Address address;
   address.size = std::min(address.size, static_cast<socklen_t>(call.argument(2)));
   if (!call.caller.read(call.argument(1), &address.bytes, address.size)) return std::nullopt;
@@ -161,42 +93,189 @@ std::optional<Ports::Address> Ports::internet_address_of(const TimedCall& call) 
   return family == AF_INET || family == AF_INET6 ? std::optional(address) : std::nullopt;
 }
 
-bool Ports::bind_to_next_port(const Handle& socket, Address address) {
+SocketCalls::Address SocketCalls::own_address_of(const OpenFile& socket) {
+  Address own;
+  ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own.bytes), &own.size);
+  return own;
+}
+
+bool SocketCalls::bind_to_next_port(const OpenFile& socket, Address address) {
   constexpr std::uint64_t kFirst = 32768;  // as in Linux
   constexpr std::uint64_t kCount = 28232;
   for (std::uint64_t tried = 0; tried < kCount; ++tried) {
-    address.bytes.sin6_port = htons(static_cast<std::uint16_t>(kFirst + next_++ % kCount));
+    address.bytes.sin6_port = htons(static_cast<std::uint16_t>(kFirst + next_port_++ % kCount));
     if (::bind(socket.get(), address.get(), address.size) == 0) return true;
     if (errno != EADDRINUSE) break;
   }
   return false;
 }
 
-Answer Ports::serve_bind(const TimedCall& call) {
-  const std::optional<Address> address = internet_address_of(call);
-  if (!address || address->bytes.sin6_port != 0) return Answer::pass();
-  const std::optional<Handle> socket = call.caller.fetch(call.integer(0));
-  return socket && bind_to_next_port(*socket, *address) ? result_of(0) : Answer::pass();
+void SocketCalls::give_port(const OpenFile& socket) {
+  if (!socket.is_internet_socket()) return;
+  if (const Address own = own_address_of(socket); own.bytes.sin6_port == 0)
+    bind_to_next_port(socket, own);
 }
 
-Served Ports::serve_connect(Thread& thread, const TimedCall& call) {
-  const std::optional<Address> peer = internet_address_of(call);
-  std::optional<Handle> socket = call.caller.fetch(call.integer(0));
-  if (!peer || !socket) return Answer::pass();
-  if (thread.progress != 0) return Answer::error(socket_option<int>(*socket, SO_ERROR));
-  Address own;
-  if (::getsockname(socket->get(), reinterpret_cast<sockaddr*>(&own.bytes), &own.size) != 0)
-    return Answer::pass();
-  if (own.bytes.sin6_port == 0) bind_to_next_port(*socket, own);
-  const int flags = ::fcntl(socket->get(), F_GETFL);
-  if ((flags & O_NONBLOCK) != 0) return Answer::pass();
+// The kernel chooses among the sockets of a port by a hash with a secret. This program chooses by
+// the source port.
+void SocketCalls::steer_reused_port(const Caller& caller, const OpenFile& socket) {
+  if (socket.socket_option(SO_REUSEPORT) == 0) return;
+  const std::uint32_t count =
+      sockets_on_port(caller, socket, ntohs(own_address_of(socket).bytes.sin6_port));
+  constexpr std::uint32_t kSourcePortInIpv4 = 20;
+  std::array<sock_filter, 3> code{
+      {BPF_STMT(BPF_LD | BPF_H | BPF_ABS,
+                static_cast<std::uint32_t>(SKF_NET_OFF) + kSourcePortInIpv4),
+       BPF_STMT(BPF_ALU | BPF_MOD | BPF_K, std::max(count, 1U)), BPF_STMT(BPF_RET | BPF_A, 0)}};
+  const sock_fprog program{code.size(), code.data()};
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, &program, sizeof program);
+}
 
-  ::fcntl(socket->get(), F_SETFL, flags | O_NONBLOCK);
+Answer SocketCalls::serve_bind(const TimedCall& call, const OpenFile& socket) {
+  const std::optional<Address> address = internet_address_of(call);
+  if (!address) return Answer::pass();
+  const bool is_steered = socket.type == SOCK_DGRAM && socket.socket_option(SO_REUSEPORT) != 0;
+  const bool is_bound =
+      address->bytes.sin6_port == 0
+          ? bind_to_next_port(socket, *address)
+          : is_steered && ::bind(socket.get(), address->get(), address->size) == 0;
+  if (is_bound && is_steered) steer_reused_port(call.caller, socket);
+  return is_bound ? result_of(0) : Answer::pass();
+}
+
+Answer SocketCalls::serve_listen(const TimedCall& call, const OpenFile& socket) {
+  if (!socket.is_internet_socket() || socket.type != SOCK_STREAM) return Answer::pass();
+  ++listen_calls_;
+  set_for_both_families(socket.handle, IP_MINTTL, IPV6_MINHOPCOUNT, kIgnoredTtl + 1);
+  give_port(socket);
+  if (::listen(socket.get(), call.integer(1)) != 0) return Answer::error(errno);
+  steer_reused_port(call.caller, socket);
+  return result_of(0);
+}
+
+Served SocketCalls::serve_accept(Thread& thread, const TimedCall& call) {
+  const SharedOpenFile& listener = thread.progress.file;
+  if (!listener->blocks()) return Answer::pass();
+  const Blocking wait = until_ready(call, listener, POLLIN);
+  const auto act = [&](Tracee& tracee, const Arguments& arguments) {
+    return unless_error(EAGAIN, tracee.call(call.request.notification.data.nr, arguments));
+  };
+  if (const auto answer = attempt_in_caller(tasks_, thread, {act, 0, {}, wait.on_signal}))
+    return *answer;
+  return wait_for_file(thread, call, listener, POLLIN);
+}
+
+// A unix socket waits for room in the listener's backlog, which nothing signals.
+Served SocketCalls::connect_in_caller(Thread& thread, const TimedCall& call) {
+  const SharedOpenFile& socket = thread.progress.file;
+  if (!socket->blocks()) return Answer::pass();
+  const Blocking wait = until_ready(call, socket, POLLOUT);
+  const auto act = [&](Tracee& tracee, const Arguments& arguments) {
+    return unless_error(EAGAIN, tracee.call(call.request.notification.data.nr, arguments));
+  };
+  if (const auto answer = attempt_in_caller(tasks_, thread, {act, 0, {}, wait.on_signal}))
+    return *answer;
+  if (!thread.progress.deadline) thread.progress.deadline = wait.wait.deadline;
+  return wait_to_retry(thread, call, wait.on_signal, EAGAIN);
+}
+
+// After its wait, a second connect gives the result, and leaves the socket as the first would have.
+Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
+  const SharedOpenFile& socket = thread.progress.file;
+  if (!socket->is_internet_socket()) return connect_in_caller(thread, call);
+  const std::optional<Address> peer = internet_address_of(call);
+  if (!peer) return Answer::pass();
+  if (thread.progress.waits == 0) give_port(*socket);
+  const NonBlocking briefly(socket);
   const int error = ::connect(socket->get(), peer->get(), peer->size) == 0 ? 0 : errno;
-  ::fcntl(socket->get(), F_SETFL, flags);
-  if (error != EINPROGRESS && error != EALREADY) return Answer::error(error);
-  thread.progress = 1;
-  return until_ready(call, *std::move(socket), POLLOUT, EINPROGRESS);
+  if (error == EINPROGRESS && has_sent_syn(socket->handle)) {
+    const Address own = own_address_of(*socket);
+    const auto* const own_ipv4 = reinterpret_cast<const sockaddr_in*>(&own.bytes);
+    const auto* const peer_ipv4 = reinterpret_cast<const sockaddr_in*>(&peer->bytes);
+    const bool is_local = socket->domain == AF_INET
+                              ? own_ipv4->sin_addr.s_addr == peer_ipv4->sin_addr.s_addr
+                              : IN6_ARE_ADDR_EQUAL(&own.bytes.sin6_addr, &peer->bytes.sin6_addr);
+    if (is_local) {
+      set_ttl(socket->handle, kIgnoredTtl);
+      dropped_syns_.push_back({thread.process->id, call.integer(0), socket->handle.id(), *peer,
+                               call.now.mono + kSynInterval});
+    }
+  }
+  if (!socket->blocks() || (error != EINPROGRESS && error != EALREADY)) return Answer::error(error);
+  Blocking blocking = wait_for_file(thread, call, socket, POLLOUT);
+  if (blocking.wait.deadline) blocking.on_timeout = -EINPROGRESS;
+  return blocking;
+}
+
+bool SocketCalls::retransmit_syns(Nanos mono) {
+  if (next_retransmit().value_or(Nanos::max()) > mono) return false;
+  std::erase_if(dropped_syns_, [&](DroppedSyn& syn) {
+    if (syn.retransmit_at > mono) return false;
+    const auto process = tasks_.processes().find(syn.process);
+    if (process == tasks_.processes().end() || process->second.has_ended) return true;
+    const std::optional<Handle> socket =
+        Caller(process->second.pid, process->second.pidfd.get()).fetch(syn.fd);
+    if (!socket || socket->id() != syn.socket || !has_sent_syn(*socket)) return true;
+    // The socket keeps its port, since it was bound to it.
+    const int flags = ::fcntl(socket->get(), F_GETFL);
+    ::fcntl(socket->get(), F_SETFL, flags | O_NONBLOCK);
+    set_ttl(*socket, kDefaultTtl);
+    const sockaddr nobody{AF_UNSPEC, {}};
+    const bool is_reset = ::connect(socket->get(), &nobody, sizeof nobody) == 0;
+    const bool is_sent = is_reset && ::connect(socket->get(), syn.peer.get(), syn.peer.size) != 0;
+    ::fcntl(socket->get(), F_SETFL, flags);
+    syn.retransmit_at = mono + kSynInterval;
+    if (!is_sent || !has_sent_syn(*socket)) return true;
+    set_ttl(*socket, kIgnoredTtl);
+    return false;
+  });
+  return true;
+}
+
+std::optional<Nanos> SocketCalls::next_retransmit() const {
+  if (dropped_syns_.empty()) return std::nullopt;
+  return std::ranges::min(dropped_syns_, {}, &DroppedSyn::retransmit_at).retransmit_at;
+}
+
+Answer SocketCalls::serve_setsockopt(const TimedCall& call, const OpenFile& socket) {
+  const int level = call.integer(1);
+  const int option = call.integer(2);
+  if (level == SOL_SOCKET) {
+    may_pass_credentials_ = may_pass_credentials_ || option == SO_PASSCRED || option == kPassPidfd;
+    constexpr std::array kStampOptions{SO_TIMESTAMP_OLD,    SO_TIMESTAMP_NEW,
+                                       SO_TIMESTAMPNS_OLD,  SO_TIMESTAMPNS_NEW,
+                                       SO_TIMESTAMPING_OLD, SO_TIMESTAMPING_NEW};
+    may_stamp_packets_ = may_stamp_packets_ || std::ranges::count(kStampOptions, option) > 0;
+  }
+  if (level == SOL_SOCKET && option == SO_LINGER && socket.is_internet_socket()) {
+    // close() would wait in the kernel. Without the option, it sends the data all the same.
+    const linger given = call.caller.load<linger>(call.argument(3)).value_or(linger{});
+    if (given.l_onoff == 0 || given.l_linger == 0) return Answer::pass();
+    unmodelled_.note(call.caller, "SO_LINGER with a timeout");
+    return result_of(0);
+  }
+  const bool is_low_water_mark = level == SOL_SOCKET && option == SO_RCVLOWAT;
+  if (!is_low_water_mark && !is_idle_option(socket, level, option)) return Answer::pass();
+  const std::optional<int> value = call.caller.load<int>(call.argument(3));
+  if (!value || call.integer(4) < static_cast<int>(sizeof(int))) return Answer::pass();
+  // A reader that does not block is prepared for fewer bytes.
+  if (is_low_water_mark && *value > 1 && socket.blocks())
+    unmodelled_.note(call.caller, "SO_RCVLOWAT on a blocking socket");
+  if (!is_idle_option(socket, level, option)) return Answer::pass();
+  const bool is_flag = level == SOL_SOCKET ? option == SO_KEEPALIVE : option == TCP_CORK;
+  idle_options_[{socket.handle.id(), level, option}] = is_flag && *value != 0 ? 1 : *value;
+  return result_of(0);
+}
+
+Answer SocketCalls::serve_getsockopt(const TimedCall& call, const OpenFile& socket) const {
+  const auto known = idle_options_.find({socket.handle.id(), call.integer(1), call.integer(2)});
+  constexpr socklen_t kSize = sizeof(int);
+  if (known == idle_options_.end() ||
+      call.caller.load<socklen_t>(call.argument(4)).value_or(0) < kSize)
+    return Answer::pass();
+  const bool is_stored = call.caller.store(call.argument(3), known->second) &&
+                         call.caller.store(call.argument(4), kSize);
+  return result_of(is_stored ? 0 : -EFAULT);
 }
 
 }  // namespace cluster::supervision

@@ -1,33 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reading and writing on sockets and pipes under the scheduler. The kernel performs a call only
-// when it cannot block.
+// Connections, ports and socket options under the scheduler. The kernel would choose ports and
+// listeners at random, and run timers in real time.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <tuple>
+#include <vector>
+
+#include <netinet/in.h>
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
 namespace cluster::supervision {
 
-// Whether serve_stream_call() is for this call, if its first argument is no regular file.
-bool may_wait_for_stream(Syscall call);
-Served serve_stream_call(Thread& thread, const TimedCall& call, Handle file);
-
-// The kernel would choose ephemeral ports nondeterministically.
-class Ports {
+class SocketCalls {
  public:
-  explicit Ports(std::uint64_t seed) : next_(seed) {}
+  SocketCalls(Tasks& tasks, Unmodelled& unmodelled, std::uint64_t seed)
+      : tasks_(tasks), unmodelled_(unmodelled), next_port_(seed) {}
 
-  Answer serve_bind(const TimedCall& call);
-  Served serve_connect(Thread& thread, const TimedCall& call);
+  // For the calls of Handler::sockets.
+  Served serve(Thread& thread, const TimedCall& call);
+  // Binds an internet socket that has no port yet.
+  void give_port(const OpenFile& socket);
+
+  std::uint64_t listen_calls() const { return listen_calls_; }
+  // Whether any socket of the node has asked for it.
+  bool may_pass_credentials() const { return may_pass_credentials_; }
+  bool may_stamp_packets() const { return may_stamp_packets_; }
+
+  // A full backlog drops a SYN from the same node, which passes no Flows that could retransmit it.
+  // Returns whether one was due.
+  bool retransmit_syns(Nanos mono);
+  std::optional<Nanos> next_retransmit() const;
 
  private:
-  struct Address;
-  static std::optional<Address> internet_address_of(const TimedCall& call);
-  bool bind_to_next_port(const Handle& socket, Address address);
+  // The family and the port have the same offset in IPv4 and IPv6.
+  struct Address {
+    const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&bytes); }
 
-  std::uint64_t next_;
+    sockaddr_in6 bytes{};
+    socklen_t size = sizeof bytes;
+  };
+  // It keeps no copy, which would outlive a close.
+  struct DroppedSyn {
+    pid_t process = 0;  // its `id`
+    int fd = -1;
+    node::FileId socket = 0;
+    Address peer;
+    Nanos retransmit_at{};
+  };
+
+  static std::optional<Address> internet_address_of(const TimedCall& call);
+  static Address own_address_of(const OpenFile& socket);
+  bool bind_to_next_port(const OpenFile& socket, Address address);
+  static void steer_reused_port(const Caller& caller, const OpenFile& socket);
+  Answer serve_bind(const TimedCall& call, const OpenFile& socket);
+  Answer serve_listen(const TimedCall& call, const OpenFile& socket);
+  Served serve_accept(Thread& thread, const TimedCall& call);
+  Served serve_connect(Thread& thread, const TimedCall& call);
+  Served connect_in_caller(Thread& thread, const TimedCall& call);
+  Answer serve_setsockopt(const TimedCall& call, const OpenFile& socket);
+  Answer serve_getsockopt(const TimedCall& call, const OpenFile& socket) const;
+
+  Tasks& tasks_;
+  Unmodelled& unmodelled_;
+  std::uint64_t next_port_;
+  std::uint64_t listen_calls_ = 0;
+  std::vector<DroppedSyn> dropped_syns_;
+  std::map<std::tuple<node::FileId, int, int>, int> idle_options_;  // by socket, level and option
+  bool may_pass_credentials_ = false;
+  bool may_stamp_packets_ = false;
 };
 
 }  // namespace cluster::supervision

@@ -10,7 +10,10 @@
 #include <unordered_map>
 #include <vector>
 
+#include "orchestrator/supervisor/serial/watchdog.h"
 #include "orchestrator/supervisor/time/timed_call.h"
+#include "orchestrator/supervisor/tracee.h"
+#include "orchestrator/supervisor/unmodelled.h"
 
 namespace cluster::supervision {
 
@@ -21,38 +24,72 @@ struct Family {
   std::vector<std::uint64_t> calls{};  // how many were trapped, by their number
 };
 
-// In place of a signalfd.
-struct SignalPipe {
-  std::uint64_t signals = 0;
-  proxy::Descriptor writer{};
-};
-
 // `pid` and `tid` are in squall's PID namespace. `id` is that in the node's PID namespace, and the
 // same in each run.
 struct Process {
+  void forget_descriptor(int fd) {
+    files.erase(fd);
+    if (static_cast<std::size_t>(fd) < plain_sockets.size())
+      plain_sockets.reset(static_cast<std::size_t>(fd));
+  }
+  void forget_descriptors() {
+    files.clear();
+    plain_sockets.reset();
+  }
+
   pid_t pid = 0;
   pid_t id = 0;
   pid_t parent = 0;
+  pid_t memory = 0;  // the `pid` of the process whose address space it has
   Family* family = nullptr;
   proxy::Descriptor pidfd{};
+  bool is_go = false;
+  std::optional<ThreadId> dozing_monitor{};  // see short_sleeps.h
   bool has_ended = false;
-  bool is_settled = false;                   // the others have learnt of its end
-  bool has_new_program = false;              // whose first call has not been served
-  std::optional<ThreadId> vfork_parent{};    // it sleeps until this process execs or exits
-  std::map<int, SignalPipe> signal_pipes{};  // by the descriptor in the process
+  bool is_settled = false;                 // the others have learnt of its end
+  bool has_new_program = false;            // whose first call has not been served
+  std::optional<ThreadId> vfork_parent{};  // it sleeps until this process execs or exits
+  OpenFiles files{};
+  PlainSockets plain_sockets{};
+  Watchdog::Record record{};
+};
+
+// What a call keeps from one attempt to the next.
+struct CallProgress {
+  SharedOpenFile file{};  // it keeps its files, whatever happens to their descriptors
+  SharedOpenFile other_file{};
+  std::uint64_t done = 0;  // bytes or messages
+  unsigned waits = 0;
+  bool has_queued = false;  // behind those that waited before it
+  pid_t lock_owner = 0;     // the `id` of the process for whose record lock it waits
+  std::optional<Deadline> deadline{};
+  // An attempt by ptrace has found that it must wait, and the thread makes the call anew for that.
+  bool is_restarting = false;
 };
 
 struct Thread {
-  Caller caller() const { return Caller(tid, process->pidfd.get()); }
+  Caller caller() const { return Caller(tid, process->pidfd.get(), &process->files); }
+  Syscall syscall() const { return rule->call; }
+
+  // Where it was, if it has made no call of its own.
+  struct Parked {
+    Registers registers{};
+    std::optional<std::size_t> cycle{};  // the length of its spin, if it was in one
+  };
 
   ThreadId id = 0;
   pid_t tid = 0;
   Process* process = nullptr;
   Request request{};
-  Syscall syscall = Syscall::foreign;
+  const SyscallRule* rule = &kForeignCall;
   bool is_in_vfork = false;
   bool may_have_signal = false;
-  std::uint64_t progress = 0;  // of a call that the supervisor performs in parts
+  bool is_suspended = false;      // it is stopped for a tracer, and will make its call anew
+  unsigned yields = 0;            // since its last call of another kind
+  bool yields_when_idle = false;  // it has yielded many times, and then blocked
+  CallProgress progress{};
+  std::unique_ptr<Tracee> tracee{};  // from Tasks::stop() until Tasks::run()
+  std::optional<Parked> parked{};
 };
 
 // The functions throw HarnessError if a thread does not block, Unreachable and std::system_error.
@@ -60,10 +97,13 @@ class Tasks {
  public:
   struct Events {
     std::function<void(Thread&)> on_trapped;  // not for the thread of run()
-    std::function<void(ThreadId)> on_gone;
+    std::function<void(ThreadId)> on_gone;    // or a signal handler has replaced its held call
+    std::function<void(const Process&)> on_exec;
+    std::function<void(ThreadId, bool)> on_suspended;
   };
 
-  Tasks(Filter& filter, Events events) : filter_(filter), events_(std::move(events)) {}
+  Tasks(Filter& filter, Unmodelled& unmodelled, Events events)
+      : filter_(filter), unmodelled_(unmodelled), events_(std::move(events)) {}
 
   // `pid` is a new child that enters the filter. Returns null if it ends before that.
   Family* adopt(pid_t pid, int number);
@@ -73,19 +113,33 @@ class Tasks {
   // Answers the thread's call, and returns when all threads are blocked again. Returns whether this
   // one has made another call.
   bool run(Thread& thread, const Answer& answer);
+  // Stops a thread that is about to get its answer, which must be a result. Null if it has a
+  // tracer.
+  Tracee* try_stop(Thread& thread);
+  Tracee& stop(Thread& thread);
+  // For a thread to which another one has attached with ptrace: lets it stop, and keeps its call.
+  void suspend(Thread& thread);
+  // Call it when its tracer has let it go.
+  void await_resumed(Thread& thread);
   // After a signal, a thread wakes in the kernel, and then blocks again or dies with its process.
-  // Returns a fresh Caller for it, or nothing after its death.
+  // Returns a fresh Caller for it, or nothing after its death or while it is suspended.
   std::optional<Caller> await_blocked(Thread& thread);
   void kill(Process& process);
 
   Thread* find(ThreadId id);
+  const std::map<ThreadId, Thread>& threads() const { return threads_; }
   std::vector<ThreadId> thread_ids() const;
   std::map<pid_t, Process>& processes() { return processes_; }  // by `id`
   std::vector<Process*> pop_ended() { return std::exchange(ended_, {}); }
 
  private:
+  void note_clone(Thread& thread);
+  void resume(Thread& thread, const Answer& answer);
   void await_calls(Family& family);
-  void receive(Family& family);
+  void attend(Watchdog& watchdog);
+  void interrupt(Thread& thread, Watchdog::Advice advice);
+  void announce_trapped();
+  bool receive(Family& family);
   Thread& add_thread(Family& family, pid_t tid);
   Process& add_process(Family& family, const Caller& caller);
   void await_exit(Thread& thread);
@@ -96,6 +150,7 @@ class Tasks {
   void remove(Thread& thread);
 
   Filter& filter_;
+  Unmodelled& unmodelled_;
   Events events_;
   std::list<Family> families_;
   std::map<pid_t, Process> processes_;
@@ -108,6 +163,7 @@ class Tasks {
   std::vector<ThreadId> trapped_;
   const Process* cloning_ = nullptr;  // a new thread is on its way from this process
   std::optional<ThreadId> vforking_;
+  pid_t cloned_memory_ = 0;  // if a new process would share it
 };
 
 }  // namespace cluster::supervision

@@ -1,22 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/serial/watchdog.h"
 
+#include <ctime>
 #include <sstream>
-#include <utility>
 
 #include <fmt/format.h>
 
-#include "node/process/proc_fs.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/filter.h"
 
 namespace cluster::supervision {
 namespace {
 
-constexpr std::chrono::seconds kMaxCpuTime{5};  // between two calls
-constexpr int kMaxPollsAsleep = 10;
-constexpr int kMaxPollsForNewThread = 150;
+// Single steps are slow, so ordinary computations are left alone for a while. A preemption outside
+// a cycle may not repeat, so it is the last resort.
+constexpr std::chrono::milliseconds kFirstLook{100};
+constexpr std::chrono::seconds kMaxCpuTime{3};
+constexpr int kMaxPollsAsleep = 2'000 / Watchdog::kPollIntervalMs;
+constexpr int kMaxPollsInKernel = 30'000 / Watchdog::kPollIntervalMs;  // a real disk may be slow
 constexpr const char* kAdvice = "That is no verdict on it. Run it in real time, without --simulate";
+
+// Only one of its threads runs.
+std::chrono::nanoseconds cpu_time_of(pid_t process) {
+  clockid_t clock = 0;
+  timespec time{};
+  if (::clock_getcpuclockid(process, &clock) != 0 || ::clock_gettime(clock, &time) != 0)
+    throw Unreachable("read the CPU time of a process");
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
 
 }  // namespace
 
@@ -26,33 +37,40 @@ void refuse_to_simulate(const Caller& caller, const std::string& what) {
                                            Caller(caller.process()).name(), what, kAdvice));
 }
 
-void Watchdog::poll_thread(pid_t tid, int last_call) try {
-  if (tid == 0) {
-    if (++looks_ < kMaxPollsForNewThread) return;
-    throw evidence::HarnessError(fmt::format(
-        "a program has called clone, but no new thread has made a system call. The call has "
-        "probably failed at a limit of the machine. {}",
-        kAdvice));
-  }
+void Watchdog::poll_new_thread() {
+  if (++polls_ < kMaxPollsInKernel) return;
+  throw evidence::HarnessError(fmt::format(
+      "a program has called clone, but no new thread has made a system call. The call has "
+      "probably failed at a limit of the machine. {}",
+      kAdvice));
+}
+
+Watchdog::Advice Watchdog::poll_thread(pid_t tid, pid_t process, Record record) try {
   const Caller caller(tid);
-  const std::chrono::milliseconds busy =
-      node::time_of_ticks(node::thread_stat(tid).value_or(node::TaskStat{}).own_ticks);
-  if (busy - busy_before_.value_or(busy) > kMaxCpuTime) {
-    refuse_to_simulate(caller, fmt::format("has computed for {} s since its system call {}. It "
-                                           "probably spins until another thread acts, and in the "
-                                           "simulator none runs meanwhile",
-                                           kMaxCpuTime.count(), syscall_name(last_call)));
+  const char state = caller.state();
+  const std::string call = state == 'R' ? "" : state + caller.text_of("syscall");
+  polls_ = !call.empty() && sleeps_in_ == call ? polls_ + 1 : 0;
+  sleeps_in_ = call;
+  if (polls_ >= (state == 'D' ? kMaxPollsInKernel : kMaxPollsAsleep)) {
+    int number = -1;
+    std::istringstream(call.substr(1)) >> number;
+    refuse_to_simulate(caller, state == 'T' || state == 't' || number < 0
+                                   ? "has been stopped, which squall does not model"
+                                   : fmt::format("waits in the system call {}, in a way that "
+                                                 "squall does not model",
+                                                 syscall_name(number)));
   }
-  if (!busy_before_) busy_before_ = busy;
-  const std::string call = caller.state() == 'S' ? caller.text_of("syscall") : "";
-  looks_ = std::exchange(sleeps_in_, call) == call ? looks_ + 1 : 0;
-  int number = 0;
-  if (looks_ >= kMaxPollsAsleep && std::istringstream(call) >> number) {
-    refuse_to_simulate(caller, fmt::format("waits in the system call {}, in a way that squall "
-                                           "does not model",
-                                           syscall_name(number)));
-  }
+  const std::chrono::nanoseconds now = cpu_time_of(process);
+  if (!busy_before_) busy_before_ = now;
+  if (!look_at_) look_at_ = record.has_spun ? std::chrono::milliseconds(0) : kFirstLook;
+  const std::chrono::nanoseconds busy = now - *busy_before_;
+  if (state != 'R') return Advice::wait;
+  if (record.was_preempted || busy >= kMaxCpuTime) return Advice::preempt;
+  if (busy < *look_at_) return Advice::wait;
+  look_at_ = std::max<std::chrono::nanoseconds>(4 * busy, kFirstLook);
+  return Advice::look_for_cycle;
 } catch (const Unreachable&) {  // it is ending
+  return Advice::wait;
 }
 
 }  // namespace cluster::supervision

@@ -49,6 +49,12 @@ void ClockPage::advance_to(ClockReading time) {
   data_->wall_offset = time.wall_offset.count();
 }
 
+void ClockPage::allow_plain_calls(std::uint64_t count, Nanos until, const PlainSockets& sockets) {
+  data_->free_calls.store(static_cast<std::int64_t>(count), std::memory_order_relaxed);
+  data_->free_until.store(until.count(), std::memory_order_relaxed);
+  data_->plain_sockets = sockets;
+}
+
 // The true time is read within the change, so that no reader has seen a later time.
 void ClockPage::run(ClockReading from, double rate) {
   ++data_->version;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <bitset>
 #include <cstdint>
 
 #include "orchestrator/supervisor/time/wait_queue.h"
@@ -12,6 +13,11 @@
 namespace cluster::supervision {
 
 enum class ClockUse : std::uint8_t { real_time, virtual_time };
+
+// The descriptors of a process that are known to be non-blocking stream sockets. A read, write or
+// writev on one is a plain call: it needs nothing of the supervisor, and takes a fixed time.
+using PlainSockets = std::bitset<256>;
+inline constexpr Nanos kPlainCallCost{5000};
 
 // Nanoseconds. In real time the clock shows mono + (true time - since) * rate / 2^20. In virtual
 // time it shows `mono`, and each reading adds a little, so that a busy-wait on it ends.
@@ -25,6 +31,10 @@ struct ClockData {
   std::atomic<std::int64_t> since{};
   std::atomic<std::int64_t> end_of_turn{};  // a later reading yields to the scheduler
   std::atomic<std::int64_t> per_reading{};
+  // In virtual time, Go's runtime makes so many plain calls without a trap, until this time.
+  std::atomic<std::int64_t> free_calls{};
+  std::atomic<std::int64_t> free_until{};
+  PlainSockets plain_sockets{};
 };
 
 // Of the machine.
@@ -45,6 +55,11 @@ class ClockPage {
   void advance_by(Nanos time) { data_->mono += time.count(); }
   void end_turn_at(Nanos mono) { data_->end_of_turn = mono.count(); }
   void add_per_reading(Nanos time) { data_->per_reading = time.count(); }
+  void allow_plain_calls(std::uint64_t count, Nanos until, const PlainSockets& sockets);
+  // Withdraws them, and returns how many are left.
+  std::uint64_t take_plain_calls() {
+    return static_cast<std::uint64_t>(data_->free_calls.exchange(0));
+  }
 
   // Real time: from now on the clock runs at this rate, from `from` if that is ahead of it.
   void run(ClockReading from, double rate);

@@ -53,11 +53,10 @@ void HeldCalls::poll_descriptors() {
   watch(polled_);
   if (polled_.empty() || ::poll(polled_.data(), polled_.size(), 0) <= 0) return;
   auto next = polled_.begin();
-  for (const auto& [thread, held] : held_) {
+  for (auto& [thread, held] : held_) {
     if (held.cause != Cause::none) continue;
     const auto first = std::exchange(next, next + std::ssize(held.blocking.descriptors));
-    if (std::any_of(first, next, [](const pollfd& one) { return one.revents != 0; }))
-      wake(thread, Cause::descriptor);
+    if (held.blocking.is_ended_by({first, next})) wake(thread, Cause::descriptor);
   }
 }
 
@@ -68,9 +67,20 @@ std::size_t HeldCalls::wake_futex(const Futex& futex, std::size_t most) {
   return std::min(threads.size(), most);
 }
 
+void HeldCalls::left_to_kernel(ThreadId thread, const std::optional<Futex>& futex) {
+  in_kernel_.erase(thread);
+  if (futex) in_kernel_.emplace(thread, *futex);
+}
+
+bool HeldCalls::kernel_may_wait_on(const Futex& futex) const {
+  return std::ranges::any_of(in_kernel_, [&futex](const auto& waiter) {
+    return waiter.second.process == futex.process && waiter.second.address == futex.address;
+  });
+}
+
 // A waiter that should be requeued is woken instead, as futex(2) allows.
 std::optional<Answer> HeldCalls::wake_futexes(const TimedCall& call) {
-  const int process = (call.integer(1) & FUTEX_PRIVATE_FLAG) != 0 ? call.process : Futex::kShared;
+  const int process = (call.integer(1) & FUTEX_PRIVATE_FLAG) != 0 ? call.memory : Futex::kShared;
   Futex futex{process, call.argument(0)};
   std::size_t most = SIZE_MAX;
   switch (call.integer(1) & FUTEX_CMD_MASK) {
@@ -93,8 +103,11 @@ std::optional<Answer> HeldCalls::wake_futexes(const TimedCall& call) {
       return std::nullopt;
   }
   const auto woken = static_cast<std::int64_t>(wake_futex(futex, most));
-  // In real time, waits without a timeout are in the kernel.
-  return call.use == ClockUse::real_time ? Answer::pass() : result_of(woken);
+  // In real time, a process outside this supervisor's reach may wait for a shared futex.
+  const bool has_more =
+      kernel_may_wait_on(futex) || (call.use == ClockUse::real_time && process == Futex::kShared);
+  return has_more && (process == Futex::kShared || std::cmp_less(woken, most)) ? Answer::pass()
+                                                                               : result_of(woken);
 }
 
 void HeldCalls::wake_changed_futexes() {
@@ -112,8 +125,7 @@ void HeldCalls::notice_signals(ThreadId thread, const Caller& caller) {
   if (found == held_.end()) return;
   const Blocking& blocking = found->second.blocking;
   const Caller::Signals now = caller.signals();
-  if (((now.for_thread | now.for_process) & blocking.awaited_signals) != 0)
-    return wake(thread, Cause::other);
+  if ((now.pending() & blocking.awaited_signals) != 0) return wake(thread, Cause::other);
   if (blocking.on_signal != 0 && caller.is_signalled()) wake(thread, Cause::signal);
 }
 
@@ -124,10 +136,17 @@ void HeldCalls::serve_again(ThreadId thread) {
 std::optional<Answer> HeldCalls::release(ThreadId thread, ClockReading now) {
   Held& waiting = held_.at(thread);
   RAFT_ASSERT(waiting.cause != Cause::none);
-  if (waiting.cause == Cause::descriptor && !waiting.blocking.has_ready_descriptor()) {
-    waiting.cause = Cause::none;
-    queue_.add(thread, waiting.blocking.wait);
-    return std::nullopt;
+  std::int64_t events = 0;
+  if (waiting.cause == Cause::descriptor) {
+    Blocking& blocking = waiting.blocking;
+    if (blocking.takes_events)
+      events = take_epoll_events(caller_of(*waiting.request), *waiting.request,
+                                 *blocking.watched.front().file);
+    if (blocking.takes_events ? events == 0 : !blocking.has_ready_descriptor()) {
+      waiting.cause = Cause::none;
+      queue_.add(thread, blocking.wait);
+      return std::nullopt;
+    }
   }
   const Held held = std::move(held_.extract(thread).mapped());
   const Blocking& blocking = held.blocking;
@@ -137,6 +156,11 @@ std::optional<Answer> HeldCalls::release(ThreadId thread, ClockReading now) {
     store_time_left(caller, *held.request, held.syscall,
                     held.cause == Cause::timeout ? Nanos{} : left);
   }
+  const bool is_cut_short =
+      held.cause == Cause::signal || (held.cause == Cause::timeout && blocking.on_timeout != 0);
+  if (is_cut_short && blocking.control_size_at != 0)
+    caller.store(blocking.control_size_at, std::size_t{0});
+  if (is_cut_short && blocking.transferred != 0) return result_of(blocking.transferred);
   switch (held.cause) {
     case Cause::timeout:
       if (blocking.is_served_again && blocking.on_timeout == 0) return Answer::hold();
@@ -147,6 +171,7 @@ std::optional<Answer> HeldCalls::release(ThreadId thread, ClockReading now) {
     case Cause::signal:
       return Answer::error(blocking.on_signal);
     case Cause::descriptor:
+      if (blocking.takes_events) return result_of(events);
       return blocking.is_served_again ? Answer::hold() : Answer::pass();
     default:
       return Answer::hold();

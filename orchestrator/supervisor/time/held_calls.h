@@ -19,6 +19,8 @@ class HeldCalls {
   void hold(ThreadId thread, const TimedCall& call, Blocking blocking);
   bool holds(ThreadId thread) const { return held_.contains(thread); }
   void forget(ThreadId thread);
+  // In real time, the thread's latest call may wait for this futex in the kernel, or for none.
+  void left_to_kernel(ThreadId thread, const std::optional<Futex>& futex);
 
   // The events.
   void expire(ClockReading now);
@@ -51,8 +53,10 @@ class HeldCalls {
 
   void wake(ThreadId thread, Cause cause);
   std::size_t wake_futex(const Futex& futex, std::size_t most);
+  bool kernel_may_wait_on(const Futex& futex) const;
 
   std::map<ThreadId, Held> held_;
+  std::map<ThreadId, Futex> in_kernel_;
   WaitQueue queue_;
   std::vector<ThreadId> woken_;
   std::vector<pollfd> polled_;  // keeps its memory

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/time/node_clock.h"
 
-#include <linux/futex.h>
-
+#include "orchestrator/supervisor/socket_messages.h"
+#include "orchestrator/supervisor/time/file_times.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace cluster::supervision {
 
 Served NodeClock::serve(const TimedCall& call) {
-  if (Timers::serves(call.syscall)) return timers.serve(call);
+  if (call.handler == Handler::timers) return timers.serve(call);
+  if (call.handler == Handler::file_times) return serve_file_times(call, timestamps);
+  if (call.handler == Handler::packet_times) return serve_packet_times(call, timestamps);
   switch (call.syscall) {
     case Syscall::from_vdso:
       if (call.argument(0) != static_cast<std::uint64_t>(VdsoRequest::page)) return result_of(0);
@@ -17,11 +19,12 @@ Served NodeClock::serve(const TimedCall& call) {
     case Syscall::gettimeofday:
     case Syscall::time:
       return serve_clock_read(call);
-    case Syscall::futex: {
-      const int operation = call.integer(1) & FUTEX_CMD_MASK;
-      if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) return serve_wait(call);
+    case Syscall::adjtimex:
+    case Syscall::clock_adjtime:
+      return serve_adjtimex(call);
+    case Syscall::futex:
+      if (waits_on_futex(call.integer(1))) return serve_wait(call);
       return held.wake_futexes(call).value_or(Answer::pass());
-    }
     default:
       return serve_wait(call);
   }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The clock of one node with all that follows it: readings, timed waits and timers. It is the same
-// in real time and under the scheduler.
+// The clock of one node with all that follows it: readings, timed waits, timers and timestamps. It
+// is the same in real time and under the scheduler.
 #pragma once
 
 #include "orchestrator/supervisor/time/held_calls.h"
 #include "orchestrator/supervisor/time/timers.h"
+#include "orchestrator/supervisor/time/timestamps.h"
 
 namespace cluster::supervision {
 
@@ -14,9 +15,10 @@ struct NodeClock {
   // On the node's monotonic clock.
   std::optional<Nanos> next_deadline() const;
 
-  ClockPage page;
-  HeldCalls held;
+  Timestamps& timestamps;
   Timers timers;
+  ClockPage page{};
+  HeldCalls held{};
 };
 
 }  // namespace cluster::supervision

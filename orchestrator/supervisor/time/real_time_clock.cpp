@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "node/process/proc_fs.h"
+#include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 namespace cluster::supervision {
@@ -27,6 +29,16 @@ raft::Time in_microseconds(Nanos time) {
   return std::chrono::ceil<raft::Time>(time);
 }
 
+bool sends_signal(Syscall call) {
+  return call == Syscall::kill || call == Syscall::tgkill || call == Syscall::tkill ||
+         call == Syscall::pidfd_send_signal;
+}
+
+bool polls_descriptors(Syscall call) {
+  return call == Syscall::epoll_wait || call == Syscall::epoll_pwait || call == Syscall::poll ||
+         call == Syscall::ppoll || call == Syscall::select || call == Syscall::pselect;
+}
+
 }  // namespace
 
 RealTimeClock::RealTimeClock(const std::filesystem::path& host) : host_(id_of_path(host)) {
@@ -38,9 +50,10 @@ void RealTimeClock::reset() {
   steer_at_ = Nanos::max();
   threads_.clear();
   with_signalfd_.clear();
-  clock_.timers = {};
+  clock_.timers.clear();
   clock_.page.reset();
   wall_offset_ = clock_.page.read().wall_offset;
+  if (!timestamps_.are_true()) timestamps_.on_steered(clock_.page.read().wall(), 1);
 }
 
 void RealTimeClock::set(const node::SetClock& clock) {
@@ -56,8 +69,9 @@ void RealTimeClock::steer() {
   const raft::Duration span = drifts ? raft::Duration(kSteerInterval) : std::chrono::seconds(1);
   const node::Instant shown = machine_.at(now, {});
   const raft::Duration ahead = machine_.at(now + span, {}).mono - shown.mono;
-  clock_.page.run({shown.mono, wall_offset_ + shown.wall - shown.mono},
-                  static_cast<double>(ahead.count()) / static_cast<double>(span.count()));
+  const double rate = static_cast<double>(ahead.count()) / static_cast<double>(span.count());
+  clock_.page.run({shown.mono, wall_offset_ + shown.wall - shown.mono}, rate);
+  timestamps_.on_steered(clock_.page.read().wall(), rate);
   steer_at_ = drifts ? Nanos(now + span) : Nanos::max();
 }
 
@@ -73,53 +87,110 @@ const RealTimeClock::Thread& RealTimeClock::thread_of(const Caller& caller) {
   if (const auto known = threads_.find(caller.thread()); known != threads_.end())
     return known->second;
   const auto program = id_of_path("/proc/" + std::to_string(caller.thread()) + "/exe");
+  // The child of a fork has its parent's descriptors.
+  if (with_signalfd_.contains(caller.parent()) &&
+      program == id_of_path("/proc/" + std::to_string(caller.parent()) + "/exe"))
+    with_signalfd_.insert(caller.process());
   return threads_[caller.thread()] = {caller.process(), program == host_};
+}
+
+// A child of a fork may have made no trapped call yet.
+std::vector<pid_t> RealTimeClock::processes() const {
+  std::multimap<pid_t, pid_t> children;
+  node::TaskIds ids = node::TaskIds::of_processes();
+  while (const std::optional<pid_t> pid = ids.next()) {
+    if (const auto stat = node::process_stat(*pid)) children.emplace(stat->parent, *pid);
+  }
+  // Each of squall's descendants, and whether it is of this node.
+  std::vector<std::pair<pid_t, bool>> below{{::getpid(), false}};
+  std::vector<pid_t> own;
+  while (!below.empty()) {
+    const auto [pid, has_own_parent] = below.back();
+    below.pop_back();
+    const bool is_own = has_own_parent || threads_.contains(pid);
+    if (is_own) own.push_back(pid);
+    for (auto [child, end] = children.equal_range(pid); child != end; ++child)
+      below.emplace_back(child->second, is_own);
+  }
+  return own;
+}
+
+bool RealTimeClock::patch_code(const Waiting& waiting, const Caller& caller, pid_t process) {
+  if (waiting.rule->call == Syscall::arch_prctl && patch_vdso(caller, ClockUse::real_time))
+    clock_.timers.on_exec(process);
+  std::unique_ptr<Tracee> tracee;
+  replace_tsc_reads(caller, ClockUse::real_time, [&] {
+    if (!tracee) tracee = Tracee::of_held(waiting.request, nullptr);
+    return tracee.get();
+  });
+  if (tracee) tracee->finish(-kRestartInAnyCase);
+  return !tracee;
 }
 
 bool RealTimeClock::is_left_to_kernel(const Blocking& blocking, ClockReading now) const {
   const std::optional<Deadline>& deadline = blocking.wait.deadline;
+  if (blocking.is_served_again) return false;
   if (!deadline) return true;
   // The kernel would take an absolute time for one of its own clock.
   return deadline->is_relative && deadline->at - now.mono <= kShortWait &&
          clock_.page.has_true_rate();
 }
 
-Answer RealTimeClock::attempt(Waiting& waiting) try {
+std::optional<Answer> RealTimeClock::attempt(Waiting& waiting) try {
   const Caller caller(static_cast<pid_t>(waiting.request.notification.pid));
-  // Each program makes this call when it sets up its first thread, before it reads the time.
-  const bool may_be_new = waiting.syscall == Syscall::arch_prctl;
-  if (may_be_new) threads_.erase(caller.thread());
+  const Syscall syscall = waiting.rule->call;
+  if (syscall == Syscall::arch_prctl) threads_.erase(caller.thread());  // it may be a new program
   const Thread thread = thread_of(caller);
-  if (waiting.syscall == Syscall::kill || waiting.syscall == Syscall::tgkill ||
-      waiting.syscall == Syscall::tkill)
-    signalled_until_ = true_time().mono + kSignalDeliveryWindow;
+  if (sends_signal(syscall)) signalled_until_ = true_time().mono + kSignalDeliveryWindow;
+  clock_.held.left_to_kernel(caller.thread(), std::nullopt);
   if (thread.is_of_host) return Answer::pass();
   // A poll from another process would take the events of a signalfd away.
-  if (waiting.syscall == Syscall::signalfd || waiting.syscall == Syscall::signalfd4)
+  if (syscall == Syscall::signalfd || syscall == Syscall::signalfd4)
     with_signalfd_.insert(thread.process);
-  const bool polls = waiting.syscall >= Syscall::epoll_wait && waiting.syscall <= Syscall::pselect;
-  if (polls && with_signalfd_.contains(thread.process)) return Answer::pass();
-  if (may_be_new) patch_vdso(caller, ClockUse::real_time);
-  const TimedCall call{waiting.request, waiting.syscall,     caller,
-                       thread.process,  ClockUse::real_time, clock_.page.read()};
+  if (polls_descriptors(syscall) && with_signalfd_.contains(thread.process)) return Answer::pass();
+  if (waiting.rule->handler == Handler::code) {
+    if (!patch_code(waiting, caller, thread.process)) return std::nullopt;
+    return Answer::pass();
+  }
+  if (waiting.rule->handler == Handler::retried) {
+    const bool is_queue = syscall == Syscall::mq_timed;
+    if (waiting.request.notification.data.args[is_queue ? 4 : 3] != 0 && !timestamps_.are_true())
+      unmodelled_.note(caller,
+                       is_queue ? "a timeout on a POSIX message queue during a clock fault"
+                                : "a timeout on a priority-inheritance mutex during a clock fault");
+    return Answer::pass();
+  }
+  const TimedCall call{waiting.request,
+                       syscall,
+                       caller,
+                       thread.process,
+                       ClockUse::real_time,
+                       clock_.page.read(),
+                       waiting.rule->handler};
   Served served = clock_.serve(call);
   if (const auto* answer = std::get_if<Answer>(&served)) return *answer;
-  if (is_left_to_kernel(std::get<Blocking>(served), call.now)) return Answer::pass();
-  clock_.held.hold(caller.thread(), call, std::get<Blocking>(std::move(served)));
+  auto& blocking = std::get<Blocking>(served);
+  if (is_left_to_kernel(blocking, call.now)) {
+    clock_.held.left_to_kernel(caller.thread(), blocking.wait.futex);
+    return Answer::pass();
+  }
+  clock_.held.hold(caller.thread(), call, std::move(blocking));
   return Answer::hold();
 } catch (const Unreachable& error) {
-  if (!waiting.request.is_alive()) return Answer::pass();
+  // No timestamp is worth ending the run for.
+  if (!waiting.request.is_alive() || waiting.rule->handler == Handler::file_times)
+    return Answer::pass();
   throw std::runtime_error(
       std::string("a process forbids tracing, so it cannot get a clock of its own: ") +
       error.what());
 }
 
-void RealTimeClock::serve(const Request& request, Syscall syscall) {
+void RealTimeClock::serve(const Request& request, const SyscallRule& rule) {
   const auto thread = static_cast<pid_t>(request.notification.pid);
   clock_.held.forget(thread);  // execve gives the leader's TID to another thread
-  const Answer answer = attempt(waiting_[thread] = {request, syscall});
-  if (answer.kind != Answer::Kind::hold) {
-    send_answer(request, answer);
+  const std::optional<Answer> answer = attempt(waiting_[thread] = {request, &rule});
+  if (!answer || answer->kind != Answer::Kind::hold) {
+    if (answer) send_answer(request, *answer);
     waiting_.erase(thread);
   }
   release_woken();
@@ -147,9 +218,13 @@ void RealTimeClock::poll_threads(bool at_all) {
     return true;
   });
   try {
+    // One thread shows whether its process has a signal, which any of them may get.
+    std::map<pid_t, bool> has_signal;
     for (const auto& [thread, waiting] : waiting_) {
       const Caller caller(thread);
-      if (at_all || thread_of(caller).process == thread) clock_.held.notice_signals(thread, caller);
+      const auto [process, is_first] = has_signal.try_emplace(thread_of(caller).process, at_all);
+      if (is_first && caller.signals().for_process != 0) process->second = true;
+      if (is_first || process->second) clock_.held.notice_signals(thread, caller);
     }
     clock_.held.wake_changed_futexes();
   } catch (const Unreachable&) {  // one was killed just now; the next poll reaches the others
@@ -168,7 +243,7 @@ void RealTimeClock::tend() {
     poll_at_ = now + kSignalPollInterval;
     poll_threads(now < signalled_until_);
   }
-  if (clock_.timers.fire(clock_.page.read())) {
+  if (clock_.timers.fire(clock_.page.read()).signal) {
     poll_at_ = now;
     signalled_until_ = now + kSignalDeliveryWindow;
   }

@@ -25,10 +25,11 @@ class RealTimeClock {
   void forget(const Listener& listener);
 
   // Answers the call, now or later.
-  void serve(const Request& request, Syscall syscall);
+  void serve(const Request& request, const SyscallRule& rule);
   // Call it at wake_at(), and when a descriptor of watch() is ready.
   void tend();
   void notice_signals();
+  void report_unmodelled_to(node::Disk& disk) { unmodelled_.report_to(disk); }
 
   void watch(std::vector<pollfd>& watched) const { clock_.held.watch(watched); }
   std::chrono::microseconds wake_at() const;
@@ -40,12 +41,15 @@ class RealTimeClock {
   };
   struct Waiting {
     Request request;
-    Syscall syscall = Syscall::foreign;
+    const SyscallRule* rule = nullptr;
   };
 
   const Thread& thread_of(const Caller& caller);
-  // Returns Answer::hold() if the call is held.
-  Answer attempt(Waiting& waiting);
+  std::vector<pid_t> processes() const;
+  // Returns false if the request is over, since the thread makes its call anew.
+  bool patch_code(const Waiting& waiting, const Caller& caller, pid_t process);
+  // Nothing if the call needs no answer, and Answer::hold() if it is held.
+  std::optional<Answer> attempt(Waiting& waiting);
   bool is_left_to_kernel(const Blocking& blocking, ClockReading now) const;
   void release_woken();
   void poll_threads(bool at_all);
@@ -58,7 +62,9 @@ class RealTimeClock {
   Nanos steer_at_ = Nanos::max();
   Nanos poll_at_{};
   Nanos signalled_until_{};  // a signal may be on its way to any thread
-  NodeClock clock_;
+  Unmodelled unmodelled_;
+  Timestamps timestamps_{ClockUse::real_time};
+  NodeClock clock_{timestamps_, {unmodelled_, [this] { return processes(); }}};
   std::map<pid_t, Thread> threads_;
   std::map<pid_t, Waiting> waiting_;
   std::set<pid_t> with_signalfd_;  // processes

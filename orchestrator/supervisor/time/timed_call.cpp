@@ -7,7 +7,9 @@
 #include <ctime>
 
 #include <linux/futex.h>
+#include <sys/epoll.h>
 #include <sys/time.h>
+#include <sys/timex.h>
 
 namespace cluster::supervision {
 namespace {
@@ -39,7 +41,7 @@ void set_milliseconds(const TimedCall& call, int timeout, Blocking& blocking) {
 bool await_signals(const TimedCall& call, std::uint64_t signals, Blocking& blocking) {
   blocking.awaited_signals = signals;
   const Caller::Signals now = call.caller.signals();
-  return ((now.for_thread | now.for_process) & signals) == 0;
+  return (now.pending() & signals) == 0;
 }
 
 bool load_mask(const TimedCall& call, std::uint64_t address, Blocking& blocking) {
@@ -65,7 +67,7 @@ bool decode_futex(const TimedCall& call, Blocking& blocking) {
   const bool has_bits = (operation & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET;
   const int clock = (operation & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   blocking.futex_value = static_cast<std::uint32_t>(call.argument(2));
-  blocking.wait.futex = {(operation & FUTEX_PRIVATE_FLAG) != 0 ? call.process : Futex::kShared,
+  blocking.wait.futex = {(operation & FUTEX_PRIVATE_FLAG) != 0 ? call.memory : Futex::kShared,
                          call.argument(0),
                          has_bits ? static_cast<std::uint32_t>(call.argument(5)) : UINT32_MAX};
   blocking.on_timeout = -ETIMEDOUT;
@@ -76,6 +78,7 @@ bool decode_futex(const TimedCall& call, Blocking& blocking) {
 
 bool decode_epoll(const TimedCall& call, Blocking& blocking) {
   set_milliseconds(call, call.integer(3), blocking);
+  blocking.takes_events = call.use == ClockUse::virtual_time;
   return call.integer(2) > 0 && blocking.watch(call.caller, call.integer(0), POLLIN) &&
          (call.syscall == Syscall::epoll_wait || load_mask(call, call.argument(4), blocking));
 }
@@ -119,6 +122,8 @@ bool decode_select(const TimedCall& call, Blocking& blocking) {
       return false;
   }
   constexpr std::array<short, 3> kEventsOfSets{POLLIN, POLLOUT, POLLPRI};
+  constexpr std::array<short, 3> kEndingsOfSets{POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR,
+                                                POLLPRI};  // as in select(2)
   std::vector<std::uint64_t> words = empty_set_of(static_cast<std::uint64_t>(count));
   for (std::size_t set = 0; set < kEventsOfSets.size(); ++set) {
     if (call.argument(1 + set) == 0) continue;
@@ -126,7 +131,8 @@ bool decode_select(const TimedCall& call, Blocking& blocking) {
       return false;
     for (std::size_t fd = 0; fd < words.size() * 64 && std::cmp_less(fd, count); ++fd) {
       if ((words[fd / 64] >> fd % 64 & 1) != 0 &&
-          !blocking.watch(call.caller, static_cast<int>(fd), kEventsOfSets.at(set)))
+          !blocking.watch(call.caller, static_cast<int>(fd), kEventsOfSets.at(set),
+                          kEndingsOfSets.at(set)))
         return false;
     }
   }
@@ -171,16 +177,16 @@ bool decode_wait(const TimedCall& call, Blocking& blocking) {
 
 }  // namespace
 
-bool Blocking::watch(const Caller& caller, int fd, short events) {
-  std::optional<Handle> file = caller.fetch(fd);
+bool Blocking::watch(const Caller& caller, int fd, short events, short ending) {
+  SharedOpenFile file = caller.open_file(fd);
   if (!file) return false;
-  watch(*std::move(file), events);
+  watch(std::move(file), events, ending);
   return true;
 }
 
-void Blocking::watch(Handle file, short events) {
-  descriptors.push_back({file.get(), events, 0});
-  copies.push_back(std::move(file));
+void Blocking::watch(SharedOpenFile file, short events, short ending) {
+  descriptors.push_back({file->get(), events, 0});
+  watched.push_back({std::move(file), static_cast<short>(ending | POLLNVAL)});
 }
 
 bool Blocking::has_ready_descriptor() {
@@ -188,7 +194,32 @@ bool Blocking::has_ready_descriptor() {
   while (!descriptors.empty() && (ready = ::poll(descriptors.data(), descriptors.size(), 0)) < 0) {
     if (errno != EINTR) checked(-1, "poll");
   }
-  return ready > 0;
+  return ready > 0 && is_ended_by(descriptors);
+}
+
+bool Blocking::is_ended_by(std::span<const pollfd> polled) {
+  bool is_ended = false;
+  for (std::size_t i = 0; i < descriptors.size(); ++i) {
+    const bool ends = (polled[i].revents & watched[i].ending) != 0;
+    // A hang-up lasts, and would end each further poll.
+    if (!ends && polled[i].revents != 0) descriptors[i].fd = -1;
+    is_ended = is_ended || ends;
+  }
+  return is_ended;
+}
+
+Blocking until_ready(const TimedCall& call, SharedOpenFile file, short events) {
+  Blocking blocking{.on_signal = kRestartIfHandlerAsks, .is_served_again = true};
+  const timeval limit =
+      file->is_socket() ? file->socket_option<timeval>(events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO)
+                        : timeval{};
+  if (const Nanos time = nanos_of(limit).value_or(Nanos{}); time != Nanos{}) {
+    blocking.wait.deadline = Deadline::after(call.now, time);
+    blocking.on_timeout = -EAGAIN;
+    blocking.on_signal = EINTR;
+  }
+  blocking.watch(std::move(file), events);
+  return blocking;
 }
 
 timespec timespec_of(Nanos time) {
@@ -220,6 +251,34 @@ bool is_wall_clock(int clock) {
          clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
 }
 
+bool waits_on_futex(int operation) {
+  const int command = operation & FUTEX_CMD_MASK;
+  return command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET;
+}
+
+Answer serve_adjtimex(const TimedCall& call) {
+  const bool names_clock = call.syscall == Syscall::clock_adjtime;
+  if (names_clock && call.integer(0) != CLOCK_REALTIME) return Answer::error(EOPNOTSUPP);
+  const std::uint64_t address = call.argument(names_clock ? 1 : 0);
+  std::optional<timex> state = call.caller.load<timex>(address);
+  if (!state) return Answer::error(EFAULT);
+  if (state->modes != 0 && state->modes != ADJ_OFFSET_SS_READ) return Answer::error(EPERM);
+  int result = TIME_OK;
+  if (call.use == ClockUse::real_time) {
+    result = checked(::adjtimex(&*state), "adjtimex");
+  } else {
+    // A synchronized clock. The units are microseconds.
+    *state = {};
+    state->maxerror = state->esterror = 1000;
+    state->status = STA_PLL;
+    state->precision = 1;
+    state->tick = 10'000;
+  }
+  state->time = timeval_of(call.now.wall());
+  if ((state->status & STA_NANO) != 0) state->time.tv_usec = timespec_of(call.now.wall()).tv_nsec;
+  return result_of(call.caller.store(address, *state) ? result : -EFAULT);
+}
+
 Answer serve_clock_read(const TimedCall& call) {
   const auto stored = [&call](std::size_t argument, const auto& value, std::int64_t result = 0) {
     const bool is_stored =
@@ -239,11 +298,26 @@ Answer serve_clock_read(const TimedCall& call) {
 
 Served serve_wait(const TimedCall& call) {
   Blocking blocking;
-  if (!decode_wait(call, blocking) || blocking.has_ready_descriptor()) return Answer::pass();
+  if (!decode_wait(call, blocking)) return Answer::pass();
+  // The scheduler polls all held calls next, and most have nothing yet.
+  if (!blocking.takes_events && blocking.has_ready_descriptor()) return Answer::pass();
   if (!blocking.wait.futex) return blocking;
   const auto value = call.caller.load<std::uint32_t>(blocking.wait.futex->address);
   if (value != blocking.futex_value) return Answer::error(value ? EAGAIN : EFAULT);
   return blocking;
+}
+
+std::int64_t take_epoll_events(const Caller& caller, const Request& request,
+                               const OpenFile& epoll) {
+  constexpr int kMaxEvents = 1 << 20;  // a process usually has fewer descriptors
+  thread_local std::vector<epoll_event> events;
+  const auto& arguments = request.notification.data.args;
+  const int wanted = std::min(static_cast<int>(arguments[2]), kMaxEvents);
+  events.resize(std::max(events.size(), static_cast<std::size_t>(wanted)));
+  const int count = ::epoll_wait(epoll.get(), events.data(), wanted, 0);
+  if (count <= 0) return count < 0 ? -errno : 0;
+  const std::size_t bytes = static_cast<std::size_t>(count) * sizeof(epoll_event);
+  return caller.write(arguments[1], events.data(), bytes) ? count : -EFAULT;
 }
 
 void store_empty_sets(const Caller& caller, const Request& request, Syscall syscall) {

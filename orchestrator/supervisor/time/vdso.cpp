@@ -11,10 +11,12 @@
 #include <elf.h>
 #include <sys/auxv.h>
 
+#include "orchestrator/supervisor/code/tsc_sites.h"
+
 #ifdef __x86_64__
-extern "C" const char squall_vdso_begin[], squall_vdso_clock_gettime[], squall_vdso_gettimeofday[],
-    squall_vdso_time[], squall_vdso_getcpu[], squall_vdso_getrandom[], squall_vdso_go_ticks[],
-    squall_vdso_end[];
+extern "C" const char squall_vdso_begin[], squall_vdso_now[], squall_vdso_clock_gettime[],
+    squall_vdso_gettimeofday[], squall_vdso_time[], squall_vdso_getcpu[], squall_vdso_getrandom[],
+    squall_vdso_go_ticks[], squall_vdso_go_syscall[], squall_vdso_end[];
 #endif
 
 namespace cluster::supervision {
@@ -31,11 +33,6 @@ std::uint64_t auxiliary_value(const Caller& caller, std::uint64_t type) {
 
 #ifdef __x86_64__
 namespace {
-
-template <class Value>
-std::string bytes_of(Value value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
 
 std::uint64_t offset_in_code(const char* label) {
   return reinterpret_cast<std::uintptr_t>(label) -
@@ -76,47 +73,68 @@ std::uint64_t top_word_of_stack(const Caller& caller) {
   return name + text->size() + 1;
 }
 
-// Go before 1.22 seeds each thread's random numbers with the instruction rdtsc. Its runtime is at
-// the start of the program's code.
-void replace_go_ticks(const ProcessCode& code, std::uint64_t replacement) {
+// Go before 1.22 seeds each thread's random numbers with the instruction rdtsc. Its code has no
+// unwind table for replace_tsc_reads(), but its runtime is at the start of it. Returns whether it
+// is Go.
+bool replace_go_ticks(const ProcessCode& code, std::uint64_t replacement) {
   // shl $32, %rdx; add %rdx, %rax; mov %rax, 8(%rsp); ret
   constexpr std::string_view kEndOfTicks = "\x48\xc1\xe2\x20\x48\x01\xd0\x48\x89\x44\x24\x08\xc3";
   // movabs $replacement, %rax; jmp *%rax
-  code.replace("", kEndOfTicks, "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
+  return code.replace("", kEndOfTicks, "\x48\xb8" + bytes_of(replacement) + "\xff\xe0");
+}
+
+// Half of a Go server's syscalls are plain ones (clock_page.h). Since Go 1.19 all come from one
+// function, whose moves of the arguments leave room for a call.
+void replace_go_syscall(const ProcessCode& code, std::uint64_t replacement) {
+  // mov %rsi, %r10; mov %rdi, %rdx; mov %rcx, %rsi; mov %rbx, %rdi; syscall; cmp $-4095, %rax
+  constexpr std::string_view kSyscall6 =
+      "\x49\x89\xf2\x48\x89\xfa\x48\x89\xce\x48\x89\xdf\x0f\x05\x48\x3d\x01\xf0\xff\xff";
+  // movabs $replacement, %rdx; call *%rdx
+  code.replace("", kSyscall6, "\x48\xba" + bytes_of(replacement) + "\xff\xd2");
+}
+
+const VdsoLayout& vdso_layout() {
+  static const VdsoLayout kLayout = read_vdso_layout();
+  return kLayout;
 }
 
 }  // namespace
 
-bool patch_vdso(const Caller& caller, ClockUse use) {
-  static const VdsoLayout kLayout = read_vdso_layout();
+std::uint64_t clock_function_of(const Caller& caller) {
+  return auxiliary_value(caller, AT_SYSINFO_EHDR) + vdso_layout().room +
+         offset_in_code(squall_vdso_now);
+}
+
+std::optional<Runtime> patch_vdso(const Caller& caller, ClockUse use) {
+  const VdsoLayout& layout = vdso_layout();
   const std::uint64_t base = auxiliary_value(caller, AT_SYSINFO_EHDR);
-  const std::uint64_t room = base + kLayout.room;
+  const std::uint64_t room = base + layout.room;
   // A section header table begins with zeros.
   const std::optional<std::uint64_t> first_word = caller.load<std::uint64_t>(room);
   if (!first_word) throw Unreachable("read the vDSO of a process");
-  if (*first_word != 0) return false;
+  if (*first_word != 0) return std::nullopt;
 
   const ProcessCode code(caller);
   std::string bytes(squall_vdso_begin, offset_in_code(squall_vdso_end));
   code.write(room, bytes.replace(0, sizeof room, bytes_of(top_word_of_stack(caller))));
   const auto redirect = [&](std::string_view name, const char* label) {
-    constexpr std::uint64_t kJumpBytes = 5;
-    const auto function = kLayout.functions.find(name);
-    if (function == kLayout.functions.end()) return;
-    const std::uint64_t way = kLayout.room + offset_in_code(label) - function->second - kJumpBytes;
+    const auto function = layout.functions.find(name);
+    if (function == layout.functions.end()) return;
+    const std::uint64_t way = layout.room + offset_in_code(label) - function->second - kJumpBytes;
     code.write(base + function->second, "\xe9" + bytes_of(static_cast<std::uint32_t>(way)));
   };
   redirect("__vdso_clock_gettime", squall_vdso_clock_gettime);
   redirect("__vdso_gettimeofday", squall_vdso_gettimeofday);
   redirect("__vdso_time", squall_vdso_time);
-  if (use == ClockUse::real_time) return true;
+  if (use == ClockUse::real_time) return Runtime::other;
   redirect("__vdso_getcpu", squall_vdso_getcpu);
   redirect("__vdso_getrandom", squall_vdso_getrandom);
-  replace_go_ticks(code, room + offset_in_code(squall_vdso_go_ticks));
-  return true;
+  if (!replace_go_ticks(code, room + offset_in_code(squall_vdso_go_ticks))) return Runtime::other;
+  replace_go_syscall(code, room + offset_in_code(squall_vdso_go_syscall));
+  return Runtime::go;
 }
 #else
-bool patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
+std::optional<Runtime> patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
   throw PatchRefused("squall can replace the clock of a program only on x86-64");
 }
 #endif

@@ -5,22 +5,30 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
-#include "orchestrator/supervisor/process_code.h"
+#include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/time/clock_page.h"
 
 namespace cluster::supervision {
 
 // The first argument of Syscall::from_vdso.
 enum class VdsoRequest : std::uint8_t {
-  page,   // the result is a descriptor of the ClockPage
-  yield,  // the thread has read the clock until the end of its turn
+  page,    // the result is a descriptor of the ClockPage
+  yield,   // the thread has read the clock until the end of its turn
+  parked,  // the supervisor has made a thread call this, which made no syscall of its own
 };
 
+enum class Runtime : std::uint8_t { other, go };
+
 // Call it before a new program has read the time. In virtual time it also replaces Go's use of
-// rdtsc. Returns false if the process has been patched since its last exec.
-// Throws PatchRefused and Unreachable.
-bool patch_vdso(const Caller& caller, ClockUse use);
+// rdtsc, and spares its plain calls the trap. Returns nothing if the process has been patched since
+// its last exec. Throws PatchRefused and Unreachable.
+std::optional<Runtime> patch_vdso(const Caller& caller, ClockUse use);
+
+// The address of a function in a patched vDSO that returns the monotonic time in nanoseconds. It
+// may change rcx, rdx and r8 to r11.
+std::uint64_t clock_function_of(const Caller& caller);
 
 // From the auxiliary vector of the process; 0 if it has no such entry.
 std::uint64_t auxiliary_value(const Caller& caller, std::uint64_t type);

@@ -3,7 +3,7 @@
 // whatever stack the caller has. So they are written in assembly, and refer to nothing outside.
 #include <cstddef>
 
-#include "orchestrator/supervisor/filter.h"
+#include "orchestrator/supervisor/syscall_table.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
 #ifdef __x86_64__
@@ -13,16 +13,21 @@ static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 
               offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
               offsetof(ClockData, end_of_turn) == 40 && offsetof(ClockData, per_reading) == 48 &&
               ClockData::kRateShift == 20);
+static_assert(offsetof(ClockData, free_calls) == 56 && offsetof(ClockData, free_until) == 64 &&
+              offsetof(ClockData, plain_sockets) == 72 && sizeof(PlainSockets) == 256 / 8 &&
+              kPlainCallCost == Nanos(5000));
 static_assert(kFilterBypass == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::yield) == 1);
 
 }  // namespace cluster::supervision
 
 asm(R"(
   .pushsection .rodata
-  .irp name, begin, clock_gettime, gettimeofday, time, getcpu, getrandom, go_ticks, end
+  .irp name, begin, now, clock_gettime, gettimeofday, time, getcpu, getrandom, end
   .globl squall_vdso_\name
   .hidden squall_vdso_\name
   .endr
+  .globl squall_vdso_go_ticks, squall_vdso_go_syscall
+  .hidden squall_vdso_go_ticks, squall_vdso_go_syscall
   .set .Lfrom_vdso, 184
 
   # The address of a word of the process, in which it keeps the address of the page.
@@ -31,6 +36,7 @@ squall_vdso_begin:
   .quad 0
 
   # Returns the monotonic time in rax and the offset of the wall clock in r8. Keeps rdi and rsi.
+squall_vdso_now:
 .Lnow:
   push %rbx
   push %rdi
@@ -177,6 +183,38 @@ squall_vdso_getrandom:
 squall_vdso_go_ticks:
   call .Lnow
   mov %rax, 8(%rsp)
+  ret
+
+  # The start of Go's Syscall6. It moves the arguments, and lets a plain call bypass the filter.
+squall_vdso_go_syscall:
+  mov %rsi, %r10
+  mov %rdi, %rdx
+  mov %rcx, %rsi
+  mov %rbx, %rdi
+  cmp $1, %rax                  # read and write
+  jbe 1f
+  cmp $20, %rax                 # writev
+  jne 2f
+1:
+  mov .Lslot(%rip), %rcx
+  mov (%rcx), %rcx
+  jrcxz 2f
+  cmp $256, %rdi
+  jae 2f
+  bt %rdi, 72(%rcx)
+  jnc 2f
+  cmpq $0, 56(%rcx)
+  jle 2f
+  mov 16(%rcx), %r11
+  cmp 64(%rcx), %r11
+  jg 2f
+  decq 56(%rcx)
+  addq $5000, 16(%rcx)
+  movabs $0x537175616c6c2121, %r9
+  syscall
+  xor %r9d, %r9d                # the runtime's own calls would inherit the mark
+  addq $2, (%rsp)               # past the caller's syscall instruction
+2:
   ret
 squall_vdso_end:
   .popsection

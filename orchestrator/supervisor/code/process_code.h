@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <stdexcept>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "orchestrator/supervisor/caller.h"
 
@@ -17,14 +19,31 @@ class PatchRefused : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// An executable mapping of a file.
+struct CodeMapping {
+  std::uint64_t from = 0;
+  std::uint64_t to = 0;
+  std::uint64_t offset = 0;  // in the file
+  std::uint64_t inode = 0;
+  std::string path;
+};
+std::vector<CodeMapping> code_mappings(const Caller& caller);
+
+// As an instruction has it.
+template <class Value>
+std::string bytes_of(Value value) {
+  return {reinterpret_cast<const char*>(&value), sizeof value};
+}
+
 // The functions throw PatchRefused and Unreachable.
 class ProcessCode {
  public:
   explicit ProcessCode(const Caller& caller);
 
   void write(std::uint64_t address, std::string_view bytes) const;
-  // Searches the first 2 MiB of the first executable mapping whose path contains `file`.
-  void replace(std::string_view file, std::string_view found, std::string_view replacement) const;
+  // Searches the first 2 MiB of the first executable mapping whose path contains `file`. Returns
+  // whether it has found the bytes.
+  bool replace(std::string_view file, std::string_view found, std::string_view replacement) const;
 
  private:
   const Caller& caller_;

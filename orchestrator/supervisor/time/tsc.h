@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes rdtsc and rdtscp follow the node's clock. Trapping them would need a tracer for the whole
+// life of each thread. So each is overwritten with a jump to code that reads the ClockPage.
+#pragma once
+
+#include <functional>
+
+#include "orchestrator/supervisor/time/clock_page.h"
+#include "orchestrator/supervisor/tracee.h"
+
+namespace cluster::supervision {
+
+// In virtual time the counter ticks once per nanosecond.
+inline constexpr int kVirtualCpuMegahertz = 1000;
+
+// For the files that the caller's process has mapped since the last call. None of their code may
+// be running. It calls `stop` if it needs the caller as a tracee; null leaves the code as it is.
+// Throws PatchRefused and Unreachable.
+void replace_tsc_reads(const Caller& caller, ClockUse use, const std::function<Tracee*()>& stop);
+
+}  // namespace cluster::supervision

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/supervisor/tracee.h"
+
+#include <csignal>
+#include <string_view>
+
+#include <elf.h>
+#include <linux/audit.h>
+#include <sys/ioctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include "orchestrator/supervisor/time/timed_call.h"
+#include "orchestrator/supervisor/wait_alarm.h"
+#include "raft/assert.h"
+
+namespace cluster::supervision {
+namespace {
+
+constexpr int kSyscallStop = SIGTRAP | 0x80;
+constexpr int kInterruptStop = SIGTRAP | PTRACE_EVENT_STOP << 8;
+constexpr std::uint64_t kRedZoneBytes = 128;
+constexpr std::chrono::seconds kMaxStopWait{20};
+
+void request_of_tracer(__ptrace_request request, pid_t tid, std::uintptr_t address = 0,
+                       const void* data = nullptr) {
+  if (::ptrace(request, tid, address, data) != 0)
+    throw Unreachable("ptrace: " + std::generic_category().message(errno));
+}
+
+void exchange_registers(__ptrace_request request, pid_t tid, unsigned set, iovec& bytes) {
+  request_of_tracer(request, tid, set, &bytes);
+}
+
+// Returns false if the thread has another tracer.
+bool seize_and_interrupt(pid_t tid) {
+  if (::ptrace(PTRACE_SEIZE, tid, nullptr, long{PTRACE_O_TRACESYSGOOD}) != 0) {
+    if (errno == EPERM) return false;
+    throw Unreachable("ptrace: " + std::generic_category().message(errno));
+  }
+  request_of_tracer(PTRACE_INTERRUPT, tid);
+  return true;
+}
+
+// Only the tracee runs, so the next notification is its own.
+void pass_next_call(Listener& listener) {
+  Request request{&listener};
+  const auto give_up_at = std::chrono::steady_clock::now() + kMaxStopWait;
+  const WaitAlarm::Guard guard;
+  while (::ioctl(listener.descriptor.get(), SECCOMP_IOCTL_NOTIF_RECV, &request.notification) < 0) {
+    // ENOENT is left over from a call that a signal has withdrawn.
+    if ((errno != EINTR && errno != ENOENT) || std::chrono::steady_clock::now() > give_up_at)
+      throw Unreachable("a traced thread has not made its call");
+  }
+  send_answer(request, Answer::pass());
+}
+
+#ifdef __x86_64__
+constexpr std::uint64_t kSyscallInstructionBytes = 2;
+
+// As they are just before the instruction of the call that `held` has made.
+Registers registers_for_call(Registers held, int number, const Arguments& arguments) {
+  held.rip -= kSyscallInstructionBytes;
+  held.orig_rax = ~0ULL;
+  held.rax = static_cast<unsigned>(number);
+  held.rdi = arguments[0];
+  held.rsi = arguments[1];
+  held.rdx = arguments[2];
+  held.r10 = arguments[3];
+  held.r8 = arguments[4];
+  held.r9 = arguments[5];
+  return held;
+}
+
+unsigned long long& result_in(Registers& registers) {
+  return registers.rax;
+}
+
+std::uint64_t stack_of(const Registers& registers) {
+  return registers.rsp;
+}
+#else
+// why_no_own_clock() keeps other architectures from getting here.
+Registers registers_for_call(Registers held, int /*number*/, const Arguments& /*arguments*/) {
+  RAFT_ASSERT(false);
+  return held;
+}
+
+unsigned long long& result_in(Registers& registers) {
+  return reinterpret_cast<unsigned long long&>(registers);
+}
+
+std::uint64_t stack_of(const Registers& /*registers*/) {
+  return 0;
+}
+#endif
+
+}  // namespace
+
+seccomp_data call_in([[maybe_unused]] const Registers& registers, std::uint64_t number) {
+#ifdef __x86_64__
+  return {static_cast<int>(number),
+          AUDIT_ARCH_X86_64,
+          registers.rip,
+          {registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9}};
+#else
+  return {static_cast<int>(number), 0, 0, {}};
+#endif
+}
+
+// The kernel stops a thread for its tracer before it delivers any signal.
+std::unique_ptr<Tracee> Tracee::of_held(const Request& request, const Filter* filter) {
+  const auto tid = static_cast<pid_t>(request.notification.pid);
+  if (!seize_and_interrupt(tid)) return nullptr;
+  auto tracee = std::make_unique<Tracee>(tid);
+  tracee->listener_ = request.listener;
+  tracee->filter_ = filter;
+  send_answer(request, Answer::error(kRestartInAnyCase));
+  tracee->await_stop();
+  tracee->held_ = tracee->registers();
+  return tracee;
+}
+
+std::unique_ptr<Tracee> Tracee::of_running(pid_t tid) {
+  if (!seize_and_interrupt(tid)) return nullptr;
+  auto tracee = std::make_unique<Tracee>(tid);
+  // It may have faulted just then.
+  if (const int stop = tracee->await_stop(); stop != kInterruptStop) {
+    tracee->signal_ = stop;
+    return nullptr;
+  }
+  return tracee;
+}
+
+Tracee::~Tracee() {
+  if (own_mask_) ::ptrace(PTRACE_SETSIGMASK, tid_, sizeof *own_mask_, &*own_mask_);
+  if (::ptrace(PTRACE_DETACH, tid_, nullptr, long{signal_}) == 0) return;
+  // It was killed, or hangs. A process cannot end before the tracer has reaped its other threads.
+  const bool is_leader = ::tgkill(tid_, tid_, 0) == 0;
+  if (::kill(tid_, SIGKILL) != 0 || is_leader) return;
+  while (::waitpid(tid_, nullptr, __WALL) < 0 && errno == EINTR) {
+  }
+}
+
+int Tracee::await_stop() const {
+  const auto give_up_at = std::chrono::steady_clock::now() + kMaxStopWait;
+  siginfo_t info{};
+  const WaitAlarm::Guard guard;
+  // A thread that has died is no candidate without WEXITED, and the call fails.
+  while (::waitid(P_PID, static_cast<id_t>(tid_), &info, WSTOPPED | __WALL) != 0) {
+    if (errno != EINTR) throw Unreachable("a thread has ended while squall traced it");
+    if (std::chrono::steady_clock::now() > give_up_at)
+      throw Unreachable("a thread has blocked while squall traced it");
+  }
+  return info.si_status;
+}
+
+Registers Tracee::registers() const {
+  Registers registers{};
+  iovec bytes{&registers, sizeof registers};
+  exchange_registers(PTRACE_GETREGSET, tid_, NT_PRSTATUS, bytes);
+  return registers;
+}
+
+void Tracee::set_registers(const Registers& registers) const {
+  iovec bytes{const_cast<Registers*>(&registers), sizeof registers};
+  exchange_registers(PTRACE_SETREGSET, tid_, NT_PRSTATUS, bytes);
+}
+
+std::size_t Tracee::vector_state() const {
+  constexpr std::size_t kLegacyAndAvxBytes = 832;
+  std::array<char, kLegacyAndAvxBytes> state{};
+  iovec bytes{state.data(), state.size()};
+  exchange_registers(PTRACE_GETREGSET, tid_, NT_X86_XSTATE, bytes);
+  return std::hash<std::string_view>()({state.data(), bytes.iov_len});
+}
+
+void Tracee::set_mask(std::uint64_t blocked) {
+  request_of_tracer(PTRACE_SETSIGMASK, tid_, sizeof blocked, &blocked);
+}
+
+void Tracee::restore_mask() {
+  if (own_mask_) set_mask(*std::exchange(own_mask_, {}));
+}
+
+std::int64_t Tracee::call(int number, const Arguments& arguments) {
+  if (!own_mask_) {
+    request_of_tracer(PTRACE_GETSIGMASK, tid_, sizeof(std::uint64_t), &own_mask_.emplace());
+    set_mask(~0ULL);
+  }
+  has_left_first_stop_ = true;
+  const Registers before = registers_for_call(held_, number, arguments);
+  set_registers(before);
+  const bool is_trapped =
+      filter_ != nullptr &&
+      filter_->rule_of(call_in(before, static_cast<std::uint64_t>(number))) != nullptr;
+  for (const bool is_entered : {false, true}) {
+    request_of_tracer(PTRACE_SYSCALL, tid_);
+    if (is_entered && is_trapped) pass_next_call(*listener_);
+    if (await_stop() != kSyscallStop) throw Unreachable("a traced thread has got a signal");
+  }
+  Registers after = registers();
+  return static_cast<std::int64_t>(result_in(after));
+}
+
+std::uint64_t Tracee::scratch(const void* bytes, std::size_t size) {
+  RAFT_ASSERT(size <= kScratchBytes);
+  const std::uint64_t address = (stack_of(held_) - kRedZoneBytes - kScratchBytes) & ~7ULL;
+  const Caller caller(tid_);
+  // Only a fault of the thread itself grows its stack.
+  if (!under_scratch_ && !caller.load<char>(address))
+    call(SYS_clock_getres, {CLOCK_MONOTONIC, address});
+  // On a small stack, such as a goroutine's, the place may belong to something else.
+  if (!under_scratch_) under_scratch_ = caller.load<std::array<char, kScratchBytes>>(address);
+  if (!under_scratch_ || !caller.write(address, bytes, size))
+    throw Unreachable("use the stack of a traced thread");
+  return address;
+}
+
+bool Tracee::has_signal() const {
+  const Caller::Signals now = Caller(tid_).signals();
+  return (now.pending() & ~own_mask_.value_or(now.blocked)) != 0;
+}
+
+void Tracee::finish(std::int64_t result) {
+  if (under_scratch_) {
+    const auto before = *under_scratch_;
+    scratch(before.data(), before.size());
+  }
+  // The kernel acts on a code for a restart only on its way to deliver signals.
+  if (has_left_first_stop_ && result <= -kRestartIfHandlerAsks && result >= -kRestartIfNoHandler) {
+    request_of_tracer(PTRACE_INTERRUPT, tid_);
+    request_of_tracer(PTRACE_CONT, tid_);
+    await_stop();
+  }
+  Registers after = held_;
+  result_in(after) = static_cast<std::uint64_t>(result);
+  set_registers(after);
+  restore_mask();
+}
+
+bool Tracee::step() {
+  // The kernel would drop the program's handler of a SIGTRAP that is blocked.
+  if (!own_mask_) {
+    request_of_tracer(PTRACE_GETSIGMASK, tid_, sizeof(std::uint64_t), &own_mask_.emplace());
+    set_mask(*own_mask_ & ~bit_of_signal(SIGTRAP));
+  }
+  request_of_tracer(PTRACE_SINGLESTEP, tid_);
+  const int stop = await_stop();
+  if (stop != SIGTRAP) signal_ = stop;
+  return stop == SIGTRAP;
+}
+
+}  // namespace cluster::supervision
