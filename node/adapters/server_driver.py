@@ -6,11 +6,12 @@ themselves, and then nobody knows whether a failed request had an effect.
 """
 import asyncio
 import contextlib
-import hashlib
+import gc
 import json
 import os
 import sys
 import time
+import zlib
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Iterable
 from typing import Any, NamedTuple
 
@@ -21,6 +22,7 @@ Step = list[Any]  # of a transaction: ["r", key, list or None] or ["append", key
 NOT_SUPPORTED, NO_EFFECT, IMPOSSIBLE, UNKNOWN, NOTHING_TO_CHANGE, MISMATCH = 10, 11, 12, 13, 21, 22
 CONFLICT = 30
 LONGEST_LINE = 1 << 26
+READ_BYTES = 1 << 15
 STREAM_BUFFER = 4096  # bytes; a small one lets the server notice a slow reader
 CHUNKED = b"\r\ntransfer-encoding: chunked"
 PATIENCE_SECONDS = 30  # squall's clients time out by themselves; this only frees the connection
@@ -65,7 +67,8 @@ class Replica(NamedTuple):
 def digest_of(records: Iterable[object], unit: str) -> str:
     """Hashes records in their order. The count helps a reader to see what differs."""
     texts = [repr(record) for record in records]
-    return f"{len(texts)} {unit}, hash {hashlib.sha256(str(texts).encode()).hexdigest()[:12]}"
+    content = str(texts).encode()
+    return f"{len(texts)} {unit}, hash {zlib.crc32(content):08x}{zlib.adler32(content) >> 16:04x}"
 
 
 class Grant(NamedTuple):
@@ -196,8 +199,14 @@ def choice(variable: str, *values: str) -> str:
     return value
 
 
+def limit_reads(transport: asyncio.BaseTransport) -> None:
+    """asyncio allocates 256 KB for each read, for which malloc maps and unmaps memory."""
+    vars(transport)["max_size"] = READ_BYTES
+
+
 async def connect(address: str, port: int, buffer: int = LONGEST_LINE) -> Connection:
     connection: Connection = await harmless(asyncio.open_connection(address, port, limit=buffer))
+    limit_reads(connection[1].transport)
     return connection
 
 
@@ -465,15 +474,36 @@ def spawn(work: Awaitable[None]) -> asyncio.Task[None]:
     return task
 
 
+class Requests(asyncio.Protocol):
+    """Starts a task for each line of stdin. A stream would take one more turn of the loop."""
+
+    def __init__(self, make_driver: Callable[[Json], Driver]) -> None:
+        self.make_driver = make_driver
+        self.driver: Driver | None = None
+        self.unfinished = b""
+        self.ended = asyncio.Event()
+
+    def data_received(self, data: bytes) -> None:
+        *lines, self.unfinished = (self.unfinished + data).split(b"\n")
+        for line in lines:
+            spawn(self.answer(line))
+
+    async def answer(self, line: bytes) -> None:
+        request = json.loads(line.decode())
+        self.driver = self.driver or self.make_driver(request["body"])  # the first request is init
+        await answer(self.driver, request)
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self.ended.set()
+
+
 def serve(make_driver: Callable[[Json], Driver]) -> None:
     async def loop() -> None:
-        lines = asyncio.StreamReader(LONGEST_LINE)
-        await asyncio.get_running_loop().connect_read_pipe(
-            lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
-        driver = None
-        while line := await lines.readline():
-            request = json.loads(line)
-            driver = driver or make_driver(request["body"])  # the first request is init
-            spawn(answer(driver, request))
+        pipe, requests = await asyncio.get_running_loop().connect_read_pipe(
+            lambda: Requests(make_driver), sys.stdin)
+        limit_reads(pipe)
+        await requests.ended.wait()
 
+    gc.freeze()  # the modules are no garbage, and each full collection would visit them
+    gc.enable()
     asyncio.run(loop())

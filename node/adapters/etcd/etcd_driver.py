@@ -1,5 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for etcd 3.4 and later, on the JSON gateway of its gRPC API."""
+import gc
+import sys
+
+if __name__ == "__main__":
+    # It starts anew with its server, so imports count. A copy that needs TLS must drop this.
+    sys.modules["ssl"] = None  # type: ignore[assignment]
+    gc.disable()  # until serve()
+
 import asyncio
 import base64
 import collections
@@ -16,6 +24,7 @@ from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, UNKNOWN, Ch
 SERIALIZABLE = choice("READS", "linearizable", "serializable") == "serializable"
 PLAIN_RENEWALS = choice("RENEWALS", "confirmed", "plain") == "plain"
 PAST_RANGES = choice("RANGES", "present", "past") == "past"
+PEER_SCHEME = "https" if choice("TLS", "none", "peers") == "peers" else "http"
 PREVIOUS_VALUES = choice("EVENTS", "plain", "prev_kv") == "prev_kv"
 
 # With this header a member that knows no leader refuses at once, instead of waiting for one.
@@ -61,7 +70,7 @@ def created_at(key: str, revision: int) -> Json:
 
 def parse(content: bytes) -> Json:
     try:
-        answer: Json = json.loads(content)
+        answer: Json = json.loads(content.decode())
     except ValueError:
         raise Failure(UNKNOWN, f"no JSON: {content[:200]!r}") from None
     return answer
@@ -81,6 +90,8 @@ class Etcd(Driver):
         self.http = Http(self.address, 2379)
         self.members: dict[str, Json] = {}
         self.members_expire = 0.0
+        self.last_status: Json = {}
+        self.is_status_confirmed = False  # since it was last asked for
         self.revisions: collections.deque[int] = collections.deque(maxlen=REMEMBERED_REVISIONS)
 
     async def call(self, path: str, request: Json, headers: str = REQUEST_HEADERS) -> Json:
@@ -91,6 +102,10 @@ class Etcd(Driver):
             if text in NO_SUCH_REVISION and path == "kv/txn":
                 self.revisions.clear()
             raise Failure(NO_EFFECT if text in REFUSALS else UNKNOWN, text)
+        if path == "kv/put" or (path == "kv/range" and not request["serializable"]) or (
+                path == "kv/txn" and "compare" in request):
+            term = int(answer["header"].get("raft_term", 0))
+            self.is_status_confirmed = term == self.last_status.get("term")
         return answer
 
     async def range(self, request: Json, serializable: bool = False) -> Json:
@@ -252,7 +267,7 @@ class Etcd(Driver):
                 await super().action(name)
 
     def peer_url(self, name: str) -> str:
-        return f"http://{self.addresses[name]}:2380"
+        return f"{PEER_SCHEME}://{self.addresses[name]}:2380"
 
     async def list_members(self) -> dict[str, Json]:
         # A member that has not started yet has no name, only its URL.
@@ -264,18 +279,26 @@ class Etcd(Driver):
         return self.members
 
     async def status(self) -> Json:
+        """The query costs etcd more than a write. It is not needed if the leader of the same term
+        has just served a request."""
+        is_confirmed, self.is_status_confirmed = self.is_status_confirmed, False
         if time.monotonic() > self.members_expire:
             await self.list_members()
+        elif is_confirmed and self.last_status["leader"]:
+            return self.last_status
         # Not the Status call: it has the term of the last applied entry, and it makes etcd 3.4.23
         # panic on a member that has just been removed.
         code, content = await self.http.request("GET /debug/vars")
         if code != 200:
             raise Failure(UNKNOWN, f"HTTP {code}")
-        raft = json.loads(content)["raft.status"]
+        # Each variable has a line, and most of the text is memory statistics.
+        raft = parse(content.partition(b'\n"raft.status":')[2].partition(b"\n")[0].rstrip(b","))
         names = {f"{int(member['ID']):x}": name for name, member in self.members.items()}
         learners = {name for name, member in self.members.items() if member.get("isLearner")}
-        return {"leader": names.get(raft["lead"]), "term": raft["term"],
-                "voters": sorted(self.members.keys() - learners), "learners": sorted(learners)}
+        self.last_status = {"leader": names.get(raft["lead"]), "term": raft["term"],
+                            "voters": sorted(self.members.keys() - learners),
+                            "learners": sorted(learners)}
+        return self.last_status
 
     async def change_members(self, voters: list[str], learners: list[str],
                              remove: list[str]) -> None:

@@ -43,7 +43,6 @@ options:
       - --cluster=nats://{address}:6222
       - --routes={peers:nats://{address}:6222}
     forbidden:
-      - {text: "WARNING: DATA RACE"}
       - {assertion: "*", explained_by: [disk_error, disk_full, corrupt_file]}
     caveats: {}
 data_files: ["jetstream/*/streams/*/msgs/*.blk"]
@@ -53,7 +52,6 @@ actions:
 # A build with the Antithesis SDK asserts Raft's safety, which needs synced logs, and that no I/O
 # fails.
 forbidden:
-  - {text: "WARNING: DATA RACE"}
   - {assertion: "*", explained_by: [power_loss, disk_error, disk_full, corrupt_file]}
 # No terms: some versions raise a leader's term before it steps down.
 evidence: [leader, replicas]

@@ -108,5 +108,5 @@ class Client:
         return message
 
     async def call(self, subject: str, body: str = "", header: str = "") -> Json:
-        answer: Json = json.loads((await self.request(subject, body, header)).payload)
+        answer: Json = json.loads((await self.request(subject, body, header)).payload.decode())
         return answer

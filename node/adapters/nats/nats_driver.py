@@ -10,11 +10,18 @@ acknowledgements, as the "ordered consumer" of the client libraries does.
 
 The argument is the server's store directory.
 """
+import gc
+import sys
+
+if __name__ == "__main__":
+    # It starts anew with its server, so imports count. A copy that needs TLS must drop this.
+    sys.modules["ssl"] = None  # type: ignore[assignment]
+    gc.disable()  # until serve()
+
 import asyncio
 import base64
 import contextlib
 import json
-import sys
 import time
 from collections.abc import AsyncGenerator
 from pathlib import Path
@@ -71,10 +78,11 @@ class Nats(Driver):
             spawn(self.provide_bucket())
 
     async def provide_bucket(self) -> None:
-        """Creates the bucket, also after the cluster has lost it. Reads then show the loss."""
+        """Creates the bucket, also after the cluster has lost it. Reads then show the loss.
+        squall's own polls notice when its leader is gone."""
         while True:
             try:
-                if not (await self.status())["leader"]:
+                if not self.leader and not (await self.status())["leader"]:
                     async with asyncio.timeout(1):
                         info = await self.client.call(f"$JS.API.STREAM.INFO.{STREAM}")
                     if error_of(info) == NO_STREAM:

@@ -9,6 +9,5 @@ tags: [etcd, known_bug, maintenance, replicas]
 cluster: {kind: "etcd:RANGES=past", nodes: 3}
 workload: {clients: 6, rate: 200, mix: {put: 100}}
 steps:
-  - sleep: 300ms
-  - run: compact
+  - repeat: {times: 4, steps: [sleep: 200ms, run: compact]}
   - sleep: 500ms

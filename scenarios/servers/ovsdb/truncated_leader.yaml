@@ -5,6 +5,7 @@ version: 1
 name: ovsdb truncated leader
 description: Damage to one follower's file ends the intact leader.
 tags: [ovsdb, known_bug, disk]
+seed: 3  # with some seeds the bit is in the first record, and the server refuses the file
 scaled_by: 1
 cluster: {kind: ovsdb, nodes: 3, election_timeout: {min: 600ms, max: 1200ms}}
 steps:
