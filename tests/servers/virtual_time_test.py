@@ -74,9 +74,8 @@ class Waits(ClockCase):
         self.assertNotEqual(other["order"], first["order"])
 
     def test_a_wait_that_squall_does_not_model_is_named(self):
-        self.squall(HARNESS_ERROR, "run", "--simulate",
-                    self.waiting("0", "wait_for_a_message_queue"),
-                    says=r"n1: thread \d+ \(python3\) .* system call msgrcv.* no verdict")
+        self.squall(HARNESS_ERROR, "run", "--simulate", self.waiting("0", "wait_for_a_requeue"),
+                    says=r"n1: thread \d+ \(python3\) .* system call futex.* no verdict")
 
 
 class ClockFaults(ClockCase):
@@ -119,8 +118,10 @@ class EtcdTwice(ClockCase):
                  "{fault: pause, target: leader, duration: 1s}, sleep: 1s, "
                  "{fault: power_loss, target: majority, restart_after: 0ms}, sleep: 1s")
         scenario = self.scenario("etcd", steps, "scaled_by: 1\nworkload: {rate: 50}")
-        for out in ("a", "another folder"):
-            self.squall(PASS, "run", "--simulate", "--out", out, scenario)
+        # Only with a trace are Go's calls on non-blocking sockets trapped.
+        for out, traces in (("a", "false"), ("another folder", "true")):
+            self.squall(PASS, "run", "--simulate", "--out", out, scenario,
+                        "--set", f"log_syscalls={traces}")
         self.assertEqual(self.evidence("a"), self.evidence("another folder"))
         self.assertGreater(self.evidence("a")[0].count(b'"event":"ok"'), 30)
 
@@ -139,12 +140,11 @@ class EtcdRejoins(ClockCase):
 
 
 class Searches(ClockCase):
-    def test_a_spinning_server_is_named(self):
-        kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
-                         command=["sh", "-c", "echo up; sleep 1; while :; do :; done"],
-                         driver=["sleep", "infinity"])
-        self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind),
-                    says=r"thread \d+ \(sh\) .* 5 s since its system call \w+.* no verdict")
+    def test_a_server_that_computes_for_ever_does_not_stop_time(self):
+        loop = "sh -c 'sleep 0.2; while :; do n=$((n + 1)); done' >/dev/null &"
+        self.squall(PASS, "run", "--simulate",
+                    self.waiting("0", "run_program", "sh", "-c", loop + " sleep 0.5"),
+                    says="preempted its thread sh, so this run may not repeat")
 
     def test_a_failure_of_a_server_reproduces_and_shrinks(self):
         output = self.squall(FAIL, "soak", "--simulate", "--kind", f"{TOY}:PLANT=set_lost",
@@ -178,9 +178,12 @@ class Searches(ClockCase):
         self.squall(PASS, "kinds", "--verify", kind, says="two runs with one seed are equal")
 
     def test_verify_names_the_first_difference(self):
-        node = f"stat -c %y . >&2; exec /usr/bin/python3 -B {PLAIN} 0.2"
+        starts = self.folder / "starts"
+        node = f"echo x >>{starts}; cat {starts} >&2; exec /usr/bin/python3 -B {PLAIN} 0.2"
         kind = self.kind(speaks="maelstrom", time_scale=1, command=["sh", "-c", node])
-        self.squall(FAIL, "kinds", "--verify", kind, says=r"differ at nodes/n\d.jsonl:2\b")
+        self.squall(FAIL, "kinds", "--verify", kind,
+                    says=r"differ at nodes/n\d.jsonl:\d.* first call that differs is at "
+                         r"nodes/n\d.syscalls:\d+: `\d+ \d+ (read|copy_file_range)\(")
 
 
 class KnownBugs(ClockCase):

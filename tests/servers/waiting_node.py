@@ -197,14 +197,25 @@ def watch_the_clock():
         pass
 
 
-def wait_for_a_message_queue():
-    LIBC.msgrcv(LIBC.msgget(0, 0o600), ctypes.create_string_buffer(16), 8, 0, 0)
+def wait_for_a_requeue():
+    futex, wait_requeue_pi = 202, 11
+    words = (ctypes.c_int(), ctypes.c_int())
+    LIBC.syscall(futex, ctypes.byref(words[0]), wait_requeue_pi, 0, None, ctypes.byref(words[1]), 0)
+
+
+def await_jump():
+    """Waits until the wall clock has gone back by about SECONDS."""
+    while SECONDS and time.time() - time.monotonic() > FIRST_OFFSET - SECONDS / 2:
+        time.sleep(0.01)
+
+
+def run_program():
+    await_jump()
+    say("status", subprocess.call(sys.argv[3:], stdin=subprocess.DEVNULL, stdout=sys.stderr))
 
 
 def show_the_date():
-    """Waits until the wall clock has gone back."""
-    while time.time() - time.monotonic() > FIRST_OFFSET - SECONDS / 2:
-        time.sleep(0.01)
+    await_jump()
     say("back", round(FIRST_OFFSET - time.time() + time.monotonic()))
 
 

@@ -77,6 +77,36 @@ TEST(Scheduler, holds_a_thread_back_seldom_and_never_for_ever) {
   EXPECT_LE(longest, Scheduler::kMaxHold);
 }
 
+TEST(Scheduler, skipping_calls_equals_asking_for_each) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    Scheduler asked(seed);
+    asked.make_ready(7, 1, 0s);
+    Scheduler skipping = asked;
+    for (int turn = 0; turn < 20; ++turn) {
+      std::uint64_t calls = 0;
+      while (!asked.preempts(0s))
+        ++calls;
+      ASSERT_EQ(skipping.calls_before_preemption(0s, 1ms), calls);
+      skipping.skip_calls(calls, 0s);
+      ASSERT_TRUE(skipping.preempts(0s));
+    }
+  }
+}
+
+TEST(Scheduler, some_seeds_starve_a_thread_but_not_for_ever) {
+  std::set<bool> is_starved;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    Scheduler scheduler(seed);
+    scheduler.make_ready(1, 1, 0s);
+    Nanos now{};
+    for (scheduler.make_ready(2, 1, now); scheduler.take_next(now) == 2; now += 250us)
+      scheduler.make_ready(2, 1, now);
+    EXPECT_LE(now, Scheduler::kMaxHold);
+    is_starved.insert(now > 10ms);
+  }
+  EXPECT_THAT(is_starved, ElementsAre(false, true));
+}
+
 TEST(WaitQueue, a_jump_of_the_wall_clock_moves_only_the_waits_for_a_date) {
   WaitQueue queue;
   queue.add(1, {Deadline{10s}});

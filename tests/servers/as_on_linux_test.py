@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The simulator and clock faults against Linux itself, and with what developers bring: sanitizers,
+certificates and races."""
+import datetime
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import unittest
+
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from operations_test import Operations
+from virtual_time_test import HERE, ClockCase
+
+PROGRAMS = pathlib.Path(SQUALL).parent.parent / "tests/servers"
+BEHAVIOURS = str(PROGRAMS / "linux_behaviours")
+FLAWS = str(PROGRAMS / "planted_flaws")
+
+
+class Differential(ClockCase):
+    """Each program of linux/ has the same result natively and under squall."""
+
+    def natively(self):
+        (self.folder / "native").mkdir()
+        done = subprocess.run([BEHAVIOURS], cwd=self.folder / "native", text=True, check=True,
+                              stderr=subprocess.PIPE)
+        results = dict(re.findall(r"^(\w+): (.*)$", done.stderr, re.MULTILINE))
+        self.assertEqual(set(results.values()), {"ok"}, done.stderr)
+        self.assertGreater(len(results), 50)
+        return {**results, "status": "0"}
+
+    def test_in_the_simulator_with_and_without_a_trace(self):
+        scenario = self.waiting("0", "run_program", BEHAVIOURS)
+        for out, traces in (("plain", "false"), ("a", "true"), ("b", "true")):
+            output = self.squall(PASS, "run", "--simulate", "--out", out, scenario,
+                                 "--set", f"log_syscalls={traces}")
+            self.assertNotRegex(output, "does not model|may not repeat")
+        self.assertEqual(self.said("plain"), self.natively())
+        self.assertEqual(self.evidence("plain"), self.evidence("a"))
+        one, other = ((self.folder / out / "latest/nodes/n1.syscalls").read_text() for out in "ab")
+        self.assertEqual(one.splitlines(), other.splitlines())
+        self.assertRegex(one, r'(?m)^\d+ \d+ openat\(-100, "locked", \d+\) = \d+$')
+
+    def test_under_a_clock_fault(self):
+        for fault in ("jump: -1h", "jump: -1h, rate: 2"):
+            with self.subTest(fault):
+                step = f"{{fault: clock, target: n1, {fault}}}"
+                scenario = self.waiting("3600", "run_program", BEHAVIOURS, first=step)
+                self.squall(PASS, "run", scenario)
+                said = self.said()
+                shutil.rmtree(self.folder / "native", ignore_errors=True)
+                self.assertEqual(said, self.natively())
+
+
+class Limits(Operations):
+    LINGER = ("/usr/bin/python3 -SBc 'import socket, struct; socket.socket().setsockopt("
+              "socket.SOL_SOCKET, socket.SO_LINGER, struct.pack(\"2i\", 1, %d))'")
+
+    def run_toy(self, verdict, before, steps="sleep: 1s", says=""):
+        return self.simulate(verdict, self.toy_with(before=before), steps, "", says)
+
+    def test_a_failure_after_an_unmodelled_feature_names_it(self):
+        crash = "; (sleep 0.5; kill -ABRT $$) & true"
+        self.run_toy(UNKNOWN, self.LINGER % 5 + crash,
+                     says="python3 uses SO_LINGER with a timeout, which squall does not model")
+        self.run_toy(FAIL, self.LINGER % 0 + crash)
+        self.run_toy(PASS, self.LINGER % 5)
+
+    def test_an_earlier_failure_stands(self):
+        late = f"(sleep 0.5; echo ERROR: AddressSanitizer; sleep 0.3; {self.LINGER % 5}) & true"
+        self.run_toy(FAIL, late, "sleep: 2s")
+
+    def test_a_restarted_server_has_a_new_pid(self):
+        self.run_toy(PASS, "test -e pid && kill -0 $(cat pid) && exit 1; echo $$ >pid",
+                     "{fault: kill, target: all, restart_after: 100ms}, sleep: 1s")
+
+    def test_a_spin_that_counts_is_marked(self):
+        scenario = self.waiting("0", "run_program", FLAWS, "counting_spin")
+        self.squall(PASS, "run", "--simulate", scenario,
+                    says="preempted its thread planted_flaws, so this run may not repeat")
+        self.assertEqual(self.said(), {"status": "0"})
+
+    def test_a_stop_is_named(self):
+        self.run_toy(HARNESS_ERROR, "kill -STOP $$",
+                     says=r"thread \d+ \(sh\) .* SIGSTOP.* no verdict")
+
+
+class Chaos(ClockCase):
+    def test_some_seeds_find_a_race_that_needs_starvation(self):
+        for flaw in ("late_helper", "stall"):
+            self.waiting("0", "run_program", FLAWS, flaw)
+            kind = json.loads((self.folder / "kind.yaml").read_text())
+            self.kind(**{**kind, "time_scale": 10})
+            statuses = set()
+            for seed in range(1, 60):
+                self.squall(PASS, "run", "--simulate", "--seed", seed, "s.yaml")
+                statuses.add(self.said()["status"])
+                if len(statuses) == 2:
+                    break
+            self.assertEqual(statuses, {"0", "1"}, flaw)
+
+
+class Sanitizers(Operations):
+    def check(self, sanitizers, reports):
+        program = self.folder / "sanitized"
+        subprocess.run([os.environ.get("CXX", "c++"), "-std=c++20", f"-fsanitize={sanitizers}",
+                        "-pthread", HERE / "planted_flaws.cpp", "-o", program], check=True)
+        for flaw, report in {"none": "", **reports}.items():
+            with self.subTest(flaw):
+                kind = self.toy_with(before=f"test {{name}} != n1 || {program} {flaw}")
+                self.simulate(FAIL if report else PASS, kind, "sleep: 100ms", "",
+                              report and f"forbidden_output.*{report}")
+
+    def test_address_and_undefined_behaviour(self):
+        self.check("address,undefined", {"leak": "LeakSanitizer", "overrun": "heap-buffer-overflow",
+                                         "overflow": "signed integer overflow"})
+
+    def test_threads(self):
+        self.check("thread", {"race": "ThreadSanitizer: data race"})
+
+    def test_a_recovered_panic_of_go_is_no_report(self):
+        lines = ("echo 'panic: runtime error: nil'; echo 'main.go:12: runtime error: nil'; "
+                 "echo 'http: panic serving n2:54321: runtime error: nil'; "
+                 "echo 'recovered 10.77.0.2:54321: runtime error: nil'")
+        self.simulate(PASS, self.toy_with(before=lines), "sleep: 100ms", "")
+
+
+class StartDate(Operations):
+    def date_of_run(self):
+        first = json.loads((self.folder / "runs/latest/faults.jsonl").read_text().splitlines()[0])
+        return first["time"][:19] + "Z"
+
+    def test_the_scenario_overrides_the_kind_and_the_default(self):
+        cases = (({}, "", "2000"), ({"start_date": "2031-05-06"}, "", "2031"),
+                 ({"start_date": "now"}, "start_date: 1999-12-31T12:00:00Z", "1999"))
+        for of_kind, of_scenario, year in cases:
+            kind = self.toy_with(before="date +year:%Y", **of_kind)
+            self.simulate(PASS, kind, "sleep: 1ms", of_scenario)
+            self.assertIn(f"year:{year}", self.lines("logs"))
+            self.assertEqual(self.date_of_run()[:4], year)
+
+    def test_now_is_recorded_and_repeated(self):
+        before = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+        kind = self.toy_with(before="echo ERROR: LeakSanitizer", start_date="now")
+        output = self.simulate(FAIL, kind, "sleep: 1ms", "")
+        date = self.date_of_run()
+        self.assertGreaterEqual(date, before)
+        self.assertIn(f"--set start_date={date}", output)
+        self.assertIn(date, (self.folder / "runs/latest/scenario.yaml").read_text())
+        self.squall(FAIL, "soak", "--simulate", "--kind", kind, "--seeds", 1, "--no-shrink",
+                    says=r"--start-date 2\S+Z --seed 1")
+
+    def test_a_wrong_date_is_refused(self):
+        for date in ("2026-02-30", "1900-01-01", "tomorrow", "2026-03-01 12:00"):
+            self.simulate(USAGE, self.toy_with(), "sleep: 1ms", f"start_date: {date}",
+                          "expected now, or a date")
+        self.squall(USAGE, "soak", "--start-date", "soon", says="expected now, or a date")
+
+    @unittest.skipUnless(shutil.which("openssl"), "openssl is not installed")
+    def test_a_complaint_about_a_certificate_names_the_setting(self):
+        command = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=n1 -keyout k.pem -out c.pem"
+        subprocess.run(command.split(), cwd=self.folder, check=True, stderr=subprocess.DEVNULL)
+        kind = self.toy_with(before="openssl verify -CAfile {here}/c.pem {here}/c.pem || exit 1")
+        self.simulate(HARNESS_ERROR, kind, "sleep: 1ms", "", "add `start_date: now`")
+        self.simulate(PASS, kind, "sleep: 1ms", "start_date: now")
+
+    @unittest.skipUnless(shutil.which("openssl"), "openssl is not installed")
+    def test_etcd_with_tls(self):
+        self.squall(PASS, "run", "--simulate", ROOT / "scenarios/servers/etcd/tls.yaml")
+        output = (self.folder / "runs/latest/nodes/n1.stderr").read_text()
+        self.assertIn("https://10.77.0.2:2380", output)
+
+
+if __name__ == "__main__":
+    unittest.main()
