@@ -19,7 +19,7 @@ BEHAVIOURS = str(PROGRAMS / "linux_behaviours")
 FLAWS = str(PROGRAMS / "planted_flaws")
 
 
-class Differential(ClockCase):
+class DifferentialCase(ClockCase):
     """Each program of linux/ has the same result natively and under squall."""
 
     def natively(self):
@@ -31,27 +31,37 @@ class Differential(ClockCase):
         self.assertGreater(len(results), 50)
         return {**results, "status": "0"}
 
-    def test_in_the_simulator_with_and_without_a_trace(self):
-        scenario = self.waiting("0", "run_program", BEHAVIOURS)
+    def simulate(self, out, *flags):
+        output = self.squall(PASS, "run", "--simulate", "--out", out, *flags,
+                             self.waiting("0", "run_program", BEHAVIOURS))
+        self.assertNotRegex(output, "does not model|may not repeat")
+
+    def check_under(self, fault):
+        step = f"{{fault: clock, target: n1, {fault}}}"
+        self.squall(PASS, "run", self.waiting("3600", "run_program", BEHAVIOURS, first=step))
+        self.assertEqual(self.said(), self.natively())
+
+
+class Differential(DifferentialCase):
+    def test_in_the_simulator(self):
+        self.simulate("runs")
+        self.assertEqual(self.said(), self.natively())
+
+    def test_after_a_clock_jump(self):
+        self.check_under("jump: -1h")
+
+
+class MoreDifferential(DifferentialCase):
+    def test_a_trace_repeats_and_does_not_change_the_run(self):
         for out, traces in (("plain", "false"), ("a", "true"), ("b", "true")):
-            output = self.squall(PASS, "run", "--simulate", "--out", out, scenario,
-                                 "--set", f"log_syscalls={traces}")
-            self.assertNotRegex(output, "does not model|may not repeat")
-        self.assertEqual(self.said("plain"), self.natively())
+            self.simulate(out, "--set", f"log_syscalls={traces}")
         self.assertEqual(self.evidence("plain"), self.evidence("a"))
         one, other = ((self.folder / out / "latest/nodes/n1.syscalls").read_text() for out in "ab")
         self.assertEqual(one.splitlines(), other.splitlines())
         self.assertRegex(one, r'(?m)^\d+ \d+ openat\(-100, "locked", \d+\) = \d+$')
 
-    def test_under_a_clock_fault(self):
-        for fault in ("jump: -1h", "jump: -1h, rate: 2"):
-            with self.subTest(fault):
-                step = f"{{fault: clock, target: n1, {fault}}}"
-                scenario = self.waiting("3600", "run_program", BEHAVIOURS, first=step)
-                self.squall(PASS, "run", scenario)
-                said = self.said()
-                shutil.rmtree(self.folder / "native", ignore_errors=True)
-                self.assertEqual(said, self.natively())
+    def test_on_a_fast_clock(self):
+        self.check_under("jump: -1h, rate: 2")
 
 
 class Limits(Operations):
