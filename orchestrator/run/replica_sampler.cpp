@@ -6,7 +6,7 @@
 namespace run {
 namespace {
 
-// A digest costs more as the content grows, so the interval is at least this part of the run.
+// A digest costs more as the content grows, so the interval is at least 1/50 of the run so far.
 constexpr int kSamplesOfLongRun = 50;
 
 }  // namespace

@@ -80,7 +80,7 @@ enum class Syscall : std::uint8_t {
   utimensat,
 
   arch_prctl,
-  from_vdso,  // an unimplemented syscall, which squall's code in the vDSO makes
+  from_vdso,  // a number that Linux leaves unused; squall's vDSO code traps with it
   clock_gettime,
   gettimeofday,
   time,

@@ -51,13 +51,14 @@ const std::vector<TscSite>& sites_of(const Caller& caller, const CodeMapping& ma
   return entry->second;
 }
 
-// With 32 binary places. A program may know the machine's frequency from the CPU.
+// Fixed point, with 32 fractional bits. A program may know the machine's frequency from the CPU.
 std::uint64_t ticks_per_nanosecond(ClockUse use) {
   constexpr int kPlaces = 32;
   if (use == ClockUse::virtual_time) return (std::uint64_t{kVirtualCpuMegahertz} << kPlaces) / 1000;
   static const std::uint64_t kMeasured = [] {
     const Nanos begin = true_time().mono;
     const std::uint64_t first = __builtin_ia32_rdtsc();
+    // Calibration, once per process: the sleep is the interval over which ticks are counted.
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
     const Nanos time = true_time().mono - begin;
     const auto ticks = static_cast<double>(__builtin_ia32_rdtsc() - first);

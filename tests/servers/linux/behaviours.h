@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small programs that check what the man pages promise. Each runs in a process of its own, and must
 // pass natively, under a clock fault and in the simulator. They set no upper bounds on time.
+// They sleep where elapsed time is what they check, or to let another thread block in a syscall,
+// which no event announces.
 #pragma once
 
 #include <cerrno>
