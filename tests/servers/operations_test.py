@@ -59,6 +59,10 @@ class Replicas(Operations):
         self.simulate(UNKNOWN, self.toy_with(evidence=["replicas"]), "sleep: 300ms",
                       says="no replicas were compared")
 
+    def test_one_server_that_reports_no_replica_does_not_pass(self):
+        self.simulate(UNKNOWN, toy("replica_withheld"), "sleep: 500ms",
+                      says="n2 never answered `replica`")
+
     def test_two_leaders_of_one_term_fail(self):
         self.simulate(FAIL, toy("term_reused"),
                       "{fault: partition, isolate: leader, duration: 1s}, sleep: 1200ms")

@@ -198,7 +198,14 @@ class ReplicasAgree final : public Check {
  private:
   Conclusion conclude(const Ending& /*ending*/) override {
     Findings findings = record_.compare(run().incidents()).findings;
-    if (!findings.saw.empty()) return findings;
+    if (!findings.saw.empty()) {
+      const std::vector<raft::NodeId> silent = record_.silent_servers(run().incidents());
+      if (!silent.empty()) {
+        findings.unknown = fmt::format("{} never answered `replica`, so not all were compared",
+                                       evidence::names_of_nodes(silent));
+      }
+      return findings;
+    }
     if (!record_.has_converged() || run().incidents().nodes() == 1 || record_.has_one_member())
       return {{}, {}, false};
     return cannot_tell(record_.has_samples()
@@ -221,7 +228,7 @@ void ReplicaRecord::on_node(const evidence::NodeEvent& event) {
 }
 
 void ReplicaRecord::on_fault(const evidence::FaultEvent& event) {
-  if (std::holds_alternative<evidence::Converged>(event.detail)) has_converged_ = true;
+  if (std::holds_alternative<evidence::Converged>(event.detail)) converged_at_ = event.at;
   const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
   if (disk == nullptr) return;
   const node::DiskEffect effect = disk->report.effect;
@@ -238,6 +245,16 @@ std::vector<raft::NodeId> ReplicaRecord::servers_without_samples() const {
   NodeSet silent = servers_;
   for (const Sample& sample : samples_)
     if (!is_of_damaged_files(sample)) silent.erase(sample.node);
+  return {silent.begin(), silent.end()};
+}
+
+std::vector<raft::NodeId> ReplicaRecord::silent_servers(const replay::Incidents& incidents) const {
+  if (!converged_at_) return {};
+  NodeSet silent = servers_;
+  for (const Sample& sample : samples_)
+    silent.erase(sample.node);
+  for (const replay::Incidents::Outage& outage : incidents.outages())
+    if (outage.from <= *converged_at_ && *converged_at_ < outage.to) silent.erase(outage.node);
   return {silent.begin(), silent.end()};
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -26,7 +27,9 @@ class ReplicaRecord final : public evidence::Observer {
   // Whether the other nodes never started their servers.
   bool has_one_member() const { return has_samples() && servers_.size() == 1; }
   // Whether the run reached the finish, at which all replicas are due.
-  bool has_converged() const { return has_converged_; }
+  bool has_converged() const { return converged_at_.has_value(); }
+  // The servers that were up at the finish, and have never reported their replica.
+  std::vector<raft::NodeId> silent_servers(const replay::Incidents& incidents) const;
   // The picture has a lane for each node, and its shapes have lines of that node's log.
   workloads::Analysis compare(const replay::Incidents& incidents) const;
 
@@ -38,7 +41,7 @@ class ReplicaRecord final : public evidence::Observer {
   std::set<raft::NodeId> servers_;  // the nodes on which a server has run
   std::vector<Sample> samples_;
   std::map<raft::NodeId, raft::Time> damaged_at_;  // first
-  bool has_converged_ = false;
+  std::optional<raft::Time> converged_at_;
 };
 
 }  // namespace checks::from_servers

@@ -189,6 +189,12 @@ class ProgressGoesBack(Operated):
     stream_type = Lagging
 
 
+class ReplicaWithheld(Operated):
+    def serve(self, op):
+        if op["type"] != "replica" or self.name != "n2":
+            super().serve(op)
+
+
 class TermReused(Operated):
     """It reports every term as the first one."""
 
