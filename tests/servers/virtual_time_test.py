@@ -211,7 +211,8 @@ class KnownBugs(ClockCase):
              "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",
              "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
              "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
-             "ovsdb/write_twice.yaml": "fail linearizable"}
+             "ovsdb/write_twice.yaml": "fail linearizable",
+             "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found"}
 
     def test_each_shows_in_the_simulator(self):
         for path in sorted((ROOT / "scenarios/servers").glob("*/*.yaml")):
