@@ -12,8 +12,8 @@ set_tests_properties(many_random_runs_test PROPERTIES LABELS all TIMEOUT 1800 CO
 squall_test(language_test LABEL quick LIBRARIES commands
   SOURCES words_test.cpp workload_model_test.cpp)
 
-add_test(NAME language.on_processes COMMAND ${PROJECT_SOURCE_DIR}/tests/scenarios/decided.sh
-  $<TARGET_FILE:squall> run ${CMAKE_CURRENT_SOURCE_DIR}/on_processes.yaml
+add_test(NAME language.on_processes COMMAND squall
+  run ${CMAKE_CURRENT_SOURCE_DIR}/on_processes.yaml
   --keep failed --no-color --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
 set_tests_properties(language.on_processes PROPERTIES LABELS suite RUN_SERIAL ON)
 

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every shipped scenario must pass, simulated and on processes. On processes they mostly wait, so
-# several run at once, and a verdict `unknown` from a machine too busy to judge times on is tried
-# again; simulated it is a failure. The tier `suite` runs only a sample on processes.
+# several run at once. The tier `suite` runs only a sample on processes.
 set(long_suites blackbox guide lab production)
 set(sample first_light availability/leader_crashes_while_joint disk/power_loss disk/failed_sync
   faults/clock_drift faults/pause_the_leader faults/replace_a_disk faults/rolling_restart
@@ -11,17 +10,13 @@ set(sample first_light availability/leader_crashes_while_joint disk/power_loss d
 
 function(scenario_test name label)
   cmake_parse_arguments(PARSE_ARGV 2 arg "PROCESSES" "" "COMMAND")
-  set(decided)
-  if(arg_PROCESSES)
-    set(decided ${CMAKE_CURRENT_SOURCE_DIR}/decided.sh)
-  endif()
   set(tier)
   set(timeout 300)
   if(label STREQUAL "all")
     set(tier CONFIGURATIONS all)
     set(timeout 1800)
   endif()
-  add_test(NAME ${name} ${tier} COMMAND ${decided} $<TARGET_FILE:squall> ${arg_COMMAND}
+  add_test(NAME ${name} ${tier} COMMAND $<TARGET_FILE:squall> ${arg_COMMAND}
     --keep failed --no-color --out ${CMAKE_CURRENT_BINARY_DIR}/runs)
   set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout})
   if(arg_PROCESSES)
