@@ -39,7 +39,7 @@ if(NOT SQUALL_SANITIZE)  # a kind that crashes leaves its memory behind
   kinds_test(fairness_test.OwnRaft quick)
   kinds_test(fairness_test.Scripts quick)
   kinds_test(fairness_test.Habits suite ${MOSTLY_WAITS})
-  kinds_test(fairness_test.Figure2Libraries suite)
+  kinds_test(fairness_test.Figure2Libraries all)
   kinds_test(fairness_test.Figure2Programs all RUN_SERIAL ON)
   kinds_test(libraries_test.Simulated quick)
   kinds_test(libraries_test.OnProcesses all RUN_SERIAL ON)

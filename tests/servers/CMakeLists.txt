@@ -2,6 +2,7 @@
 # Unmodified servers: the page for strangers, bad input, and the shipped kinds.
 squall_script_test(servers own_server_test Page suite ${MOSTLY_WAITS})
 squall_script_test(servers own_server_test BadInput suite)
+squall_script_test(servers own_server_test WrongDriver all)
 foreach(class Children Ends Surroundings KindFiles)
   squall_script_test(servers processes_test ${class} suite)
 endforeach()
@@ -13,7 +14,7 @@ endforeach()
 foreach(class ZooKeeper Dqlite RedisSentinel)
   squall_script_test(servers shipped_kinds_test ${class} all RUN_SERIAL ON)
 endforeach()
-squall_script_test(servers no_empty_pass_test Habits suite RUN_SERIAL ON)
+squall_script_test(servers no_empty_pass_test Habits all RUN_SERIAL ON)
 foreach(class OneNode Forming RepeatedPuts)
   squall_script_test(servers no_empty_pass_test ${class} suite ${MOSTLY_WAITS})
 endforeach()
@@ -40,8 +41,8 @@ foreach(class Variables KeptRuns SharedMemory Crashes Verify EscapedSpaces Shipp
 endforeach()
 # The checks of the workloads, on a toy server with planted bugs.
 squall_script_test(servers toy_test EachWorkload suite RUN_SERIAL ON)
-squall_script_test(servers toy_test WeakerPromises suite PROCESSORS 2)
-foreach(class Plants MoreWeakerPromises ShippedScenarios)
+squall_script_test(servers toy_test Lag suite PROCESSORS 2)
+foreach(class Plants WeakerPromises MoreWeakerPromises ShippedScenarios)
   squall_script_test(servers toy_test ${class} all RUN_SERIAL ON)
 endforeach()
 # Replicas, operators' work and forbidden output.

@@ -13,21 +13,26 @@ ANSWERS_INIT = ("import json, sys; m = json.loads(input()); print(json.dumps({'b
                 "{'type': 'init_ok', 'in_reply_to': m['body']['msg_id']}}), flush=True); ")
 
 
-@needs_namespaces
-class Page(Case):
+class FilesOfPage(Case):
     def setUp(self):
         super().setUp()
         page = (ROOT / "docs/your-server.md").read_text()
         self.write("mine.yaml", re.search("```yaml\n(.*?)```", page, re.S)[1] + "time_scale: 2\n")
         self.write("driver.py", re.search("```python\n(.*?)```", page, re.S)[1])
 
-    def test_its_files_pass_each_step(self):
-        self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 5: all nodes restart")
 
+@needs_namespaces
+class WrongDriver(FilesOfPage):
     def test_a_wrong_driver_fails_at_the_step_that_shows_it(self):
         driver = (self.folder / "driver.py").read_text()
         self.write("driver.py", driver.replace('op["to"]', '"wrong"'))
         self.squall(1, "kinds", "--verify", "mine.yaml", says="FAILED step 3.*answered 'wrong'")
+
+
+@needs_namespaces
+class Page(FilesOfPage):
+    def test_its_files_pass_each_step(self):
+        self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 5: all nodes restart")
 
     def test_packets_are_selected_by_port_reset_and_captured(self):
         steps = ("put: {key: x, value: a}, {fault: delay, port: 2380, latency: 5ms}, "

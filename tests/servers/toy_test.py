@@ -83,12 +83,21 @@ class Plants(Toy):
         self.side_by_side(self.check, [(plant,) for plant in PLANTS], 5)
 
 
-@needs_namespaces
-class WeakerPromises(Toy):
-    SAMPLE = 10
-
+class Cells(Toy):
     def check(self, cell):
         self.assertEqual(matrix.objection_to(cell, SQUALL, self.folder), "")
+
+
+@needs_namespaces
+class Lag(Cells):
+    def test_the_finish_waits_for_a_lagging_key_and_fails_a_node_that_stays_empty(self):
+        self.side_by_side(self.check, [(matrix.Cell(plant, "stale_reads"),) for plant in
+                                       ("sets_lag", "values_lag", "replica_emptied")], 2)
+
+
+@needs_namespaces
+class WeakerPromises(Cells):
+    SAMPLE = 10
 
     def test_a_sample_of_the_matrix(self):
         cells = [cell for cell in matrix.cells() if cell.promise and cell.expected()]
@@ -96,10 +105,6 @@ class WeakerPromises(Toy):
         draw = random.Random(1)
         sample = draw.sample(cells, self.SAMPLE) + draw.sample(allowed, self.SAMPLE // 5)
         self.side_by_side(self.check, [(cell,) for cell in dict.fromkeys(sample)], 2)
-
-    def test_the_finish_waits_for_a_lagging_key_and_fails_a_node_that_stays_empty(self):
-        self.side_by_side(self.check, [(matrix.Cell(plant, "stale_reads"),) for plant in
-                                       ("sets_lag", "values_lag", "replica_emptied")], 2)
 
     def test_a_late_release_shows_a_release_that_ignores_its_owner(self):
         self.check(matrix.Cell("release_ignores_owner", None))
