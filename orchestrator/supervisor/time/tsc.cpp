@@ -40,6 +40,14 @@ std::vector<TscSite> sites_in_file(const std::string& path) {
   return std::move(sites).value_or(std::vector<TscSite>());
 }
 
+// In a chroot, the paths in /proc/PID/maps begin with the chroot's own folder.
+std::string path_through_root(const Caller& caller, std::string_view path) {
+  const std::string link = fmt::format("/proc/{}/root", caller.thread());
+  const std::string root = link_text(AT_FDCWD, link);
+  if (path.starts_with(root + '/')) path.remove_prefix(root.size());
+  return link + std::string(path);
+}
+
 const std::vector<TscSite>& sites_of(const Caller& caller, const CodeMapping& mapping) {
   static std::mutex mutex;  // in real time, each supervisor has a thread
   static std::map<std::pair<std::string, std::uint64_t>, std::vector<TscSite>> known;
@@ -47,7 +55,7 @@ const std::vector<TscSite>& sites_of(const Caller& caller, const CodeMapping& ma
   const auto [entry, is_new] = known.try_emplace({mapping.path, mapping.inode});
   // The loader has timed its start already, only for its statistics.
   if (is_new && mapping.path.find("/ld-linux") == std::string::npos)
-    entry->second = sites_in_file(fmt::format("/proc/{}/root{}", caller.thread(), mapping.path));
+    entry->second = sites_in_file(path_through_root(caller, mapping.path));
   return entry->second;
 }
 
