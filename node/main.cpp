@@ -14,6 +14,7 @@
 
 #include "node/hosts/binary/shared_memory.h"
 #include "node/loop.h"
+#include "node/process/debugging.h"
 #include "node/server/exit_codes.h"
 #include "node/server/settings_text.h"
 #include "proxy/edge/arguments.h"
@@ -106,7 +107,10 @@ int main(int argc, char** argv) {
   std::string settings_json;
   const std::vector<proxy::Option> options = options_for(settings, settings_json);
   char** const dashes = std::find(argv + 1, argv + argc, std::string_view("--"));
-  if (dashes != argv + argc) settings.kind.words.assign(dashes + 1, argv + argc);
+  if (dashes != argv + argc) {
+    settings.kind.words.assign(dashes + 1, argv + argc);
+    node::set_orchestrator(::getppid());
+  }
   const std::vector<std::string> arguments(argv + 1, dashes);
   if (arguments == std::vector<std::string>{"--help"}) {
     const std::string text = proxy::usage(

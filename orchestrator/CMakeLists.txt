@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # One library per folder, each with the folders that it may know. Data flows
-# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine -> search, web ->
-# commands.
+# scenario -> run -> cluster -> evidence -> replay -> checks -> report -> engine ->
+# search, web, debugging -> commands.
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
@@ -26,6 +26,7 @@ target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
 squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
+squall_part(inspect PCH model_pch PUBLIC cluster supervisor)
 squall_part(run PCH model_pch PUBLIC cluster)
 squall_part(replay PUBLIC evidence)
 squall_part(checks PCH model_pch PUBLIC replay history PRIVATE scenario node_server)
@@ -47,7 +48,9 @@ configure_file(report/page/dist/page.html ${page} COPYONLY)
 set_source_files_properties(report/html/page.cpp TARGET_DIRECTORY report PROPERTIES
   COMPILE_DEFINITIONS SQUALL_PAGE="${page}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster supervisor Threads::Threads)
+squall_part(engine PCH model_pch PUBLIC report PRIVATE cluster inspect supervisor
+  Threads::Threads)
+squall_part(debugging PCH model_pch PUBLIC engine inspect PRIVATE cluster)
 
 squall_part(search PCH model_pch PUBLIC engine)
 foreach(name default programs services blackbox servers)
@@ -82,7 +85,7 @@ set_source_files_properties(web/web_server.cpp web/limited_server.cpp
   TARGET_DIRECTORY web PROPERTIES
   COMPILE_OPTIONS "${HTTPLIB_CFLAGS}" SKIP_UNITY_BUILD_INCLUSION ON)
 
-squall_part(commands PCH model_pch PUBLIC search web traces)
+squall_part(commands PCH model_pch PUBLIC search web traces debugging)
 
 # In the program and not in the library: a commit relinks one program.
 set(built_from ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
@@ -107,7 +110,7 @@ target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
 squall_use_pch(model_pch squall)
-squall_optimize(-Og report engine web traces commands squall)
+squall_optimize(-Og report engine inspect debugging web traces commands squall)
 squall_optimize(-O1 history scenario search)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.

@@ -62,7 +62,7 @@ bool is_unknown_command(const CLI::App& app, const std::string& word) {
 
 // It must be known before the options are read, because --kind finds its kind at once.
 bool executes_kinds(const std::vector<std::string_view>& words) {
-  constexpr std::array<std::string_view, 6> kExecuting{"run",    "soak",    "sweep",
+  constexpr std::array<std::string_view, 7> kExecuting{"run",    "soak",    "sweep", "debug",
                                                        "shrink", "confirm", "play"};
   return std::ranges::count(kExecuting, words.front()) > 0 ||
          (words.front() == "kinds" && std::ranges::count(words, "--verify") > 0);
@@ -101,7 +101,17 @@ bool print_manual(const CLI::App& app, const std::string& option) {
   return !text.empty();
 }
 
+// Removes the words after "--" from those of `squall debug`. CLI11 would take the first for RUN.
+std::vector<std::string> take_words_for_node(int& argc, char** argv) {
+  if (argc < 2 || std::string_view(argv[1]) != "debug") return {};
+  char** const end = argv + argc;
+  char** const dashes = std::find(argv, end, std::string_view("--"));
+  argc = static_cast<int>(dashes - argv);
+  return {std::min(dashes + 1, end), end};
+}
+
 int parse_and_run(int argc, char** argv) {
+  const std::vector<std::string> after_dashes = take_words_for_node(argc, argv);
   CLI::App app(
       "squall starts a Raft cluster, breaks it as a scenario says, and decides from the\n"
       "logs whether it stayed correct.\n",
@@ -124,6 +134,7 @@ int parse_and_run(int argc, char** argv) {
   add_check(app, chosen);
   add_check_history(app, chosen);
   add_logs(app, chosen);
+  add_debug(app, chosen, after_dashes);
   add_report(app, chosen);
   add_serve(app, chosen);
   add_play(app, chosen);

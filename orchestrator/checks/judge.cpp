@@ -38,6 +38,8 @@ class Judge::Impl final : public evidence::Observer {
     return failed_;
   }
 
+  const std::vector<std::string>& failed() const { return failed_; }
+
   void read_before(evidence::Time written) { reader_.read_before(written, *this); }
 
   void on_fault(const evidence::FaultEvent& event) override {
@@ -71,6 +73,19 @@ class Judge::Impl final : public evidence::Observer {
     for (const NamedCheck& c : mandatory_)
       c.check->settle(*horizon);
     replay_.forget(*horizon);
+  }
+
+  // In place of look() and finish().
+  bool will_fail_to_progress() {
+    judges_only_progress_ = true;
+    mandatory_.clear();
+    look();
+    // After a convergence, the check compares the lines that the nodes log when they stop.
+    return std::ranges::any_of(checks_, [this](const NamedCheck& c) {
+      const bool can_conclude = c.name == "liveness" || !replay_.end().converged();
+      return c.check->failed() ||
+             (can_conclude && c.check->finish(c.name, {true, {}}).verdict == Verdict::fail);
+    });
   }
 
   Result finish() {
@@ -122,6 +137,12 @@ class Judge::Impl final : public evidence::Observer {
       checks = make_checks(scenario::check_names(), replay_);
     }
     checks_ = *std::move(checks);
+    if (judges_only_progress_) {
+      std::erase_if(checks_, [](const NamedCheck& c) {
+        return c.name != "liveness" && c.name != "convergence";
+      });
+      return;
+    }
     if (!started || started->workload.empty()) return;
     if (auto check = make_workload_check(started->workload, replay_)) {
       checks_.insert(checks_.begin(), *std::move(check));
@@ -182,6 +203,7 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<std::string> failed_;
   std::string unknown_check_;
   evidence::Observer* guest_ = nullptr;
+  bool judges_only_progress_ = false;
 };
 
 Judge::Judge(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
@@ -198,6 +220,10 @@ const std::vector<std::string>& Judge::look() {
   return impl_->look();
 }
 
+const std::vector<std::string>& Judge::failed() const {
+  return impl_->failed();
+}
+
 void Judge::read_before(evidence::Time written) {
   impl_->read_before(written);
 }
@@ -208,6 +234,10 @@ Result Judge::finish() {
 
 Result judge(const std::filesystem::path& folder, Depth depth) {
   return Judge(folder, depth).finish();
+}
+
+bool will_fail_to_progress(const std::filesystem::path& folder) {
+  return Judge(folder).impl_->will_fail_to_progress();
 }
 
 }  // namespace checks

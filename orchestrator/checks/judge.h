@@ -67,17 +67,25 @@ class Judge {
   void also_notify(evidence::Observer& observer);
   // Reads the lines written since the last call. Returns the names of all checks that have failed.
   const std::vector<std::string>& look();
+  // What look() has returned last.
+  const std::vector<std::string>& failed() const;
   // Does part of the next look() early. The files must hold all lines from before `written`.
   void read_before(evidence::Time written);
   // Call it once, when the run has written its last line.
   Result finish();
 
  private:
+  friend bool will_fail_to_progress(const std::filesystem::path& folder);
+
   class Impl;
   std::unique_ptr<Impl> impl_;
 };
 
 // Judges a finished run. Throws std::runtime_error if the folder does not hold a run.
 Result judge(const std::filesystem::path& folder, Depth depth = Depth::evidence);
+
+// Whether liveness or convergence fails on a run that has ended, and whose nodes are still up. It
+// is a forecast: the verdict needs the lines of the shutdown too.
+bool will_fail_to_progress(const std::filesystem::path& folder);
 
 }  // namespace checks

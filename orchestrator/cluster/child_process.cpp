@@ -18,6 +18,7 @@ extern "C" {  // missing in the header of glibc 2.36
 
 #include <fmt/format.h>
 
+#include "node/process/debugging.h"
 #include "node/process/spawn.h"
 #include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/harness_error.h"
@@ -60,6 +61,7 @@ void ChildProcess::run(const std::vector<std::string>& argv, const std::function
   const auto before_exec = [&enter] {
     ::setpgid(0, 0);
     node::reset_signals(node::SignalMask::empty);
+    node::allow_debuggers();
     return ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC) == 0 && (!enter || enter());
   };
   pid_ =

@@ -52,6 +52,11 @@ class ProcessCluster final : public Cluster {
   void flush() override {}  // nodes write each line at once
   void shut_down() override;
 
+  // The node's process; nullopt while it is down.
+  std::optional<pid_t> pid_of(NodeId node) const {
+    const std::optional<ChildProcess>& process = nodes_.at(node.value - 1).process;
+    return process ? std::optional(process->pid()) : std::nullopt;
+  }
   const Endpoints& endpoints() const { return endpoints_; }
   // The number of received messages that were invalid or came from an unknown peer.
   std::uint64_t malformed() const { return malformed_; }

@@ -230,6 +230,18 @@ void SimulatedCluster::shut_down() {
   }
 }
 
+void SimulatedCluster::run_unattended(Time until) {
+  while (advance(until)) {
+  }
+  queue_.now = std::max(queue_.now, until);
+}
+
+void SimulatedCluster::expect_input(NodeId id) {
+  Node& node = node_at(id);
+  if (auto* scheduled = dynamic_cast<ScheduledNode*>(node.server.get())) scheduled->expect_input();
+  nudge(node);
+}
+
 void SimulatedCluster::reseed(std::uint64_t seed) {
   queue_.random = raft::Random(seed);
   network_.reseed(seed);
@@ -401,6 +413,7 @@ void SimulatedCluster::change_machine(Node& node) {
 
 // Inputs and messages travel by reference: a move at each call on their way is a measurable cost.
 void SimulatedCluster::step(Node& node, node::Input&& input) {
+  if (before_step_) before_step_(node.id);
   node::Output* output = nullptr;
   const std::uint32_t logged = memory_ != nullptr ? memory_->of(node.id).events.lines() : 0;
   if (run_in_process(

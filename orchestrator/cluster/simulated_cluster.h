@@ -9,6 +9,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -51,6 +52,14 @@ class SimulatedCluster : public Cluster {
   void reseed(std::uint64_t seed) override;
   void flush() override;
   void shut_down() override;
+
+  // ---- For those who look inside the nodes.
+  SimulatedNode& node_at(NodeId node) { return nodes_[node.value - 1]; }
+  // Runs the nodes and the network while the scenario stands still. The events wait for next().
+  void run_unattended(Time until);
+  // A process that squall does not schedule may have used the node's sockets.
+  void expect_input(NodeId node);
+  void before_each_step(std::function<void(NodeId)> hook) { before_step_ = std::move(hook); }
 
  private:
   using Node = SimulatedNode;
@@ -117,7 +126,6 @@ class SimulatedCluster : public Cluster {
   }
 
   void end_by(Node& node, const std::exception& error);
-  Node& node_at(NodeId node) { return nodes_[node.value - 1]; }
   // The node, or null if this incarnation of it does not run.
   Node* running(NodeId node, std::uint32_t incarnation);
 
@@ -138,6 +146,7 @@ class SimulatedCluster : public Cluster {
   Time happened_{};                            // the time of the last event that next() returned
   evidence::ClusterLog log_;
   std::string failure_;  // of the environment, as a node reported it; empty: none
+  std::function<void(NodeId)> before_step_;
 };
 
 }  // namespace cluster

@@ -53,6 +53,7 @@ void add_explain(CLI::App& app, Command& chosen);
 void add_check(CLI::App& app, Command& chosen);
 void add_check_history(CLI::App& app, Command& chosen);
 void add_logs(CLI::App& app, Command& chosen);
+void add_debug(CLI::App& app, Command& chosen, const std::vector<std::string>& after_dashes);
 void add_report(CLI::App& app, Command& chosen);
 void add_serve(CLI::App& app, Command& chosen);
 void add_play(CLI::App& app, Command& chosen);

@@ -67,6 +67,8 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
         console.prose(
             fmt::format("timeline: {} logs {} --around {}\n", program(), folder, run.reason.where));
       }
+      if (options.simulate)
+        console.prose(fmt::format("look inside: {} debug {}\n", program(), folder));
     }
     console.prose(
         run_again_text(reproduces(scenario, options.simulate), record.run_again, options.commit));

@@ -21,17 +21,6 @@ struct DifferingLine {
   std::string other;
 };
 
-// A line of a syscall trace begins with its time.
-std::int64_t time_of_line(std::optional<std::string_view> line) {
-  constexpr std::string_view kKey = "\"mono_us\":";
-  std::int64_t time = INT64_MAX;
-  if (!line) return time;
-  const std::size_t at = line->starts_with('{') ? line->find(kKey) : std::string_view::npos;
-  std::from_chars(line->data() + (at == std::string_view::npos ? 0 : at + kKey.size()),
-                  line->data() + line->size(), time);
-  return time;
-}
-
 std::optional<DifferingLine> first_differing_line(const std::filesystem::path& one,
                                                   const std::filesystem::path& other) {
   evidence::LineReader first(one);
@@ -63,6 +52,17 @@ std::string first_differing_call(const evidence::RunFolder& one, const evidence:
 }
 
 }  // namespace
+
+// A line of a syscall trace begins with its time.
+std::int64_t time_of_line(std::optional<std::string_view> line) {
+  constexpr std::string_view kKey = "\"mono_us\":";
+  std::int64_t time = INT64_MAX;
+  if (!line) return time;
+  const std::size_t at = line->starts_with('{') ? line->find(kKey) : std::string_view::npos;
+  std::from_chars(line->data() + (at == std::string_view::npos ? 0 : at + kKey.size()),
+                  line->data() + line->size(), time);
+  return time;
+}
 
 RunComparison compare_runs(const std::filesystem::path& one, const std::filesystem::path& other,
                            unsigned nodes) {

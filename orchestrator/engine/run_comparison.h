@@ -2,8 +2,11 @@
 // Compares two runs of one scenario with one seed.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
+#include <string_view>
 
 namespace commands {
 
@@ -18,5 +21,8 @@ struct RunComparison {
 
 RunComparison compare_runs(const std::filesystem::path& one, const std::filesystem::path& other,
                            unsigned nodes);
+
+// The time of a line of a log or a syscall trace, in microseconds; INT64_MAX if it has none.
+std::int64_t time_of_line(std::optional<std::string_view> line);
 
 }  // namespace commands

@@ -126,6 +126,8 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   if (options.simulate && !reproduces(scaled, true)) taking_turns.emplace();
   const auto cluster = make_cluster(scaled, folder, memory.get(), options);
   Watcher watcher(run.folder, memory.get(), options, console);
+  StackSaver stacks(*cluster, scaled, folder, options.simulate);
+  if (!memory && options.keep != Keep::never) watcher.save_stacks_with(stacks);
   // Under the scheduler, this process takes a steady share of the processor time.
   const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
   if (options.simulate) watcher.limit_cpu_time(scaled.time_limit, has_lockstep);
@@ -425,6 +427,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     }
   }
   if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
+    run.stuck += saved_stacks_text({run.folder});
     for (const std::string& quote : report::server_errors(run.folder))
       run.stuck += report::indented(quote, 2);
     if (const std::string hint = hint_on_date(run); !hint.empty())

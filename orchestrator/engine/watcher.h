@@ -7,6 +7,7 @@
 #include "orchestrator/engine/cpu_budget.h"
 #include "orchestrator/engine/read_ahead.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/stack_saver.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {
@@ -25,9 +26,11 @@ class Watcher final : public run::RunObserver {
     const auto* expectation = run::get_event<run::Expectation>(event);
     if (expectation && !expectation->met) unmet_line_ = expectation->line;
     if (progress_) show(event);
+    if (stacks_) stacks_->on_event(event, since_start);
   }
   void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
+    if (stacks_) stacks_->on_progress(counts, since_start);
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_poll_) return;
     next_poll_ = since_start + std::chrono::milliseconds(50);
@@ -48,6 +51,10 @@ class Watcher final : public run::RunObserver {
     if (real_deadline_ && proxy::monotonic_now() > *real_deadline_) return true;
     return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
   }
+  void before_shut_down() override {
+    if (stacks_) stacks_->save_if_stuck(judge().wait().failed());
+  }
+  void save_stacks_with(StackSaver& stacks) { stacks_ = &stacks; }
 
   // CPU time does not depend on the machine's load. A short limit is raised, so that ordinary
   // scenarios never reach it, even in a build with sanitizers.
@@ -110,6 +117,7 @@ class Watcher final : public run::RunObserver {
   const ScenarioRunOptions& options_;
   report::ConsoleLog& console_;
   RunProgress* progress_ = nullptr;
+  StackSaver* stacks_ = nullptr;
   const run::ClusterView* view_ = nullptr;
   raft::Duration next_poll_{};
   int unmet_line_ = 0;

@@ -39,6 +39,10 @@ struct RunFolder {
   std::filesystem::path node_syscalls(raft::NodeId node) const {
     return nodes() / (node::node_name(node) + ".syscalls");
   }
+  // After a failure of liveness or convergence.
+  std::filesystem::path node_stacks(raft::NodeId node) const {
+    return nodes() / (node::node_name(node) + ".stacks");
+  }
   // Of a kind's own clerks. Their log and their output are beside it, as for a node.
   std::filesystem::path clerks() const { return nodes() / "clerks"; }
   std::filesystem::path network_output() const { return root / "proxy.stderr"; }

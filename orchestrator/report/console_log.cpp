@@ -42,8 +42,9 @@ std::size_t lines_of_end(const checks::Result& result, const std::filesystem::pa
   constexpr std::size_t kPlace = 30;      // " --around nodes/n1.jsonl:12345"
   const auto lines = [](std::size_t columns) { return (kLabel + columns) / kPageWidth + 1; };
   const std::size_t path = columns_of(folder.string());
-  return kShortLines + lines(columns_of(result.scenario) + path) + 2 * lines(path) +
-         lines(path + kPlace) + lines(columns_of(result.run_again));
+  return kShortLines + lines(columns_of(result.scenario) + path) +
+         (result.cluster == "simulated" ? 3 : 2) * lines(path) + lines(path + kPlace) +
+         lines(columns_of(result.run_again));
 }
 
 const char* code(ConsoleLog::Colour colour) {

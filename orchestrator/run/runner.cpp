@@ -50,6 +50,7 @@ int Runner::run_to_end() {
   journal_.flush();
   if (clerks_) clerks_->flush();
   const raft::Time ended = cluster_.now();
+  observer_.before_shut_down();
   cluster_.shut_down();
   // Events during the shutdown count too: a node may have crashed in the meantime.
   for (;;) {

@@ -41,6 +41,8 @@ class RunObserver {
   // Called after each event. Returning true ends the run as its time limit does: virtual time alone
   // does not limit a simulation of 101 nodes that handle a million requests a second.
   virtual bool too_costly() { return false; }
+  // Called once, when the run has ended and its nodes are still up.
+  virtual void before_shut_down() {}
 };
 
 // Counters for the summary of a run.
@@ -70,12 +72,13 @@ class Runner {
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
   // so far is in the files even then.
   int run(std::optional<Fork> fork = {});
+  // Writes all evidence so far to the files, if the disk takes it.
+  void flush_evidence();
   const ClusterView& view() const { return interpreter_.view(); }
   const Tally& tally() const { return tally_; }
 
  private:
   int run_to_end();
-  void flush_evidence();
   void handle_next_event();
   void write_evidence(raft::Time now);
   void give_player_a_turn(raft::Time now);

@@ -17,6 +17,7 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "node/process/debugging.h"
 #include "node/server/exit_codes.h"
 #include "proxy/edge/blocked_signals.h"
 #include "proxy/edge/descriptor.h"
@@ -60,6 +61,7 @@ void on_fault_signal(int number) {
     pollfd due{timer.get(), POLLIN, 0};
     ::poll(&due, 1, -1);
     if (const std::uint64_t edges = call_edges; std::exchange(seen, edges) != edges) looks = 0;
+    if (are_watchdogs_disabled()) continue;
     if (seen % 2 == 1 && looks >= kLooksAtACall) ::pthread_kill(guarded_thread, SIGVTALRM);
     const char* function = escaped_function;
     if (function == nullptr || looks < kLooksAtAnEscape) continue;

@@ -14,6 +14,7 @@
 
 #include "node/hosts/binary/server_machine.h"
 #include "node/hosts/program/other_user.h"
+#include "node/process/debugging.h"
 #include "node/process/descendants.h"
 #include "node/process/spawn.h"
 
@@ -54,6 +55,7 @@ void unblock_signals() {
   if (plan.is_offline && ::unshare(CLONE_NEWNET) != 0) ::unshare(CLONE_NEWUSER | CLONE_NEWNET);
   if (plan.user && !plan.user->enter()) plan.program.exit_unexecuted(" as another user: ");
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // a change of the user clears it
+  allow_debuggers();
   ::signal(SIGPIPE, SIG_DFL);
   unblock_signals();
   plan.program.exec();

@@ -17,6 +17,7 @@
 #include "node/hosts/program/rpc_watch.h"
 #include "node/hosts/program/step_watchdog.h"
 #include "node/hosts/program/transcript.h"
+#include "node/process/debugging.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/protocol/rpc_texts.h"
 #include "node/server/exit_codes.h"
@@ -233,7 +234,7 @@ class ProgramHost final : public ReportingHost {
         patience.on_poll(program_.processor_use());
         looked = proxy::monotonic_now();
       }
-      if (patience.is_over()) {
+      if (patience.is_over() && !are_watchdogs_disabled()) {
         program_.quit();
         throw std::runtime_error(patience.complaint(await_end().place));
       }

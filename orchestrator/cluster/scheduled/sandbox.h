@@ -34,6 +34,8 @@ class Sandbox {
 
   // Starts a child of this process in the sandbox. The paths of `plan` are those in there.
   pid_t spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const;
+  // For a child of this process, after its fork. Only its own children get PIDs of the sandbox.
+  bool enter_namespaces() const noexcept;
 
   // At the far end of the node's device.
   proxy::Descriptor packet_socket() const;
@@ -44,7 +46,6 @@ class Sandbox {
 
  private:
   void end();
-  bool enter_namespaces() const noexcept;
 
   pid_t first_ = 0;  // init: it only adopts orphans
   proxy::Descriptor pidfd_;

@@ -40,6 +40,10 @@ class ScheduledNode final : public node::Node {
   // The time in which they did not stop.
   std::optional<raft::Duration> killed_after() const { return killed_after_; }
 
+  const Sandbox& sandbox() const { return site_.sandbox(); }
+  // The next step looks at all descriptors, as if the host had used them.
+  void expect_input() { has_host_acted_ = may_be_readable_ = true; }
+
   // What the next step would throw.
   std::exception_ptr failure() const { return failure_; }
 

@@ -28,6 +28,8 @@ class ScheduledSite final : public node::Site {
                           const std::filesystem::path& file) override;
   std::vector<node::Listener> listeners() const override;
 
+  const Sandbox& sandbox() const { return sandbox_; }
+
  private:
   SerialSupervisor& supervisor_;
   const std::string nodes_folder_;

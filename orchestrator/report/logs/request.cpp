@@ -95,18 +95,6 @@ squall::Result<void> read_span(const LogWords& words, LogRequest& request) {
   return {};
 }
 
-// "nodes/n2.jsonl:723", as verdicts name lines.
-std::optional<evidence::Where> line_from(const std::string& text) {
-  const std::size_t colon = text.rfind(':');
-  if (colon == text.npos) return std::nullopt;
-  const auto file = evidence::file_from(text.substr(0, colon));
-  std::uint32_t line = 0;
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, line);
-  const bool whole = error == std::errc() && rest == end && line > 0;
-  return file && whole ? std::optional(evidence::Where{*file, line}) : std::nullopt;
-}
-
 squall::Result<void> read_centre(const LogWords& words, LogRequest& request) {
   if (words.around.empty()) return {};
   request.line = line_from(words.around);
@@ -127,6 +115,17 @@ squall::Result<void> read_centre(const LogWords& words, LogRequest& request) {
 }
 
 }  // namespace
+
+std::optional<evidence::Where> line_from(const std::string& text) {
+  const std::size_t colon = text.rfind(':');
+  if (colon == text.npos) return std::nullopt;
+  const auto file = evidence::file_from(text.substr(0, colon));
+  std::uint32_t line = 0;
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, line);
+  const bool whole = error == std::errc() && rest == end && line > 0;
+  return file && whole ? std::optional(evidence::Where{*file, line}) : std::nullopt;
+}
 
 squall::Result<raft::Duration> read_time(const std::string& text) {
   constexpr raft::Duration kLongest = std::chrono::hours(10'000);

@@ -45,6 +45,9 @@ struct LogRequest {
 squall::Result<LogRequest> read_request(const LogWords& words,
                                         const std::vector<raft::NodeId>& all);
 
+// "nodes/n2.jsonl:723", as verdicts name lines.
+std::optional<evidence::Where> line_from(const std::string& text);
+
 // "0.893", which is in seconds as in the timeline, or a duration such as "893ms".
 squall::Result<raft::Duration> read_time(const std::string& text);
 

@@ -33,9 +33,20 @@ bool still_has(const Caller& caller, int fd, const OpenFile& file) {
          (now->flags & O_ACCMODE) == (file.flags & O_ACCMODE);
 }
 
+bool is_ready_for(const OpenFile& file, short events) {
+  pollfd watched{file.get(), events, 0};
+  return ::poll(&watched, 1, 0) > 0;
+}
+
 std::optional<Answer> attempt_in_caller(Tasks& tasks, Thread& thread, const Attempt& attempt) {
   CallProgress& progress = thread.progress;
   if (std::exchange(progress.is_restarting, false)) return std::nullopt;
+  if (attempt.ready_on != 0 && tasks.try_stop(thread) == nullptr) {
+    if (!progress.file->blocks() || is_ready_for(*progress.file, attempt.ready_on))
+      return Answer::pass();
+    progress.is_restarting = true;
+    return Answer::hold();
+  }
   Arguments arguments{};
   std::ranges::copy(thread.request.notification.data.args, arguments.begin());
   std::vector<std::uint64_t> lent;

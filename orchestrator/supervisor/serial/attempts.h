@@ -30,6 +30,9 @@ struct Attempt {
   std::optional<std::size_t> file_argument{};
   std::optional<std::size_t> other_file_argument{};
   int on_signal = kRestartIfHandlerAsks;  // as in Blocking
+  // A debugger keeps squall from tracing. If the call cannot block once `file` has these events of
+  // poll(), the kernel then performs it.
+  short ready_on = 0;
 };
 
 // Nothing if the call must wait now. Otherwise the answer may also be one after which the thread
@@ -45,6 +48,7 @@ inline std::optional<std::int64_t> unless_error(int error, std::int64_t result) 
 const SharedOpenFile& file_of_call(SharedOpenFile& kept, const TimedCall& call,
                                    std::size_t argument);
 bool still_has(const Caller& caller, int fd, const OpenFile& file);
+bool is_ready_for(const OpenFile& file, short events);
 
 // The wait of a call on a file. Its timeout counts from the first wait.
 Blocking wait_for_file(Thread& thread, const TimedCall& call, const SharedOpenFile& file,

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/serial/debugger.h"
 #include "orchestrator/supervisor/serial/programs.h"
 #include "orchestrator/supervisor/serial/scheduler.h"
 #include "orchestrator/supervisor/serial/serial_calls.h"
@@ -361,6 +362,25 @@ std::optional<raft::Time> SerialSupervisor::wake_at() const {
                              session.sockets.next_retransmit().value_or(Nanos::max()),
                              session.scheduler.next_turn().value_or(Nanos::max())});
   return at == Nanos::max() ? std::nullopt : std::optional(node_time_of(at));
+}
+
+std::vector<SerialSupervisor::LiveProcess> SerialSupervisor::processes() const {
+  return session_ ? supervision::live_processes_of(session_->tasks) : std::vector<LiveProcess>();
+}
+
+void SerialSupervisor::notice_signals() {
+  supervising([this] {
+    session_->processes.expect_signals();
+    session_->programs.settle();
+  });
+}
+
+void SerialSupervisor::attend_debugger() {
+  if (!session_) return;
+  supervising([this] {
+    session_->tasks.attend_debugger();
+    session_->programs.settle();
+  });
 }
 
 }  // namespace cluster

@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <sys/types.h>
 
@@ -80,6 +81,25 @@ class SerialSupervisor {
   // These are times on the node's monotonic clock.
   raft::Time busy_until() const;
   std::optional<raft::Time> wake_at() const;
+
+  // ---- For debuggers.
+  // A thread that has spun, and rests in a syscall of the supervisor's making.
+  struct Spin {
+    std::uint64_t sp = 0;
+    std::uint64_t pc = 0;  // in its loop
+    std::uint64_t parked_pc = 0;
+  };
+  struct LiveProcess {
+    pid_t pid = 0;
+    int program = 0;
+    std::vector<Spin> spins{};
+  };
+  std::vector<LiveProcess> processes() const;
+  // Call it often between calls of run() while a debugger is attached or attaching. It returns when
+  // the debugger has no thread stopped.
+  void attend_debugger();
+  // Call it after a signal that signal() has not sent.
+  void notice_signals();
 
  private:
   class Session;

@@ -160,7 +160,7 @@ Served SocketCalls::serve_accept(Thread& thread, const TimedCall& call) {
   const auto act = [&](Tracee& tracee, const Arguments& arguments) {
     return unless_error(EAGAIN, tracee.call(call.request.notification.data.nr, arguments));
   };
-  if (const auto answer = attempt_in_caller(tasks_, thread, {act, 0, {}, wait.on_signal}))
+  if (const auto answer = attempt_in_caller(tasks_, thread, {act, 0, {}, wait.on_signal, POLLIN}))
     return *answer;
   return wait_for_file(thread, call, listener, POLLIN);
 }

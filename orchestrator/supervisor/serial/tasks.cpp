@@ -10,6 +10,7 @@
 #include <sys/ioctl.h>
 
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/supervisor/serial/debugger.h"
 #include "orchestrator/supervisor/serial/spins.h"
 #include "orchestrator/supervisor/time/vdso.h"
 #include "orchestrator/supervisor/wait_alarm.h"
@@ -135,6 +136,7 @@ void Tasks::resume(Thread& thread, const Answer& answer) {
 
 bool Tasks::run(Thread& thread, const Answer& answer) {
   RAFT_ASSERT(running_.empty() && cloning_ == nullptr);
+  if (answer.kind == Answer::Kind::hold) return true;
   const ThreadId id = thread.id;
   Process& process = *thread.process;
   const Syscall call = answer.kind == Answer::Kind::pass ? thread.syscall() : Syscall::other;
@@ -181,6 +183,11 @@ void Tasks::await_calls(Family& family) {
 }
 
 void Tasks::attend(Watchdog& watchdog) {
+  if (may_have_debugger_) {
+    yield_to_debugger(*this);
+    const bool is_over = running_.empty() && cloning_ == nullptr;
+    if (is_over || (!running_.empty() && has_debugger(*this, *running_.front()))) return;
+  }
   if (running_.empty()) return watchdog.poll_new_thread();
   Thread& late = *running_.front();
   const Watchdog::Advice advice =
@@ -230,11 +237,15 @@ bool Tasks::receive(Family& family) {
   if (known != by_tid_.end() && std::exchange(known->second->is_suspended, false)) {
     Thread& resumed = *known->second;
     events_.on_suspended(resumed.id, false);
-    if (is_same_call(resumed.request, request)) {
+    // A signal that had ended the wait was delivered meanwhile.
+    const bool has_lost_signal =
+        may_have_debugger_ && resumed.may_have_signal && Caller(tid).signals().pending() == 0;
+    if (is_same_call(resumed.request, request) && !has_lost_signal) {
       resumed.request.notification.id = request.notification.id;
       return true;
     }
     events_.on_gone(resumed.id);
+    std::erase(trapped_, resumed.id);
   } else if (known != by_tid_.end() && !was_running && !known->second->is_in_vfork) {
     // Another thread's execve has taken over the leader's TID.
     remove_threads(*known->second->process);
@@ -255,10 +266,35 @@ bool Tasks::receive(Family& family) {
   return true;
 }
 
-void Tasks::suspend(Thread& thread) {
+void Tasks::attend_debugger() {
+  may_have_debugger_ = true;
+  yield_to_debugger(*this);
+  announce_trapped();
+}
+
+bool Tasks::is_held(const Thread& thread) const {
+  return !thread.is_suspended && !thread.is_in_vfork && std::ranges::count(running_, &thread) == 0;
+}
+
+void Tasks::restart(Thread& thread) {
   thread.is_suspended = true;
   events_.on_suspended(thread.id, true);
   send_answer(thread.request, Answer::error(kRestartInAnyCase));
+}
+
+void Tasks::receive_from(Process& process, int milliseconds) {
+  std::array<pollfd, 2> watched{
+      {{process.family->listener.descriptor.get(), POLLIN, 0}, {process.pidfd.get(), POLLIN, 0}}};
+  await_events(watched, milliseconds);
+  if ((watched[0].revents & POLLIN) != 0) {
+    receive(*process.family);
+  } else if (watched[1].revents != 0) {
+    await_end(process);
+  }
+}
+
+void Tasks::suspend(Thread& thread) {
+  restart(thread);
   await_thread(thread,
                [&] { return is_dead(Caller(thread.tid)) || Caller(thread.tid).state() == 't'; });
 }

@@ -111,7 +111,7 @@ class Tasks {
   void forget(const Family& family);
 
   // Answers the thread's call, and returns when all threads are blocked again. Returns whether this
-  // one has made another call.
+  // one has made another call. With Answer::hold() it stays in its call, which counts as a new one.
   bool run(Thread& thread, const Answer& answer);
   // Stops a thread that is about to get its answer, which must be a result. Null if it has a
   // tracer.
@@ -125,6 +125,15 @@ class Tasks {
   // Returns a fresh Caller for it, or nothing after its death or while it is suspended.
   std::optional<Caller> await_blocked(Thread& thread);
   void kill(Process& process);
+
+  // ---- For a debugger outside the node (debugger.h).
+  // Call it between turns. From then on, a thread whose turn it is may stop for the debugger too.
+  void attend_debugger();
+  bool is_held(const Thread& thread) const;
+  // Ends the call of a held thread that has a signal. It is suspended until it makes another.
+  void restart(Thread& thread);
+  // Waits for one call of the process's family, or for the end of the process.
+  void receive_from(Process& process, int milliseconds);
 
   Thread* find(ThreadId id);
   const std::map<ThreadId, Thread>& threads() const { return threads_; }
@@ -157,6 +166,7 @@ class Tasks {
   std::map<ThreadId, Thread> threads_;
   std::unordered_map<pid_t, Thread*> by_tid_;
   std::vector<Process*> ended_;
+  bool may_have_debugger_ = false;
 
   // While threads run.
   std::vector<Thread*> running_;

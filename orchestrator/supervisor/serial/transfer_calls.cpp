@@ -107,11 +107,6 @@ std::int64_t total_of(const CallProgress& progress, std::int64_t last) {
   return progress.done > 0 ? static_cast<std::int64_t>(progress.done) : last;
 }
 
-bool is_ready_for(const OpenFile& file, short events) {
-  pollfd watched{file.get(), events, 0};
-  return ::poll(&watched, 1, 0) > 0;
-}
-
 // Some files poll as ready and still refuse, as a datagram socket does whose receiver is full.
 Blocking wait_or_retry(Thread& thread, const TimedCall& call, const SharedOpenFile& file,
                        short events) {
@@ -162,7 +157,8 @@ Served TransferCalls::send(Thread& thread, const TimedCall& call, const Message&
       progress.done = static_cast<std::uint64_t>(sent);
       return std::nullopt;
     };
-    if (const std::optional<Answer> answer = attempt_in_caller(tasks_, thread, {act, 0}))
+    const Attempt attempt{.act = act, .file_argument = 0, .ready_on = POLLOUT};
+    if (const std::optional<Answer> answer = attempt_in_caller(tasks_, thread, attempt))
       return *answer;
     return wait_or_retry(thread, call, file, POLLOUT);
   }

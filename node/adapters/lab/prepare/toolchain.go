@@ -70,9 +70,12 @@ func (files workspace) digest(others ...interface{}) string {
 	return fmt.Sprintf("%.12x", hash.Sum(nil))
 }
 
+// debugInfo keeps DWARF for `squall debug`. Compressing it would double the time of the link.
+const debugInfo = "-ldflags=-compressdwarf=false"
+
 // buildInCache builds unless the cache has the programs of these very files.
 func (t *toolchain) buildInCache(files workspace, s *solution, race bool) (programs, error) {
-	digest := files.digest(t.name, race, virtualRuntime, virtualTime, t.patches())
+	digest := files.digest(t.name, race, virtualRuntime, virtualTime, t.patches(), debugInfo)
 	folder := filepath.Join(t.cache, digest)
 	built := programs{filepath.Join(folder, "node"), filepath.Join(folder, "virtual-node")}
 	if now := time.Now(); os.Chtimes(folder, now, now) == nil {
@@ -113,10 +116,10 @@ func (t *toolchain) build(files workspace, folder string, race bool) error {
 		return err
 	}
 	// With -trimpath, only the student's files keep absolute paths in a stack.
-	common, cgo := []string{"build", "-buildvcs=false", "-trimpath", "-ldflags=-w"}, "0"
+	common, cgo := []string{"build", "-buildvcs=false", "-trimpath"}, "0"
 	builds := [][]string{
-		{"-o", "_built/node"},
-		{"-o", "_built/virtual-node", "-tags", "faketime", "-overlay", overlay},
+		{"-o", "_built/node", "-ldflags=-w"},
+		{"-o", "_built/virtual-node", debugInfo, "-tags", "faketime", "-overlay", overlay},
 	}
 	if race { // It needs cgo, and with cgo Go's virtual clock never moves.
 		common, cgo, builds = append(common, "-race"), "1", builds[:1]

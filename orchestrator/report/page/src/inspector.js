@@ -40,6 +40,12 @@ export function outputBefore(run, one) {
   return {nodes, lines: lines.sort((a, b) => a.row - b.row)};
 }
 
+// It stops a replay just before the item. For a message, that is on its receiver.
+export function debugCommand(run, one) {
+  const moment = one.table === "messages" ? `${clock(run.timeOf(one))} --node n${run.messages.dst[one.row]}` : run.placeOf(one);
+  return `squall debug RUN --at ${moment}`;
+}
+
 export function inspector(panel) {
   const {run, selected, chain, filter} = panel;
   // A live panel has a newer run by the time of the click, in which rows have moved.
@@ -65,6 +71,7 @@ export function inspector(panel) {
     effects.length > 0 && list("effects", "Its effects", effects),
     list("lines", `Log lines around ${run.placeOf(selected)}`, linesAround(run, selected)),
     element("p", element("code", `squall logs RUN --around ${place}`)),
+    run.result.cluster === "simulated" && !panel.live && element("p", element("code", debugCommand(run, selected))),
     element("h3", "The last messages as a diagram"),
     element("p.tools", copyButton("Copy Mermaid", () => "```mermaid\n" + mermaid(run, steps) + "```\n"),
       element("a.button", {download: "messages.svg", href: `data:image/svg+xml,${encodeURIComponent(svg(run, steps))}`}, "Save SVG")),

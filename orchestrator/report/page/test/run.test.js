@@ -8,7 +8,7 @@ import {firstDifference} from "../src/compare.js";
 import {Density} from "../src/density.js";
 import {indexesOf, termAt} from "../src/film.js";
 import {Filter} from "../src/filter.js";
-import {outputBefore} from "../src/inspector.js";
+import {debugCommand, outputBefore} from "../src/inspector.js";
 import {item, kLeader, Run} from "../src/model.js";
 import {labelOf} from "../src/paint.js";
 import {series} from "../src/plots.js";
@@ -161,4 +161,11 @@ test("an operation without an answer names its node, and comes with that node's 
   assert.match(run.textOf(item("operations", 0)), /^put k1, sent to n1: outcome unknown/);
   assert.deepEqual(textsBefore(item("operations", 0)), ["n1 prints: no data"]);
   assert.deepEqual(textsBefore(item("marks", 3)), ["n1 prints: no data", "n2 prints: waiting", "n1 prints: later"]);
+});
+
+test("each selected item has a command that stops a replay before it", () => {
+  const run = new Run(data());
+  assert.equal(debugCommand(run, item("marks", 2)), "squall debug RUN --at faults.jsonl:3");
+  assert.match(debugCommand(run, item("events", 0)), /^squall debug RUN --at nodes\/n\d\.jsonl:\d+$/);
+  assert.match(debugCommand(run, item("messages", 0)), /^squall debug RUN --at 0\.\d{6} --node n2$/);
 });

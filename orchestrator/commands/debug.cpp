@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/commands/debug.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/debugging/guardian.h"
+#include "orchestrator/debugging/session.h"
+#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/inspect/gdb.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/search/campaign/search_options.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+// These are found before the replay, which may be long.
+std::optional<OutputProblem> problem_with_tools(const debug::Request& request) {
+  const auto missing = [](const char* option, const char* tool, const char* package) {
+    return OutputProblem{kHarnessError,
+                         fmt::format("{} needs {}, which is not on PATH. Debian's package is {}",
+                                     option, tool, package)};
+  };
+  if ((request.gdb || !request.core.empty()) && inspect::find_tool("gdb").empty())
+    return missing(request.gdb ? "--gdb" : "--core", "gdb", "gdb");
+  if (request.dlv && inspect::find_tool("dlv").empty()) return missing("--dlv", "dlv", "delve");
+  std::error_code none;
+  if (std::filesystem::exists(std::filesystem::symlink_status(request.core, none)))
+    return OutputProblem{kUsage, fmt::format("--core: {} exists", request.core.string())};
+  std::optional<OutputProblem> problem = output_problem(request.core);
+  if (problem) problem->text.insert(0, "--core: ");
+  return problem;
+}
+
+std::optional<OutputProblem> problem_with_kind(const debug::Plan& plan) {
+  if (const std::string why = why_not_here(plan.scenario, true); !why.empty())
+    return OutputProblem{kHarnessError, why};
+  const scenario::NodeKind& kind =
+      scenario::kind_of(scenario::settings_of(plan.scenario.cluster, plan.stop.node));
+  if (kind.speaks.has_own_files || !plan.request.dlv) return std::nullopt;
+  return OutputProblem{
+      kUsage, fmt::format("the kind {} runs in squall's own process; use --gdb", kind.name)};
+}
+
+}  // namespace
+
+int debug_run(const debug::Request& request, const std::string& commit) {
+  const auto refuse = [](const OutputProblem& problem) {
+    fmt::print(stderr, "squall debug: {}\n", report::printable(problem.text));
+    return problem.exit_code;
+  };
+  // Another run may move the link `latest` meanwhile.
+  std::error_code missing;
+  const std::filesystem::path folder = std::filesystem::is_symlink(request.run, missing)
+                                           ? std::filesystem::proximate(request.run, missing)
+                                           : request.run;
+  const auto recording = debug::read_recording(missing ? request.run : folder);
+  if (!recording) return refuse({kUsage, recording.error()});
+  if (const auto problem = problem_with_tools(request)) return refuse(*problem);
+  const auto stop = debug::choose_stop(request, *recording);
+  if (!stop) return refuse({kUsage, stop.error()});
+  report::ConsoleLog console(report::console_style(false, /*json=*/true));  // prose is on stderr
+  const std::filesystem::path file = evidence::RunFolder{recording->folder}.scenario();
+  const auto scenario = read_or_explain(file, console);
+  if (!scenario) return kUsage;
+  const debug::Plan plan{request, *recording, *stop, *scenario};
+  if (plan.scenario.cluster.nodes != recording->started.nodes)
+    return refuse({kUsage, file.string() + " has another number of nodes than the run"});
+  if (const auto problem = problem_with_kind(plan)) return refuse(*problem);
+  prepare_kinds(plan.scenario);
+  compare_with_kept_run(file, plan.scenario, true, commit);
+  return debug::guard(
+      [&plan](const std::filesystem::path& scratch) { debug::replay_and_stop(plan, scratch); });
+}
+
+}  // namespace commands

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/debugging/debugger.h"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "node/process/debugging.h"
+#include "node/process/spawn.h"
+#include "orchestrator/debugging/guardian.h"
+#include "orchestrator/inspect/gdb.h"
+#include "orchestrator/inspect/stacks.h"
+#include "orchestrator/supervisor/caller.h"
+
+// For gdb on squall's own process, in which all nodes share their code. They have C names, so that
+// the user needs no debug information.
+extern "C" {
+// The number of the node whose step it is.
+volatile int squall_node = 0;
+// Called before each step of the chosen node.
+[[gnu::noinline]] void squall_step() {
+  asm volatile("");
+}
+}
+
+namespace debug {
+namespace {
+
+bool is_wrapper(const inspect::Process& process) {
+  constexpr std::array<std::string_view, 6> kWrappers{"sh",    "dash",    "bash",
+                                                      "flock", "timeout", "sleep"};
+  const std::string program = std::filesystem::path(inspect::executable_of(process.pid)).filename();
+  return std::ranges::count(kWrappers, program) > 0;
+}
+
+pid_t pid_on_node(const inspect::Process& process) {
+  return cluster::supervision::Caller(process.pid).namespace_pid();
+}
+
+std::vector<std::string> debugger_command(const inspect::Process& process, const Request& request) {
+  std::vector<std::string> words;
+  if (request.dlv) {
+    words = {inspect::find_tool("dlv"), "attach", std::to_string(process.pid),
+             inspect::executable_of(process.pid), "--allow-non-terminal-interactive"};
+  } else {
+    words = inspect::gdb_command(process.pid);
+    // A JVM takes these faults all the time, at null checks and safepoints.
+    if (inspect::is_jvm(process))
+      words.insert(words.end(), {"-ex", "handle SIGSEGV nostop noprint"});
+    if (process.pid == ::getpid())
+      words.insert(words.end(), {"-ex", "tbreak squall_step", "-ex", "continue"});
+  }
+  words.insert(words.end(), request.words.begin(), request.words.end());
+  return words;
+}
+
+bool has_tracer(pid_t process) try {
+  return cluster::supervision::Caller(process).tracer() != 0;
+} catch (const cluster::supervision::Unreachable&) {
+  return false;
+}
+
+}  // namespace
+
+squall::Result<inspect::Process> choose_process(const inspect::Inspector& inspector,
+                                                raft::NodeId node, const std::string& wanted) {
+  if (inspector.is_in_process(node)) return inspect::Process{::getpid(), "squall"};
+  const std::vector<inspect::Process> all = inspector.processes_of(node);
+  const std::string name = node::node_name(node);
+  if (all.empty())
+    return squall::Error{name + " has no process at that moment; choose another --at or --node"};
+  std::vector<std::string> listed;
+  for (const inspect::Process& process : all) {
+    const std::string pid = std::to_string(pid_on_node(process));
+    if (wanted.empty() ? !is_wrapper(process) : wanted == process.name || wanted == pid)
+      return process;
+    listed.push_back(fmt::format("{} ({})", process.name, pid));
+  }
+  if (wanted.empty()) return all.front();
+  return squall::Error{fmt::format("--process: {} has no process '{}', only {}", name, wanted,
+                                   fmt::join(listed, ", "))};
+}
+
+Debugger::Debugger(inspect::Inspector& inspector, raft::NodeId node,
+                   const inspect::Process& process, const Request& request)
+    : inspector_(inspector),
+      node_(node),
+      process_(process.pid),
+      pidfd_(cluster::supervision::open_pidfd(process.pid)) {
+  node::disable_watchdogs();
+  const auto before_exec = [] {
+    prepare_user_program();
+    take_terminal();
+    return true;
+  };
+  // It outlives this process if the run ends first.
+  pid_ = node::spawn(node::Executable(debugger_command(process, request)),
+                     {.death_signal = 0, .before_exec = before_exec});
+  while (!exit_code() && !has_tracer(process_))
+    ::poll(nullptr, 0, 1);
+  // Its SIGSTOP comes with the attachment. It then stops the other threads before it resumes any.
+  inspector_.attend_debugger(node_);
+}
+
+void Debugger::attend() {
+  constexpr std::chrono::milliseconds kInterval{20};
+  if (proxy::monotonic_now() < next_poll_) return;
+  inspector_.attend_debugger(node_);
+  next_poll_ = proxy::monotonic_now() + kInterval;
+}
+
+std::optional<int> Debugger::exit_code() {
+  if (int status = 0; !exit_code_ && ::waitpid(pid_, &status, WNOHANG) == pid_)
+    exit_code_ = exit_code_of_status(status);
+  return exit_code_;
+}
+
+bool Debugger::is_attached() const {
+  return !has_process_ended() && has_tracer(process_);
+}
+
+bool Debugger::has_process_ended() const {
+  pollfd ended{pidfd_.get(), POLLIN, 0};
+  return ::poll(&ended, 1, 0) > 0;
+}
+
+void Debugger::before_step(raft::NodeId node) {
+  squall_node = static_cast<int>(node.value);
+  if (node == node_) squall_step();
+}
+
+}  // namespace debug

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/debugging/guardian.h"
+
+#include <csignal>
+#include <cstdlib>
+#include <set>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include "node/process/descendants.h"
+#include "node/process/spawn.h"
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/report/terminal.h"
+#include "orchestrator/text/printable.h"
+
+namespace debug {
+namespace {
+
+cpu_set_t cpus_of_user;
+bool has_terminal = false;            // on stdin, with squall in its foreground
+pid_t* remaining_debugger = nullptr;  // in memory that the child shares
+
+class ScratchFolder {
+ public:
+  ScratchFolder() {
+    std::string name = std::filesystem::temp_directory_path() / "squall-debug-XXXXXX";
+    if (::mkdtemp(name.data()) == nullptr)
+      throw std::system_error(errno, std::generic_category(), "cannot make " + name);
+    path_ = std::filesystem::absolute(name);
+  }
+  ~ScratchFolder() {
+    std::error_code ignored;
+    std::filesystem::remove_all(path_, ignored);
+  }
+  ScratchFolder(const ScratchFolder&) = delete;
+
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;
+};
+
+// A program that is killed leaves the terminal in its own mode.
+class TerminalState {
+ public:
+  TerminalState() {
+    has_terminal =
+        ::tcgetpgrp(STDIN_FILENO) == ::getpgrp() && ::tcgetattr(STDIN_FILENO, &modes_) == 0;
+  }
+  ~TerminalState() {
+    if (!has_terminal || ::tcgetpgrp(STDIN_FILENO) == ::getpgrp()) return;
+    ::tcsetpgrp(STDIN_FILENO, ::getpgrp());
+    ::tcsetattr(STDIN_FILENO, TCSANOW, &modes_);
+  }
+  TerminalState(const TerminalState&) = delete;
+
+ private:
+  termios modes_{};
+};
+
+// Spares `spared` and its descendants.
+void kill_descendants(pid_t spared) {
+  std::set<pid_t> family{spared};
+  node::ListedProcesses others;
+  for (const node::TaskStat& one : node::descendants_of(::getpid())) {
+    if (one.pid == spared || family.contains(one.parent)) {
+      family.insert(one.pid);
+    } else {
+      others.push_back(one);
+    }
+  }
+  node::kill_all(others);
+}
+
+// After Ctrl-Z nobody would read the terminal, because the user's shell still waits for squall.
+void continue_foreground() {
+  const pid_t group = has_terminal ? ::tcgetpgrp(STDIN_FILENO) : ::getpgrp();
+  if (group <= 0 || group == ::getpgrp()) return;
+  for (const node::TaskStat& one : node::descendants_of(::getpid())) {
+    if (one.pid == group && one.state == 'T') ::kill(-group, SIGCONT);
+  }
+}
+
+int await_child(pid_t child, const sigset_t& signals) {
+  const timespec interval{0, 500'000'000};
+  for (int exit_code = 0;;) {
+    int status = 0;
+    for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+      if (ended != child) continue;
+      if (exit_code == 0) exit_code = exit_code_of_status(status);
+      child = std::exchange(*remaining_debugger, 0);
+      if (child == 0) return exit_code;
+    }
+    const int signal = ::sigtimedwait(&signals, nullptr, &interval);
+    if (signal > 0 && signal != SIGCHLD) return commands::kSignalled + signal;
+    if (signal < 0) continue_foreground();
+  }
+}
+
+sigset_t awaited_signals() {
+  sigset_t signals;
+  ::sigemptyset(&signals);
+  for (const int signal : {SIGINT, SIGTERM, SIGQUIT, SIGCHLD})
+    ::sigaddset(&signals, signal);
+  struct sigaction hangup {};
+  ::sigaction(SIGHUP, nullptr, &hangup);
+  if (hangup.sa_handler != SIG_IGN) ::sigaddset(&signals, SIGHUP);  // nohup ignores it
+  return signals;
+}
+
+}  // namespace
+
+int exit_code_of_status(int status) {
+  return WIFEXITED(status) ? WEXITSTATUS(status) : commands::kSignalled + WTERMSIG(status);
+}
+
+int guard(const std::function<void(const std::filesystem::path&)>& replay) {
+  const sigset_t signals = awaited_signals();
+  sigset_t earlier;
+  ::sigprocmask(SIG_BLOCK, &signals, &earlier);
+  ::signal(SIGCHLD, SIG_DFL);
+  ::signal(SIGTTOU, SIG_IGN);  // squall prints while a debugger has the terminal
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  ::sched_getaffinity(0, sizeof cpus_of_user, &cpus_of_user);
+  void* const shared =
+      ::mmap(nullptr, sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (shared == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "mmap");
+  remaining_debugger = static_cast<pid_t*>(shared);
+  const ScratchFolder scratch;
+  const TerminalState terminal;
+  report::standard_output().flush();
+  report::standard_error().flush();
+  const pid_t child = ::fork();
+  if (child < 0) throw std::system_error(errno, std::generic_category(), "fork");
+  if (child == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    ::sigprocmask(SIG_SETMASK, &earlier, nullptr);
+    try {
+      replay(scratch.path());
+    } catch (const std::exception& error) {
+      say(fmt::format("squall debug: {}\n", error.what()));
+    }
+    leave(commands::kHarnessError);
+  }
+  const int exit_code = await_child(child, signals);
+  do {
+    kill_descendants(0);
+  } while (::wait(nullptr) > 0);
+  return exit_code;
+}
+
+// No destructor runs: it would wait for threads that a debugger holds.
+void leave(int exit_code, pid_t debugger) {
+  *remaining_debugger = debugger;
+  kill_descendants(debugger);
+  report::standard_output().flush();
+  const int error = report::standard_output().error();
+  ::_exit(error == EPIPE ? commands::kSignalled + SIGPIPE
+          : error != 0   ? commands::kHarnessError
+                         : exit_code);
+}
+
+void say(std::string_view lines) {
+  report::standard_output().flush();
+  report::standard_error().print(report::printable_lines(lines));
+  report::standard_error().flush();
+}
+
+void prepare_user_program() noexcept {
+  node::reset_signals(node::SignalMask::empty);
+  ::sched_setaffinity(0, sizeof cpus_of_user, &cpus_of_user);
+  ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+}
+
+void take_terminal() noexcept {
+  if (!has_terminal) return;
+  ::signal(SIGTTOU, SIG_IGN);
+  ::setpgid(0, 0);
+  ::tcsetpgrp(STDIN_FILENO, ::getpid());
+  ::signal(SIGTTOU, SIG_DFL);
+}
+
+}  // namespace debug

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/debugging/replay.h"
+
+#include <algorithm>
+
+#include "orchestrator/debugging/guardian.h"
+#include "orchestrator/engine/exit_codes.h"
+
+namespace debug {
+
+Replay::Replay(const Recording& recording, const scenario::Scenario& scenario,
+               const evidence::RunFolder& folder)
+    : SimulatedCluster(scenario, folder),
+      start_(recording.start),
+      logs_(recording.folder, folder.root, scenario.cluster.nodes),
+      runner_(scenario, *this, folder.root,
+              {"simulated", recording.started.run_again, recording.started.commit,
+               recording.started.system},
+              *this) {}
+
+void Replay::run(OnPause on_pause) {
+  on_pause_ = std::move(on_pause);
+  runner_.run();
+}
+
+std::optional<Divergence> Replay::compare() {
+  runner_.flush_evidence();
+  return logs_.compare(now());
+}
+
+cluster::Event Replay::next(raft::Time deadline) {
+  while (true) {
+    cluster::Event event = SimulatedCluster::next(std::min(deadline, pause_at_));
+    if (const auto* interrupted = std::get_if<cluster::Interrupted>(&event))
+      leave(commands::kSignalled + interrupted->signal);
+    if (!std::holds_alternative<cluster::DeadlineReached>(event) || deadline <= pause_at_)
+      return event;
+    pause_at_ = start_ + on_pause_(false);
+  }
+}
+
+}  // namespace debug

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/stack_saver.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/judge.h"
+#include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/inspect/stacks.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/edge/diagnostics.h"
+
+namespace commands {
+
+void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start) {
+  if (run::get_event<run::NotConverged>(event) != nullptr) has_not_converged_ = true;
+  if (run::get_event<run::RunEnded>(event) != nullptr) ended_at_ = since_start;
+}
+
+void StackSaver::on_progress(const run::Counts& counts, raft::Duration since_start) {
+  longest_outage_ = std::max(longest_outage_, since_start - last_success_);
+  if (std::exchange(successes_, counts.ok) != counts.ok) last_success_ = since_start;
+}
+
+// The forecast reads the evidence again, which most runs are spared. For a program in lockstep,
+// that would be a good part of its run.
+bool StackSaver::may_be_stuck() const {
+  constexpr std::chrono::seconds kLongOutage{1};
+  const bool is_slow = !is_simulated_ || scenario::has_scheduled_kind(scenario_);
+  return has_not_converged_ || (is_slow && longest_outage_ >= kLongOutage);
+}
+
+void StackSaver::save_if_stuck(const std::vector<std::string>& failed) try {
+  const auto has_threads = [this](const scenario::NodeKind* kind) {
+    return !is_simulated_ || kind->speaks.has_own_files;
+  };
+  if (cluster::Interrupts::has_come() ||
+      std::ranges::none_of(scenario::kinds_of(scenario_), has_threads))
+    return;
+  cluster_.flush();
+  const bool has_failed =
+      std::ranges::count(failed, "liveness") + std::ranges::count(failed, "convergence") > 0;
+  if (has_failed || (may_be_stuck() && checks::will_fail_to_progress(folder_.root))) save();
+} catch (const std::exception& error) {
+  proxy::diagnostics::info(fmt::format("the stacks were not saved: {}", error.what()));
+}
+
+void StackSaver::save() {
+  inspect::Inspector inspector(cluster_, scenario_, folder_);
+  for (raft::NodeId node{1}; node.value <= scenario_.cluster.nodes; ++node) {
+    if (inspector.is_in_process(node) || cluster::Interrupts::has_come()) continue;
+    evidence::write_file(folder_.node_stacks(node),
+                         fmt::format("At the end of the run, after {:.3f} s.\n\n{}",
+                                     std::chrono::duration<double>(ended_at_).count(),
+                                     inspect::stacks_of(inspector, node).text));
+  }
+}
+
+std::string saved_stacks_text(const evidence::RunFolder& folder) {
+  const auto has_stacks = [&folder](raft::NodeId node) {
+    std::error_code missing;
+    return std::filesystem::exists(folder.node_stacks(node), missing);
+  };
+  if (std::ranges::none_of(folder.logged_nodes(), has_stacks)) return {};
+  return report::indented("The nodes' stacks at the end of the run are in nodes/*.stacks.", 2);
+}
+
+}  // namespace commands

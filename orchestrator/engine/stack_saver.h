@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Saves the stacks of all nodes if a run fails liveness or convergence. The verdict comes only
+// after the nodes have stopped, so this forecasts it. Nothing here changes or loses the verdict.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "orchestrator/run/runner.h"
+
+namespace commands {
+
+class StackSaver {
+ public:
+  StackSaver(cluster::Cluster& cluster, const scenario::Scenario& scenario,
+             evidence::RunFolder folder, bool is_simulated)
+      : cluster_(cluster),
+        scenario_(scenario),
+        folder_(std::move(folder)),
+        is_simulated_(is_simulated) {}
+
+  void on_event(const run::RunEvent& event, raft::Duration since_start);
+  void on_progress(const run::Counts& counts, raft::Duration since_start);
+  // Call it when the run has ended, with the names of the checks that have failed so far.
+  void save_if_stuck(const std::vector<std::string>& failed);
+
+ private:
+  bool may_be_stuck() const;
+  void save();
+
+  cluster::Cluster& cluster_;
+  const scenario::Scenario& scenario_;
+  const evidence::RunFolder folder_;
+  const bool is_simulated_;
+  bool has_not_converged_ = false;
+  std::uint64_t successes_ = 0;
+  raft::Duration last_success_{};
+  raft::Duration longest_outage_{};
+  raft::Duration ended_at_{};
+};
+
+// A line for the terminal if the folder has stacks, else nothing.
+std::string saved_stacks_text(const evidence::RunFolder& folder);
+
+}  // namespace commands
