@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -15,6 +16,7 @@
 #include "orchestrator/inspect/gdb.h"
 #include "orchestrator/inspect/stacks.h"
 #include "orchestrator/supervisor/caller.h"
+#include "orchestrator/supervisor/time/timed_call.h"
 
 // For gdb on squall's own process, in which all nodes share their code. They have C names, so that
 // the user needs no debug information.
@@ -29,6 +31,8 @@ volatile int squall_node = 0;
 
 namespace debug {
 namespace {
+
+constexpr int kPollMs = 5;
 
 bool is_wrapper(const inspect::Process& process) {
   constexpr std::array<std::string_view, 6> kWrappers{"sh",    "dash",    "bash",
@@ -60,6 +64,14 @@ std::vector<std::string> debugger_command(const inspect::Process& process, const
 
 bool has_tracer(pid_t process) try {
   return cluster::supervision::Caller(process).tracer() != 0;
+} catch (const cluster::supervision::Unreachable&) {
+  return false;
+}
+
+bool is_stopping(pid_t process) try {
+  const cluster::supervision::Caller first(process);
+  return first.state() == 't' ||
+         (first.signals().pending() & cluster::supervision::bit_of_signal(SIGSTOP)) != 0;
 } catch (const cluster::supervision::Unreachable&) {
   return false;
 }
@@ -101,9 +113,12 @@ Debugger::Debugger(inspect::Inspector& inspector, raft::NodeId node,
   pid_ = node::spawn(node::Executable(debugger_command(process, request)),
                      {.death_signal = 0, .before_exec = before_exec});
   while (!exit_code() && !has_tracer(process_))
-    ::poll(nullptr, 0, 1);
-  // Its SIGSTOP comes with the attachment. It then stops the other threads before it resumes any.
-  inspector_.attend_debugger(node_);
+    ::poll(nullptr, 0, kPollMs);
+  // It stops the first thread first, and resumes none before it has stopped all.
+  do {
+    ::poll(nullptr, 0, kPollMs);
+    inspector_.attend_debugger(node_);
+  } while (is_stopping(process_));
 }
 
 void Debugger::attend() {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <csignal>
 #include <system_error>
+#include <thread>
 
 #include <fmt/format.h>
 #include <sys/syscall.h>
@@ -119,15 +120,22 @@ bool needs_the_cluster(pid_t parent) {
          !node::cpu_use_below(parent).is_runnable;
 }
 
-// Virtual time is never faster than real time, in which the command measures its timeouts.
+// A look at the command costs milliseconds, so the steps grow while it keeps waiting. Virtual time
+// is never faster than real time, in which the command measures its timeouts.
 int serve_command(inspect::Inspector& inspector, raft::NodeId node, pid_t parent, bool has_server) {
-  constexpr std::chrono::milliseconds kStep{1};
-  constexpr int kIdleMs = 5;
+  using std::chrono::milliseconds;
+  constexpr milliseconds kIdle{5};
+  constexpr milliseconds kMaxStep{20};
+  constexpr int kWaitPerStep = 8;
   int status = 0;
-  while (::waitpid(parent, &status, WNOHANG) == 0) {
+  for (milliseconds waited{}; ::waitpid(parent, &status, WNOHANG) == 0;) {
+    const auto began = std::chrono::steady_clock::now();
     const bool is_needed = has_server && needs_the_cluster(parent);
-    if (is_needed) inspector.let_run(node, kStep);
-    ::poll(nullptr, 0, is_needed ? static_cast<int>(kStep.count()) : kIdleMs);
+    const milliseconds step =
+        is_needed ? std::clamp(waited / kWaitPerStep, milliseconds(1), kMaxStep) : kIdle;
+    if (is_needed) inspector.let_run(node, step);
+    waited = is_needed ? waited + step : milliseconds{};
+    std::this_thread::sleep_until(began + step);
   }
   return exit_code_of_status(status);
 }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/process/debugging.h"
+#include "orchestrator/debugging/core_file.h"
 #include "orchestrator/debugging/debugger.h"
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/node_command.h"
@@ -11,7 +12,6 @@
 #include "orchestrator/engine/cpu_pin.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/run_again.h"
-#include "orchestrator/inspect/gdb.h"
 #include "orchestrator/inspect/go_binary.h"
 #include "orchestrator/inspect/stacks.h"
 #include "orchestrator/report/terminal.h"
@@ -104,19 +104,10 @@ class Session {
     leave(commands::kUsage);
   }
 
-  // gdb's command takes no name with a space or a quote.
   void write_core() {
     const inspect::Process process = chosen_process();
     const std::filesystem::path& wanted = plan_.request.core;
-    const std::filesystem::path written = inspector_.folder().root / "core";
-    const inspect::GdbOutput gdb = inspect::run_gdb(
-        inspector_, node_, process.pid,
-        {"cd " + written.parent_path().string(), "generate-core-file core"}, 10min);
-    if (!gdb.has_succeeded || !std::filesystem::exists(written))
-      throw evidence::HarnessError("gdb wrote no core file:\n" + gdb.text);
-    std::error_code on_other_disk;
-    std::filesystem::create_hard_link(written, wanted, on_other_disk);
-    if (on_other_disk) std::filesystem::copy_file(written, wanted);
+    write_core_file(inspector_, node_, process.pid, wanted);
     say(fmt::format("Wrote the core of {} on {}. Open it with: gdb {} {}\n", process.name, name_,
                     commands::shell_quoted(inspect::proc_link(process.pid, "exe")),
                     commands::shell_quoted_path(wanted)));

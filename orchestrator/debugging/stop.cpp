@@ -133,7 +133,7 @@ squall::Result<Stop> choose_stop(const Request& request, const Recording& record
     return squall::Error{fmt::format("--at {} is after the end of the run, which is at {}",
                                      request.at, time_text(recording.length))};
   }
-  if (named) stop.node = *named;
+  if (!request.node.empty()) stop.node = named.value();
   if (stop.node == raft::NodeId{} && !request.at.empty())
     stop.node = before_violation(recording).node;
   if (stop.node == raft::NodeId{} || stop.node.value > recording.started.nodes)

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+# `squall debug`, and the stacks that a failure saves.
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  return()
+endif()
+add_executable(ticker ticker.cpp)
+target_link_libraries(ticker PRIVATE Threads::Threads)
+target_compile_options(ticker PRIVATE -O0 -g)
+set_target_properties(ticker PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+
+squall_script_test(debugging debug_test Commands suite)
+foreach(class Mistakes Stops Gdb Terminal Unprivileged)
+  squall_script_test(debugging debug_test ${class} all)
+endforeach()
+foreach(class SavedStacks InProcess Lab Java Chapter)
+  squall_script_test(debugging systems_test ${class} all)
+endforeach()
