@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "node/process/debugging.h"
@@ -62,6 +61,11 @@ std::vector<std::string> debugger_command(const inspect::Process& process, const
   return words;
 }
 
+bool has_ended(const proxy::Descriptor& pidfd) {
+  pollfd ended{pidfd.get(), POLLIN, 0};
+  return ::poll(&ended, 1, 0) > 0;
+}
+
 bool has_tracer(pid_t process) try {
   return cluster::supervision::Caller(process).tracer() != 0;
 } catch (const cluster::supervision::Unreachable&) {
@@ -104,15 +108,9 @@ Debugger::Debugger(inspect::Inspector& inspector, raft::NodeId node,
       process_(process.pid),
       pidfd_(cluster::supervision::open_pidfd(process.pid)) {
   node::disable_watchdogs();
-  const auto before_exec = [] {
-    prepare_user_program();
-    take_terminal();
-    return true;
-  };
-  // It outlives this process if the run ends first.
-  pid_ = node::spawn(node::Executable(debugger_command(process, request)),
-                     {.death_signal = 0, .before_exec = before_exec});
-  while (!exit_code() && !has_tracer(process_))
+  const proxy::Descriptor debugger =
+      start_debugger(node::Executable(debugger_command(process, request)));
+  while (!has_ended(debugger) && !has_tracer(process_))
     ::poll(nullptr, 0, kPollMs);
   // It stops the first thread first, and resumes none before it has stopped all.
   do {
@@ -128,19 +126,12 @@ void Debugger::attend() {
   next_poll_ = proxy::monotonic_now() + kInterval;
 }
 
-std::optional<int> Debugger::exit_code() {
-  if (int status = 0; !exit_code_ && ::waitpid(pid_, &status, WNOHANG) == pid_)
-    exit_code_ = exit_code_of_status(status);
-  return exit_code_;
-}
-
 bool Debugger::is_attached() const {
   return !has_process_ended() && has_tracer(process_);
 }
 
 bool Debugger::has_process_ended() const {
-  pollfd ended{pidfd_.get(), POLLIN, 0};
-  return ::poll(&ended, 1, 0) > 0;
+  return has_ended(pidfd_);
 }
 
 void Debugger::before_step(raft::NodeId node) {

@@ -2,8 +2,6 @@
 // gdb or Delve, attached to a process of a node, with the user at its prompt.
 #pragma once
 
-#include <optional>
-
 #include "orchestrator/debugging/debug_request.h"
 #include "orchestrator/inspect/inspector.h"
 #include "proxy/edge/descriptor.h"
@@ -21,11 +19,8 @@ class Debugger {
   Debugger(inspect::Inspector& inspector, raft::NodeId node, const inspect::Process& process,
            const Request& request);
 
-  pid_t pid() const { return pid_; }
   // Call it often. It returns when the debugger has no thread stopped.
   void attend();
-  // Set once the debugger has ended.
-  std::optional<int> exit_code();
   bool is_attached() const;
   bool has_process_ended() const;
   // Call it before each step of a node within this process.
@@ -36,8 +31,6 @@ class Debugger {
   const raft::NodeId node_;
   const pid_t process_;
   const proxy::Descriptor pidfd_;
-  pid_t pid_ = 0;
-  std::optional<int> exit_code_;
   raft::Time next_poll_{};  // in real time
 };
 

@@ -3,19 +3,19 @@
 
 #include <csignal>
 #include <cstdlib>
-#include <set>
+#include <optional>
 #include <system_error>
 
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <termios.h>
 #include <unistd.h>
 
 #include "node/process/descendants.h"
-#include "node/process/spawn.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
@@ -24,8 +24,8 @@ namespace debug {
 namespace {
 
 cpu_set_t cpus_of_user;
-bool has_terminal = false;            // on stdin, with squall in its foreground
-pid_t* remaining_debugger = nullptr;  // in memory that the child shares
+bool has_terminal = false;      // on stdin, with squall in its foreground
+pid_t* debugger_pid = nullptr;  // in memory that the child shares
 
 class ScratchFolder {
  public:
@@ -65,18 +65,8 @@ class TerminalState {
   termios modes_{};
 };
 
-// Spares `spared` and its descendants.
-void kill_descendants(pid_t spared) {
-  std::set<pid_t> family{spared};
-  node::ListedProcesses others;
-  for (const node::TaskStat& one : node::descendants_of(::getpid())) {
-    if (one.pid == spared || family.contains(one.parent)) {
-      family.insert(one.pid);
-    } else {
-      others.push_back(one);
-    }
-  }
-  node::kill_all(others);
+void kill_descendants() {
+  node::kill_all(node::descendants_of(::getpid()));
 }
 
 // After Ctrl-Z nobody would read the terminal, because the user's shell still waits for squall.
@@ -88,16 +78,18 @@ void continue_foreground() {
   }
 }
 
-int await_child(pid_t child, const sigset_t& signals) {
+int await_replay_and_debugger(pid_t replay, const sigset_t& signals) {
   const timespec interval{0, 500'000'000};
-  for (int exit_code = 0;;) {
+  std::optional<int> of_replay;
+  std::optional<int> of_debugger;
+  while (true) {
     int status = 0;
     for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended != child) continue;
-      if (exit_code == 0) exit_code = exit_code_of_status(status);
-      child = std::exchange(*remaining_debugger, 0);
-      if (child == 0) return exit_code;
+      if (ended == replay) of_replay = exit_code_of_status(status);
+      if (ended == *debugger_pid) of_debugger = exit_code_of_status(status);
     }
+    if (of_replay && (of_debugger || *debugger_pid == 0))
+      return *of_replay != 0 ? *of_replay : of_debugger.value_or(0);
     const int signal = ::sigtimedwait(&signals, nullptr, &interval);
     if (signal > 0 && signal != SIGCHLD) return commands::kSignalled + signal;
     if (signal < 0) continue_foreground();
@@ -132,7 +124,7 @@ int guard(const std::function<void(const std::filesystem::path&)>& replay) {
   void* const shared =
       ::mmap(nullptr, sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "mmap");
-  remaining_debugger = static_cast<pid_t*>(shared);
+  debugger_pid = static_cast<pid_t*>(shared);
   const ScratchFolder scratch;
   const TerminalState terminal;
   report::standard_output().flush();
@@ -149,17 +141,30 @@ int guard(const std::function<void(const std::filesystem::path&)>& replay) {
     }
     leave(commands::kHarnessError);
   }
-  const int exit_code = await_child(child, signals);
+  const int exit_code = await_replay_and_debugger(child, signals);
   do {
-    kill_descendants(0);
+    kill_descendants();
   } while (::wait(nullptr) > 0);
   return exit_code;
 }
 
+proxy::Descriptor start_debugger(const node::Executable& debugger) {
+  // The kernel stores the PID before the child can run, and so before the guardian can reap it.
+  const auto pid = static_cast<pid_t>(
+      ::syscall(SYS_clone, CLONE_PARENT | CLONE_PARENT_SETTID | SIGCHLD, 0, debugger_pid, 0, 0));
+  if (pid < 0) throw std::system_error(errno, std::generic_category(), "fork");
+  if (pid == 0) {
+    prepare_user_program();
+    take_terminal();
+    debugger.exec();
+    debugger.exit_unexecuted(": ");
+  }
+  return {static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)), "the debugger has ended at once"};
+}
+
 // No destructor runs: it would wait for threads that a debugger holds.
-void leave(int exit_code, pid_t debugger) {
-  *remaining_debugger = debugger;
-  kill_descendants(debugger);
+void leave(int exit_code) {
+  kill_descendants();
   report::standard_output().flush();
   const int error = report::standard_output().error();
   ::_exit(error == EPIPE ? commands::kSignalled + SIGPIPE
@@ -174,6 +179,7 @@ void say(std::string_view lines) {
 }
 
 void prepare_user_program() noexcept {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   node::reset_signals(node::SignalMask::empty);
   ::sched_setaffinity(0, sizeof cpus_of_user, &cpus_of_user);
   ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string_view>
 
-#include <sys/types.h>
+#include "node/process/spawn.h"
 
 namespace debug {
 
@@ -18,15 +18,18 @@ int guard(const std::function<void(const std::filesystem::path& scratch)>& repla
 
 // ---- In the child.
 
-// Ends the nodes and this process. A `debugger` that is still running stays, and its exit code
-// replaces an `exit_code` of 0.
-[[noreturn]] void leave(int exit_code, pid_t debugger = 0);
+// Starts a debugger on the terminal, and returns its pidfd. It is a child of the guardian, and may
+// outlive the replay. Its exit code replaces one of 0.
+proxy::Descriptor start_debugger(const node::Executable& debugger);
+// Ends the nodes and this process.
+[[noreturn]] void leave(int exit_code);
 // Prints squall's own lines, on stderr.
 void say(std::string_view lines);
 
 // ---- In its children, before their exec. These are async-signal-safe.
 
-// Undoes what the replay has done to signals, descriptors and the choice of CPUs.
+// Undoes what the replay has done to signals, descriptors and the choice of CPUs. The program ends
+// with its parent.
 void prepare_user_program() noexcept;
 // For a shell or a debugger on a terminal: Ctrl-C is then for it, and no longer for squall.
 void take_terminal() noexcept;

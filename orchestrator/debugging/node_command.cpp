@@ -83,14 +83,15 @@ struct Launch {
 // The end of a node waits until all processes in its PID namespace are reaped. So the command's
 // parent must not be the simulator.
 [[noreturn]] void become_parent_of_command(Launch& launch) {
-  prepare_user_program();
   if (launch.sandbox != nullptr && !launch.sandbox->enter_namespaces())
     launch.program.exit_unexecuted(" in the node's namespaces: ");
+  prepare_user_program();
   // Copies of the simulator's descriptors would keep the nodes' sockets and pipes open.
   ::close_range(STDERR_FILENO + 1, ~0U, 0);
   launch.relay.listen();
   const auto command = static_cast<pid_t>(::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0));
   if (command == 0) {
+    prepare_user_program();
     if (launch.is_shell) take_terminal();
     if (::chdir(launch.folder.c_str()) == 0) launch.program.exec();
   }

@@ -49,7 +49,6 @@ class Session {
     say(fmt::format("squall debug: {}{}\n",
                     debugger_ ? "the cluster cannot go on under the debugger: " : "",
                     error.what()));
-    if (debugger_) leave_to_debugger(commands::kHarnessError);
     leave(commands::kHarnessError);
   }
 
@@ -163,7 +162,7 @@ class Session {
       leave_unless_attached();
     }
     say(fmt::format("\nsquall: the replay ends at {}.\n", now()));
-    leave_to_debugger(0);
+    leave(0);
   }
 
   void leave_unless_attached() {
@@ -171,13 +170,7 @@ class Session {
     if (debugger_->has_process_ended())
       say(fmt::format("\nsquall: the process on {} has ended at {}, and so does the replay.\n",
                       name_, now()));
-    leave_to_debugger(0);
-  }
-
-  // An `exit_code` of 0 gives way to the debugger's.
-  [[noreturn]] void leave_to_debugger(int exit_code) {
-    const std::optional<int> own = debugger_->exit_code();
-    leave(exit_code != 0 ? exit_code : own.value_or(0), own ? 0 : debugger_->pid());
+    leave(0);
   }
 
   std::string now() const { return time_text(replay_.elapsed()); }

@@ -137,16 +137,17 @@ class Stops(DebugCase):
 
     def test_a_signal_ends_everything(self):
         self.record()
-        for number in signal.SIGINT, signal.SIGTERM:
+        for number in signal.SIGINT, signal.SIGTERM, signal.SIGKILL:
             with subprocess.Popen(
                     [SQUALL, "debug", "--at", "1", "--", "sh", "-c", "trap '' INT TERM; echo up; cat"],
                     cwd=self.folder, env={**os.environ, "TMPDIR": str(self.folder)},
-                    stdin=subprocess.PIPE, stdout=subprocess.PIPE) as squall:
+                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as squall:
                 self.assertEqual(squall.stdout.readline(), b"up\n")
                 squall.send_signal(number)
                 self.assertEqual(squall.stdout.read(), b"")  # the command has ended too
-                self.assertEqual(squall.wait(), 128 + number)
-            self.assertEqual(list(self.folder.glob("squall-debug-*")), [])
+            if number != signal.SIGKILL:
+                self.assertEqual(squall.returncode, 128 + number)
+                self.assertEqual(list(self.folder.glob("squall-debug-*")), [])
 
 
 @needs("gdb")

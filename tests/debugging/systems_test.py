@@ -54,6 +54,18 @@ class SavedStacks(DebugCase):
         self.check_saved(self.hang(FAIL, 20, "sleep: 30s", "--simulate"), r"serve_clients \(")
         self.assertEqual(list(self.checks("fail")), ["liveness"])
 
+    @needs_kind("etcd")
+    def test_a_stripped_go_server_in_real_time_needs_no_debugger(self):
+        driver = self.write("driver.py", f"""import runpy, signal, sys, time
+sys.path.insert(0, "{ROOT}/node/adapters/etcd")
+signal.signal(signal.SIGALRM, lambda *_: time.sleep(999))
+signal.alarm(4)
+runpy.run_path("{ROOT}/node/adapters/etcd/etcd_driver.py", run_name="__main__")""")
+        kind = (ROOT / "node/adapters/etcd/etcd.yaml").read_text()
+        self.write("kind.yaml", kind.replace("etcd_driver.py", driver))
+        scenario = self.scenario("kind.yaml", "sleep: 5s", "workload: {rate: 10}\nfinish: {timeout: 3s}")
+        self.check_saved(self.squall(FAIL, "run", scenario), r"raftNode.* at \S+/raft.go:\d+")
+
     def test_a_short_outage_passes_and_saves_nothing(self):
         self.hang(PASS, 2, "sleep: 7s", "--simulate")
         self.assertEqual(self.saved(), [])
@@ -138,7 +150,26 @@ class Java(DebugCase):
 @needs_kind("etcd")
 @needs("etcdctl")
 class Chapter(DebugCase):
-    def test_the_commands_of_the_chapter(self):
-        done = subprocess.run([ROOT / "tests/golden/logs/console.sh", SQUALL,
-                               ROOT / "docs/debugging.md"], text=True, stdout=subprocess.PIPE)
-        self.assertEqual(done.returncode, 0, done.stdout)
+    def test_the_commands_lead_to_the_lines_of_etcd_that_the_chapter_shows(self):
+        section = (ROOT / "docs/debugging.md").read_text().split("\n## ")[-1]
+        run, *looks = re.findall(r"(?m)^\$ (.*)\n((?:[^$`].*\n)*)", section)
+        for name, target in ("squall", SQUALL), ("scenarios", ROOT / "scenarios"):
+            (self.folder / name).symlink_to(target)
+        output = self.shell(run[0])
+        if "etcd 3.4.23" not in output:
+            self.skipTest("the chapter has the lines of etcd 3.4.23")
+        self.assertIn("locks.lease_ends_early", output)
+        # The seed's leader and times depend on the machine.
+        began, leader = re.search(r"([\d.]+) slow_disk 'fault-1': (n\d)", output).groups()
+        actual = {"3.3s": f"{float(began) + 2.13:.2f}s", "n1": leader, leader: "n1"}
+        self.assertEqual(len(looks), 3)
+        for command, shown in looks:
+            output = self.shell(re.sub(r"3\.3s|\bn\d", lambda m: actual.get(m[0], m[0]), command))
+            expected = re.findall(r"\S+ at \S+\.go:\d+|kB, true", shown)
+            self.assertTrue(expected, shown)
+            for text in expected:
+                self.assertIn(text, output)
+
+    def shell(self, command):
+        return " ".join(subprocess.run(command, shell=True, cwd=self.folder, text=True,
+                                       stdout=subprocess.PIPE).stdout.split())
