@@ -38,8 +38,6 @@ class Judge::Impl final : public evidence::Observer {
     return failed_;
   }
 
-  const std::vector<std::string>& failed() const { return failed_; }
-
   void read_before(evidence::Time written) { reader_.read_before(written, *this); }
 
   void on_fault(const evidence::FaultEvent& event) override {
@@ -80,9 +78,11 @@ class Judge::Impl final : public evidence::Observer {
     judges_only_progress_ = true;
     mandatory_.clear();
     look();
-    // After a convergence, the check compares the lines that the nodes log when they stop.
+    // After a convergence, the check compares the lines that nodes with squall's store log when
+    // they stop.
     return std::ranges::any_of(checks_, [this](const NamedCheck& c) {
-      const bool can_conclude = c.name == "liveness" || !replay_.end().converged();
+      const bool can_conclude = c.name == "liveness" || !replay_.end().converged() ||
+                                !replay_.offers(evidence::offer::kStore);
       return c.check->failed() ||
              (can_conclude && c.check->finish(c.name, {true, {}}).verdict == Verdict::fail);
     });
@@ -218,10 +218,6 @@ void Judge::also_notify(evidence::Observer& observer) {
 
 const std::vector<std::string>& Judge::look() {
   return impl_->look();
-}
-
-const std::vector<std::string>& Judge::failed() const {
-  return impl_->failed();
 }
 
 void Judge::read_before(evidence::Time written) {

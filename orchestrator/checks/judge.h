@@ -67,8 +67,6 @@ class Judge {
   void also_notify(evidence::Observer& observer);
   // Reads the lines written since the last call. Returns the names of all checks that have failed.
   const std::vector<std::string>& look();
-  // What look() has returned last.
-  const std::vector<std::string>& failed() const;
   // Does part of the next look() early. The files must hold all lines from before `written`.
   void read_before(evidence::Time written);
   // Call it once, when the run has written its last line.

@@ -19,20 +19,21 @@ void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start
   if (run::get_event<run::RunEnded>(event) != nullptr) ended_at_ = since_start;
 }
 
-void StackSaver::on_progress(const run::Counts& counts, raft::Duration since_start) {
-  longest_outage_ = std::max(longest_outage_, since_start - last_success_);
-  if (std::exchange(successes_, counts.ok) != counts.ok) last_success_ = since_start;
+void StackSaver::on_failed(const std::vector<std::string>& checks) {
+  has_failed_ =
+      std::ranges::count(checks, "liveness") + std::ranges::count(checks, "convergence") > 0;
 }
 
-// The forecast reads the evidence again, which most runs are spared. For a program in lockstep,
-// that would be a good part of its run.
-bool StackSaver::may_be_stuck() const {
-  constexpr std::chrono::seconds kLongOutage{1};
-  const bool is_slow = !is_simulated_ || scenario::has_scheduled_kind(scenario_);
-  return has_not_converged_ || (is_slow && longest_outage_ >= kLongOutage);
+// The forecast reads the evidence again. That is little beside the run of a server, but would
+// delay the end of squall's own Raft, or of a program in lockstep.
+bool StackSaver::needs_forecast() const {
+  const auto is_slow = [this](const scenario::NodeKind* kind) {
+    return is_simulated_ ? scenario::is_scheduled(*kind) : kind->speaks.has_own_files;
+  };
+  return has_not_converged_ || std::ranges::all_of(scenario::kinds_of(scenario_), is_slow);
 }
 
-void StackSaver::save_if_stuck(const std::vector<std::string>& failed) try {
+void StackSaver::save_if_stuck() try {
   const auto has_threads = [this](const scenario::NodeKind* kind) {
     return !is_simulated_ || kind->speaks.has_own_files;
   };
@@ -40,9 +41,7 @@ void StackSaver::save_if_stuck(const std::vector<std::string>& failed) try {
       std::ranges::none_of(scenario::kinds_of(scenario_), has_threads))
     return;
   cluster_.flush();
-  const bool has_failed =
-      std::ranges::count(failed, "liveness") + std::ranges::count(failed, "convergence") > 0;
-  if (has_failed || (may_be_stuck() && checks::will_fail_to_progress(folder_.root))) save();
+  if (has_failed_ || (needs_forecast() && checks::will_fail_to_progress(folder_.root))) save();
 } catch (const std::exception& error) {
   proxy::diagnostics::info(fmt::format("the stacks were not saved: {}", error.what()));
 }

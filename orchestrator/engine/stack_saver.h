@@ -20,12 +20,13 @@ class StackSaver {
         is_simulated_(is_simulated) {}
 
   void on_event(const run::RunEvent& event, raft::Duration since_start);
-  void on_progress(const run::Counts& counts, raft::Duration since_start);
-  // Call it when the run has ended, with the names of the checks that have failed so far.
-  void save_if_stuck(const std::vector<std::string>& failed);
+  // The names of the checks that have failed so far.
+  void on_failed(const std::vector<std::string>& checks);
+  // Call it when the run has ended.
+  void save_if_stuck();
 
  private:
-  bool may_be_stuck() const;
+  bool needs_forecast() const;
   void save();
 
   cluster::Cluster& cluster_;
@@ -33,9 +34,7 @@ class StackSaver {
   const evidence::RunFolder folder_;
   const bool is_simulated_;
   bool has_not_converged_ = false;
-  std::uint64_t successes_ = 0;
-  raft::Duration last_success_{};
-  raft::Duration longest_outage_{};
+  bool has_failed_ = false;
   raft::Duration ended_at_{};
 };
 

@@ -30,7 +30,6 @@ class Watcher final : public run::RunObserver {
   }
   void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
-    if (stacks_) stacks_->on_progress(counts, since_start);
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_poll_) return;
     next_poll_ = since_start + std::chrono::milliseconds(50);
@@ -43,7 +42,9 @@ class Watcher final : public run::RunObserver {
     judge().wait().read_before(before);
   }
   bool violation_found() override {
-    return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted());
+    const std::vector<std::string>& failed = judge().wait().look();
+    if (stacks_) stacks_->on_failed(failed);
+    return !failed.empty() || (options_.is_unwanted && options_.is_unwanted());
   }
   bool too_costly() override {
     constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
@@ -52,7 +53,7 @@ class Watcher final : public run::RunObserver {
     return cpu_deadline_ && ++events_ % kEventsPerPoll == 0 && std::clock() > *cpu_deadline_;
   }
   void before_shut_down() override {
-    if (stacks_) stacks_->save_if_stuck(judge().wait().failed());
+    if (stacks_) stacks_->save_if_stuck();
   }
   void save_stacks_with(StackSaver& stacks) { stacks_ = &stacks; }
 

@@ -172,4 +172,4 @@ class Chapter(DebugCase):
 
     def shell(self, command):
         return " ".join(subprocess.run(command, shell=True, cwd=self.folder, text=True,
-                                       stdout=subprocess.PIPE).stdout.split())
+                                       capture_output=True).stdout.split())
