@@ -137,11 +137,12 @@ class Stops(DebugCase):
 
     def test_a_signal_ends_everything(self):
         self.record()
+        deaf = ["sh", "-c", "trap '' INT TERM; echo up; cat"]
         for number in signal.SIGINT, signal.SIGTERM, signal.SIGKILL:
             with subprocess.Popen(
-                    [SQUALL, "debug", "--at", "1", "--", "sh", "-c", "trap '' INT TERM; echo up; cat"],
-                    cwd=self.folder, env={**os.environ, "TMPDIR": str(self.folder)},
-                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as squall:
+                    [SQUALL, "debug", "--at", "1", "--", *deaf], cwd=self.folder,
+                    env={**os.environ, "TMPDIR": str(self.folder)}, stdin=subprocess.PIPE,
+                    stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as squall:
                 self.assertEqual(squall.stdout.readline(), b"up\n")
                 squall.send_signal(number)
                 self.assertEqual(squall.stdout.read(), b"")  # the command has ended too
@@ -164,16 +165,17 @@ class Gdb(DebugCase):
     def test_a_core_has_the_state_of_the_moment(self):
         self.record()
         self.debug(PASS, *self.AT, "--core", "my core")
-        shown = subprocess.check_output(["gdb", "-nx", "-batch", "-ex", "print *(int*)&ticks", TICKER,
-                                         self.folder / "my core"], text=True)
+        shown = subprocess.check_output(
+            ["gdb", "-nx", "-batch", "-ex", "print *(int*)&ticks", TICKER, self.folder / "my core"],
+            text=True, stderr=subprocess.DEVNULL)
         self.assertIn("$1 = 7", shown)
         self.debug(USAGE, *self.AT, "--core", "my core", says="my core exists")
 
     def test_breakpoints_and_a_long_pause_do_not_change_the_run(self):
         self.record()
         output = self.debug(PASS, *self.AT, *batch(
-            "break on_tick if count % 5 == 0", "continue", "shell sleep 3", "next", "next", "continue",
-            "delete", "continue"))
+            "break on_tick if count % 5 == 0", "continue", "shell sleep 3", "next", "next",
+            "continue", "delete", "continue"))
         self.assertRegex(output, r"on_tick \(count=10\).*on_tick \(count=15\).*"
                                  "the scenario has ended at .* with the recorded evidence")
         self.assertNotIn("departs", output)
@@ -181,8 +183,8 @@ class Gdb(DebugCase):
     def test_a_change_by_the_user_is_a_departure(self):
         self.record()
         self.debug(PASS, *self.AT, *batch(
-            "break on_tick", "continue", r'call (long)write(2, "hello\n", 6)', "delete", "continue"),
-            says=r"departs from the recorded one at 0\.8\d+ s, in nodes/n2.jsonl.*hello")
+            "break on_tick", "continue", r'call (long)write(2, "hello\n", 6)', "delete",
+            "continue"), says=r"departs from the recorded one at 0\.8\d+ s, in nodes/n2.jsonl.*hello")
 
     def test_a_server_with_a_blocking_accept_serves_under_the_debugger(self):
         asks = self.write("asks.sh", "sleep 1; exec 3</dev/tcp/$1/7000; cat <&3; sleep 99")
@@ -194,7 +196,8 @@ class Gdb(DebugCase):
     def test_the_end_of_the_process_ends_the_replay(self):
         self.record("sleep: 1s, {fault: kill, target: n2}, sleep: 500ms")
         self.debug(PASS, *self.AT, *batch("continue"), says="SIGKILL")
-        self.debug(USAGE, "--at", "0.5", "--process", "x", "--gdb", says=r"only python3 \(\d+\), ti")
+        self.debug(USAGE, "--at", "0.5", "--process", "x", "--gdb",
+                   says=r"only python3 \(\d+\), ticker")
         self.debug(USAGE, "--at", self.line_of("faults.jsonl", "finishing"), "--node", "n2",
                    "--gdb", says="n2 has no process at that moment")
 

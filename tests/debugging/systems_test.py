@@ -63,7 +63,8 @@ signal.alarm(4)
 runpy.run_path("{ROOT}/node/adapters/etcd/etcd_driver.py", run_name="__main__")""")
         kind = (ROOT / "node/adapters/etcd/etcd.yaml").read_text()
         self.write("kind.yaml", kind.replace("etcd_driver.py", driver))
-        scenario = self.scenario("kind.yaml", "sleep: 5s", "workload: {rate: 10}\nfinish: {timeout: 3s}")
+        scenario = self.scenario("kind.yaml", "sleep: 5s",
+                                 "workload: {rate: 10}\nfinish: {timeout: 3s}")
         self.check_saved(self.squall(FAIL, "run", scenario), r"raftNode.* at \S+/raft.go:\d+")
 
     def test_a_short_outage_passes_and_saves_nothing(self):
@@ -110,8 +111,8 @@ class InProcess(DebugCase):
 
     def test_a_library_stops_at_its_crash(self):
         subprocess.run([os.environ.get("CXX", "c++"), "-x", "c", "-g", "-shared", "-fPIC", "-I",
-                        ROOT / "node/kind", ROOT / "tests/kinds/single.c", "-o", self.folder / "single.so",
-                        "-DON_REQUEST=*(volatile int*)0=1"], check=True)
+                        ROOT / "node/kind", ROOT / "tests/kinds/single.c", "-o",
+                        self.folder / "single.so", "-DON_REQUEST=*(volatile int*)0=1"], check=True)
         kind = self.kind(speaks="server", library="single.so", operations=["read", "put"])
         self.squall(FAIL, "run", "--simulate", self.scenario(kind))
         self.debug(PASS, *batch("continue"), says=r"no_crash.*SIGSEGV.* request \(.*single.c:\d+")
@@ -130,21 +131,24 @@ class Lab(DebugCase):
         self.fail_with([("!rf.isQuorum(*votes)", "*votes > 1")],
                        self.scenario("squall-node", "{fault: partition, isolate: n1}, sleep: 3s, "
                                      "{fault: partition, isolate: n2}, sleep: 3s", rest=""))
-        self.write("script", "break election.go:12\ncontinue\nprint rf.me\nnext\nclearall\ncontinue\nexit\n")
+        self.write("script", "break election.go:12\ncontinue\nnext\nclearall\ncontinue\nexit\n")
         output = self.debug(PASS, "--dlv", "--", "--init", "script")
-        self.assertRegex(output, r"just before nodes/n\d.*campaign\(\) \S*mine/src/raft1/election.go"
-                                 ".*with the recorded evidence")
+        self.assertRegex(output, r"just before nodes/n\d.*campaign\(\) \S*mine/src/raft1/"
+                                 "election.go.*with the recorded evidence")
 
     def test_a_deadlock_shows_its_line(self):
-        self.fail_with([(LEADS, LEADS + "\trf.mu.Lock()\n")], ROOT / "scenarios/lab/basic_agree.yaml")
-        self.debug(PASS, "--stacks", says=r"sync.\(\*Mutex\).Lock at .* \S+countVote at \S+/election.go:\d+")
+        self.fail_with([(LEADS, LEADS + "\trf.mu.Lock()\n")],
+                       ROOT / "scenarios/lab/basic_agree.yaml")
+        self.debug(PASS, "--stacks",
+                   says=r"sync.\(\*Mutex\).Lock at .* \S+countVote at \S+/election.go:\d+")
 
 
 @needs_kind("zookeeper")
 class Java(DebugCase):
     def test_a_jvm_dumps_its_threads(self):
         self.squall(PASS, "run", "--simulate", self.scenario("zookeeper", cluster="nodes: 1"))
-        self.debug(PASS, "--stacks", says=r"Full thread dump.*at org.apache.zookeeper.\S+\(\w+.java:\d+\)")
+        self.debug(PASS, "--stacks",
+                   says=r"Full thread dump.*at org.apache.zookeeper.\S+\(\w+.java:\d+\)")
 
 
 @needs_kind("etcd")

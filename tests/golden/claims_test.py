@@ -23,7 +23,8 @@ class Claims(Case):
         seen = 0
         for page in [ROOT / "README.md", *(ROOT / "docs").rglob("*.md")]:
             for command, rest in re.findall(r"squall +([a-z-]+)( [^`'#|\n]*)", page.read_text()):
-                for option in re.findall(r" (--[a-z-]+)", rest) if command in helps else []:
+                own = rest.split(" -- ")[0]
+                for option in re.findall(r" (--[a-z-]+)", own) if command in helps else []:
                     seen += 1
                     self.assertRegex(helps[command], option + r"\s", page)
         self.assertGreater(seen, 100)
