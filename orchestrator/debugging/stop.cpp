@@ -126,7 +126,7 @@ squall::Result<Stop> choose_stop(const Request& request, const Recording& record
     return squall::Error{fmt::format("--node: the run has no node '{}', only n1 to n{}",
                                      request.node, recording.started.nodes)};
   }
-  const squall::Result<Stop> chosen = stop_at(request.at, recording);
+  squall::Result<Stop> chosen = stop_at(request.at, recording);
   if (!chosen) return chosen;
   Stop stop = *chosen;
   if (stop.at > recording.length) {

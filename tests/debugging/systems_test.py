@@ -54,18 +54,26 @@ class SavedStacks(DebugCase):
         self.check_saved(self.hang(FAIL, 20, "sleep: 30s", "--simulate"), r"serve_clients \(")
         self.assertEqual(list(self.checks("fail")), ["liveness"])
 
+    def lose_driver(self, name, *flags):
+        """A shipped kind, whose drivers get no request after the first for the key `fatal`."""
+        shutil.copytree(ROOT / "node/adapters" / name, self.folder, dirs_exist_ok=True)
+        kind = self.folder / f"{name}.yaml"
+        kind.write_text(kind.read_text().replace(
+            "driver: [", """driver: [sh, -c, 'sed -u "/fatal/,\\$d" | "$@"', sh, """))
+        gets = ", ".join(f"get: {{key: fatal, at: n{i}, may_fail: true, timeout: 200ms}}"
+                         for i in (1, 2, 3))
+        return self.squall(FAIL, "run", *flags,
+                           self.scenario(kind.name, gets, "finish: {timeout: 3s}"))
+
     @needs_kind("etcd")
-    def test_a_stripped_go_server_in_real_time_needs_no_debugger(self):
-        driver = self.write("driver.py", f"""import runpy, signal, sys, time
-sys.path.insert(0, "{ROOT}/node/adapters/etcd")
-signal.signal(signal.SIGALRM, lambda *_: time.sleep(999))
-signal.alarm(4)
-runpy.run_path("{ROOT}/node/adapters/etcd/etcd_driver.py", run_name="__main__")""")
-        kind = (ROOT / "node/adapters/etcd/etcd.yaml").read_text()
-        self.write("kind.yaml", kind.replace("etcd_driver.py", driver))
-        scenario = self.scenario("kind.yaml", "sleep: 5s",
-                                 "workload: {rate: 10}\nfinish: {timeout: 3s}")
-        self.check_saved(self.squall(FAIL, "run", scenario), r"raftNode.* at \S+/raft.go:\d+")
+    def test_a_stripped_go_server_in_real_time(self):
+        self.check_saved(self.lose_driver("etcd"), r"raftNode.* at \S+/raft.go:\d+")
+
+    @needs_kind("zookeeper")
+    def test_a_jvm_in_either_time(self):
+        for flags in ["--simulate"], []:
+            self.check_saved(self.lose_driver("zookeeper", *flags),
+                             r"at org.apache.zookeeper.\S+\(\w+.java:\d+\)")
 
     def test_a_short_outage_passes_and_saves_nothing(self):
         self.hang(PASS, 2, "sleep: 7s", "--simulate")
@@ -141,14 +149,6 @@ class Lab(DebugCase):
                        ROOT / "scenarios/lab/basic_agree.yaml")
         self.debug(PASS, "--stacks",
                    says=r"sync.\(\*Mutex\).Lock at .* \S+countVote at \S+/election.go:\d+")
-
-
-@needs_kind("zookeeper")
-class Java(DebugCase):
-    def test_a_jvm_dumps_its_threads(self):
-        self.squall(PASS, "run", "--simulate", self.scenario("zookeeper", cluster="nodes: 1"))
-        self.debug(PASS, "--stacks",
-                   says=r"Full thread dump.*at org.apache.zookeeper.\S+\(\w+.java:\d+\)")
 
 
 @needs_kind("etcd")
