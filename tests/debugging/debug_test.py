@@ -184,7 +184,8 @@ class Gdb(DebugCase):
         self.record()
         self.debug(PASS, *self.AT, *batch(
             "break on_tick", "continue", r'call (long)write(2, "hello\n", 6)', "delete",
-            "continue"), says=r"departs from the recorded one at 0\.8\d+ s, in nodes/n2.jsonl.*hello")
+            "continue"),
+            says=r"departs from the recorded one at 0\.8\d+ s, in nodes/n2.jsonl.*hello")
 
     def test_a_server_with_a_blocking_accept_serves_under_the_debugger(self):
         asks = self.write("asks.sh", "sleep 1; exec 3</dev/tcp/$1/7000; cat <&3; sleep 99")

@@ -12,7 +12,7 @@ from kit import FAIL, PASS, ROOT, SQUALL, USAGE
 
 sys.path.insert(0, str(ROOT / "tests/lab"))
 from course import lay_out  # noqa: E402
-from mistakes import LEADS, MISTAKES  # noqa: E402
+from mistakes import LEADS  # noqa: E402
 
 # The toy stops working after three seconds, for so many.
 HANGS = f"""import runpy, signal, sys, time
