@@ -2,10 +2,12 @@
 #include "orchestrator/debugging/node_command.h"
 
 #include <algorithm>
+#include <array>
 #include <csignal>
 #include <system_error>
 #include <thread>
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -88,14 +90,22 @@ struct Launch {
   prepare_user_program();
   // Copies of the simulator's descriptors would keep the nodes' sockets and pipes open.
   ::close_range(STDERR_FILENO + 1, ~0U, 0);
-  launch.relay.listen();
+  // The command starts when the relay listens. It must never have those sockets, or it would seem
+  // to wait for the server.
+  std::array<int, 2> start{};
+  if (::pipe2(start.data(), O_CLOEXEC) != 0) launch.program.exit_unexecuted(": ");
   const auto command = static_cast<pid_t>(::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0));
   if (command == 0) {
     prepare_user_program();
+    ::close(start[1]);
+    char none = 0;
+    node::read_message(start[0], &none, sizeof none);
     if (launch.is_shell) take_terminal();
     if (::chdir(launch.folder.c_str()) == 0) launch.program.exec();
   }
   if (command <= 0) launch.program.exit_unexecuted(": ");
+  launch.relay.listen();
+  ::close(start[1]);
   launch.relay.run_until(static_cast<int>(::syscall(SYS_pidfd_open, command, 0)));
   ::_exit(exit_code_of_status(node::await_exit(command)));
 }
@@ -118,7 +128,8 @@ bool waits_on_socket(pid_t process) {
 bool needs_the_cluster(pid_t parent) {
   const auto waits = [](const node::TaskStat& one) { return waits_on_socket(one.pid); };
   return std::ranges::any_of(node::descendants_of(parent), waits) &&
-         !node::cpu_use_below(parent).is_runnable;
+         !node::cpu_use_below(parent).is_runnable &&
+         node::process_stat(parent).value_or(node::TaskStat{}).state != 'R';
 }
 
 // A look at the command costs milliseconds, so the steps grow while it keeps waiting. Virtual time

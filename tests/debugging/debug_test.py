@@ -126,7 +126,7 @@ class Stops(DebugCase):
     def test_time_moves_only_for_a_command_that_waits_for_a_server(self):
         self.record()
         self.assertNotIn("The nodes ran", self.debug(PASS, "--at", "0.7", "--", "sleep", "0.5"))
-        self.debug(PASS, "--at", "0.7", "--node", "n2", *ask("n1"), says=r"ticks 6.* until 0\.7")
+        self.debug(PASS, "--at", "0.75", "--node", "n2", *ask("n1"), says=r"ticks 7.* until 0\.7")
 
     def test_a_node_that_is_down_or_paused_has_its_files(self):
         self.record("sleep: 1s, {fault: kill, target: n1}, {fault: pause, target: n2}, sleep: 1s")
