@@ -73,6 +73,21 @@ class Judge::Impl final : public evidence::Observer {
     replay_.forget(*horizon);
   }
 
+  // In place of look() and finish().
+  bool will_fail_to_progress() {
+    judges_only_progress_ = true;
+    mandatory_.clear();
+    look();
+    // After a convergence, the check compares the lines that nodes with squall's store log when
+    // they stop.
+    return std::ranges::any_of(checks_, [this](const NamedCheck& c) {
+      const bool can_conclude = c.name == "liveness" || !replay_.end().converged() ||
+                                !replay_.offers(evidence::offer::kStore);
+      return c.check->failed() ||
+             (can_conclude && c.check->finish(c.name, {true, {}}).verdict == Verdict::fail);
+    });
+  }
+
   Result finish() {
     look();
     const evidence::Damage damage = reader_.damage();
@@ -122,6 +137,12 @@ class Judge::Impl final : public evidence::Observer {
       checks = make_checks(scenario::check_names(), replay_);
     }
     checks_ = *std::move(checks);
+    if (judges_only_progress_) {
+      std::erase_if(checks_, [](const NamedCheck& c) {
+        return c.name != "liveness" && c.name != "convergence";
+      });
+      return;
+    }
     if (!started || started->workload.empty()) return;
     if (auto check = make_workload_check(started->workload, replay_)) {
       checks_.insert(checks_.begin(), *std::move(check));
@@ -182,6 +203,7 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<std::string> failed_;
   std::string unknown_check_;
   evidence::Observer* guest_ = nullptr;
+  bool judges_only_progress_ = false;
 };
 
 Judge::Judge(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
@@ -208,6 +230,10 @@ Result Judge::finish() {
 
 Result judge(const std::filesystem::path& folder, Depth depth) {
   return Judge(folder, depth).finish();
+}
+
+bool will_fail_to_progress(const std::filesystem::path& folder) {
+  return Judge(folder).impl_->will_fail_to_progress();
 }
 
 }  // namespace checks

@@ -73,11 +73,17 @@ class Judge {
   Result finish();
 
  private:
+  friend bool will_fail_to_progress(const std::filesystem::path& folder);
+
   class Impl;
   std::unique_ptr<Impl> impl_;
 };
 
 // Judges a finished run. Throws std::runtime_error if the folder does not hold a run.
 Result judge(const std::filesystem::path& folder, Depth depth = Depth::evidence);
+
+// Whether liveness or convergence fails on a run that has ended, and whose nodes are still up. It
+// is a forecast: the verdict needs the lines of the shutdown too.
+bool will_fail_to_progress(const std::filesystem::path& folder);
 
 }  // namespace checks
