@@ -13,9 +13,13 @@ PlainPaths::~PlainPaths() {
     std::filesystem::remove(link, ignored);
 }
 
-std::filesystem::path PlainPaths::to(const std::filesystem::path& path) {
+bool is_plain_path(const std::filesystem::path& path) {
   constexpr const char* kSpecial = " \t\n\r!\"#$%&'()*,:;<=>?[\\]^`{|}";
-  if (path.native().find_first_of(kSpecial) == std::string::npos) return path;
+  return path.native().find_first_of(kSpecial) == std::string::npos;
+}
+
+std::filesystem::path PlainPaths::to(const std::filesystem::path& path) {
+  if (is_plain_path(path)) return path;
   if (const auto found = made_.find(path); found != made_.end()) return found->second;
   const std::filesystem::path link = links_ / ("folder" + std::to_string(made_.size() + 1));
   std::error_code error;

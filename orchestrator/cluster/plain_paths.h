@@ -10,6 +10,8 @@
 
 namespace cluster {
 
+bool is_plain_path(const std::filesystem::path& path);
+
 class PlainPaths {
  public:
   // `links` is a folder that exists as long as the programs that use them.

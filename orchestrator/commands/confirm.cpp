@@ -3,6 +3,10 @@
 
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/writer.h"
 #include "orchestrator/search/campaign/confirmation.h"
 #include "orchestrator/search/grammar/tree.h"
 
@@ -28,11 +32,33 @@ squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) 
   return search::Rate{*failed, *runs, options.simulate || (rate && rate->simulated)};
 }
 
+// Adds the override that gives the scenario's server the other binary. The errors of an invalid
+// file are left to its next reader.
+squall::Result<void> replace_binary(ConfirmOptions& options) {
+  const scenario::ReadResult read = scenario::read_scenario(options.file, options.overrides);
+  const auto* valid = std::get_if<scenario::Scenario>(&read);
+  if (valid == nullptr || options.binary.empty()) return {};
+  const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(*valid);
+  if (kinds.size() > 1) return squall::Error{"--binary needs a scenario whose nodes have one kind"};
+  if (!kinds.front()->speaks.is_binary()) {
+    return squall::Error{"--binary replaces the binary of a server, and " + kinds.front()->name +
+                         " is none: use --kind"};
+  }
+  const std::string source =
+      scenario::source_with_binary(*kinds.front(), std::filesystem::absolute(options.binary));
+  options.overrides.push_back("cluster.kind=" + scenario::write_inline(search::free_text(source)));
+  return {};
+}
+
 }  // namespace
 
 int confirm(ConfirmOptions options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
-  const auto scenario = read_or_explain(options.file, console);
+  if (const auto replaced = replace_binary(options); !replaced) {
+    console.warn("squall confirm: " + replaced.error());
+    return kUsage;
+  }
+  const auto scenario = read_or_explain(options.file, console, options.overrides);
   if (!scenario) return kUsage;
   const auto rate = rate_before_the_fix(options);
   if (!rate) {
@@ -40,7 +66,9 @@ int confirm(ConfirmOptions options) {
     return kUsage;
   }
   options.simulate = rate->simulated;
-  compare_with_kept_run(options.file, *scenario, options.simulate, options.commit);
+  // Another binary is meant to give another run.
+  if (options.binary.empty())
+    compare_with_kept_run(options.file, *scenario, options.simulate, options.commit);
   return run_until_confirmed(options, options.file, *scenario, *rate, console);
 }
 

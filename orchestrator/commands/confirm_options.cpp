@@ -14,6 +14,10 @@ void add_confirm(CLI::App& app, Command& chosen) {
       ->required();
   confirm->add_option("--failed", o->failed, "before the fix, K of N runs failed")
       ->type_name("K/N");
+  confirm->add_option("--binary", o->binary, "the fixed binary of the scenario's server")
+      ->check(CLI::ExistingFile.description(""))
+      ->type_name("FILE");
+  add_set(*confirm, o->overrides);
   add_search(*confirm, *o, false);
   confirm->callback([o, &chosen] { chosen = [o] { return commands::confirm(*o); }; });
 }

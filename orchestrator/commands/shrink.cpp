@@ -24,7 +24,7 @@ int shrink(ShrinkOptions options) {
   // The new run moves the link `latest`.
   if (std::filesystem::is_directory(file))
     file = evidence::RunFolder{std::filesystem::proximate(file)}.scenario();
-  auto scenario = read_or_explain(file, console);
+  auto scenario = read_or_explain(file, console, options.overrides);
   if (!scenario) return kUsage;
   compare_with_kept_run(file, *scenario, options.simulate, options.commit);
   const unsigned times = sample_size(*scenario, options.simulate);

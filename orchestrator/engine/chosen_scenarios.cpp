@@ -121,7 +121,8 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
   if (!errors.empty()) return squall::Error{std::move(errors)};
   for (const ScenarioFile& file : files) {
     prepare_kinds(file.scenario);
-    compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit);
+    compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit,
+                          files.size() == 1 ? Replayed::alone : Replayed::among_others);
   }
   return files;
 }

@@ -11,6 +11,7 @@
 
 #include "node/hosts/binary/server_machine.h"
 #include "orchestrator/engine/installed_kind.h"
+#include "orchestrator/engine/moved_run.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/evidence/look_up.h"
@@ -91,6 +92,21 @@ std::string notices_of_inherited_options(const scenario::NodeKind& kind) {
   return text;
 }
 
+void show_nodes_the_kept_paths(const evidence::Provenance& kept, const evidence::Provenance& now) {
+  if (!cluster::can_move_paths() || !cluster::moved_paths().empty()) return;
+  cluster::moved_paths() = paths_moved_since(kept, now);
+  if (cluster::moved_paths().empty()) return;
+  std::string text =
+      "The kind's files have moved. The nodes see them where the kept run had them:\n";
+  for (const auto& [real, seen] : cluster::moved_paths()) {
+    std::error_code unreadable;
+    if (std::filesystem::exists(real, unreadable))
+      text += fmt::format("  {} as {}\n", shell_quoted(real), shell_quoted(seen));
+  }
+  report::standard_error().print(text);
+  report::standard_error().flush();
+}
+
 }  // namespace
 
 void prepare_kinds(const scenario::Scenario& scenario) {
@@ -117,7 +133,8 @@ std::string system_of(const scenario::Scenario& scenario) {
   return fmt::format("{}", fmt::join(systems, " and "));
 }
 
-std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scenario) {
+std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scenario,
+                                                  bool simulate) {
   const std::vector<const scenario::NodeKind*> kinds = foreign_kinds_of(scenario);
   if (kinds.empty()) return std::nullopt;
   evidence::Provenance found;
@@ -132,11 +149,13 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
     for (const auto& [variable, value] : inherited_by(*kind))
       found.variables.insert(variable);
   }
-  return found;
+  for (const std::filesystem::path& folder : scenario::extra_program_folders())
+    found.program_folders.push_back(folder);
+  return simulate ? as_seen_by_nodes(found, cluster::moved_paths()) : found;
 }
 
 void compare_with_kept_run(const std::filesystem::path& file, const scenario::Scenario& scenario,
-                           bool simulate, const std::string& commit) {
+                           bool simulate, const std::string& commit, Replayed replayed) {
   const evidence::RunFolder folder{file.has_parent_path() ? file.parent_path() : "."};
   std::error_code ignored;
   if (!folder.has_scenario() || !std::filesystem::is_regular_file(folder.faults_log(), ignored))
@@ -156,10 +175,14 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
   if (std::filesystem::exists(folder.provenance(), ignored)) {
     const auto kept = evidence::decode_provenance(text_of_file(folder.provenance()).value_or(""));
     // JSON replaces invalid UTF-8, so both sides pass through it.
-    const auto now = evidence::decode_provenance(
-        evidence::encode_provenance(provenance_of(scenario).value_or(evidence::Provenance{})));
+    const auto present = [&] {
+      const auto now = provenance_of(scenario, simulate).value_or(evidence::Provenance{});
+      return evidence::decode_provenance(evidence::encode_provenance(now)).value();
+    };
+    if (kept && simulate && replayed == Replayed::alone && scenario::has_scheduled_kind(scenario))
+      show_nodes_the_kept_paths(*kept, present());
     const std::vector<std::string> more =
-        kept ? evidence::differences(*kept, now.value())
+        kept ? evidence::differences(*kept, present())
              : std::vector<std::string>{"provenance.json is damaged, so nothing else was compared"};
     found.insert(found.end(), more.begin(), more.end());
   }

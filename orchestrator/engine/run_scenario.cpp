@@ -119,7 +119,7 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   const auto memory =
       run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scenario.cluster.nodes) : nullptr;
   if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
-  if (const auto provenance = provenance_of(scenario))
+  if (const auto provenance = provenance_of(scenario, options.simulate))
     evidence::write_file(folder.provenance(), evidence::encode_provenance(*provenance));
   const scenario::Scenario scaled = scenario::in_real_time(scenario);
   std::optional<CpuPin> taking_turns;

@@ -53,6 +53,9 @@ struct ScenarioRunOptions {
   bool reads_ahead = true;          // the judge may use a second processor
   // Once it returns true, the run stops as at a violation, and is judged as far as it came.
   std::function<bool()> is_unwanted{};
+  // Some checks give their verdict only at the end. If this is set, the evidence so far is judged
+  // now and then as if the run had ended, and the run stops once it breaks this rule.
+  std::optional<checks::BrokenRule> stops_at{};
 };
 
 struct FinishedRun {

@@ -40,7 +40,8 @@ class Watcher final : public run::RunObserver {
     judge().wait().read_before(before);
   }
   bool violation_found() override {
-    return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted());
+    return !judge().wait().look().empty() || (options_.is_unwanted && options_.is_unwanted()) ||
+           is_decided();
   }
   bool too_costly() override {
     constexpr unsigned kEventsPerPoll = 256;  // reading the CPU time costs more than most events
@@ -76,6 +77,19 @@ class Watcher final : public run::RunObserver {
   checks::Result result() { return judge().wait().finish(); }
 
  private:
+  bool is_decided() {
+    constexpr int kRunTimePerJudgingTime = 15;
+    const raft::Time began = proxy::monotonic_now();
+    if (!options_.stops_at || memory_ != nullptr || began < next_judgement_) return false;
+    const checks::Result so_far = checks::judge(folder_);
+    const raft::Time now = proxy::monotonic_now();
+    next_judgement_ = now + kRunTimePerJudgingTime * (now - began);
+    return std::ranges::any_of(so_far.checks, [this](const checks::CheckResult& check) {
+      return check.verdict == checks::Verdict::fail &&
+             std::ranges::count(check.broken, *options_.stops_at) > 0;
+    });
+  }
+
   void show(const run::RunEvent& event) {
     using Phase = RunProgress::Phase;
     if (const auto* step = run::get_event<run::StepFired>(event)) {
@@ -112,6 +126,7 @@ class Watcher final : public run::RunObserver {
   RunProgress* progress_ = nullptr;
   const run::ClusterView* view_ = nullptr;
   raft::Duration next_poll_{};
+  raft::Time next_judgement_{};
   int unmet_line_ = 0;
   std::uint64_t history_lines_ = 0;
   std::optional<ReadAhead> judge_;

@@ -86,6 +86,9 @@ std::string encode_provenance(const Provenance& provenance) {
   line.end_array().begin_array("variables");
   for (const std::string& name : provenance.variables)
     line.element(name);
+  line.end_array().begin_array("program_folders");
+  for (const std::string& folder : provenance.program_folders)
+    line.element(folder);
   line.end_array().end_line();
   return text;
 }
@@ -106,6 +109,8 @@ std::optional<Provenance> decode_provenance(std::string_view text) {
     read.files[text_field(one, "word")] = {text_field(one, "path"), text_field(one, "xxh64")};
   for (json::JsonValue one = root.field("variables").first(); one; one = one.next())
     read.variables.emplace(one.text().value_or(""));
+  for (json::JsonValue one = root.field("program_folders").first(); one; one = one.next())
+    read.program_folders.emplace_back(one.text().value_or(""));
   return read;
 }
 

@@ -29,6 +29,7 @@ struct Provenance {
   std::map<std::string, File> files{};  // by the word that names them in a kind's commands
   // The names of the inherited ones. Even a hash would let others test guesses of a value.
   std::set<std::string> variables{};
+  std::vector<std::string> program_folders{};  // that squall adds to the PATH of a server
 };
 
 std::string encode_provenance(const Provenance& provenance);

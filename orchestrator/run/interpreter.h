@@ -50,6 +50,7 @@ class Interpreter {
   const ClusterView& view() const { return context_.view(); }
   // The outcomes of the workload's operations so far.
   Counts counts();
+  std::vector<std::uint64_t> random_offsets() { return context_.random_offsets(); }
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
 
  private:

@@ -44,8 +44,21 @@ RunContext::RunContext(const scenario::Scenario& scenario)
 }
 
 void RunContext::reseed(std::uint64_t seed) {
-  random_ = raft::Random(seed_of(Stream::targets, seed));
+  random_ = StepRandom(seed_of(Stream::targets, seed));
   if (workload_) workload_->reseed(seed_of(Stream::clients, seed));
+}
+
+void RunContext::begin_draws(const scenario::Step& step) {
+  if (step.random_offset) random_.seek(*step.random_offset);
+  const std::size_t place = random_offsets_.size();
+  if (place < scenario_.steps.size() && &step == &scenario_.steps[place])
+    random_offsets_.push_back(random_.offset());
+}
+
+std::vector<std::uint64_t> RunContext::random_offsets() {
+  std::vector<std::uint64_t> offsets = random_offsets_;
+  offsets.push_back(random_.offset());
+  return offsets;
 }
 
 void RunContext::record(RunEvent event) {
@@ -245,7 +258,7 @@ bool RunContext::all_answered(std::uint64_t request) const {
 }
 
 std::vector<raft::NodeId> RunContext::resolve(const scenario::Target& target, int step) {
-  std::vector<raft::NodeId> nodes = run::resolve(target, view_, remembered_, random_);
+  std::vector<raft::NodeId> nodes = run::resolve(target, view_, remembered_, random());
   if (target.kind != scenario::Target::Kind::nodes &&
       target.kind != scenario::Target::Kind::clients)
     record(TargetResolved{
@@ -260,7 +273,7 @@ void RunContext::remember(const std::string& id, std::vector<raft::NodeId> nodes
 }
 
 std::vector<raft::NodeId> RunContext::peek(const scenario::Target& target) const {
-  raft::Random unused = random_;
+  raft::Random unused = random_.source();
   return run::resolve(target, view_, remembered_, unused);
 }
 

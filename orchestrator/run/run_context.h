@@ -20,6 +20,7 @@
 #include "orchestrator/run/maintenance.h"
 #include "orchestrator/run/replica_sampler.h"
 #include "orchestrator/run/resolve.h"
+#include "orchestrator/run/step_random.h"
 #include "orchestrator/scenario/time_scale.h"
 
 namespace run {
@@ -142,7 +143,11 @@ class RunContext {
   bool all_answered(std::uint64_t request) const;
 
   // The source of all random choices of steps.
-  raft::Random& random() { return random_; }
+  raft::Random& random() { return random_.source(); }
+  // Call it before the step's first choice.
+  void begin_draws(const scenario::Step& step);
+  // The offset at which each top-level step has begun to draw, and then the present one.
+  std::vector<std::uint64_t> random_offsets();
   // Later targets and client operations come from this seed.
   void reseed(std::uint64_t seed);
   // Resolves a target of step number `step` and records the result.
@@ -177,7 +182,8 @@ class RunContext {
   std::optional<node::Watch> watch_;  // sent to each process when it is ready
   raft::Time now_{};
   ClusterView view_;
-  raft::Random random_;
+  StepRandom random_;
+  std::vector<std::uint64_t> random_offsets_;
   Submissions submissions_;
   std::optional<Workload> workload_;
   std::optional<KnownWrites> known_writes_;

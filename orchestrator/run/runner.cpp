@@ -62,6 +62,7 @@ int Runner::run_to_end() {
   journal_.close(scenario_.cluster.nodes, std::max(ended, cluster_.now()));
   if (compressor_) compressor_->finish();
   tally_.terms = static_cast<unsigned>(interpreter_.view().leaders().size());
+  tally_.random_offsets = interpreter_.random_offsets();
   const Counts counts = interpreter_.counts();
   tally_.operations = counts.ok + counts.fail + counts.info;
   return signal_;

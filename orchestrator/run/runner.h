@@ -47,8 +47,9 @@ class RunObserver {
 struct Tally {
   unsigned kills = 0;
   unsigned restarts = 0;
-  unsigned terms = 0;            // that had a leader
-  std::uint64_t operations = 0;  // ended by the workload's clients
+  unsigned terms = 0;                           // that had a leader
+  std::uint64_t operations = 0;                 // ended by the workload's clients
+  std::vector<std::uint64_t> random_offsets{};  // see RunContext
 };
 
 // A simulated run with a fork equals the run without it until `at`, counted from its start. Its

@@ -383,6 +383,9 @@ struct Step {
   std::optional<Condition> only_if{};
   std::optional<Condition> unless{};
   std::optional<unsigned> weight{};  // among the steps of a `choose`; without it, 1
+  // The place in the seed's sequence of random numbers from which the step draws. Without it, the
+  // step goes on where the previous one has stopped.
+  std::optional<unsigned> random_offset{};
 };
 // Ignores the line.
 bool operator==(const Step& a, const Step& b);

@@ -316,6 +316,9 @@ Value step_value(Step& step) {
     f.optional("weight",
                maybe<unsigned>(step.weight, [](unsigned& n) { return number(n, 1, 1'000'000); }));
     f.optional("chance", maybe<double>(step.chance, percent));
+    f.optional("random_offset", maybe<unsigned>(step.random_offset, [](unsigned& n) {
+                 return number(n, 0, 1'000'000);
+               }));
     f.optional("only_if", as_criterion(maybe<Condition>(step.only_if, [](Condition& c) {
                  return condition_value("only_if", c);
                })));

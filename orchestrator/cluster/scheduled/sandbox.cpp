@@ -23,6 +23,7 @@
 #include "node/hosts/program/other_user.h"
 #include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
+#include "orchestrator/cluster/scheduled/moved_paths.h"
 #include "orchestrator/evidence/harness_error.h"
 
 namespace cluster {
@@ -45,6 +46,7 @@ struct SandboxPaths {
   std::string hosts;
   std::string name;
   std::string last_pid;
+  MovedRoot root{moved_paths(), "/dev/shm/squall/root"};
 };
 
 // A server may find its old PID in a file, and check that nobody has it.
@@ -80,6 +82,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     return "mount the folder of the nodes";
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return "mount /proc";
+  if (!paths.root.enter()) return "mount the kind's files at the paths of the kept run";
   // Without this file, each start has the same PIDs, as in a container.
   const int pids = ::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
   [[maybe_unused]] const ssize_t written =

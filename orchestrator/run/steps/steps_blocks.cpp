@@ -80,6 +80,7 @@ class Turn final : public Chain {
 
   Running next(const Ended& last, RunContext& context) override {
     const int number = context.number_of(&step_);
+    if (stage_ == Stage::chance) context.begin_draws(step_);
     if (stage_ == Stage::chance && !is_drawn(number, context)) return nullptr;
     if (stage_ == Stage::only_if || stage_ == Stage::unless) {
       if (last->met != (stage_ == Stage::only_if)) {

@@ -187,6 +187,18 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
   return whole;
 }
 
+std::string source_with_binary(const NodeKind& kind, const std::string& binary) {
+  const std::size_t colon =
+      kind.source.starts_with(kind.file) ? kind.file.size() : kind.source.find(':');
+  std::string source = kind.source.substr(0, colon) + ':' + quoted_word(binary);
+  if (colon >= kind.source.size()) return source;
+  ServerCommand words = *words_in(kind.source.substr(colon + 1));
+  if (!is_assignment(words.front()) && !words.front().starts_with('-')) words.erase(words.begin());
+  for (const std::string& word : words)
+    source += ' ' + quoted_word(word);
+  return source;
+}
+
 std::vector<std::string> caveats_for(const Scenario& scenario) {
   std::vector<std::string> found;
   for (const NodeKind* kind : kinds_of(scenario)) {

@@ -26,6 +26,8 @@ NodeKind::Words assignments_in(std::string_view text);
 // command. Returns the text with an absolute path for that binary, seen from `beside`.
 squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
                                         const std::filesystem::path& beside);
+// The source of the kind with this binary, and all its flags and variables.
+std::string source_with_binary(const NodeKind& kind, const std::string& binary);
 
 // The caveats of the scenario's kinds for the faults that it has, a sentence each.
 std::vector<std::string> caveats_for(const Scenario& scenario);

@@ -62,6 +62,7 @@ struct Trial {
   std::vector<std::string> faults;  // that began before a failure
   std::vector<Documented> documented;
   double wall_seconds = 0;
+  std::vector<std::uint64_t> random_offsets{};  // of a failure, see run::RunContext
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };

@@ -34,6 +34,7 @@ void list_fields(Io& io, Trial& t) {
   io("message", t.message)("workload", t.workload)("faults", t.faults);
   io("documented", t.documented)("wall_seconds", t.wall_seconds);
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
+  io("random_offsets", t.random_offsets);
 }
 
 template <class Io>

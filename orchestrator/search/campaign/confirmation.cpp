@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
@@ -77,9 +78,10 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
   if (const int signal = run_trials(series)) exit_code = kSignalled + signal;
   if (!last_kept.empty()) update_latest(options.out, last_kept, console);
   status.erase();
-  console.prose(fmt::format("{}: {} of {} runs passed.\n",
-                            exit_code == kPass ? "Confirmed" : "Not confirmed", passed,
-                            needed + 1));
+  const std::string system = report::printable(system_of(scenario));
+  console.prose(fmt::format("{}: {} of {} runs passed{}.\n",
+                            exit_code == kPass ? "Confirmed" : "Not confirmed", passed, needed + 1,
+                            system.empty() ? "" : " with " + system));
   return exit_code;
 }
 

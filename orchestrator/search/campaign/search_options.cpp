@@ -56,14 +56,18 @@ ScenarioRunOptions run_options(const SearchOptions& options, std::string run_aga
 
 std::string run_command(const SearchOptions& options, const std::filesystem::path& file,
                         std::uint64_t seed) {
-  return fmt::format("{} run {}--seed {} {}", program(),
-                     cluster_flags(options.simulate, options.encoded), seed,
+  std::string settings;
+  for (const std::string& one : options.overrides)
+    settings += fmt::format("--set {} ", shell_quoted(one));
+  return fmt::format("{} run {}{}--seed {} {}", program(),
+                     cluster_flags(options.simulate, options.encoded), settings, seed,
                      shell_quoted_path(file.string()));
 }
 
 std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
-                                                  report::ConsoleLog& console) {
-  const scenario::ReadResult read = scenario::read_scenario(file);
+                                                  report::ConsoleLog& console,
+                                                  const scenario::Overrides& overrides) {
+  const scenario::ReadResult read = scenario::read_scenario(file, overrides);
   if (const auto* valid = std::get_if<scenario::Scenario>(&read)) {
     announce_kinds(*valid, console);
     return *valid;

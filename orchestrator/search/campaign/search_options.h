@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/scenario/expand.h"
 
 namespace commands {
 
@@ -23,6 +24,7 @@ struct SearchOptions {
   std::string commit = "unknown";  // the commit that squall was built from
   bool no_color = false;
   bool json = false;
+  scenario::Overrides overrides{};  // of the file that `shrink` or `confirm` reads
 };
 
 ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again);
@@ -31,6 +33,7 @@ std::string run_command(const SearchOptions& options, const std::filesystem::pat
                         std::uint64_t seed);
 // Prints the errors of an invalid file, or else what its kinds will execute.
 std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
-                                                  report::ConsoleLog& console);
+                                                  report::ConsoleLog& console,
+                                                  const scenario::Overrides& overrides = {});
 
 }  // namespace commands

@@ -9,6 +9,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/search/campaign/markdown.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
@@ -46,28 +47,6 @@ RunRecord case_of_group(const search::Group& group, std::uint64_t seeds) {
   record.run_again = group.run_again;
   record.folder = group.folder;
   return record;
-}
-
-// Nothing in a fenced block is markup, and only as many backticks as began it can end it.
-std::string fenced_block(std::string_view raw) {
-  constexpr std::size_t kMaxBytes = 3000;
-  const std::string whole = report::printable_lines(raw);
-  const std::string_view text = squall::first_bytes(whole, kMaxBytes);
-  std::string fence = "```";
-  while (text.find(fence) != text.npos)
-    fence += '`';
-  return fmt::format("\n{0}text\n{1}{2}\n{0}\n", fence, text, text == whole ? "" : " ...");
-}
-
-// For squall's own words, which may have come through the file of a campaign.
-std::string without_markup(std::string_view raw) {
-  constexpr std::size_t kMaxColumns = 300;
-  std::string text;
-  for (const char c : report::brief(raw, kMaxColumns)) {
-    if (std::string_view("\\`*_[]<>&#|~!$@").find(c) != std::string_view::npos) text += '\\';
-    text += c;
-  }
-  return text;
 }
 
 std::string section_of(const search::Group& group) {

@@ -113,6 +113,7 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   trial.verdict = trial_verdict_of(run.result.verdict);
   trial.documented = documented_sums(run.result);
   if (run.exit_code == kPass) return trial;
+  trial.random_offsets = run.tally.random_offsets;
   if (run.faults) trial.faults = *run.faults;
   const report::Reason reason = reason_to_report(run, known);
   trial.check = reason.check;

@@ -8,6 +8,7 @@
 #include "orchestrator/search/shrink/no_return.h"
 #include "orchestrator/search/shrink/replay_on_processes.h"
 #include "orchestrator/search/shrink/shrinking.h"
+#include "orchestrator/search/shrink/tracker/tracker_report.h"
 
 namespace commands {
 namespace {
@@ -32,10 +33,12 @@ bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario
   return is_equal && second->fails_alike;
 }
 
-void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
+// Returns whether a seed has been seen to repeat its run, or is sure to.
+bool show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
   InvestigationContext& inquiry = reruns.inquiry();
-  if (reruns.is_simulated() && !reproduces(scenario, true) &&
-      !(scenario::has_scheduled_kind(scenario) && show_repetition(reruns, scenario))) {
+  // The time of slow runs is better spent on smaller scenarios.
+  if (needs_guided_shrinking(reruns, scenario)) return show_repetition(reruns, scenario);
+  if (reruns.is_simulated() && !reproduces(scenario, true)) {
     constexpr unsigned kRepeats = 4;
     if (const search::Rate own = reruns.with_own_seed(scenario, kRepeats); own.runs > 0)
       inquiry.say(fmt::format("With its own seed it {}.", search::rate_text(own)));
@@ -44,6 +47,7 @@ void show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& sce
   inquiry.say(rate.runs == 0 ? "--shrink-for leaves no time to try other seeds."
                              : fmt::format("With other seeds the scenario of seed {} {}.",
                                            scenario.seed, search::rate_text(rate)));
+  return reproduces(scenario, reruns.is_simulated());
 }
 
 // The simulator, if the scenario fails there. The scenario then gets a seed with which it does.
@@ -71,17 +75,27 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
       inquiry.options().simulate ? Reruns::simulated(inquiry) : Reruns::on_processes(inquiry);
   inquiry.print("\n");
   inquiry.begin(Stage::measuring);
-  show_how_often_it_fails(found_on, scenario);
+  const bool repeats = show_how_often_it_fails(found_on, scenario);
   inquiry.begin(Stage::choosing_cluster);
   const Reruns reruns = fastest_failing_cluster(found_on, scenario);
   Shrinking shrinking(reruns);
   const search::Shrinker shrunk = shrinking.shrink(scenario);
   inquiry.print(caveats_text(shrunk.best()));
+  const FinalRuns& runs = shrinking.final_runs();
+  TrackerReport for_tracker(inquiry, shrunk, runs);
+  for_tracker.write();
   if (!reruns.is_simulated()) return;
-  inquiry.begin(Stage::no_return);
-  // A program in lockstep takes no new seed, and the hundred runs of a server would take too long.
-  if (reproduces(scenario, true)) show_no_return(reruns, shrunk.best());
-  if (inquiry.options().confirm > 0) replay_on_processes(reruns, shrinking, shrunk, seed);
+  // A program in lockstep takes no new seed.
+  if (reproduces(scenario, true)) {
+    inquiry.begin(Stage::no_return);
+    show_no_return(reruns, shrunk.best());
+  } else if (needs_guided_shrinking(reruns, scenario) && runs.own &&
+             (repeats || !found_on.is_simulated())) {
+    inquiry.begin(Stage::guided_no_return);
+    bisect_no_return(reruns, shrunk.best(), *runs.own);
+  }
+  if (inquiry.options().confirm > 0)
+    for_tracker.add_real_time(replay_on_processes(reruns, shrinking, shrunk, seed));
 }
 
 }  // namespace

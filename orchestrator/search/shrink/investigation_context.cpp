@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/shrink/investigation_context.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "orchestrator/evidence/describe.h"
@@ -17,19 +19,22 @@ InvestigationContext::~InvestigationContext() {
 
 void InvestigationContext::begin(Stage stage) {
   if (!began_) began_ = proxy::monotonic_now();
-  if (options_.shrink_for)
-    stage_ends_ = *began_ + *options_.shrink_for / 100 * static_cast<int>(stage);
+  if (limit_) stage_ends_ = *began_ + *limit_ / 100 * static_cast<int>(stage);
 }
 
 bool InvestigationContext::is_time_up() const {
   return proxy::monotonic_now() >= stage_ends_;
 }
 
+raft::Duration InvestigationContext::time_left() const {
+  return std::max(stage_ends_ - proxy::monotonic_now(), raft::Duration{});
+}
+
 void InvestigationContext::count_run(const scenario::Scenario& scenario) {
   ++runs_;
   if (!status_.is_due()) return;
   status_.show({fmt::format("shrinking: {} runs, trying {}", runs_,
-                            evidence::count(scenario.steps.size(), "step"))});
+                            evidence::count(scenario::all_steps(scenario.steps).size(), "step"))});
 }
 
 void InvestigationContext::print(const std::string& text) {

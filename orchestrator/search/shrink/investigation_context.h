@@ -15,11 +15,14 @@ namespace commands {
 enum class Stage : std::uint8_t {
   measuring = 10,
   choosing_cluster = 20,
-  searching_slowly = 45,  // the rest of the search makes the failure more frequent
   searching = 60,
   measuring_result = 70,
   commenting = 75,
   no_return = 80,
+  // These replace the four above if runs take seconds.
+  guided_search = 72,
+  guided_result = 88,
+  guided_no_return = 96,
   replaying = 100,
 };
 
@@ -35,6 +38,7 @@ class InvestigationContext {
 
   // As the user gave them. `simulate` says where the failure was found.
   const SearchOptions& options() const { return options_; }
+  const search::Trial& failure() const { return failure_; }
   const std::string& check() const { return failure_.check; }
   std::string signature() const { return signature_of(failure_.broken.at(0)); }
   bool fails_alike(const search::Trial& trial) const {
@@ -45,8 +49,11 @@ class InvestigationContext {
   std::filesystem::path folder_of_runs() const { return folder() / "trials"; }
 
   void begin(Stage stage);
-  // Without --shrink-for, no stage has a limit.
+  // Takes the place of a missing --shrink-for. Without either, no stage has a limit.
+  void limit_by_default(scenario::Duration time) { limit_ = limit_.value_or(time); }
+  bool has_limit() const { return limit_.has_value(); }
   bool is_time_up() const;
+  raft::Duration time_left() const;  // of the stage
 
   void count_run(const scenario::Scenario& scenario);
   std::uint64_t runs() const { return runs_; }
@@ -63,6 +70,7 @@ class InvestigationContext {
   cluster::Interrupts interrupts_;  // between two series of trials, too
   StatusLines status_;
   std::uint64_t runs_ = 0;
+  std::optional<scenario::Duration> limit_ = options_.shrink_for;
   std::optional<raft::Time> began_;  // the first stage
   raft::Time stage_ends_ = raft::Time::max();
 };

@@ -10,4 +10,9 @@ namespace commands {
 // seed reproduces its run.
 void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario);
 
+// For runs that take seconds: bisects the faults and steps of `run`, a failure of this scenario,
+// and prints the two between which it becomes certain.
+void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenario,
+                      const search::Trial& run);
+
 }  // namespace commands

@@ -18,7 +18,8 @@ void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
   const scenario::Scenario before = shrinker.best();
   for (std::size_t step = before.steps.size(); step-- > 0;) {
     const search::Tree original = shrinker.tree().find("steps")->children[step];
-    const auto story = original.find("fault") ? simulated.follow(shrinker.best()) : nullptr;
+    const auto story =
+        original.find("fault") ? story_of(simulated.follow(shrinker.best())) : nullptr;
     for (const bool exact : {true, false}) {
       if (!story) break;
       std::vector<search::Tree> named = story->named_messages(step, exact);
@@ -43,22 +44,27 @@ void add_to_result(const InvestigationContext& inquiry, const search::Rate& rate
 
 }  // namespace
 
-void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::Shrinker shrunk,
-                         std::uint64_t seed) {
+search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
+                                 search::Shrinker shrunk, std::uint64_t seed) {
   InvestigationContext& inquiry = simulated.inquiry();
   search::Shrinker named = shrunk;
-  if (!scenario::has_scheduled_kind(shrunk.best()))
+  const bool are_runs_cheap = !scenario::has_scheduled_kind(shrunk.best());
+  if (are_runs_cheap)
     shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
   inquiry.begin(Stage::replaying);
-  shrinking.within(shrinking.allowed_time(), [&] {
-    named.add_time();
-    shrunk.add_time();
-  });
+  if (are_runs_cheap) {
+    shrinking.within(shrinking.allowed_time(), [&] {
+      named.add_time();
+      shrunk.add_time();
+    });
+  }
   const Reruns processes = Reruns::on_processes(inquiry);
   const search::Shrinker* best = &named;
   search::Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
-  if (rate.runs == 0)
-    return inquiry.print("\n--shrink-for leaves no time for a replay on processes.\n");
+  if (rate.runs == 0) {
+    inquiry.print("\n--shrink-for leaves no time for a replay on processes.\n");
+    return rate;
+  }
   // The names fit only if the same nodes win the elections.
   if (rate.failed == 0 && named.best() != shrunk.best()) {
     const search::Rate other = processes.with_own_seed(shrunk.best(), inquiry.options().confirm);
@@ -68,7 +74,8 @@ void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::
     }
   }
   const std::filesystem::path file = inquiry.folder() / "replay.yaml";
-  shrinking.save(file, *best, "its seed", rate);
+  shrinking.save(file, *best, "its seed", rate,
+                 are_runs_cheap ? simulated.follow(best->best()) : shrinking.final_runs().own);
   inquiry.print(fmt::format("\nThe replay {}.\nreplay: {} run {}\n", search::rate_text(rate),
                             program(), shell_quoted_path(file.string())));
   std::string json;
@@ -81,6 +88,7 @@ void replay_on_processes(const Reruns& simulated, Shrinking& shrinking, search::
       .end_line();
   inquiry.print_json(json);
   add_to_result(inquiry, rate);
+  return rate;
 }
 
 }  // namespace commands

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/search/shrink/reruns.h"
 
+#include <utility>
+
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/reader.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/trials.h"
 
 namespace commands {
@@ -12,18 +15,93 @@ void take_next_seed(std::uint64_t place, TrialRequest& request) {
   request.scenario.seed += place;
 }
 
+void take_distant_seed(std::uint64_t place, TrialRequest& request) {
+  constexpr std::uint64_t kFarAway = 100'000;
+  take_next_seed(kFarAway + place, request);
+}
+
+// Two runs are compared to their ends.
+void keep_whole_run(std::uint64_t /*place*/, TrialRequest& request) {
+  request.options.keep = Keep::always;
+  request.options.stops_at.reset();
+}
+
+void keep_numbered_run(std::uint64_t /*place*/, TrialRequest& request) {
+  request.scenario = search::with_numbered_steps(request.scenario);
+  request.options.keep = Keep::always;
+}
+
 }  // namespace
+
+std::unique_ptr<search::Story> story_of(const std::optional<search::Trial>& run) {
+  if (!run) return nullptr;
+  // A drawing after the first line would not survive in a comment.
+  auto story =
+      std::make_unique<search::Story>(run->where, run->message.substr(0, run->message.find('\n')));
+  evidence::RunReader(run->folder).read(*story);
+  return story;
+}
 
 search::Rate Reruns::with_own_seed(const scenario::Scenario& scenario, unsigned times) const {
   return count_failures(scenario, times, [](std::uint64_t, TrialRequest&) {});
 }
 
 search::Rate Reruns::with_other_seeds(const scenario::Scenario& scenario) const {
-  constexpr std::uint64_t kFarAway = 100'000;
-  return count_failures(scenario, sample_size(scenario, is_simulated_),
-                        [](std::uint64_t place, TrialRequest& request) {
-                          take_next_seed(kFarAway + place, request);
-                        });
+  return count_failures(scenario, sample_size(scenario, is_simulated_), take_distant_seed);
+}
+
+FinalRuns Reruns::with_own_and_other_seeds(const scenario::Scenario& scenario) const {
+  FinalRuns runs{{0, 0, is_simulated_}};
+  const auto change = [](std::uint64_t place, TrialRequest& request) {
+    place == 0 ? keep_numbered_run(place, request) : take_distant_seed(place - 1, request);
+  };
+  bool is_own = true;
+  const auto count = [&](const search::Trial& trial) {
+    const bool fails = inquiry_.fails_alike(trial);
+    if (std::exchange(is_own, false)) {
+      if (fails) runs.own = trial;
+    } else {
+      ++runs.rate.runs;
+      if (fails) ++runs.rate.failed;
+    }
+    return true;
+  };
+  repeat(scenario, 1 + sample_size(scenario, is_simulated_), change, count,
+         HarnessErrors::reported);
+  return runs;
+}
+
+void Reruns::try_each(const std::vector<scenario::Scenario>& scenarios,
+                      const std::function<bool(bool, double)>& wants_more) const {
+  if (scenarios.empty()) return;
+  const bool had_time = repeat(
+      scenarios.front(), static_cast<unsigned>(scenarios.size()),
+      [&](std::uint64_t place, TrialRequest& request) { request.scenario = scenarios[place]; },
+      [&](const search::Trial& trial) {
+        return wants_more(inquiry_.fails_alike(trial), trial.wall_seconds);
+      },
+      HarnessErrors::reported);
+  if (!had_time) throw ShrinkTimeIsUp{};
+}
+
+search::Rate Reruns::forked_until_one_escapes(const scenario::Scenario& scenario,
+                                              scenario::Duration at, scenario::Duration horizon,
+                                              unsigned times) const {
+  RunProgress progress;  // each worker has its own copy
+  const auto change = [&](std::uint64_t place, TrialRequest& request) {
+    request.options.fork = run::Fork{at, raft::mix(request.scenario.seed + place)};
+    request.options.progress = &progress;
+    request.options.is_unwanted = [&] {
+      return inquiry_.is_time_up() || std::chrono::duration<double>(progress.seconds) > horizon;
+    };
+  };
+  search::Rate rate;
+  repeat(scenario, times, change, [&](const search::Trial& trial) {
+    ++rate.runs;
+    if (inquiry_.fails_alike(trial)) ++rate.failed;
+    return rate.failed == rate.runs;
+  });
+  return rate;
 }
 
 search::Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Duration at,
@@ -57,14 +135,11 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
 
 std::optional<Repetition> Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
   std::optional<Repetition> second;
-  repeat(
-      scenario, 1,
-      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
-      [&](const search::Trial& trial) {
-        second = {inquiry_.fails_alike(trial),
-                  compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes)};
-        return false;
-      });
+  repeat(scenario, 1, keep_whole_run, [&](const search::Trial& trial) {
+    second = {inquiry_.fails_alike(trial),
+              compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes)};
+    return false;
+  });
   return second;
 }
 
@@ -73,35 +148,26 @@ std::string Reruns::find_differing_call(scenario::Scenario scenario) const {
   scenario.log_syscalls = true;
   std::filesystem::path first;
   std::string sentence;
-  repeat(
-      scenario, kMaxRuns,
-      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
-      [&](const search::Trial& trial) {
-        if (first.empty()) first = trial.folder;
-        sentence = compare_runs(first, trial.folder, scenario.cluster.nodes).first_differing_call;
-        return sentence.empty();
-      });
+  repeat(scenario, kMaxRuns, keep_whole_run, [&](const search::Trial& trial) {
+    if (first.empty()) first = trial.folder;
+    sentence = compare_runs(first, trial.folder, scenario.cluster.nodes).first_differing_call;
+    return sentence.empty();
+  });
   return sentence;
 }
 
-std::unique_ptr<search::Story> Reruns::follow(const scenario::Scenario& scenario) const {
-  std::unique_ptr<search::Story> story;
-  repeat(
-      search::with_numbered_steps(scenario), 1,
-      [](std::uint64_t, TrialRequest& request) { request.options.keep = Keep::always; },
-      [&](const search::Trial& trial) {
-        if (!inquiry_.fails_alike(trial) || trial.seconds == 0) return false;
-        // A drawing after the first line would not survive in a comment.
-        story = std::make_unique<search::Story>(trial.where,
-                                                trial.message.substr(0, trial.message.find('\n')));
-        evidence::RunReader(trial.folder).read(*story);
-        return false;
-      });
-  return story;
+std::optional<search::Trial> Reruns::follow(const scenario::Scenario& scenario) const {
+  std::optional<search::Trial> run;
+  repeat(scenario, 1, keep_numbered_run, [&](const search::Trial& trial) {
+    if (inquiry_.fails_alike(trial) && trial.seconds > 0) run = trial;
+    return false;
+  });
+  return run;
 }
 
 bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
-                    const std::function<bool(const search::Trial&)>& wants_more) const {
+                    const std::function<bool(const search::Trial&)>& wants_more,
+                    HarnessErrors errors) const {
   bool has_time = !inquiry_.is_time_up();
   if (!has_time) return false;
   ScenarioRunOptions options = run_options(inquiry_.options(), "");
@@ -109,7 +175,8 @@ bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Ch
   options.out = inquiry_.folder_of_runs();
   options.keep = Keep::never;
   options.needs_account = false;
-  if (inquiry_.options().shrink_for) options.is_unwanted = [this] { return inquiry_.is_time_up(); };
+  if (scenario::has_scheduled_kind(scenario)) options.stops_at = inquiry_.failure().broken.at(0);
+  if (inquiry_.has_limit()) options.is_unwanted = [this] { return inquiry_.is_time_up(); };
   TrialSeries series{.jobs = jobs_for_search(inquiry_.options().jobs, is_simulated_)};
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
     if (place == times) return std::nullopt;
@@ -118,7 +185,7 @@ bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Ch
     return request;
   };
   series.report = [&](std::uint64_t, const search::Trial& trial) {
-    if (trial.verdict == search::TrialVerdict::harness_error)
+    if (trial.verdict == search::TrialVerdict::harness_error && errors == HarnessErrors::thrown)
       throw evidence::HarnessError(trial.reason);
     has_time = !inquiry_.is_time_up();
     if (!has_time) return false;  // the run may have been stopped, so its verdict says nothing

@@ -25,6 +25,12 @@ struct Repetition {
   RunComparison twins;
 };
 
+// The result of shrinking, with its own seed and with others.
+struct FinalRuns {
+  search::Rate rate;                   // with other seeds
+  std::optional<search::Trial> own{};  // with its folder; nullopt as for Reruns::follow()
+};
+
 class Reruns {
  public:
   static Reruns simulated(InvestigationContext& inquiry) { return {inquiry, true}; }
@@ -41,6 +47,17 @@ class Reruns {
   search::Rate forked_at(const scenario::Scenario& scenario, scenario::Duration at,
                          unsigned times) const;
 
+  // The same, until a run is not failing yet at the time `horizon`.
+  search::Rate forked_until_one_escapes(const scenario::Scenario& scenario, scenario::Duration at,
+                                        scenario::Duration horizon, unsigned times) const;
+  // In one series, which keeps all processors busy.
+  FinalRuns with_own_and_other_seeds(const scenario::Scenario& scenario) const;
+
+  // As search::SlowRuns::try_each. A scenario that the nodes cannot run does not fail. It throws
+  // ShrinkTimeIsUp.
+  void try_each(const std::vector<scenario::Scenario>& scenarios,
+                const std::function<bool(bool fails, double seconds)>& wants_more) const;
+
   // As search::FindFailure and search::FindFailures. Both throw ShrinkTimeIsUp.
   std::optional<std::uint64_t> first_failing_seed(const scenario::Scenario& scenario,
                                                   unsigned seeds) const;
@@ -51,11 +68,13 @@ class Reruns {
   std::optional<Repetition> compare_with_failure(const scenario::Scenario& scenario) const;
   // Runs it with syscall traces until two runs differ. Empty if a few do not, or the time is up.
   std::string find_differing_call(scenario::Scenario scenario) const;
-  // Null if the run passes this time, crashes before it has written its evidence, or has no time.
-  std::unique_ptr<search::Story> follow(const scenario::Scenario& scenario) const;
+  // Runs it with numbered steps, and keeps the folder. Nullopt if the run passes this time, crashes
+  // before it has written its evidence, or has no time.
+  std::optional<search::Trial> follow(const scenario::Scenario& scenario) const;
 
  private:
   using Change = std::function<void(std::uint64_t place, TrialRequest&)>;
+  enum class HarnessErrors : std::uint8_t { thrown, reported };
 
   Reruns(InvestigationContext& inquiry, bool is_simulated)
       : inquiry_(inquiry), is_simulated_(is_simulated) {}
@@ -63,12 +82,16 @@ class Reruns {
   // Runs the scenario `times` times, each with its own change, until `wants_more` returns false.
   // Returns false if the time was up first.
   bool repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
-              const std::function<bool(const search::Trial&)>& wants_more) const;
+              const std::function<bool(const search::Trial&)>& wants_more,
+              HarnessErrors errors = HarnessErrors::thrown) const;
   search::Rate count_failures(const scenario::Scenario& scenario, unsigned times,
                               const Change& change) const;
 
   InvestigationContext& inquiry_;
   const bool is_simulated_;
 };
+
+// Of a run that Reruns has followed; null without one.
+std::unique_ptr<search::Story> story_of(const std::optional<search::Trial>& run);
 
 }  // namespace commands

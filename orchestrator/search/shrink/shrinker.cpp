@@ -12,6 +12,11 @@
 namespace search {
 namespace {
 
+// The seeds that judge how often a scenario fails.
+constexpr unsigned kSampleSeeds = 24;
+constexpr unsigned kOften = 17;  // so many failures are enough
+constexpr unsigned kClearGain = 3;
+
 bool is_criterion(const Tree& tree) {
   return scenario::has_role(tree.key, squall::KeyRole::criterion);
 }
@@ -80,10 +85,6 @@ Tree& Shrinker::at_path(Tree& root, const Path& path) {
 
 Shrinker::Shrinker(const scenario::Scenario& failing, FindFailure find)
     : tree_(tree_of(failing)), find_(std::move(find)) {
-  const std::vector<Tree>& steps = entry(tree_, "steps").children;
-  for (std::size_t place = 0; place < steps.size(); ++place) {
-    if (steps[place].find("name") != nullptr) motifs_.push_back(place);
-  }
   // The words of the large scenario would be wrong for the small one.
   drop(tree_, "description");
   drop(tree_, "tags");
@@ -99,52 +100,10 @@ void Shrinker::shrink() {
     run_passes();
   } catch (...) {
     failures_ = 0;
-    everywhere(&Shrinker::remove_defaults);  // it needs no run
+    omit_defaults();
     throw;
   }
   failures_ = 0;
-}
-
-// A soak names the first step of each motif. The steps before the first one await the cluster.
-void Shrinker::keep_one_motif() {
-  std::vector<std::size_t> bounds = std::exchange(motifs_, {});
-  if (bounds.size() < 2) return;
-  bounds.push_back(entry(tree_, "steps").children.size());
-  for (std::size_t motif = 0; motif + 1 < bounds.size(); ++motif) {
-    Tree candidate = tree_;
-    std::vector<Tree>& steps = entry(candidate, "steps").children;
-    const auto at = [&](std::size_t bound) {
-      return steps.begin() + static_cast<std::ptrdiff_t>(bounds[bound]);
-    };
-    steps.erase(at(motif + 1), steps.end());
-    steps.erase(at(0), at(motif));
-    if (attempt(std::move(candidate), 2)) return;
-  }
-}
-
-// The other steps stay, so the run is the same up to the first fault that is missing. The later
-// faults go first, because those after the failure cannot matter.
-void Shrinker::remove_faults(unsigned seeds) {
-  std::vector<std::size_t> places;
-  const std::vector<Tree>& steps = entry(tree_, "steps").children;
-  for (std::size_t place = 0; place < steps.size(); ++place) {
-    if (fault_steps(steps[place]) > 0) places.push_back(place);
-  }
-  for (std::size_t chunk = std::max<std::size_t>(places.size() / 3, 1); chunk > 0; chunk /= 2) {
-    for (std::size_t end = places.size(); end > 0;) {
-      const std::size_t count = std::min(chunk, end);
-      end -= count;
-      Tree candidate = tree_;
-      std::vector<Tree>& left = entry(candidate, "steps").children;
-      for (std::size_t i = end + count; i-- > end;)
-        left.erase(left.begin() + static_cast<std::ptrdiff_t>(places[i]));
-      if (!attempt(std::move(candidate), seeds)) continue;
-      const auto first = places.begin() + static_cast<std::ptrdiff_t>(end);
-      places.erase(first, first + static_cast<std::ptrdiff_t>(count));
-      for (std::size_t later = end; later < places.size(); ++later)
-        places[later] -= count;
-    }
-  }
 }
 
 // The election timeout stays even if the kind ignores it, because it sets the checks' patience.
@@ -168,17 +127,8 @@ void Shrinker::remove_thresholds() {
 }
 
 void Shrinker::run_passes() {
-  if (begins_with_faults_) {
-    everywhere(&Shrinker::remove_defaults);  // it needs no run
-    keep_one_motif();
-    Tree idle = tree_;
-    drop(idle, "workload");
-    attempt(std::move(idle), 1);
-    remove_faults(2);
-  }
   remove_unused_settings();
   remove_thresholds();
-  if (begins_with_faults_) remove_faults(4);
   for (const unsigned seeds : {1U, 3U, 8U}) {
     for (bool changed = true; changed;) {
       seeds_ = seeds;
@@ -201,6 +151,15 @@ void Shrinker::run_passes() {
     everywhere(&Shrinker::remove_keys);
   }
   everywhere(&Shrinker::remove_defaults);
+}
+
+void Shrinker::omit_defaults() {
+  everywhere(&Shrinker::remove_defaults);
+}
+
+void Shrinker::adopt(Tree failing) {
+  best_ = scenario_of(failing).value();
+  tree_ = std::move(failing);
 }
 
 void Shrinker::remove_steps() {
@@ -228,7 +187,7 @@ bool Shrinker::attempt(Tree candidate, unsigned seeds) {
   if (*valid == best_) {
     seed = best_.seed;
   } else if (seeds > 0 && failures_ > 0) {
-    const std::vector<std::uint64_t> failing = find_all_(*valid, sample_.seeds, failures_);
+    const std::vector<std::uint64_t> failing = find_all_(*valid, kSampleSeeds, failures_);
     if (failing.size() >= failures_) seed = failing.front();
   } else if (seeds > 0) {
     seed = find_(*valid, seeds);
@@ -238,7 +197,6 @@ bool Shrinker::attempt(Tree candidate, unsigned seeds) {
 }
 
 void Shrinker::keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed) {
-  if (begins_with_faults_ && valid != best_) earlier_.push_back(tree_);
   tree_ = std::move(candidate);
   put(tree_, "seed", scalar(std::to_string(seed)));
   best_ = std::move(valid);
@@ -332,63 +290,23 @@ bool Shrinker::lower_number(const Path& path) {
 }
 
 void Shrinker::raise_frequency() {
-  failures_ = static_cast<unsigned>(find_all_(best_, sample_.seeds, 0).size());
+  failures_ = static_cast<unsigned>(find_all_(best_, kSampleSeeds, 0).size());
   await_a_leader();
   everywhere(&Shrinker::aim_by_role);
-  tie_to_events({"vote_granted", "entries_appended", "commit_advanced", "log_truncated",
-                 "config_changed", "snapshot_taken", "snapshot_installed"});
+  tie_to_events();
   for (int round = 0; round < 2 && everywhere(&Shrinker::raise_number); ++round) {
   }
-  repeat_steps({"4", "16", "64"}, "{sleep: 300ms}");
+  repeat_steps();
   // A rare failure is not worth a whole sample for each later candidate.
-  failures_ = failures_ < sample_.seeds / 4 ? 0 : std::min(failures_, sample_.often);
-}
-
-void Shrinker::raise_frequency_in_few_runs(FindFailures find_all) {
-  find_all_ = std::move(find_all);
-  sample_ = {.seeds = 6, .often = 5, .clear_gain = 2};
-  try {
-    failures_ = static_cast<unsigned>(find_all_(best_, sample_.seeds, 0).size());
-    take_back_lucky_changes();
-    everywhere(&Shrinker::aim_by_role);
-    repeat_steps({"4"}, "{wait_for: {leader: stable, may_fail: true}}");
-    tie_to_events({"disk_call", "printed"});
-    everywhere(&Shrinker::raise_number);
-  } catch (...) {
-    failures_ = 0;
-    throw;
-  }
-  failures_ = 0;
-}
-
-// One lucky seed may have removed a step that the other seeds need. This bisects the earlier
-// scenarios for the last one that fails with most seeds, at the price of one fault at most.
-void Shrinker::take_back_lucky_changes() {
-  const unsigned most = sample_.seeds / 2 + 1;
-  if (failures_ >= most) return;
-  std::vector<Tree> earlier = std::exchange(earlier_, {});
-  std::erase_if(earlier,
-                [this](const Tree& one) { return fault_steps(one) > fault_steps(tree_) + 1; });
-  for (std::size_t first = 0, end = earlier.size(); first < end;) {
-    const std::size_t middle = (first + end) / 2;
-    scenario::Scenario valid = scenario_of(earlier[middle]).value();
-    const std::vector<std::uint64_t> failing = find_all_(valid, sample_.seeds, most);
-    if (failing.size() < most) {
-      end = middle;
-      continue;
-    }
-    failures_ = static_cast<unsigned>(failing.size());
-    keep(earlier[middle], std::move(valid), failing.front());
-    first = middle + 1;
-  }
+  failures_ = failures_ < kSampleSeeds / 4 ? 0 : std::min(failures_, kOften);
 }
 
 bool Shrinker::keep_if_more_frequent(Tree candidate) {
-  if (failures_ >= sample_.often) return false;
+  if (failures_ >= kOften) return false;
   std::optional<scenario::Scenario> valid = scenario_of(candidate);
   if (!valid) return false;
-  const unsigned least = failures_ + sample_.clear_gain;
-  const std::vector<std::uint64_t> failing = find_all_(*valid, sample_.seeds, least);
+  const unsigned least = failures_ + kClearGain;
+  const std::vector<std::uint64_t> failing = find_all_(*valid, kSampleSeeds, least);
   if (failing.size() < least) return false;
   failures_ = static_cast<unsigned>(failing.size());
   keep(std::move(candidate), *std::move(valid), failing.front());
@@ -408,14 +326,16 @@ void Shrinker::await_a_leader() {
 
 // A fault may have met its moment by luck. So it waits for an event, in place of the sleep before
 // it, and perhaps strikes the node that logs the event.
-void Shrinker::tie_to_events(std::initializer_list<const char*> events) {
+void Shrinker::tie_to_events() {
   for (std::size_t at = entry(tree_, "steps").children.size(); at-- > 0;) {
     Tree untied = tree_;
     std::vector<Tree>& steps = entry(untied, "steps").children;
     if (!steps[at].find("fault") || steps[at].find("when")) continue;
     if (at > 0 && steps[at - 1].find("sleep"))
       steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(--at));
-    for (const char* event : events) {
+    for (const char* event :
+         {"vote_granted", "entries_appended", "commit_advanced", "log_truncated", "config_changed",
+          "snapshot_taken", "snapshot_installed"}) {
       Tree candidate = untied;
       Tree& step = entry(candidate, "steps").children[at];
       put(step, "when",
@@ -464,12 +384,12 @@ bool Shrinker::raise_number(const Path& path) {
 }
 
 // A race that no step controls gets more chances.
-void Shrinker::repeat_steps(std::initializer_list<const char*> rounds, const char* pause) {
+void Shrinker::repeat_steps() {
   const Tree once = tree_;
-  for (const char* times : rounds) {
+  for (const char* times : {"4", "16", "64"}) {
     Tree loop = step_from(fmt::format("{{repeat: {{times: {}}}}}", times));
     Tree& body = entry(entry(loop, "repeat"), "steps") = *once.find("steps");
-    for (const char* step : {"{heal: all}", "{restart: all}", pause})
+    for (const char* step : {"{heal: all}", "{restart: all}", "{sleep: 300ms}"})
       body.children.push_back(step_from(step));
     Tree candidate = once;
     entry(candidate, "steps").children.clear();

@@ -31,17 +31,14 @@ class Shrinker {
   // scenario fail with most seeds, if it can, and keeps it so.
   void prefer_frequent_failures(FindFailures find_all) { find_all_ = std::move(find_all); }
 
-  // For runs that take seconds: shrink() first tries each motif alone, which makes the runs short.
-  // Then it removes faults, since they say the most.
-  void begin_with_faults() { begins_with_faults_ = true; }
-
   // Ends when nothing smaller fails. If `find` throws, the best scenario so far remains.
   void shrink();
   // The same, but it only removes steps.
   void remove_steps();
-  // For runs that take seconds, after shrink(): makes the scenario fail with more seeds, as far as
-  // a small sample can tell.
-  void raise_frequency_in_few_runs(FindFailures find_all);
+  // It needs no run.
+  void omit_defaults();
+  // Takes the result of another search. Precondition: it is valid, and fails with its own seed.
+  void adopt(Tree failing);
   // Extends the scenario by one second, because real processes fail later than simulated ones.
   void add_time();
   // Keeps `candidate` if it is valid and fails within `seeds` runs.
@@ -55,29 +52,19 @@ class Shrinker {
   using Path = std::vector<std::size_t>;  // from the root, the index of a child on each level
   using Pass = bool (Shrinker::*)(const Path&);
 
-  // The seeds that judge how often a scenario fails.
-  struct Sample {
-    unsigned seeds = 24;
-    unsigned often = 17;  // so many failures are enough
-    unsigned clear_gain = 3;
-  };
-
   // These free a scenario from its seed by hill climbing: a change stays if clearly more seeds fail
   // with it. No change adds a fault that the scenario did not have.
   void raise_frequency();
   bool keep_if_more_frequent(Tree candidate);
   bool raise_number(const Path& path);
   bool aim_by_role(const Path& path);
-  void take_back_lucky_changes();
   void await_a_leader();
-  void tie_to_events(std::initializer_list<const char*> events);
-  void repeat_steps(std::initializer_list<const char*> rounds, const char* pause);
+  void tie_to_events();
+  void repeat_steps();
 
   void run_passes();
-  void keep_one_motif();
   void remove_unused_settings();
   void remove_thresholds();
-  void remove_faults(unsigned seeds);
   void keep(Tree candidate, scenario::Scenario valid, std::uint64_t seed);
   static Tree& at_path(Tree& root, const Path& path);
   // Each returns whether it changed the scenario.
@@ -91,15 +78,11 @@ class Shrinker {
 
   Tree tree_;
   scenario::Scenario best_;
-  std::vector<Tree> earlier_;  // the best ones before it, oldest first; only if runs take seconds
   FindFailure find_;
   FindFailures find_all_;
-  std::vector<std::size_t>
-      motifs_;  // the places of the steps that had a name, until one is removed
-  bool begins_with_faults_ = false;
   unsigned seeds_ = 1;
-  Sample sample_;
-  unsigned failures_ = 0;  // of sample_, which a candidate must reach; 0: one of seeds_ is enough
+  unsigned failures_ =
+      0;  // of the sample, which a candidate must reach; 0: one of seeds_ is enough
 };
 
 }  // namespace search

@@ -10,6 +10,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/search/shrink/guided/guided_shrinker.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
@@ -18,33 +19,52 @@ namespace commands {
 namespace {
 
 constexpr scenario::Duration kShrinkTime{90'000'000};
+constexpr scenario::Duration kGuidedShrinkTime = std::chrono::minutes(5);
 
 std::string size_of_scenario(const search::Shrinker& shrinker) {
   const scenario::Scenario& best = shrinker.best();
-  return fmt::format("{}, {}, {}, {}", evidence::count(best.steps.size(), "step"),
+  // The result for a server is usually one loop.
+  const std::size_t steps = scenario::has_scheduled_kind(best)
+                                ? scenario::all_steps(best.steps).size()
+                                : best.steps.size();
+  return fmt::format("{}, {}, {}, {}", evidence::count(steps, "step"),
                      evidence::count(search::fault_steps(shrinker.tree()), "fault"),
                      evidence::count(best.cluster.nodes, "node"),
                      evidence::count(best.workload ? best.workload->clients : 0, "client"));
 }
 
+search::Clues clues_of(const InvestigationContext& inquiry, const scenario::Scenario& failing) {
+  const checks::Result result = checks::judge(inquiry.folder());
+  const auto failed = std::ranges::find(result.checks, inquiry.check(), &checks::CheckResult::name);
+  search::Clues clues = search::read_clues(
+      inquiry.folder(), failing, failed != result.checks.end() ? *failed : checks::CheckResult{});
+  if (inquiry.options().simulate) clues.random_offsets = inquiry.failure().random_offsets;
+  return clues;
+}
+
 }  // namespace
+
+bool needs_guided_shrinking(const Reruns& reruns, const scenario::Scenario& scenario) {
+  return reruns.is_simulated() && scenario::has_scheduled_kind(scenario);
+}
 
 search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
   search::Shrinker shrinker = shrinker_for(failing);
   const std::filesystem::path file = inquiry_.folder() / "shrunk.yaml";
   const std::string before = size_of_scenario(shrinker);
   const unsigned faults_before = search::fault_steps(shrinker.tree());
-  search::Rate rate;
+  const search::Rate& rate = final_runs_.rate;
   try {
-    const bool complete = search_with(shrinker);
+    const bool complete = needs_guided_shrinking(reruns_, failing)
+                              ? search_by_clues(failing, shrinker)
+                              : search_with(shrinker);
     inquiry_.say(fmt::format(
         "Shrunk from {}\nto {}, in {} runs.{}", before, size_of_scenario(shrinker), inquiry_.runs(),
         complete ? "" : "\nThe time was up first: --shrink-for gives it more."));
-    inquiry_.begin(Stage::measuring_result);
-    rate = reruns_.with_other_seeds(shrinker.best());
-    inquiry_.begin(Stage::commenting);
-    inquiry_.print('\n' + report::printable_lines(save(file, shrinker, "other seeds", rate)) +
-                   '\n');
+    run_result(shrinker.best());
+    inquiry_.print(
+        '\n' + report::printable_lines(save(file, shrinker, "other seeds", rate, final_runs_.own)) +
+        '\n');
   } catch (...) {
     evidence::write_file(file,
                          search::commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
@@ -64,6 +84,7 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
       .field("faults_before", faults_before)
       .field("faults", search::fault_steps(shrinker.tree()))
       .field("steps", shrinker.best().steps.size())
+      .field("all_steps", scenario::all_steps(shrinker.best().steps).size())
       .field("trials", inquiry_.runs())
       .field("failed", rate.failed)
       .field("runs", rate.runs)
@@ -89,8 +110,9 @@ bool Shrinking::within(scenario::Duration time, const std::function<void()>& wor
 }
 
 std::string Shrinking::save(const std::filesystem::path& file, const search::Shrinker& shrinker,
-                            std::string_view seeds, const search::Rate& rate) const {
-  const auto story = reruns_.follow(shrinker.best());
+                            std::string_view seeds, const search::Rate& rate,
+                            const std::optional<search::Trial>& run) const {
+  const auto story = story_of(run);
   std::vector<std::string> comments;
   for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
     comments.push_back(story->comment_on(step));
@@ -126,22 +148,47 @@ search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) cons
   // Only the simulator can afford many seeds for each candidate.
   if (reproduces(failing, reruns_.is_simulated()) && may_raise_frequency())
     shrinker.prefer_frequent_failures(finder_of_failing_seeds());
-  if (scenario::has_scheduled_kind(failing) && reruns_.is_simulated()) shrinker.begin_with_faults();
   return shrinker;
 }
 
-// Shrinking a server's failure may use up its time, so raising the frequency has its own limit.
 bool Shrinking::search_with(search::Shrinker& shrinker) {
-  const scenario::Duration time = time_for(shrinker.best());
-  const bool has_second_part = reruns_.is_simulated() && may_raise_frequency() &&
-                               scenario::has_scheduled_kind(shrinker.best());
-  inquiry_.begin(has_second_part ? Stage::searching_slowly : Stage::searching);
-  const bool is_complete = within(time, [&] { shrinker.shrink(); });
-  if (has_second_part) {
-    inquiry_.begin(Stage::searching);
-    within(time / 3, [&] { shrinker.raise_frequency_in_few_runs(finder_of_failing_seeds()); });
+  inquiry_.begin(Stage::searching);
+  return within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
+}
+
+bool Shrinking::search_by_clues(const scenario::Scenario& failing, search::Shrinker& shrinker) {
+  using Seconds = std::chrono::duration<double>;
+  inquiry_.limit_by_default(kGuidedShrinkTime);
+  inquiry_.begin(Stage::guided_search);
+  shrinker.omit_defaults();
+  const Seconds time = inquiry_.time_left() + raft::Duration(1);
+  const auto try_each = [&](const std::vector<scenario::Scenario>& scenarios,
+                            const auto& wants_more) {
+    reruns_.try_each(scenarios, [&](bool fails, double seconds) {
+      return wants_more({fails, Seconds(seconds) / time});
+    });
+  };
+  search::GuidedShrinker guided(failing, shrinker.tree(), clues_of(inquiry_, failing),
+                                {try_each, [&] { return 1 - inquiry_.time_left() / time; }},
+                                [&](const search::Tree& better) { shrinker.adopt(better); });
+  try {
+    may_raise_frequency() ? guided.shrink() : guided.shrink_without_amplifying();
+  } catch (const ShrinkTimeIsUp&) {
+    return false;
   }
-  return is_complete;
+  return true;
+}
+
+void Shrinking::run_result(const scenario::Scenario& shrunk) {
+  if (needs_guided_shrinking(reruns_, shrunk)) {
+    inquiry_.begin(Stage::guided_result);
+    final_runs_ = reruns_.with_own_and_other_seeds(shrunk);
+    return;
+  }
+  inquiry_.begin(Stage::measuring_result);
+  final_runs_.rate = reruns_.with_other_seeds(shrunk);
+  inquiry_.begin(Stage::commenting);
+  final_runs_.own = reruns_.follow(shrunk);
 }
 
 search::FindFailures Shrinking::finder_of_failing_seeds() const {
@@ -155,13 +202,10 @@ search::FindFailures Shrinking::finder_of_failing_seeds() const {
   };
 }
 
-// On processes, each run of a stretched scenario takes longer by its factor. Under the scheduler,
-// each takes seconds.
+// On processes, each run of a stretched scenario takes longer by its factor.
 scenario::Duration Shrinking::time_for(const scenario::Scenario& scenario) const {
   constexpr unsigned kMaxFactor = 10;
-  const unsigned factor = !reruns_.is_simulated()                  ? scenario.scaled_by.value_or(1)
-                          : scenario::has_scheduled_kind(scenario) ? 2
-                                                                   : 1;
+  const unsigned factor = reruns_.is_simulated() ? 1 : scenario.scaled_by.value_or(1);
   return inquiry_.options().shrink_for.value_or(kShrinkTime * std::min(factor, kMaxFactor));
 }
 

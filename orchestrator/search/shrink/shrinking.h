@@ -17,6 +17,9 @@ class Shrinking {
   // candidates through this object.
   search::Shrinker shrink(const scenario::Scenario& failing);
 
+  // Of the result of shrink().
+  const FinalRuns& final_runs() const { return final_runs_; }
+
   // Of --shrink-for, or its default.
   scenario::Duration allowed_time() const;
   // Ends the work at the first candidate after this time, or with the stage, and then returns
@@ -24,14 +27,17 @@ class Shrinking {
   bool within(scenario::Duration time, const std::function<void()>& work);
 
   // Writes the best scenario with a comment on each step, and returns the text. `seeds` says with
-  // which ones the rate was measured: "its seed".
+  // which ones the rate was measured: "its seed". The comments describe `run`.
   std::string save(const std::filesystem::path& file, const search::Shrinker& shrinker,
-                   std::string_view seeds, const search::Rate& rate) const;
+                   std::string_view seeds, const search::Rate& rate,
+                   const std::optional<search::Trial>& run) const;
 
  private:
   search::Shrinker shrinker_for(const scenario::Scenario& failing) const;
-  // Returns false if the time was up before the scenario was as small as possible.
+  // These return false if the time was up before the scenario was as small as possible.
   bool search_with(search::Shrinker& shrinker);
+  bool search_by_clues(const scenario::Scenario& failing, search::Shrinker& shrinker);
+  void run_result(const scenario::Scenario& shrunk);
   search::FindFailures finder_of_failing_seeds() const;
   // A scenario that is made to miss an expectation more often may just have become unfair.
   bool may_raise_frequency() const { return inquiry_.check() != "expectations"; }
@@ -41,6 +47,10 @@ class Shrinking {
   const Reruns& reruns_;
   InvestigationContext& inquiry_ = reruns_.inquiry();
   raft::Time deadline_ = raft::Time::max();
+  FinalRuns final_runs_;
 };
+
+// Whether the runs take seconds, and yet repeat: those of a server or program in the simulator.
+bool needs_guided_shrinking(const Reruns& reruns, const scenario::Scenario& scenario);
 
 }  // namespace commands

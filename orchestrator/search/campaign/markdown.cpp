@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/markdown.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/text/printable.h"
+#include "proxy/wire/utf8.h"
+
+namespace commands {
+
+// Nothing in a fenced block is markup, and only as many backticks as began it can end it.
+std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
+  const std::string whole = report::printable_lines(raw);
+  const std::string_view text = squall::first_bytes(whole, max_bytes);
+  std::string fence = "```";
+  while (text.find(fence) != text.npos)
+    fence += '`';
+  return fmt::format("\n{0}text\n{1}{2}\n{0}\n", fence, text, text == whole ? "" : " ...");
+}
+
+std::string without_markup(std::string_view raw, std::size_t max_columns) {
+  std::string text;
+  for (const char c : report::brief(raw, max_columns)) {
+    if (std::string_view("\\`*_[]<>&#|~!$@").find(c) != std::string_view::npos) text += '\\';
+    text += c;
+  }
+  return text;
+}
+
+}  // namespace commands

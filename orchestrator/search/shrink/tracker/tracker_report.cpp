@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/tracker/tracker_report.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "node/hosts/binary/packet.h"
+#include "node/hosts/binary/placeholders.h"
+#include "orchestrator/cluster/node_kind.h"
+#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/reference.h"
+#include "orchestrator/scenario/writer.h"
+#include "orchestrator/search/campaign/markdown.h"
+#include "orchestrator/search/shrink/tracker/decisive_lines.h"
+#include "orchestrator/search/shrink/tracker/plain_steps.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kMaxBlockBytes = 20'000;
+
+std::string expected_by(const std::string& check) {
+  static const std::map<std::string, std::string> kExpected = {
+      {"no_crash", "No node crashes, hangs or exits by itself."},
+      {"acknowledged_writes_survive",
+       "Every acknowledged write can be read after the faults have ended."},
+      {"no_stale_read", "A read sees every write that was acknowledged before it began."},
+      {"linearizable", "The operations on each key are linearizable."},
+      {"exactly_once", "Each write takes effect at most once."},
+      {"only_written_values",
+       "A read returns only what clients have written, and each write once."},
+      {"convergence",
+       "After the faults have ended, the cluster serves clients, and all nodes give the same "
+       "answers."},
+      {"liveness", "The cluster serves clients while no fault is in force."},
+      {"set", "Reads return each acknowledged element once, and nothing that was not added."},
+      {"transactions", "Committed transactions last, and keep to the documented isolation level."},
+      {"locks",
+       "A lock has one holder at a time, lasts as long as its lease, and has increasing fencing "
+       "tokens."},
+      {"watch",
+       "A watcher gets each event once and in order, and a progress notification only after the "
+       "events that it covers."},
+      {"state_machine_safety",
+       "Replicas that have applied the same entries have the same content."},
+      {"election_safety", "Each term has at most one leader."},
+      {"forbidden_output", "The server reports no violation of its own invariants."}};
+  const auto found = kExpected.find(check);
+  return found != kExpected.end() ? found->second : "Each step succeeds.";
+}
+
+std::string meaning_of(const std::string& rule) {
+  const auto row = std::ranges::find(rule_rows(), rule, &RuleRow::id);
+  if (row == rule_rows().end()) return rule;
+  const std::string meaning = scenario::plain_text(row->meaning);
+  return meaning.substr(0, meaning.find(". "));
+}
+
+std::string command_line(const node::Placeholders& values,
+                         const node::ServerSpec::Command& command) {
+  constexpr std::size_t kWidth = 90;
+  std::string text;
+  std::size_t line_start = 0;
+  for (const std::string& word : command) {
+    const std::string quoted = shell_quoted(values.fill(word));
+    if (!text.empty() && text.size() - line_start + quoted.size() > kWidth) {
+      text += " \\\n ";
+      line_start = text.size();
+    }
+    text += (text.empty() ? "" : " ") + quoted;
+  }
+  return text + '\n';
+}
+
+// As the host runs them at the node's first start, with short paths.
+std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId node) {
+  const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(scenario.cluster, node));
+  const std::string name = node::node_name(node);
+  const node::Placeholders values{cluster::server_settings(scenario, node, 1),
+                                  scenario.cluster.nodes,
+                                  scenario::first_configuration(scenario.cluster).members(),
+                                  "/data/" + name,
+                                  "/config/" + name,
+                                  "."};
+  const bool is_first = node.value == 1;
+  const node::ServerSpec& server = kind.server;
+  std::string text = fmt::format("# {}, at {}\n", name, node::address_of(node));
+  for (const auto& [file, content] : server.files) {
+    if (is_first)
+      text += fmt::format("cat >{} <<'EOF'\n{}{}EOF\n", shell_quoted(values.config + '/' + file),
+                          values.fill(content), content.ends_with('\n') ? "" : "\n");
+  }
+  for (const auto& command :
+       is_first && !server.setup_of_first.empty() ? server.setup_of_first : server.setup)
+    text += command_line(values, command);
+  for (const node::ServerProcess& process : server.processes) {
+    const auto* command = &process == server.processes.data() ? &kind.command : &process.command;
+    if (is_first && !process.command_of_first.empty()) command = &process.command_of_first;
+    text +=
+        command_line(values, is_first && !process.bootstrap.empty() ? process.bootstrap : *command);
+  }
+  for (const auto& command : server.initiate)
+    text += is_first ? command_line(values, command) : "";
+  return text;
+}
+
+std::string setup_section(const scenario::Scenario& scenario) {
+  const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+  std::string commands = commands_of_node(scenario, raft::NodeId{1});
+  const bool is_first_special = !kind.server.setup_of_first.empty() ||
+                                std::ranges::any_of(kind.server.processes, [](const auto& one) {
+                                  return !one.bootstrap.empty() || !one.command_of_first.empty();
+                                });
+  if (is_first_special && scenario.cluster.nodes > 1)
+    commands += commands_of_node(scenario, raft::NodeId{2});
+  commands.pop_back();
+  std::string text = fmt::format(
+      "\n## Setup\n\n{} on {}. The other nodes differ only in their names and addresses.\n{}",
+      without_markup(system_of(scenario)),
+      without_markup(provenance_of(scenario, false).value().kernel),
+      fenced_block(commands, kMaxBlockBytes));
+  std::vector<std::string> variables;
+  for (const auto& [name, value] : kind.server.environment)
+    variables.push_back(fmt::format("{}={}", name, value));
+  if (!variables.empty())
+    text += fmt::format("\nVariables of the servers and the test client: {}\n",
+                        without_markup(fmt::format("{}", fmt::join(variables, " ")), 1000));
+  return text;
+}
+
+}  // namespace
+
+bool TrackerReport::is_of_server() const {
+  return scenario::kind_of(shrunk_.best().cluster.settings).speaks.is_binary();
+}
+
+void TrackerReport::write() const {
+  if (!is_of_server()) return;
+  evidence::write_file(file(), text());
+  inquiry_.print(fmt::format("for the server's tracker: {}\n", shell_quoted_path(file().string())));
+}
+
+void TrackerReport::add_real_time(const search::Rate& rate) {
+  if (!is_of_server() || rate.runs == 0) return;
+  in_real_time_ = rate;
+  evidence::write_file(file(), text());
+}
+
+std::string TrackerReport::text() const {
+  const scenario::Scenario& scenario = shrunk_.best();
+  const checks::BrokenRule& broken = inquiry_.failure().broken.at(0);
+  const std::string title =
+      fmt::format("{}: {}", system_of(scenario),
+                  broken.detail.empty() ? meaning_of(broken.rule) : broken.detail);
+  return fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
+                     without_markup(title, 160), setup_section(scenario),
+                     search::plain_steps(scenario, shrunk_.tree()), expected_by(inquiry_.check()),
+                     results(), how_to_repeat());
+}
+
+// Without a run of the shrunk scenario, the original one is all the evidence there is.
+std::string TrackerReport::results() const {
+  const search::Trial& run = runs_.own ? *runs_.own : inquiry_.failure();
+  std::string text = "\n## Observed\n";
+  if (!runs_.own) text += "\nThis is from the longer run that first showed the failure.\n";
+  const checks::Result result = checks::judge(run.folder);
+  const auto failed =
+      std::ranges::find(result.checks, inquiry_.check(), &checks::CheckResult::name);
+  if (failed == result.checks.end()) return text + fenced_block(run.message);
+  text += fmt::format("\n{}\n",
+                      without_markup(failed->message.substr(0, failed->message.find('\n')), 1000));
+  const search::DecisiveLines lines = search::decisive_lines(run.folder, *failed);
+  if (!lines.events.empty()) {
+    text +=
+        "\nThe last faults, and with `>` the events that prove it. `c2/7` is request 7 of client "
+        "2.\n" +
+        fenced_block(lines.events);
+  }
+  if (!lines.output.empty())
+    text += fmt::format("\nThe log of {} at that time:\n{}", node::node_name(lines.node),
+                        fenced_block(lines.output, kMaxBlockBytes));
+  for (const std::string& caveat : scenario::caveats_for(shrunk_.best()))
+    text += fmt::format("\n{}\n", without_markup(caveat, 1000));
+  return text;
+}
+
+std::string TrackerReport::how_to_repeat() const {
+  const search::Rate& rate = runs_.rate;
+  std::string text = fmt::format(
+      "\n## How to repeat it\n\nThe test tool squall (commit {}) runs these steps against the "
+      "unmodified binary{}.",
+      without_markup(inquiry_.options().commit), rate.simulated ? ", in simulated time" : "");
+  if (rate.runs > 0)
+    text += fmt::format(" With other random seeds, the scenario {}.", search::rate_text(rate));
+  if (in_real_time_)
+    text += fmt::format(" In real time, it failed in {} of {} runs.", in_real_time_->failed,
+                        in_real_time_->runs);
+  std::string yaml = scenario::write_yaml(shrunk_.tree());
+  yaml.pop_back();
+  text += " Save it as `shrunk.yaml`:\n" + fenced_block(yaml, 3 * kMaxBlockBytes);
+  const char* flags = cluster_flags(rate.simulated, false);
+  std::string commands = fmt::format("squall run {}--until-fail shrunk.yaml", flags);
+  if (rate.failed > 0)
+    commands += fmt::format("\nsquall confirm {}--failed {}/{} --binary FIXED_BINARY shrunk.yaml",
+                            flags, rate.failed, rate.runs);
+  return text + fenced_block(commands);
+}
+
+}  // namespace commands

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// issue.md: a shrunk failure of a server, as a bug report for that server's maintainers.
+#pragma once
+
+#include "orchestrator/search/shrink/reruns.h"
+#include "orchestrator/search/shrink/shrinker.h"
+
+namespace commands {
+
+class TrackerReport {
+ public:
+  // shrunk.yaml must have been written. The arguments must outlive the report.
+  TrackerReport(InvestigationContext& inquiry, const search::Shrinker& shrunk,
+                const FinalRuns& runs)
+      : inquiry_(inquiry), shrunk_(shrunk), runs_(runs) {}
+
+  // Both do nothing unless the nodes are servers. The first also prints the path of the file.
+  void write() const;
+  void add_real_time(const search::Rate& rate);
+
+ private:
+  bool is_of_server() const;
+  std::filesystem::path file() const { return inquiry_.folder() / "issue.md"; }
+  std::string text() const;
+  std::string results() const;
+  std::string how_to_repeat() const;
+
+  InvestigationContext& inquiry_;
+  const search::Shrinker& shrunk_;
+  const FinalRuns& runs_;
+  std::optional<search::Rate> in_real_time_;
+};
+
+}  // namespace commands
