@@ -12,7 +12,7 @@ struct ConfirmOptions : SearchOptions {
   // How often it failed before the fix: "3/20". If empty, the comment that `squall shrink` wrote
   // into the file says so. That comment also says whether the runs were simulated.
   std::string failed;
-  std::filesystem::path binary;  // in place of the server's; empty: that of the scenario
+  std::filesystem::path binary{};  // in place of the server's; empty: that of the scenario
 };
 
 // Returns the exit code: that of a pass if enough runs passed and none failed.

@@ -110,7 +110,7 @@ void add_latencies(const Draft& draft, std::vector<Edit>& edits) {
 }  // namespace
 
 Draft with_more_load(Draft draft, const scenario::Scenario& scenario, unsigned factor) {
-  if (!scenario.workload || scenario.workload->rate * factor > kMaxRate) return draft;
+  if (!draft.settings.find("workload") || scenario.workload->rate * factor > kMaxRate) return draft;
   Tree& workload = entry(draft.settings, "workload");
   put(workload, "rate", scalar(fmt::format("{:.4g}", scenario.workload->rate * factor)));
   const unsigned clients = scenario.workload->clients;
@@ -131,7 +131,7 @@ std::vector<Edit> amplifying_edits(const Draft& draft, const scenario::Scenario&
                      with_more_load(draft, scenario, growth)});
   }
   if (growth > 1 && draft.rounds > 1 && draft.rounds * growth <= kMaxRounds) {
-    edits.push_back({fmt::format("rounds above {}", draft.rounds), draft, true});
+    edits.push_back({fmt::format("rounds above {}", draft.rounds), draft, Edit::Chances::more});
     edits.back().draft.rounds *= growth;
   }
   add_roles_for_draws(draft, edits);

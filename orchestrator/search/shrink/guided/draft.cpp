@@ -106,7 +106,13 @@ Tree Draft::tree() const {
     const bool is_repeated = rounds > 1 && !step.tree.find("while_starting");
     (is_repeated ? *inner_steps_of(loop) : once).children.push_back(step.tree);
   }
-  if (!inner_steps_of(loop)->children.empty()) once.children.push_back(std::move(loop));
+  const std::vector<Tree>& body = inner_steps_of(loop)->children;
+  if (body.size() == 1 && is_plain_sleep(body.front())) {
+    once.children.push_back(
+        sleep_for(rounds * duration_from(text_at(body.front(), "sleep")).value()));
+  } else if (!body.empty()) {
+    once.children.push_back(loop);
+  }
   Tree whole = settings;
   put(whole, "steps", std::move(once));
   return whole;
@@ -141,6 +147,9 @@ Draft draft_of(const scenario::Scenario& failing, const Tree& tree, const Clues&
     if (i + 1 < offsets.size() && offsets[i + 1] != offsets[i])
       put(step.tree, "random_offset", scalar(std::to_string(offsets[i])));
   }
+  // The clients start only after the cluster has.
+  if (draft.steps.back().tree.find("while_starting") && failing.steps.size() > 1)
+    drop(draft.settings, "workload");
   return draft;
 }
 

@@ -3,6 +3,7 @@
 // may give an invalid scenario.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,11 @@ namespace search {
 struct Edit {
   std::string name;  // the same for the same edit of a later draft
   Draft draft;
-  bool only_adds_chances = false;  // the result fails at least as often, whatever a few seeds say
+  // Of more or less time for the same steps, whose effect a few seeds cannot show.
+  enum class Chances : std::uint8_t { unknown, more, fewer };
+  Chances chances = Chances::unknown;
+
+  bool adds_chances() const { return chances == Chances::more; }
 };
 
 // These take the draft, and the scenario that it stands for.

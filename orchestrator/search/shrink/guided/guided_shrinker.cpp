@@ -112,7 +112,7 @@ void GuidedShrinker::amplify(Quota wanted, double until) {
                                                              : 1;
     std::vector<Edit> edits = amplifying_edits(best_.draft, best_.scenario, growth);
     // A scenario that fails now and then needs only more chances.
-    if (best_.failures > 0) std::ranges::stable_partition(edits, &Edit::only_adds_chances);
+    if (best_.failures > 0) std::ranges::stable_partition(edits, &Edit::adds_chances);
     const auto helps = [&](const Edit& edit) {
       return runs_.time_used() < until && amplified_by_.insert(edit.name).second &&
              try_amplifying_edit(edit);
@@ -125,7 +125,7 @@ bool GuidedShrinker::try_amplifying_edit(const Edit& edit) {
   std::optional<Candidate> candidate = candidate_of(edit.draft);
   if (!candidate || candidate->scenario == best_.scenario) return false;
   bool is_better = false;
-  if (edit.only_adds_chances) {
+  if (edit.adds_chances()) {
     is_better = fails_at_all(*candidate, 1);
   } else if (meets(*candidate, {1, 2})) {
     measure(*candidate, 4);
@@ -141,7 +141,8 @@ bool GuidedShrinker::reduce(const Edits& edits, Quota wanted, double until) {
     if (runs_.time_used() >= until || refused.contains(edit.name)) return false;
     std::optional<Candidate> candidate = candidate_of(edit.draft);
     if (!candidate || candidate->scenario == best_.scenario) return false;
-    if (!(best_.is_robust() ? meets(*candidate, wanted) : fails_at_all(*candidate, 1))) {
+    const Quota quota = edit.chances == Edit::Chances::fewer && is_small() ? Quota{10, 10} : wanted;
+    if (!(best_.is_robust() ? meets(*candidate, quota) : fails_at_all(*candidate, 1))) {
       refused.insert(edit.name);
       return false;
     }
@@ -166,7 +167,7 @@ bool GuidedShrinker::reduce_causes(double until) {
   return reduce(edits, is_small() ? Quota{3, 4} : Quota{2, 3}, until);
 }
 
-// These edits only make the result easier to read, so they must not cost a failure.
+// These edits only make the result easier to read, so they must not make it rarer.
 void GuidedShrinker::polish() {
   const auto edits = [this] {
     std::vector<Edit> all = edits_of_settings(best_.draft, best_.scenario);
@@ -175,7 +176,8 @@ void GuidedShrinker::polish() {
   };
   constexpr double kNoLimit = 2;
   if (!is_small() || !best_.is_robust()) reduce_causes(kNoLimit);
-  while (reduce(edits, {5, 5}, kNoLimit) && reduce_causes(kNoLimit)) {
+  const Quota as_before{5, best_.failures == best_.runs ? 5U : 6U};
+  while (reduce(edits, as_before, kNoLimit) && reduce_causes(kNoLimit)) {
   }
 }
 

@@ -113,8 +113,11 @@ std::vector<Edit> edits_of_other_steps(const Draft& draft) {
   std::vector<Edit> edits;
   add_removals(
       draft, [](const Tree& step) { return !disturbs(step) && !step.find("sleep"); }, edits);
+  const std::size_t first_sleep = edits.size();
   add_removals(
       draft, [](const Tree& step) { return step.find("sleep") != nullptr; }, edits);
+  for (std::size_t i = first_sleep; i < edits.size(); ++i)
+    edits[i].chances = Edit::Chances::fewer;
   return edits;
 }
 
@@ -130,8 +133,11 @@ std::vector<Edit> edits_of_settings(const Draft& draft, const scenario::Scenario
   };
   if (std::ranges::none_of(draft.steps, awaits_clients)) drop(add("workload").settings, "workload");
   add("rounds").rounds = 1;
+  edits.back().chances = Edit::Chances::fewer;
   add_threshold_removals(draft, scenario::kind_of(scenario.cluster.settings), edits);
-  if (scenario.workload) drop(entry(add("through_proxy").settings, "workload"), "through_proxy");
+  for (const char* key : {"through_proxy", "deletes", "jumps", "progress_requests", "slow_reads"}) {
+    if (scenario.workload) drop(entry(add(key).settings, "workload"), key);
+  }
   for (const char* key : {"snapshot_threshold", "pre_vote"})
     drop(entry(add(key).settings, "cluster"), key);
   for (std::size_t place = 0; place < draft.steps.size(); ++place) {

@@ -9,6 +9,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/sentence.h"
+#include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/shrink/guided/clues.h"
 
@@ -39,7 +40,8 @@ class LinePicker final : public evidence::Observer {
     if (is_proof(event.where))
       proven_.emplace(event.at, evidence::name_of_node(event.node) + ' ' + report::sentence(event));
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
-    if (printed != nullptr && event.node == guilty_ && event.at <= violation_)
+    if (printed != nullptr && event.node == guilty_ && event.at <= violation_ &&
+        !report::driver_error_in(printed->text))
       output_.emplace_back(event.at, printed->text);
   }
 

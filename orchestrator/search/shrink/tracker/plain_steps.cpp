@@ -114,10 +114,24 @@ class StepList {
     if (tree.find("parallel")) return "at the same time";
     if (tree.find("serial")) return "one after the other";
     if (tree.find("while_starting")) return "during that first start";
-    scenario::Step bare{step.action};
-    const std::string text = words_.with_names(run::describe(bare));
-    return std::holds_alternative<scenario::OperationStep>(step.action) ? "the client " + text
-                                                                        : text;
+    if (const auto* operation = std::get_if<scenario::OperationStep>(&step.action))
+      return request(*operation);
+    return words_.with_names(run::describe(scenario::Step{step.action}));
+  }
+
+  std::string request(const scenario::OperationStep& step) const {
+    const std::string key = fmt::format("the key {:?}", step.key);
+    const std::string value = step.value ? fmt::format("{:?}", *step.value) : "a new value";
+    std::string what = fmt::format("write {} to {}", value, key);
+    if (step.kind == node::OpKind::append) what = fmt::format("append {} to {}", value, key);
+    if (step.kind == node::OpKind::cas)
+      what = fmt::format("compare-and-set {} from {:?} to {}", key, step.from, value);
+    if (step.kind == node::OpKind::get)
+      what = "read " + key + (step.value ? ", and expect " + value : "");
+    return fmt::format("as the client {:?}, {}{}{}{}", step.client, what,
+                       step.at ? " on " + words_.nodes(*step.at) : "",
+                       step.times > 1 ? fmt::format(", {} times", step.times) : "",
+                       step.wait ? "" : ", without waiting for the answer");
   }
 
   std::string maintenance(const scenario::RunStep& run) const {

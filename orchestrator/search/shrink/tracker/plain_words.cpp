@@ -66,18 +66,18 @@ std::string phrase_for(const Phrases& phrases, const std::string& word,
   return found != phrases.end() ? found->second : otherwise;
 }
 
-// "just before the next fsync of *.wal"
+// "just before its next fsync of *.wal"
 std::string disk_point(const Tree& point) {
   const std::string nth = text_at(point, "nth");
   const std::string call = text_at(point, "call");
   const std::string file = text_at(point, "file");
-  static const Phrases kCalls = {{"", "change or fsync on its disk"},
+  static const Phrases kCalls = {{"", "disk write or fsync"},
                                  {"sync", "fsync"},
                                  {"sync_folder", "fsync of a folder"},
                                  {"create", "creation of a file"}};
-  return fmt::format("just {} the {}{}{}{}", point.key, nth.empty() ? "next " : "",
-                     phrase_for(kCalls, call, call), file.empty() ? "" : " of " + file,
-                     nth.empty() ? "" : " that is number " + nth + " from now");
+  const std::string what = phrase_for(kCalls, call, call) + (file.empty() ? "" : " of " + file);
+  return nth.empty() ? fmt::format("just {} its next {}", point.key, what)
+                     : fmt::format("just {} {} number {}, counted from now", point.key, what, nth);
 }
 
 // Those that the sentence does not have.

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <map>
+#include <sstream>
 
 #include <fmt/format.h>
 
 #include "node/hosts/binary/packet.h"
 #include "node/hosts/binary/placeholders.h"
 #include "orchestrator/cluster/node_kind.h"
+#include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -110,6 +112,28 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
   return text;
 }
 
+// Only the comments of a kind file say what its variables do.
+std::string comments_on(const std::vector<std::string>& assignments, const std::string& kind_file) {
+  std::string comments;
+  std::istringstream lines(kind_file);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t begin = line.find_first_not_of(' ');
+    comments += begin != std::string::npos && line[begin] == '#' ? line.substr(begin + 1) : ". ";
+  }
+  std::string chosen;
+  for (std::size_t begin = 0, end = 0; begin < comments.size(); begin = end + 2) {
+    end = std::min(comments.find(". ", begin), comments.size());
+    const std::string sentence = comments.substr(begin, end - begin);
+    const auto is_in_it = [&sentence](const std::string& one) {
+      return sentence.find(one) != std::string::npos;
+    };
+    if (std::ranges::any_of(assignments, is_in_it))
+      chosen += ' ' + sentence.substr(sentence.find_first_not_of(' ')) +
+                (sentence.ends_with('.') ? "" : ".");
+  }
+  return chosen;
+}
+
 std::string setup_section(const scenario::Scenario& scenario) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
   std::string commands = commands_of_node(scenario, raft::NodeId{1});
@@ -128,10 +152,12 @@ std::string setup_section(const scenario::Scenario& scenario) {
   std::vector<std::string> variables;
   for (const auto& [name, value] : kind.server.environment)
     variables.push_back(fmt::format("{}={}", name, value));
-  if (!variables.empty())
-    text += fmt::format("\nVariables of the servers and the test client: {}\n",
-                        without_markup(fmt::format("{}", fmt::join(variables, " ")), 1000));
-  return text;
+  if (variables.empty()) return text;
+  const std::string listed =
+      fmt::format("{}.{}", fmt::join(variables, " "),
+                  comments_on(variables, text_of_file(kind.file).value_or("")));
+  return text + fmt::format("\nThe servers and the test client have these variables: {}\n",
+                            without_markup(listed, 1000));
 }
 
 }  // namespace

@@ -66,43 +66,6 @@ TEST(Shrinker, ties_a_lucky_fault_to_its_event) {
   EXPECT_EQ(find_all(shrinker.best(), 9, 0).size(), 9U);
 }
 
-TEST(Shrinker, frees_the_failure_of_a_server_from_its_seed_in_few_runs) {
-  const char* lucky =
-      "version: 1\nname: x\nscaled_by: 1\ncluster: {kind: etcd}\n"
-      "steps: [{sleep: 7ms}, {fault: kill, target: n2}]";
-  for (const char* cure : {"target: leader", "times: 4", "type: disk_call", "sleep: 21ms"}) {
-    unsigned runs = 0;
-    const auto is_cured = [cure](const scenario::Scenario& s) {
-      return scenario::write_scenario(s).find(cure) != std::string::npos;
-    };
-    Shrinker shrinker(*scenario_of(scenario::parse_yaml(lucky, "").root), nullptr);
-    shrinker.raise_frequency_in_few_runs(
-        [&](const scenario::Scenario& s, unsigned seeds, unsigned) {
-          runs += seeds;
-          return std::vector<std::uint64_t>(is_cured(s) ? seeds : 1, s.seed);
-        });
-    EXPECT_TRUE(is_cured(shrinker.best())) << cure;
-    EXPECT_LE(runs, 80U) << cure;
-  }
-}
-
-TEST(Shrinker, repeats_the_steps_after_a_strike_at_the_start) {
-  const char* lucky = R"(version: 1
-name: x
-steps:
-  - while_starting: [{fault: kill, target: n1, restart_after: 0ms}]
-  - {fault: kill, target: n2})";
-  const auto repeats = [](const scenario::Scenario& s) {
-    return scenario::write_scenario(s).find("times: 4") != std::string::npos;
-  };
-  Shrinker shrinker(scenario_of(scenario::parse_yaml(lucky, "").root).value(), nullptr);
-  shrinker.raise_frequency_in_few_runs([&](const scenario::Scenario& s, unsigned seeds, unsigned) {
-    return std::vector<std::uint64_t>(repeats(s) ? seeds : 1, s.seed);
-  });
-  EXPECT_TRUE(repeats(shrinker.best()));
-  EXPECT_TRUE(scenario::runs_while_starting(shrinker.best().steps.at(0)));
-}
-
 TEST(Shrinker, never_waits_for_a_workload_that_it_has_removed) {
   const char* text = R"(version: 1
 name: x
@@ -120,28 +83,8 @@ steps:
                       EXPECT_TRUE(s.workload || tried.find("until") == std::string::npos) << tried;
                       return std::optional(s.seed);
                     });
-  shrinker.begin_with_faults();
   shrinker.shrink();
   EXPECT_FALSE(shrinker.best().workload);
-}
-
-TEST(Shrinker, brings_back_a_step_that_only_a_lucky_seed_can_spare) {
-  const auto has = [](const scenario::Scenario& s, const char* words) {
-    return scenario::write_scenario(s).find(words) != std::string::npos;
-  };
-  const char* text =
-      "version: 1\nname: x\nsteps: [{sleep: 7ms}, {fault: kill, target: n2}, {sleep: 9ms}]";
-  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root),
-                    [&](const scenario::Scenario& s, unsigned) {
-                      return has(s, "fault: kill") ? std::optional(s.seed) : std::nullopt;
-                    });
-  shrinker.begin_with_faults();
-  shrinker.shrink();
-  ASSERT_EQ(shrinker.best().steps.size(), 1U);
-  shrinker.raise_frequency_in_few_runs([&](const scenario::Scenario& s, unsigned seeds, unsigned) {
-    return std::vector<std::uint64_t>(has(s, "sleep: 7ms") ? seeds : 1, s.seed);
-  });
-  EXPECT_TRUE(has(shrinker.best(), "sleep: 7ms"));
 }
 
 TEST(Shrinker, keeps_only_the_thresholds_that_the_failure_needs) {
@@ -169,42 +112,6 @@ TEST(Shrinker, drops_the_settings_that_the_kind_ignores_with_its_first_run) {
   EXPECT_THROW(shrinker.shrink(), std::runtime_error);
   EXPECT_EQ(shrinker.tree().find("cluster")->find("heartbeat_interval"), nullptr);
   EXPECT_EQ(shrinker.tree().find("log_network"), nullptr);
-}
-
-TEST(Shrinker, removes_the_faults_first_if_runs_are_few) {
-  std::string text = "version: 1\nname: many\nsteps:\n";
-  for (int fault = 1; fault <= 9; ++fault)
-    text += "  - {fault: loss, percent: " + std::to_string(fault) + "7}\n  - sleep: 1s\n";
-  int runs = 0;
-  const auto find = [&runs](const scenario::Scenario& s, unsigned) {
-    if (++runs > 6) throw std::runtime_error("the time is up");
-    const bool fails = scenario::write_scenario(s).find("percent: 57") != std::string::npos;
-    return fails ? std::optional(s.seed) : std::nullopt;
-  };
-  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root), find);
-  shrinker.begin_with_faults();
-  EXPECT_THROW(shrinker.shrink(), std::runtime_error);
-  EXPECT_EQ(fault_steps(shrinker.tree()), 1U);
-  EXPECT_EQ(scenario::total_sleep(shrinker.best().steps), std::chrono::seconds(9));
-}
-
-TEST(Shrinker, tries_each_motif_alone_if_runs_are_few) {
-  std::string text = "version: 1\nname: many\nsteps:\n  - sleep: 2s\n";
-  for (int motif = 1; motif <= 4; ++motif) {
-    text += "  - {name: m, sleep: 1s}\n  - {fault: loss, percent: " + std::to_string(motif) +
-            "7}\n  - {fault: kill, target: n1}\n  - sleep: 10s\n";
-  }
-  int runs = 0;
-  const auto find = [&runs](const scenario::Scenario& s, unsigned) {
-    if (++runs > 3) throw std::runtime_error("the time is up");
-    const bool fails = scenario::write_scenario(s).find("percent: 37") != std::string::npos;
-    return fails ? std::optional(s.seed) : std::nullopt;
-  };
-  Shrinker shrinker(*scenario_of(scenario::parse_yaml(text, "").root), find);
-  shrinker.begin_with_faults();
-  EXPECT_THROW(shrinker.shrink(), std::runtime_error);
-  EXPECT_EQ(fault_steps(shrinker.tree()), 2U);
-  EXPECT_EQ(scenario::total_sleep(shrinker.best().steps), std::chrono::seconds(13));
 }
 
 // The imagined bug needs a kill of the leader, and n2 leads with every third seed.

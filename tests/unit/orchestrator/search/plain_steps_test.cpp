@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/shrink/tracker/plain_steps.h"
+
+#include <gtest/gtest.h>
+
+#include "orchestrator/search/shrink/guided/draft.h"
+
+namespace search {
+namespace {
+
+TEST(PlainSteps, need_no_word_of_the_scenario_language) {
+  const Tree tree = tree_from(R"(version: 1
+name: x
+scaled_by: 1
+cluster: {kind: etcd}
+workload: {type: watch, clients: 6, rate: 30, keys: 1, progress_requests: 20}
+steps:
+  - while_starting: [{fault: power_loss, target: n2, after: {call: sync, nth: 3}}]
+  - repeat:
+      times: 4
+      steps:
+        - {mark: old_2, nodes: leader}
+        - {fault: hold, id: late, src: old_2+1, dst: old_2}
+        - {fault: partition, isolate: {of: all, except: old_2}, direction: from, duration: 2s}
+        - when: {event: {type: printed, text: "<b>*"}, as: actor}
+          fault: kill
+          target: actor
+          restart_after: 0ms
+        - run: compact
+        - heal: late
+        - wait_for: {leader: one, is_not: old_2}
+        - get: {key: k, at: old_2}
+)");
+  EXPECT_EQ(plain_steps(scenario_of(tree).value(), tree),
+            "1. Start a new cluster of 3 nodes, n1 to n3.\n"
+            "2. During that first start:\n"
+            "    1. Cut the power of n2, so that writes without an fsync may be lost. Do that just "
+            "after fsync number 3, counted from now.\n"
+            "3. Start again any node that is down.\n"
+            "4. Start 6 clients that write keys and watch them. Watchers ask for progress "
+            "notifications. They use 1 key at a time, send about 30 requests a second in all, and "
+            "keep going during the next steps.\n"
+            "5. Repeat 4 times:\n"
+            "    1. Pick the leader, called A below.\n"
+            "    2. Hold back packets from the next node after A to A, and deliver them when the "
+            "fault ends.\n"
+            "    3. Drop all packets from all nodes except A to the other nodes. End that after "
+            "2s, but go on meanwhile.\n"
+            "    4. As soon as a node logs a line with \"\\<b\\>\\*\" (call that node B): kill B "
+            "with SIGKILL. Restart at once.\n"
+            "    5. Ask any one node for the maintenance operation \"compact\".\n"
+            "    6. End the fault of step 5.2.\n"
+            "    7. Wait until a node other than A leads.\n"
+            "    8. As the client \"clerk\", read the key \"k\" on A.\n"
+            "6. If nothing has failed yet: end all faults, start any node that is down, and read "
+            "all data.\n");
+}
+
+}  // namespace
+}  // namespace search
