@@ -11,9 +11,10 @@ namespace {
 
 // A kept folder is input like any other. And nodes reach a path that is not plain through a link.
 bool is_movable(const std::filesystem::path& path) {
+  const bool is_of_sandbox =
+      path.native().starts_with("/dev/") || path.native().starts_with("/proc/");
   return path.is_absolute() && path.has_filename() && path == path.lexically_normal() &&
-         cluster::is_plain_path(path) && !path.native().starts_with("/dev") &&
-         !path.native().starts_with("/proc");
+         cluster::is_plain_path(path) && !is_of_sandbox;
 }
 
 void add_move(cluster::MovedPaths& moved, const std::filesystem::path& real,

@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import subprocess
-import unittest
 
 from kit import FAIL, PASS, ROOT, SQUALL, USAGE, Case, needs_mounts, needs_namespaces
 
@@ -133,8 +132,6 @@ class Chapter(Case):
         return " ".join(done.stdout.split())
 
     def test_each_command_says_what_the_chapter_shows(self):
-        if "3.4.23" not in self.lines("kinds", "etcd"):
-            raise unittest.SkipTest("the chapter needs etcd 3.4.23")
         (self.folder / "squall").symlink_to(SQUALL)
         fixed = os.environ.get("SQUALL_FIXED_ETCD")
         page = (ROOT / "docs/failures.md").read_text()
@@ -144,6 +141,9 @@ class Chapter(Case):
             if "--binary" in command and not fixed:
                 continue
             said = self.shell(command.replace("/opt/etcd-3.5.30/etcd", fixed or ""))
+            if "soak" in command and "simulated, etcd 3.4.23" not in said:
+                self.assertRegex(said, "simulated, etcd|needs the program etcd")
+                self.skipTest("the chapter needs etcd 3.4.23")
             for phrase in phrases:
                 self.assertRegex(" ".join(page.split()), phrase)
                 self.assertRegex(said, phrase, command)

@@ -56,8 +56,7 @@ std::string with_seen_paths(std::string_view text, const MovedPaths& moved) {
   return seen;
 }
 
-MovedRoot::MovedRoot(const MovedPaths& moved, std::filesystem::path stage)
-    : stage_(std::move(stage)) {
+MovedRoot::MovedRoot(const MovedPaths& moved, std::string stage) : stage_(std::move(stage)) {
   MovedPaths present = moved;
   std::erase_if(present, [](const MovedPath& one) {
     std::error_code unreadable;

@@ -32,7 +32,7 @@ std::string with_seen_paths(std::string_view text, const MovedPaths& moved);
 class MovedRoot {
  public:
   // `stage` is where enter() assembles it.
-  MovedRoot(const MovedPaths& moved, std::filesystem::path stage);
+  MovedRoot(const MovedPaths& moved, std::string stage);
 
   // Makes it the root of the caller's mount namespace. It does not allocate, and does nothing if no
   // path has moved.

@@ -22,6 +22,12 @@ void InvestigationContext::begin(Stage stage) {
   if (limit_) stage_ends_ = *began_ + *limit_ / 100 * static_cast<int>(stage);
 }
 
+void InvestigationContext::limit_by_default(scenario::Duration time) {
+  if (limit_) return;
+  limit_ = time;
+  began_.reset();
+}
+
 bool InvestigationContext::is_time_up() const {
   return proxy::monotonic_now() >= stage_ends_;
 }

@@ -49,8 +49,9 @@ class InvestigationContext {
   std::filesystem::path folder_of_runs() const { return folder() / "trials"; }
 
   void begin(Stage stage);
-  // Takes the place of a missing --shrink-for. Without either, no stage has a limit.
-  void limit_by_default(scenario::Duration time) { limit_ = limit_.value_or(time); }
+  // Takes the place of a missing --shrink-for, from the next stage on. Without either, no stage has
+  // a limit.
+  void limit_by_default(scenario::Duration time);
   bool has_limit() const { return limit_.has_value(); }
   bool is_time_up() const;
   raft::Duration time_left() const;  // of the stage

@@ -55,8 +55,10 @@ void GuidedShrinker::shrink() {
     reduce_causes(kAmplifiedBy);
   }
   amplify({3, 4}, kAmplifiedBy);
+  measure(best_, 2);
   reduce_causes(kReducedBy);
   amplify({7, 8}, kAmplifiedAgainBy);
+  measure(best_, 2);
   polish();
 }
 
@@ -98,7 +100,7 @@ bool GuidedShrinker::isolate_a_motif() {
   return is_found;
 }
 
-// Without the marks that only later steps use, the run is still the same.
+// The shorter scenario may need less of the disk model, which can change its run.
 void GuidedShrinker::cut_after_violation() {
   std::optional<Candidate> cut = candidate_of(cut_);
   if (cut && cut->scenario.steps.size() < failing_.steps.size() && fails_at_all(*cut, 0))
@@ -112,7 +114,8 @@ void GuidedShrinker::amplify(Quota wanted, double until) {
                                                              : 1;
     std::vector<Edit> edits = amplifying_edits(best_.draft, best_.scenario, growth);
     // A scenario that fails now and then needs only more chances.
-    if (best_.failures > 0) std::ranges::stable_partition(edits, &Edit::adds_chances);
+    if (best_.failures > 0)
+      std::stable_partition(edits.begin(), edits.end(), std::mem_fn(&Edit::adds_chances));
     const auto helps = [&](const Edit& edit) {
       return runs_.time_used() < until && amplified_by_.insert(edit.name).second &&
              try_amplifying_edit(edit);
@@ -141,7 +144,9 @@ bool GuidedShrinker::reduce(const Edits& edits, Quota wanted, double until) {
     if (runs_.time_used() >= until || refused.contains(edit.name)) return false;
     std::optional<Candidate> candidate = candidate_of(edit.draft);
     if (!candidate || candidate->scenario == best_.scenario) return false;
-    const Quota quota = edit.chances == Edit::Chances::fewer && is_small() ? Quota{10, 10} : wanted;
+    const bool is_risky = edit.chances == Edit::Chances::fewer && is_small();
+    if (is_risky && !best_.is_robust() && best_.draft.rounds > 1) return false;
+    const Quota quota = is_risky ? Quota{10, 10} : wanted;
     if (!(best_.is_robust() ? meets(*candidate, quota) : fails_at_all(*candidate, 1))) {
       refused.insert(edit.name);
       return false;

@@ -181,7 +181,9 @@ std::string plain_steps(const scenario::Scenario& scenario, const Tree& tree) {
     list.add_sentence(
         "If nothing has failed yet: end all faults, start any node that is down, and read all "
         "data.");
-  return list.text();
+  if (scenario.time_scale == 1) return list.text();
+  return fmt::format("{}\nMultiply each time by {}, and divide each rate by it.\n", list.text(),
+                     scenario.time_scale);
 }
 
 }  // namespace search

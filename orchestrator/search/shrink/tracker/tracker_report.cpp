@@ -52,9 +52,11 @@ std::string expected_by(const std::string& check) {
       {"state_machine_safety",
        "Replicas that have applied the same entries have the same content."},
       {"election_safety", "Each term has at most one leader."},
+      {"expectations",
+       "Each step succeeds. Check that: with steps removed, a correct system may fail too."},
       {"forbidden_output", "The server reports no violation of its own invariants."}};
   const auto found = kExpected.find(check);
-  return found != kExpected.end() ? found->second : "Each step succeeds.";
+  return found != kExpected.end() ? found->second : "None of the following.";
 }
 
 std::string meaning_of(const std::string& rule) {
