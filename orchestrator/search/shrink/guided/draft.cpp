@@ -124,6 +124,7 @@ std::vector<std::size_t> Draft::motifs() const {
     if (step.motif != kWarmUp) suspicions[step.motif] |= step.clue.suspicion;
   }
   std::vector<std::size_t> all;
+  all.reserve(suspicions.size());
   for (const auto& [motif, suspicion] : suspicions)
     all.push_back(motif);
   std::ranges::sort(all, std::greater{},

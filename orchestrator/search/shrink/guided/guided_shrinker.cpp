@@ -29,6 +29,7 @@ Draft whole_draft(const scenario::Scenario& failing, const Tree& tree, Clues clu
 // The most suspected motif gets a second place, and with it twice as many tries.
 std::vector<std::vector<std::size_t>> choices_of_motifs(const std::vector<std::size_t>& ranked) {
   std::vector<std::vector<std::size_t>> choices;
+  choices.reserve(ranked.size() + 2);
   for (const std::size_t motif : ranked)
     choices.push_back({motif});
   if (choices.empty()) choices.emplace_back();
