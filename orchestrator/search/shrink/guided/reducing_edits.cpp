@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <numeric>
 
@@ -60,6 +61,28 @@ void add_removals(const Draft& draft, const StepFilter& is_chosen, std::vector<E
   }
 }
 
+bool asks_or_awaits(const Tree& step) {
+  const auto has = [&step](const char* verb) { return step.find(verb) != nullptr; };
+  return std::ranges::any_of(std::array{"get", "put", "cas", "append", "wait_for"}, has);
+}
+
+void remove_inner_requests(Tree& step) {
+  Tree* inner = inner_steps_of(step);
+  if (inner == nullptr) return;
+  std::erase_if(inner->children, asks_or_awaits);
+  std::ranges::for_each(inner->children, remove_inner_requests);
+}
+
+// A motif's own requests aim at one bug. Another bug often needs only its faults.
+Draft without_requests(Draft draft) {
+  std::erase_if(draft.steps, [](const Draft::Step& step) {
+    return step.motif != Draft::kWarmUp && asks_or_awaits(step.tree);
+  });
+  for (Draft::Step& step : draft.steps)
+    remove_inner_requests(step.tree);
+  return draft;
+}
+
 // The kind's source without these thresholds; empty if that is no valid kind.
 std::string source_without(scenario::NodeKind kind, const std::vector<std::string>& names) {
   for (const std::string& name : names) {
@@ -110,7 +133,7 @@ std::vector<Edit> edits_of_causes(const Draft& draft, const scenario::Scenario& 
 }
 
 std::vector<Edit> edits_of_other_steps(const Draft& draft) {
-  std::vector<Edit> edits;
+  std::vector<Edit> edits{{"requests", without_requests(draft)}};
   add_removals(
       draft, [](const Tree& step) { return !disturbs(step) && !step.find("sleep"); }, edits);
   const std::size_t first_sleep = edits.size();

@@ -110,6 +110,17 @@ TEST_F(GuidedShrinking, keeps_only_what_a_certain_failure_needs) {
   EXPECT_THAT(tries_, testing::Each(Not(HasSubstr("fault: clock"))));
 }
 
+TEST(GuidedEdits, remove_all_requests_of_a_motif_in_one_try) {
+  Draft draft{tree_from("{version: 1}"), {}};
+  for (const char* step : {"{get: k1}", "{fault: kill, target: n1}", "{wait_for: {leader: one}}",
+                           "{parallel: [{get: k1}, {heal: all}]}"})
+    draft.steps.push_back({tree_from(step), {}, 2});
+  Draft first = edits_of_other_steps(draft).at(0).draft;
+  tidy(first);
+  EXPECT_EQ(scenario::write_inline(*first.tree().find("steps")),
+            "[{fault: kill, target: n1}, {heal: all}]");
+}
+
 using LongGuidedShrinking = GuidedShrinking;
 
 TEST_F(LongGuidedShrinking, finds_a_cause_that_no_clue_points_at) {
