@@ -62,7 +62,7 @@ int debug_run(const debug::Request& request, const std::string& commit) {
   if (!stop) return refuse({kUsage, stop.error()});
   report::ConsoleLog console(report::console_style(false, /*json=*/true));  // prose is on stderr
   const std::filesystem::path file = evidence::RunFolder{recording->folder}.scenario();
-  const auto scenario = read_or_explain(file, console);
+  const auto scenario = read_or_explain(file, console, request.overrides);
   if (!scenario) return kUsage;
   const debug::Plan plan{request, *recording, *stop, *scenario};
   if (plan.scenario.cluster.nodes != recording->started.nodes)

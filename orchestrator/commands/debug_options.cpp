@@ -29,6 +29,7 @@ void add_debug(CLI::App& app, Command& chosen, const std::vector<std::string>& a
       ->type_name("FILE");
   CLI::Option* gdb = command->add_flag("--gdb", o->gdb, "attach gdb");
   command->add_flag("--dlv", o->dlv, "attach Delve")->excludes(gdb);
+  add_set(*command, o->overrides);
   command->footer(
       "Without --stacks, --core, --gdb and --dlv, it opens a shell on the node.\n"
       "Words after '--' are a command for the node, or arguments for the debugger.\n"

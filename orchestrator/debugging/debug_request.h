@@ -16,6 +16,7 @@ struct Request {
   std::string at{};       // a time or a line; empty: just before the violation
   std::string node{};     // empty: that of the line or the violation
   std::string process{};  // a name or a PID; empty: the node's first that is no shell
+  std::vector<std::string> overrides{};  // of the scenario, as for a kind that has moved
   bool stacks = false;
   std::filesystem::path core{};
   bool gdb = false;

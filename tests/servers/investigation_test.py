@@ -80,8 +80,10 @@ class MovedRun(Installed):
         self.assertIn("ci/job/bin/db\nthe motto", (kept / "nodes/n1.stderr").read_text())
         for place in ("a/much/deeper/laptop", "third"):
             shutil.rmtree(self.folder / "ci", ignore_errors=True)
-            said = self.squall(FAIL, "run", "--simulate", kept / "scenario.yaml",
-                               "--kind", self.install(place), says="files have moved")
+            kind = self.install(place)
+            self.squall(PASS, "debug", kept, "--kind", kind, "--", "true", says="equals the rec")
+            said = self.squall(FAIL, "run", "--simulate", kept / "scenario.yaml", "--kind", kind,
+                               says="files have moved")
             self.assertNotIn("may not repeat", said)
             replay = (self.folder / "runs/latest").resolve()
             self.assertEqual(self.evidence(replay), self.evidence(kept))

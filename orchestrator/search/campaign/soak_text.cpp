@@ -271,6 +271,7 @@ std::string failure_text(const search::Trial& trial, const SearchOptions& option
     text += fmt::format("picture: {}\n", shell_quoted_path(page));
   if (!trial.where.empty())
     text += fmt::format("timeline: {} logs {} --around {}\n", program(), folder, trial.where);
+  if (options.simulate) text += fmt::format("look inside: {} debug {}\n", program(), folder);
   return text;
 }
 
