@@ -39,6 +39,10 @@ class StepTimeline {
     if (!is_finishing_ || std::holds_alternative<evidence::Finishing>(event.detail))
       step.end = event.at;
     const bool is_cited = std::ranges::count(cited_, event.where) > 0;
+    const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail);
+    is_killed_by_finish_ |= is_finishing_ && killed != nullptr && killed->node == guilty_;
+    if (is_cited && std::holds_alternative<evidence::NodeExited>(event.detail))
+      needs_final_restart_ = is_killed_by_finish_;
     if (const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail)) {
       if (std::ranges::count(fault->targets, guilty_) > 0)
         step.suspicion |= suspected::kHitsGuiltyNode;
@@ -47,10 +51,12 @@ class StepTimeline {
         step.disks.insert(step.disks.end(), fault->targets.begin(), fault->targets.end());
     } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
       if (is_cited) cited_disks_.emplace_back(steps_.size(), disk->node);
-    } else if (is_cited && std::holds_alternative<evidence::NodeKilled>(event.detail)) {
+    } else if (is_cited && killed != nullptr) {
       step.suspicion |= suspected::kIsNamed;
     }
   }
+
+  bool needs_final_restart() const { return needs_final_restart_; }
 
   std::vector<StepClue> clues(raft::Time first_line, raft::Time violation) {
     blame_disk_faults();
@@ -89,6 +95,8 @@ class StepTimeline {
   std::vector<Span> steps_;
   std::vector<std::pair<std::size_t, raft::NodeId>> cited_disks_;  // with the steps begun by then
   bool is_finishing_ = false;
+  bool is_killed_by_finish_ = false;
+  bool needs_final_restart_ = false;
 };
 
 }  // namespace
@@ -127,7 +135,8 @@ Clues read_clues(const std::filesystem::path& folder, const scenario::Scenario& 
   for (const auto& [line, since_start] : evidence::times_of(folder, failed.lines))
     times.push_back(start + since_start);
   if (times.empty()) times.push_back(raft::Time::max());
-  return {timeline.clues(std::ranges::min(times), std::ranges::max(times))};
+  return {timeline.clues(std::ranges::min(times), std::ranges::max(times)),
+          timeline.needs_final_restart()};
 }
 
 }  // namespace search

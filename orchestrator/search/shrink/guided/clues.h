@@ -25,7 +25,9 @@ struct StepClue {
 };
 
 struct Clues {
-  std::vector<StepClue> steps;                  // only those that began before the violation
+  std::vector<StepClue> steps;  // only those that began before the violation
+  bool needs_final_restart =
+      false;  // the node that crashed was killed by the finish, not by a step
   std::vector<std::uint64_t> random_offsets{};  // see run::RunContext; empty if unknown
 };
 

@@ -46,6 +46,7 @@ GuidedShrinker::GuidedShrinker(const scenario::Scenario& failing, const Tree& tr
       runs_(std::move(runs)),
       on_better_(std::move(on_better)),
       cut_(draft_of(failing, tree, clues)),
+      needs_final_restart_(clues.needs_final_restart),
       best_{whole_draft(failing, tree, clues), failing, failing.seed},
       next_seed_(failing.seed + 1) {}
 
@@ -77,8 +78,12 @@ bool GuidedShrinker::isolate_a_motif() {
   const auto choices = choices_of_motifs(cut_.motifs());
   for (unsigned wave = 0; wave < kWaves; ++wave) {
     for (std::size_t i = 0; i < choices.size(); ++i) {
-      const Draft alone = with_only(cut_, choices[i]);
+      Draft alone = with_only(cut_, choices[i]);
       if (alone.steps.empty()) continue;
+      // Otherwise only the last round counts, because the server may repair its files meanwhile.
+      if (needs_final_restart_)
+        alone.steps.push_back(
+            {tree_from("{fault: kill, target: all, restart_after: 0ms, may_not_match: true}")});
       Draft draft = repeated(in_plain_form(alone), failing_);
       if (wave % 2 == 1) draft = with_more_load(draft, failing_, 3);
       std::optional<Candidate> candidate = candidate_of(std::move(draft));

@@ -87,6 +87,7 @@ class GuidedShrinker {
   const SlowRuns runs_;
   const OnBetter on_better_;
   const Draft cut_;  // the steps up to the violation
+  const bool needs_final_restart_;
   Candidate best_;
   std::uint64_t next_seed_;
   std::set<std::string> amplified_by_;  // the edits that were tried

@@ -100,6 +100,14 @@ TEST_F(GuidedShrinking, tries_the_named_fault_first_and_nothing_after_the_violat
   EXPECT_FALSE(has("until"));
 }
 
+TEST_F(GuidedShrinking, restarts_the_nodes_in_each_round_if_the_finish_showed_a_crash) {
+  max_runs_ = 1;
+  clues_.needs_final_restart = true;
+  shrink([] { return 1; });
+  EXPECT_EQ(fault_steps(result_), 3U);
+  EXPECT_THAT(scenario::write_inline(result_), HasSubstr("{fault: kill, target: all"));
+}
+
 TEST_F(GuidedShrinking, keeps_only_what_a_certain_failure_needs) {
   shrink([&] { return has("fault: kill") && has("RANGES=past") ? 1 : 0; });
   EXPECT_EQ(scenario::write_inline(*result_.find("steps")),
