@@ -187,7 +187,7 @@ void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
       ->type_name("N");
   if (shrinks) {
     add_duration(app, "--shrink-for", options.shrink_for,
-                 "time budget for investigating a failure (default: 90s for shrinking alone)");
+                 "time budget for investigating a failure (default: 90s; simulated server: 5m)");
     app.add_option("--confirm", options.confirm, "replay a shrunk failure N times on processes")
         ->check(whole_number(0, 1000))
         ->type_name("N")
