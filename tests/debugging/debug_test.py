@@ -75,7 +75,7 @@ class Commands(DebugCase):
         stop = int(re.search(r'"mono_us":(\d+),"event":"fault_ended"', faults)[1]) / 1e6 - 0.01
         output = self.debug(
             7, "--at", f"{stop:.6f}", "--node", "n2", "--", "sh", "-c",
-            f"hostname; cat ticks; {ask_py} 127.0.0.1 60; {ask_py} n1 1; rm ticks; exit 7")
+            f"hostname; cat ticks; {ask_py} 127.0.0.1 60; {ask_py} 10.77.0.1 1; rm ticks; exit 7")
         shown = re.search(r"n2 (\d+) b'ticks (\d+)\\n' no answer", output)
         self.assertTrue(shown, output)
         kept, told = map(int, shown.groups())
