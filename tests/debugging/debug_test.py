@@ -21,6 +21,7 @@ try:
     print(socket.create_connection((sys.argv[1], 7000), timeout=float(sys.argv[2])).recv(99))
 except TimeoutError:
     print("no answer")"""
+N1 = "10.77.0.1"  # in a chroot, nodes have no host names
 CUT = "sleep: 1s, {fault: partition, isolate: n2, duration: 300ms}, sleep: 1s"
 
 
@@ -75,7 +76,7 @@ class Commands(DebugCase):
         stop = int(re.search(r'"mono_us":(\d+),"event":"fault_ended"', faults)[1]) / 1e6 - 0.01
         output = self.debug(
             7, "--at", f"{stop:.6f}", "--node", "n2", "--", "sh", "-c",
-            f"hostname; cat ticks; {ask_py} 127.0.0.1 60; {ask_py} 10.77.0.1 1; rm ticks; exit 7")
+            f"hostname; cat ticks; {ask_py} 127.0.0.1 60; {ask_py} {N1} 1; rm ticks; exit 7")
         shown = re.search(r"n2 (\d+) b'ticks (\d+)\\n' no answer", output)
         self.assertTrue(shown, output)
         kept, told = map(int, shown.groups())
@@ -126,7 +127,7 @@ class Stops(DebugCase):
     def test_time_moves_only_for_a_command_that_waits_for_a_server(self):
         self.record()
         self.assertNotIn("The nodes ran", self.debug(PASS, "--at", "0.7", "--", "sleep", "0.5"))
-        self.debug(PASS, "--at", "0.75", "--node", "n2", *ask("n1"), says=r"ticks 7.* until 0\.7")
+        self.debug(PASS, "--at", "0.75", "--node", "n2", *ask(N1), says=r"ticks 7.* until 0\.7")
 
     def test_a_node_that_is_down_or_paused_has_its_files(self):
         self.record("sleep: 1s, {fault: kill, target: n1}, {fault: pause, target: n2}, sleep: 1s")
@@ -259,7 +260,7 @@ class Unprivileged(DebugCase):
                           ).returncode != 0:
             self.skipTest("nobody cannot read the checkout, or gets no user namespace")
         self.as_nobody(SQUALL, "run", "--simulate", self.scenario(self.toy(), CUT))
-        for arguments, expected in ((["--stacks"], "serve_clients"), (ask("n1"), "ticks 7"),
+        for arguments, expected in ((["--stacks"], "serve_clients"), (ask(N1), "ticks 7"),
                                     (batch("break on_tick", "continue"), "count=8")):
             done = self.as_nobody(SQUALL, "debug", *Gdb.AT, *arguments)
             self.assertEqual(done.returncode, PASS, done.stdout)
