@@ -36,8 +36,12 @@ bool show_repetition(const Reruns& simulated, const scenario::Scenario& scenario
 // Returns whether a seed has been seen to repeat its run, or is sure to.
 bool show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& scenario) {
   InvestigationContext& inquiry = reruns.inquiry();
-  // The time of slow runs is better spent on smaller scenarios.
-  if (needs_guided_shrinking(reruns, scenario)) return show_repetition(reruns, scenario);
+  // The time of slow runs is better spent on smaller scenarios. Their one repetition counts as part
+  // of the search: it may outlast the share of measuring, and the later stages depend on it.
+  if (needs_guided_shrinking(reruns, scenario)) {
+    inquiry.begin(Stage::guided_search);
+    return show_repetition(reruns, scenario);
+  }
   if (reruns.is_simulated() && !reproduces(scenario, true)) {
     constexpr unsigned kRepeats = 4;
     if (const search::Rate own = reruns.with_own_seed(scenario, kRepeats); own.runs > 0)
