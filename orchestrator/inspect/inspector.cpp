@@ -113,6 +113,7 @@ void Inspector::signal(raft::NodeId node, const Process& process, int number) {
 }
 
 void Inspector::let_run(raft::NodeId node, raft::Duration time) {
+  // Real processes run by themselves, and the caller polls a file that gives no event.
   if (!is_simulated()) return std::this_thread::sleep_for(time);
   simulated_->expect_input(node);
   simulated_->run_unattended(simulated_->now() + time);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A server whose state shows the time: it counts ten ticks a second, keeps the count in the file
 // `ticks`, and tells it to each client of ADDRESS:7000.
+// Its sleeps are the behavior under test, and cost no real time in the simulator.
 //   ticker ADDRESS [spin]
 #include <atomic>
 #include <cstdlib>

@@ -18,7 +18,7 @@ bool is_plain_sleep(const Tree& step) {
   return step.children.size() == 1 && duration_from(text_at(step, "sleep")).has_value();
 }
 
-Tree sleep_for(Duration time) {
+Tree sleep_step(Duration time) {
   return tree_from(fmt::format("{{sleep: {}}}", scenario::duration_text(time)));
 }
 
@@ -109,7 +109,7 @@ Tree Draft::tree() const {
   const std::vector<Tree>& body = inner_steps_of(loop)->children;
   if (body.size() == 1 && is_plain_sleep(body.front())) {
     once.children.push_back(
-        sleep_for(rounds * duration_from(text_at(body.front(), "sleep")).value()));
+        sleep_step(rounds * duration_from(text_at(body.front(), "sleep")).value()));
   } else if (!body.empty()) {
     once.children.push_back(loop);
   }
@@ -164,7 +164,7 @@ Draft with_only(Draft draft, const std::vector<std::size_t>& motifs) {
 Draft in_plain_form(Draft draft) {
   constexpr Duration kShortestSleep{1000};
   for (Draft::Step& step : draft.steps) {
-    if (only_waits(step.tree)) step.tree = sleep_for(std::max(step.clue.took, kShortestSleep));
+    if (only_waits(step.tree)) step.tree = sleep_step(std::max(step.clue.took, kShortestSleep));
   }
   tidy(draft);
   for (Draft::Step& step : draft.steps)
@@ -205,8 +205,8 @@ void tidy(Draft& draft) {
       left.push_back(std::move(step));
       continue;
     }
-    left.back().tree = sleep_for(duration_from(text_at(left.back().tree, "sleep")).value() +
-                                 duration_from(text_at(step.tree, "sleep")).value());
+    left.back().tree = sleep_step(duration_from(text_at(left.back().tree, "sleep")).value() +
+                                  duration_from(text_at(step.tree, "sleep")).value());
   }
   draft.steps = std::move(left);
 }
