@@ -13,7 +13,9 @@ steps:
   - wait_for: {leader: one, is_not: first}
   - {fault: partition, id: second, shape: primaries}
   - wait_for: {leader: one, is_not: second}
-  - sleep: 1s
+  - sleep: 900ms
+  - name: the others make progress, however slow the machine is
+    repeat: {duration: 10s, steps: [sleep: 100ms], until: {acknowledged: {by: all, since: second, at_least: 30}}}
   - expect: {acknowledged: {by: first, since: first, at_most: 0}}
   - expect: {acknowledged: {by: second, since: second, at_most: 0}}
   - expect: {acknowledged: {by: all, since: second, at_least: 30}}
