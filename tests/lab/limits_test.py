@@ -3,7 +3,7 @@
 import re
 
 from course import lay_out
-from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, HERE as KINDS, PASS, Case
 from lab_test import LAB, LabCase
 from mistakes import MISTAKES
 
@@ -101,16 +101,6 @@ class ProgramLimits(ChangedRaft):
                     says="no time to try other seeds.* in 0 runs.* no time for a replay")
         shrunk, = self.folder.glob("runs/s/*/shrunk.yaml")
         self.assertNotIn("fails in", shrunk.read_text())
-
-
-@needs_namespaces
-class ServerLimits(Case):
-    def test_a_spinning_server_ends_the_suite(self):
-        kind = self.kind(speaks="ip", time_scale=1, ready={"text": "up"},
-                         command=["sh", "-c", "echo up; sleep 1; while :; do :; done"],
-                         driver=["sleep", "infinity"])
-        self.squall(HARNESS_ERROR, "run", "--simulate", self.scenario(kind, cluster="nodes: 1"),
-                    "--repeat", 3, says="0 of 1 passed.* other runs were left out")
 
 
 class LabLimits(LabCase):

@@ -97,6 +97,12 @@ class Limits(Operations):
                      says=r"thread \d+ \(sh\) .* SIGSTOP.* no verdict")
 
 
+class EndlessSpin(Operations):
+    def test_virtual_time_goes_on_beside_it(self):
+        spinning = self.toy_with(before="(while :; do :; done) & true")
+        self.simulate(PASS, spinning, "sleep: 300ms", "", "")
+
+
 class Chaos(ClockCase):
     def test_some_seeds_find_a_race_that_needs_starvation(self):
         for flaw in ("late_helper", "stall"):

@@ -9,8 +9,6 @@ namespace node {
 namespace {
 
 constexpr std::string_view kEndlessStep = "the program did not end its step";
-// The watchdog of the scheduler uses these words too.
-constexpr std::string_view kSpins = "It probably spins";
 
 }  // namespace
 
@@ -36,13 +34,13 @@ std::string StepWatchdog::complaint(const std::string& place) const {
                                 ? fmt::format("{} s of processor time", kLimit.count())
                                 : fmt::format("{} MiB of output", kMaxOutput >> 20);
   return fmt::format(
-      "{} within {}. {}{}, and virtual time passes only while a program waits. Run it on "
-      "processes, without --simulate",
-      kEndlessStep, limit, kSpins, place.empty() ? "" : " at " + place);
+      "{} within {}. It probably spins{}, and virtual time passes only while a program waits. Run "
+      "it on processes, without --simulate",
+      kEndlessStep, limit, place.empty() ? "" : " at " + place);
 }
 
 bool stops_virtual_time(std::string_view error) {
-  return error.find(kEndlessStep) != error.npos || error.find(kSpins) != error.npos;
+  return error.find(kEndlessStep) != error.npos;
 }
 
 }  // namespace node

@@ -35,8 +35,8 @@ class StepWatchdog {
   std::size_t output_ = 0;
 };
 
-// Whether this harness error says that a program, in lockstep or under the scheduler, keeps virtual
-// time from passing. Each further run would wait as long for the same error.
+// Whether this harness error says that a program in lockstep keeps virtual time from passing.
+// Each further run would wait as long for the same error.
 bool stops_virtual_time(std::string_view error);
 
 }  // namespace node
