@@ -4,6 +4,7 @@
 #include <atomic>
 #include <filesystem>
 
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -81,7 +82,9 @@ bool add_ticks(std::int64_t mark, TimerfdPlace& place,
     }
   }
   if (!file) return false;
-  ticks += number_of_timerfd(*file, "ticks:");
+  // Usually the earlier ticks were read, and poll() shows that faster than /proc.
+  pollfd unread{file->get(), POLLIN, 0};
+  if (::poll(&unread, 1, 0) != 0) ticks += number_of_timerfd(*file, "ticks:");
   checked(::ioctl(file->get(), kSetTicks, &ticks), "fire a timerfd");
   return true;
 }
