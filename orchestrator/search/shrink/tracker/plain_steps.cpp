@@ -91,7 +91,11 @@ class StepList {
   std::string action_of(const scenario::Step& step, const Tree& tree) {
     if (tree.find("fault")) return words_.fault(tree);
     if (tree.find("sleep")) return "wait " + text_at(tree, "sleep");
-    if (tree.find("restart")) return "start again any node that is down";
+    if (const auto* restart = std::get_if<scenario::RestartStep>(&step.action)) {
+      const std::string word = text_at(tree, "restart");
+      if (word == "all" || word == "down") return "start again any node that is down";
+      return fmt::format("start {} again, if down", words_.nodes(restart->target));
+    }
     if (const auto* wait = std::get_if<scenario::WaitForStep>(&step.action))
       return "wait until " + moment_of(*wait);
     if (const auto* heal = std::get_if<scenario::HealStep>(&step.action)) {

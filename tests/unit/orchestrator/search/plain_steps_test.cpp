@@ -30,6 +30,7 @@ steps:
         - heal: late
         - wait_for: {leader: one, is_not: old_2}
         - get: {key: k, at: old_2}
+        - restart: old_2
 )");
   EXPECT_EQ(plain_steps(scenario_of(tree).value(), tree),
             "1. Start a new cluster of 3 nodes, n1 to n3.\n"
@@ -52,6 +53,7 @@ steps:
             "    6. End the fault of step 5.2.\n"
             "    7. Wait until a node other than A leads.\n"
             "    8. As the client \"clerk\", read the key \"k\" on A.\n"
+            "    9. Start A again, if down.\n"
             "6. If nothing has failed yet: end all faults, start any node that is down, and read "
             "all data.\n");
 }
