@@ -41,6 +41,7 @@ foreach(class Variables KeptRuns SharedMemory Crashes Verify EscapedSpaces Shipp
 endforeach()
 squall_script_test(servers investigation_test RandomOffsets suite)
 squall_script_test(servers investigation_test MovedRun suite)
+squall_script_test(servers investigation_test Amplified all)
 foreach(class ShrinkAndConfirm Chapter)
   squall_script_test(servers investigation_test ${class} all PROCESSORS 2)
 endforeach()

@@ -125,6 +125,19 @@ class ShrinkAndConfirm(Installed):
 
 
 @needs_namespaces
+class Amplified(Case):
+    def test_a_correct_server_stays_live_under_all_that_the_shrinker_adds(self):
+        steps = ("{fault: delay, latency: 4ms, jitter: 3ms}, "
+                 "{fault: slow_disk, target: all, calls: sync, latency: 8ms}, "
+                 "wait_for: {leader: stable}, {fault: kill, target: leader, restart_after: 500ms}, "
+                 "sleep: 3s, heal: all")
+        scenario = self.scenario("etcd", steps, "workload: {clients: 32, rate: 1000}\n"
+                                                "checks: [liveness, convergence]")
+        self.squall(PASS, "run", "--simulate", scenario, "--seed", 1,
+                    says="pass liveness, convergence")
+
+
+@needs_namespaces
 class Chapter(Case):
     """The commands of docs/failures.md. SQUALL_FIXED_ETCD names an etcd of 3.5.30 or later."""
 

@@ -13,6 +13,7 @@ namespace search {
 namespace {
 
 constexpr unsigned kMaxRounds = 36;
+// A correct server must bear this load and the latencies below: see the test servers.Amplified.
 constexpr unsigned kMaxClients = 32;
 constexpr double kMaxRate = 1000;
 
