@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/guilty_node.h"
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/account.h"
@@ -18,35 +19,12 @@ using evidence::Where;
 // A crash is logged when the process has printed its last words and is gone.
 constexpr std::chrono::milliseconds kTimeToCrash{50};
 
-template <class Event>
-std::optional<Event> event_at(const std::filesystem::path& folder, Where line) {
-  std::optional<Event> found;
-  evidence::each_event<Event>(folder, line.file, [&](const Event& event) {
-    if (event.where.line == line.line) found = event;
-    return !found;
-  });
-  return found;
-}
-
-// No node if the line is about none.
-raft::NodeId node_of_line(const std::filesystem::path& folder, Where line) {
-  if (line.file > Where::kNodes) return raft::NodeId{line.file - Where::kNodes};
-  if (line.file == Where::kHistory)
-    return event_at<evidence::Operation>(folder, line).value_or(evidence::Operation{}).node;
-  const auto fault =
-      line.file == Where::kFaults ? event_at<evidence::FaultEvent>(folder, line) : std::nullopt;
-  const auto node_of = [](const auto& detail) {
-    if constexpr (requires { raft::NodeId{detail.node}; }) return raft::NodeId{detail.node};
-    return raft::NodeId{};
-  };
-  return fault ? std::visit(node_of, fault->detail) : raft::NodeId{};
-}
-
 squall::Result<Stop> before_line(const Recording& recording, Where line) {
   const std::string name = fmt::format("{}:{}", evidence::file_name(line.file), line.line);
   const auto times = evidence::times_of(recording.folder, {line});
   if (times.empty()) return squall::Error{fmt::format("the run has no line {}", name)};
-  return Stop{times.begin()->second, node_of_line(recording.folder, line), "just before " + name};
+  return Stop{times.begin()->second, evidence::node_of_line(recording.folder, line),
+              "just before " + name};
 }
 
 // A process that crashes right after its start must be up.
@@ -71,11 +49,7 @@ Stop before_violation(const Recording& recording) {
   if (!check->lines.empty()) {
     if (const auto first = before_line(recording, check->lines.front())) stop = *first;
   }
-  if (stop.node == raft::NodeId{} && !check->involved.empty())
-    stop.node = check->involved.front().node;
-  for (const Where line : check->lines) {
-    if (stop.node == raft::NodeId{}) stop.node = node_of_line(recording.folder, line);
-  }
+  stop.node = checks::guilty_node(recording.folder, *check);
   if (check->name == "no_crash") stop.at = time_before_crash(recording, stop);
   if (stop.at > recording.length) stop = {recording.length, stop.node, "the end of the run"};
   stop.reason += fmt::format(" ({})", check->broken.empty() ? check->name : check->broken[0].rule);

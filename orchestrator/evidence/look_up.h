@@ -25,6 +25,9 @@ raft::Time start_of(const std::filesystem::path& folder);
 // RunStarted::offers() of the run; all evidence if that line cannot be read.
 unsigned offers_of(const std::filesystem::path& folder);
 
+// The node that a line is about; NodeId{} if there is none.
+raft::NodeId node_of_line(const std::filesystem::path& folder, Where line);
+
 // The times of these lines, measured from the run's first event. A line that can't be read is
 // missing. Reads each file once, up to the last of its lines.
 std::map<Where, raft::Duration> times_of(const std::filesystem::path& folder,

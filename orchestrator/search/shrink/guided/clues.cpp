@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "orchestrator/checks/guilty_node.h"
 #include "orchestrator/evidence/look_up.h"
 
 namespace search {
@@ -101,30 +102,9 @@ class StepTimeline {
 
 }  // namespace
 
-raft::NodeId guilty_node(const std::filesystem::path& folder, const checks::CheckResult& failed) {
-  using evidence::Where;
-  raft::NodeId guilty = failed.involved.empty() ? raft::NodeId{} : failed.involved.front().node;
-  if (failed.lines.empty()) return guilty;
-  const Where first = failed.lines.front();
-  if (first.file > Where::kNodes) return raft::NodeId{first.file - Where::kNodes};
-  if (first.file == Where::kHistory) {
-    evidence::each_event<evidence::Operation>(folder, first.file, [&](const auto& operation) {
-      if (operation.where == first && operation.node != raft::NodeId{}) guilty = operation.node;
-      return operation.where < first;
-    });
-  } else if (first.file == Where::kFaults) {
-    evidence::each_event<evidence::FaultEvent>(folder, first.file, [&](const auto& event) {
-      const auto* exited = std::get_if<evidence::NodeExited>(&event.detail);
-      if (event.where == first && exited != nullptr) guilty = exited->node;
-      return event.where < first;
-    });
-  }
-  return guilty;
-}
-
 Clues read_clues(const std::filesystem::path& folder, const scenario::Scenario& scenario,
                  const checks::CheckResult& failed) {
-  StepTimeline timeline(scenario, failed, guilty_node(folder, failed));
+  StepTimeline timeline(scenario, failed, checks::guilty_node(folder, failed));
   evidence::each_event<evidence::FaultEvent>(folder, evidence::Where::kFaults,
                                              [&](const auto& event) {
                                                timeline.on_fault(event);

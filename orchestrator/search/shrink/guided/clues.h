@@ -31,9 +31,6 @@ struct Clues {
   std::vector<std::uint64_t> random_offsets{};  // see run::RunContext; empty if unknown
 };
 
-// The node that the first wrong line is about; NodeId{} if there is none.
-raft::NodeId guilty_node(const std::filesystem::path& folder, const checks::CheckResult& failed);
-
 // `folder` holds a run of the scenario, and `failed` is one of its checks.
 Clues read_clues(const std::filesystem::path& folder, const scenario::Scenario& scenario,
                  const checks::CheckResult& failed);

@@ -6,12 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/guilty_node.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
-#include "orchestrator/search/shrink/guided/clues.h"
 
 namespace search {
 namespace {
@@ -28,7 +28,7 @@ class LinePicker final : public evidence::Observer {
       : proof_(failed.lines),
         start_(evidence::start_of(folder)),
         offers_(evidence::offers_of(folder)),
-        guilty_(guilty_node(folder, failed)) {
+        guilty_(checks::guilty_node(folder, failed)) {
     const auto times = evidence::times_of(folder, proof_);
     if (!times.empty()) violation_ = start_;
     for (const auto& [line, since_start] : times)
