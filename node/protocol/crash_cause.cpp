@@ -38,12 +38,18 @@ bool has_part(std::string_view line, std::string_view part) {
 }
 
 // A Java server catches the exception, prints it, and then logs that it exits. That last line is
-// the same for all its crashes.
+// the same for all its crashes. The cause must not depend on the log level, so verbose lines in
+// between are skipped.
 Lines lines_up_to_crash(std::string_view text) {
   Lines lines = lines_with_text(text);
-  if (lines.size() > 1 && begins_with_any(lines[lines.size() - 2], {"\tat ", "\t... "}) &&
-      !lines.back().starts_with('\t') && has_part(lines.back(), "Exiting "))
-    lines.pop_back();
+  if (lines.empty() || lines.back().starts_with('\t') || !has_part(lines.back(), "Exiting "))
+    return lines;
+  const auto is_verbose = [](std::string_view line) {
+    return has_part(line, "INFO ") || has_part(line, "DEBUG ") || has_part(line, "TRACE ");
+  };
+  const auto last = std::find_if_not(lines.rbegin() + 1, lines.rend(), is_verbose);
+  if (last != lines.rend() && begins_with_any(*last, {"\tat ", "\t... "}))
+    lines.erase(last.base(), lines.end());
   return lines;
 }
 

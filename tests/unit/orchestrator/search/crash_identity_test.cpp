@@ -75,6 +75,15 @@ TEST(CrashIdentity, of_java_is_the_exception_although_a_line_on_the_exit_follows
             "a.Outer: cannot run; Caused by: a.Inner: no snapshot, at B.java:2");
 }
 
+TEST(CrashIdentity, of_java_is_the_same_at_each_log_level) {
+  const auto with = [](const std::string& lines) {
+    return identity_of_output("a.Outer: cannot run\n\tat A.f(A.java:1)\n" + lines +
+                              "ERROR ServiceUtils - Exiting JVM with code 1\n");
+  };
+  EXPECT_EQ(with("INFO Audit - disabled\n12:00 [main] DEBUG Peer - closed\n"), with(""));
+  EXPECT_NE(with("ERROR Peer - another problem\n"), with(""));
+}
+
 TEST(CrashIdentity, of_a_bare_end_is_not_the_last_line_of_the_log) {
   EXPECT_EQ(identity_of_output("became follower\n", SIGSEGV), "signal 11");
   EXPECT_EQ(identity_of_output(""), "exit code 2");
