@@ -13,6 +13,7 @@
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/scenario/check_names.h"
+#include "raft/assert.h"
 
 namespace checks {
 namespace {
@@ -93,6 +94,7 @@ constexpr Maker kMandatory[] = {
 }  // namespace
 
 CheckResult Check::finish(std::string name, const Ending& ending) {
+  RAFT_ASSERT(run_ != nullptr);
   Findings findings = conclude(ending);
   findings.violations.insert(findings.violations.begin(),
                              std::make_move_iterator(violations_.begin()),

@@ -15,7 +15,9 @@ using Fate = evidence::MessageEvent::Fate;
 class Conservation : public testing::Test {
  protected:
   static bool holds(const Lines& lines) {
+    const replay::Replay run;
     const auto check = checks::conservation();
+    check->attach(run);
     for (const evidence::NetworkEvent& line : lines)
       check->on_network(line);
     return check->finish("conservation", {}).verdict == checks::Verdict::pass;
