@@ -80,11 +80,12 @@ class Waits(ClockCase):
 
 class ClockFaults(ClockCase):
     def test_waits_follow_a_clock_that_leaps_while_they_last(self):
-        # A wait that begins after a leap needs the next one.
+        # A wait that begins after a leap needs the next one. The last one meets a serving node.
         leaps = ("mark: begun, repeat: {times: 100, "
                  "until: {acknowledged: {by: all, since: begun, at_least: 1}}, steps: ["
                  "{fault: clock, target: n1, skew: 1h, duration: 100ms}, sleep: 200ms, "
-                 "get: {key: k1, retry: false, may_fail: true}]}")
+                 "get: {key: k1, retry: false, may_fail: true}]}, "
+                 "{fault: clock, target: n1, skew: 1h}, sleep: 100ms")
         for cluster in ([], ["--simulate"]):
             with self.subTest(cluster):
                 self.squall(PASS, "run", *cluster, self.waiting("3500", first=leaps))

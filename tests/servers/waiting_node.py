@@ -54,32 +54,25 @@ def until_a_date():
     assert LIBC.clock_nanosleep(time.CLOCK_REALTIME, 1, date, None) == 0
 
 
-def in_a_child(work):
+def await_alarm_in_a_child(arm):
     child = os.fork()
     if child == 0:
-        work()
-        os._exit(0)
-    assert os.waitpid(child, 0) == (child, 0)
-
-
-def alarm():
-    signal.signal(signal.SIGALRM, lambda *_: os._exit(0))
-    signal.alarm(SECONDS)
-    time.sleep(2 * SECONDS)
-    os._exit(1)
+        # Python would not run its own handler for a signal that comes just before the sleep.
+        LIBC.signal(signal.SIGALRM, LIBC._exit)
+        arm()
+        time.sleep(2 * SECONDS)
+        os._exit(1)
+    assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == signal.SIGALRM
 
 
 def posix_timer():
     timer = ctypes.c_void_p()
-    signal.signal(signal.SIGALRM, lambda *_: os._exit(0))
     assert LIBC.timer_create(time.CLOCK_MONOTONIC, None, ctypes.byref(timer)) == 0
     assert LIBC.timer_settime(timer, 0, struct.pack("4q", 0, 0, SECONDS, 0), None) == 0
-    time.sleep(2 * SECONDS)
-    os._exit(1)
 
 
 WAITS = {
-    "timer": lambda: in_a_child(posix_timer),
+    "timer": lambda: await_alarm_in_a_child(posix_timer),
     "sleep": lambda: time.sleep(SECONDS),
     "futex": lambda: threading.Event().wait(SECONDS),
     "select": lambda: select.select([silent_pipe()], [], [], SECONDS),
@@ -88,7 +81,7 @@ WAITS = {
     "timerfd": timerfd,
     "date": until_a_date,
     "sigtimedwait": lambda: signal.sigtimedwait([signal.SIGUSR2], SECONDS),
-    "alarm": lambda: in_a_child(alarm),
+    "alarm": lambda: await_alarm_in_a_child(lambda: signal.alarm(SECONDS)),
     "shell": lambda: subprocess.run(["sh", "-c", f"sleep {SECONDS} & wait"], check=True),
 }
 

@@ -103,9 +103,10 @@ std::optional<Answer> HeldCalls::wake_futexes(const TimedCall& call) {
       return std::nullopt;
   }
   const auto woken = static_cast<std::int64_t>(wake_futex(futex, most));
-  // In real time, a process outside this supervisor's reach may wait for a shared futex.
-  const bool has_more =
-      kernel_may_wait_on(futex) || (call.use == ClockUse::real_time && process == Futex::kShared);
+  // In real time, a process outside this supervisor's reach may wait for a shared futex. So may
+  // a child of vfork for a private one, on a kernel without kcmp(2).
+  const bool has_more = kernel_may_wait_on(futex) || (call.use == ClockUse::real_time &&
+                                                      (process == Futex::kShared || woken == 0));
   return has_more && (process == Futex::kShared || std::cmp_less(woken, most)) ? Answer::pass()
                                                                                : result_of(woken);
 }

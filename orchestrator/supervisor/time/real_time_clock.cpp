@@ -3,6 +3,10 @@
 
 #include <algorithm>
 
+#include <linux/kcmp.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include "node/process/proc_fs.h"
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
@@ -27,6 +31,12 @@ std::optional<node::FileId> id_of_path(const std::string& path) {
 
 raft::Time in_microseconds(Nanos time) {
   return std::chrono::ceil<raft::Time>(time);
+}
+
+// A child of vfork runs in its parent's address space, and so has the same private futexes.
+pid_t memory_of(const Caller& caller) {
+  const bool is_shared = ::syscall(SYS_kcmp, caller.thread(), caller.parent(), KCMP_VM, 0, 0) == 0;
+  return is_shared ? memory_of(Caller(caller.parent())) : caller.process();
 }
 
 bool sends_signal(Syscall call) {
@@ -91,7 +101,7 @@ const RealTimeClock::Thread& RealTimeClock::thread_of(const Caller& caller) {
   if (with_signalfd_.contains(caller.parent()) &&
       program == id_of_path("/proc/" + std::to_string(caller.parent()) + "/exe"))
     with_signalfd_.insert(caller.process());
-  return threads_[caller.thread()] = {caller.process(), program == host_};
+  return threads_[caller.thread()] = {caller.process(), memory_of(caller), program == host_};
 }
 
 // A child of a fork may have made no trapped call yet.
@@ -166,7 +176,8 @@ std::optional<Answer> RealTimeClock::attempt(Waiting& waiting) try {
                        thread.process,
                        ClockUse::real_time,
                        clock_.page.read(),
-                       waiting.rule->handler};
+                       waiting.rule->handler,
+                       thread.memory};
   Served served = clock_.serve(call);
   if (const auto* answer = std::get_if<Answer>(&served)) return *answer;
   auto& blocking = std::get<Blocking>(served);

@@ -37,6 +37,7 @@ class RealTimeClock {
  private:
   struct Thread {
     pid_t process = 0;
+    pid_t memory = 0;  // as in TimedCall
     bool is_of_host = false;
   };
   struct Waiting {

@@ -2,10 +2,12 @@
 // Children, signals, locks and queues.
 #include <array>
 #include <atomic>
+#include <vector>
 
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <pthread.h>
+#include <sched.h>
 #include <semaphore.h>
 #include <sys/epoll.h>
 #include <sys/file.h>
@@ -96,6 +98,34 @@ BEHAVIOUR(futex_wake_counts_waiters) {
       [&] { CHECK(::syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &limit) == 0); });
   while (::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, 5) != 1)
     std::this_thread::sleep_for(1ms);
+}
+
+// glibc's sigaction() takes such a lock, which a child of vfork shares with its parent's threads.
+BEHAVIOUR(child_of_vfork_shares_private_futexes) {
+  static int word = 0;
+  static const timespec* limit = nullptr;
+  const auto wait = [](void*) {
+    return static_cast<int>(::syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, limit));
+  };
+  const auto wake = [](void*) {
+    while (::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, 1) != 1)
+      ::poll(nullptr, 0, 1);
+    return 0;
+  };
+  const auto in_child_of_vfork = [](int (*work)(void*)) {
+    std::vector<char> stack(1 << 18);
+    return end_of(
+        ::clone(work, stack.data() + stack.size(), CLONE_VM | CLONE_VFORK | SIGCHLD, nullptr));
+  };
+  static constexpr timespec kLong{1000, 0};
+  for (const timespec* const timeout : {static_cast<const timespec*>(nullptr), &kLong}) {
+    limit = timeout;
+    std::jthread waker(wake, nullptr);
+    CHECK(in_child_of_vfork(wait) == 0);
+    waker.join();
+    const std::jthread waiter([&] { CHECK(wait(nullptr) == 0); });
+    CHECK(in_child_of_vfork(wake) == 0);
+  }
 }
 
 BEHAVIOUR(signalfd_tells_the_origin) {
