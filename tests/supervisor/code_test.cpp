@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "orchestrator/supervisor/code/instruction.h"
+#include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/code/tsc_sites.h"
 
 #ifdef __x86_64__
@@ -78,6 +79,20 @@ TEST(TscSites, a_truncated_file_has_none) {
   for (const std::size_t size :
        {std::size_t{0}, std::size_t{40}, std::size_t{4096}, elf.size() / 2})
     EXPECT_THAT(functions_of(std::string_view(elf).substr(0, size)), testing::IsEmpty());
+}
+
+TEST(FreeAddress, is_in_a_gap_that_a_jump_reaches) {
+  const CodeMapping code{0x7000'0000'0000, 0x7000'0000'1000, 0, 2, "/lib.so"};
+  const auto among = [&](const std::string& below, const std::string& above = "") {
+    return free_address_near(below + "700000000000-700000001000 r-xp 0 0:1 2 /lib.so\n" + above +
+                                 "710000000000-710000001000 rw-p 0 0:0 0 [stack]\n",
+                             code, 5000);
+  };
+  const std::string far_below = "600000000000-700000000000 ---p 0 0:0 0\n";
+  EXPECT_EQ(among(""), 0x6fff'f000'0000);
+  EXPECT_EQ(among("6fffe8000000-700000000000 ---p 0 0:0 0\n"), 0x6fff'e7ff'e000);
+  EXPECT_EQ(among(far_below, "700000002000-700000005000 ---p 0 0:0 0\n"), 0x7000'0000'5000);
+  EXPECT_EQ(among(far_below, "700000001000-700080000000 ---p 0 0:0 0\n"), std::nullopt);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include "orchestrator/supervisor/code/process_code.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cinttypes>
 #include <cstdio>
 #include <cstring>
@@ -29,6 +30,34 @@ std::vector<CodeMapping> code_mappings(const Caller& caller) {
     mappings.push_back(std::move(mapping));
   }
   return mappings;
+}
+
+std::optional<std::uint64_t> free_address_near(std::string_view maps, const CodeMapping& mapping,
+                                               std::uint64_t size) {
+  constexpr std::uint64_t kPage = 1 << 12;
+  constexpr std::uint64_t kMinAddress = 1 << 16;  // the usual vm.mmap_min_addr
+  constexpr std::uint64_t kReach = INT32_MAX;
+  // Below the mapping, the new one is not in the way of the heap.
+  constexpr std::uint64_t kDistance = 1 << 28;
+  const std::uint64_t wanted =
+      (mapping.from > 2 * kDistance ? mapping.from - kDistance : mapping.from / 2) / kPage * kPage;
+  const auto miss = [wanted](std::uint64_t at) { return at > wanted ? at - wanted : wanted - at; };
+  size = (size + kPage - 1) / kPage * kPage;
+  std::optional<std::uint64_t> best;
+  for (std::uint64_t gap = kMinAddress; !maps.empty();) {
+    std::uint64_t from = 0;
+    std::uint64_t to = 0;
+    const char* const end = maps.data() + maps.size();
+    std::from_chars(std::from_chars(maps.data(), end, from, 16).ptr + 1, end, to, 16);
+    if (from >= gap + size) {
+      const std::uint64_t at = std::clamp(wanted, gap, from - size);
+      const bool reaches = std::max(at + size, mapping.to) - std::min(at, mapping.from) < kReach;
+      if (reaches && (!best || miss(at) < miss(*best))) best = at;
+    }
+    gap = std::max(gap, to);
+    maps.remove_prefix(std::min(maps.find('\n'), maps.size() - 1) + 1);
+  }
+  return best;
 }
 
 ProcessCode::ProcessCode(const Caller& caller) : caller_(caller) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ struct CodeMapping {
   std::string path;
 };
 std::vector<CodeMapping> code_mappings(const Caller& caller);
+
+// An unmapped address for `size` bytes that 32-bit jumps can reach from all of `mapping`, and back.
+// `maps` is the text of /proc/PID/maps.
+std::optional<std::uint64_t> free_address_near(std::string_view maps, const CodeMapping& mapping,
+                                               std::uint64_t size);
 
 // As an instruction has it.
 template <class Value>

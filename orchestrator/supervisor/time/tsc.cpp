@@ -6,6 +6,7 @@
 #include <cstring>
 #include <map>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include <fmt/format.h>
@@ -135,26 +136,41 @@ class Trampolines {
   std::string code_;
 };
 
-// A jump reaches 2 GB. Below the mapping, the new one is not in the way of the heap.
 std::optional<std::uint64_t> map_near(Tracee& tracee, const CodeMapping& mapping,
                                       std::size_t size) {
-  constexpr std::uint64_t kDistance = 1 << 28;
-  constexpr std::uint64_t kReach = 1 << 30;
-  const std::uint64_t hint =
-      mapping.from > 2 * kDistance ? mapping.from - kDistance : mapping.from / 2;
-  const std::int64_t mapped = tracee.call(
-      SYS_mmap, {hint, size, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, ~0ULL, 0});
-  if (mapped < 0) return std::nullopt;
-  const auto address = static_cast<std::uint64_t>(mapped);
-  if (std::max(address + size, mapping.to) - std::min(address, mapping.from) < kReach)
-    return address;
-  tracee.call(SYS_munmap, {address, size});
-  return std::nullopt;
+  const std::optional<std::uint64_t> address =
+      free_address_near(Caller(tracee.tid()).text_of("maps"), mapping, size);
+  if (!address) return std::nullopt;
+  const std::int64_t mapped =
+      tracee.call(SYS_mmap, {*address, size, PROT_READ | PROT_EXEC,
+                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, ~0ULL, 0});
+  return mapped < 0 ? std::nullopt : address;
 }
+
+// Mappings that got no trampolines. Each attempt restarts the thread's syscall, which would lead to
+// the next attempt.
+class Unpatchable {
+ public:
+  bool has(const Caller& caller, const CodeMapping& mapping) {
+    const std::lock_guard lock(mutex_);
+    return !mappings_.empty() && mappings_.contains({caller.process(), mapping.from});
+  }
+
+  void add(const Caller& caller, const CodeMapping& mapping) {
+    proxy::diagnostics::info(fmt::format("rdtsc reads the real clock in {:?}", mapping.path));
+    const std::lock_guard lock(mutex_);
+    mappings_.emplace(caller.process(), mapping.from);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::set<std::pair<pid_t, std::uint64_t>> mappings_;
+};
 
 }  // namespace
 
 void replace_tsc_reads(const Caller& caller, ClockUse use, const std::function<Tracee*()>& stop) {
+  static Unpatchable unpatchable;
   for (const CodeMapping& mapping : code_mappings(caller)) {
     const std::vector<TscSite>& sites = sites_of(caller, mapping);
     const auto address_of = [&](const TscSite& site) {
@@ -166,11 +182,15 @@ void replace_tsc_reads(const Caller& caller, ClockUse use, const std::function<T
     if (sites.empty() || !std::ranges::all_of(sites, is_mapped)) continue;
     std::string first(sites.front().code.size(), '\0');
     caller.read(address_of(sites.front()), first.data(), first.size());
-    Tracee* const tracee = first == sites.front().code ? stop() : nullptr;
+    if (first != sites.front().code || unpatchable.has(caller, mapping)) continue;
+    Tracee* const tracee = stop();
     if (tracee == nullptr) continue;
     const ProcessCode code(caller);
     const auto address = map_near(*tracee, mapping, Trampolines::size_for(sites.size()));
-    if (!address) continue;
+    if (!address) {
+      unpatchable.add(caller, mapping);
+      continue;
+    }
     Trampolines trampolines(*address, clock_function_of(caller), ticks_per_nanosecond(use));
     std::vector<std::string> jumps;
     jumps.reserve(sites.size());

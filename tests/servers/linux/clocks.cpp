@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <sys/epoll.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -141,6 +142,19 @@ BEHAVIOUR(adjtimex_reads_the_clock) {
   timex state{};
   CHECK(::adjtimex(&state) >= 0 && state.time.tv_sec >= before &&
         state.time.tv_sec <= std::time(nullptr) + 1);
+}
+
+// As a library that Erlang loads between its large reservations. This program contains rdtsc.
+BEHAVIOUR(code_with_rdtsc_loads_far_from_any_free_page) {
+  constexpr std::size_t kHalf = std::size_t{3} << 30;
+  auto* const reserved = static_cast<char*>(
+      ::mmap(nullptr, 2 * kHalf, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
+  CHECK(reserved != MAP_FAILED);
+  const int file = ::open("/proc/self/exe", O_RDONLY);
+  const auto size = static_cast<std::size_t>(::lseek(file, 0, SEEK_END));
+  CHECK(::mmap(reserved + kHalf, size, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, file, 0) !=
+        MAP_FAILED);
+  CHECK(::mprotect(reserved, 1, PROT_READ) == 0);  // the loader's last step
 }
 
 // Each reading of the counter lies between two of the clock, so a stall cannot fail it.
