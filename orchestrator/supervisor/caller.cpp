@@ -11,6 +11,7 @@
 
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <linux/openat2.h>
 #include <sys/resource.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
@@ -51,6 +52,20 @@ bool take_name(std::string& rest, Place& place) {
   rest.erase(0, place.name.size());
   place.ends_in_slash = !rest.empty();
   return rest.find_first_not_of('/') == std::string::npos;
+}
+
+// Enters all folders before the last name with one syscall, unless there is a link, a ".." or an
+// error on the way.
+void enter_plain_folders(std::string& rest, Place& place) {
+  const std::size_t first = rest.find_first_not_of('/');
+  const std::size_t last = rest.rfind('/', rest.find_last_not_of('/'));
+  if (last == std::string::npos || last < first || rest.find("..") < last) return;
+  const open_how how{O_PATH | O_DIRECTORY | O_CLOEXEC, 0, RESOLVE_NO_SYMLINKS};
+  const long folder = ::syscall(SYS_openat2, place.folder.value().get(),
+                                rest.substr(first, last - first).c_str(), &how, sizeof how);
+  if (folder < 0) return;
+  place.folder = Handle(static_cast<int>(folder));
+  rest.erase(0, last);
 }
 
 }  // namespace
@@ -299,8 +314,12 @@ std::optional<Handle> Caller::look_up(const Handle& folder, const std::string& n
   return Handle::find(folder.get(), name, O_NOFOLLOW);
 }
 
-// It resolves one component at a time, because the kernel would take /proc/self for the supervisor.
+// It resolves links one at a time, because the kernel would take /proc/self for the supervisor.
 Place Caller::walk(Place place, std::string rest, bool follows) const {
+  {
+    const ActingAs caller(identity());
+    enter_plain_folders(rest, place);
+  }
   for (int links = 0; place.folder;) {
     const bool is_last = take_name(rest, place);
     place.file = look_up(*place.folder, place.name);
