@@ -102,6 +102,12 @@ class EndlessSpin(Operations):
         spinning = self.toy_with(before="(while :; do :; done) & true")
         self.simulate(PASS, spinning, "sleep: 300ms", "", "")
 
+    def test_it_still_gets_turns(self):
+        spinning = self.toy_with(before="(trap 'echo has $((6 * 7)) turns; exit' USR1; "
+                                        "while :; do :; done) & (sleep 0.1; kill -USR1 $!) & true")
+        self.simulate(PASS, spinning, "sleep: 300ms", "", "")
+        self.assertIn("has 42 turns", (self.folder / "runs/latest/nodes/n1.jsonl").read_text())
+
 
 class Chaos(ClockCase):
     def test_some_seeds_find_a_race_that_needs_starvation(self):
