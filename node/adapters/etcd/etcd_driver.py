@@ -4,9 +4,9 @@ import gc
 import sys
 
 if __name__ == "__main__":
-    # It starts anew with its server, so imports count. A copy that needs TLS must drop this.
-    sys.modules["ssl"] = None  # type: ignore[assignment]
     gc.disable()  # until serve()
+    # A copy that needs more of asyncio, such as TLS, must drop this.
+    sys.modules["asyncio"] = __import__("lean_asyncio")
 
 import asyncio
 import base64

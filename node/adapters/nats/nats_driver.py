@@ -14,9 +14,9 @@ import gc
 import sys
 
 if __name__ == "__main__":
-    # It starts anew with its server, so imports count. A copy that needs TLS must drop this.
-    sys.modules["ssl"] = None  # type: ignore[assignment]
     gc.disable()  # until serve()
+    # A copy that needs more of asyncio, such as TLS, must drop this.
+    sys.modules["asyncio"] = __import__("lean_asyncio")
 
 import asyncio
 import base64
@@ -24,7 +24,6 @@ import contextlib
 import json
 import time
 from collections.abc import AsyncGenerator
-from pathlib import Path
 
 from nats_client import Client
 from nats_store import stored_messages
@@ -223,7 +222,7 @@ class Nats(Driver):
         """From the files, since another replica may answer a direct get unnoticed. They count only
         as far as the server has them loaded."""
         loaded = [stream["state"]["last_seq"] for stream in await self.local_streams()]
-        messages = stored_messages(Path(sys.argv[1], "jetstream/$G/streams", STREAM, "msgs"))
+        messages = stored_messages(f"{sys.argv[1]}/jetstream/$G/streams/{STREAM}/msgs")
         last = min(max(loaded, default=0), max(messages, default=0))
         if last == 0 or last < (position or 0):
             raise Failure(NO_EFFECT, "the replica lacks that position")

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads the message blocks of a JetStream file store, without encryption or compression."""
+import os
 import struct
 from collections.abc import Iterator
-from pathlib import Path
 
 Content = tuple[bytes, bytes]  # the subject and payload of a message
 
@@ -29,8 +29,11 @@ def records_of(block: bytes) -> Iterator[tuple[int, Content]]:
         start = end
 
 
-def stored_messages(folder: Path) -> dict[int, Content]:
+def stored_messages(folder: str) -> dict[int, Content]:
     """By sequence number."""
-    blocks = sorted(folder.glob("*.blk"), key=lambda path: int(path.stem))
-    return {sequence: content for path in blocks
-            for sequence, content in records_of(path.read_bytes())}
+    names = os.listdir(folder) if os.path.isdir(folder) else []
+    messages: dict[int, Content] = {}
+    for number in sorted(int(name[:-4]) for name in names if name.endswith(".blk")):
+        with open(f"{folder}/{number}.blk", "rb", buffering=0) as block:
+            messages.update(records_of(block.read()))
+    return messages

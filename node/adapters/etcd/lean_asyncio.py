@@ -1,0 +1,1 @@
+../lean_asyncio.py
