@@ -113,11 +113,10 @@ std::optional<InsideFile> Call::file_inside(int fd) const {
   if (!status || !(S_ISREG(status->st_mode) || S_ISDIR(status->st_mode))) return std::nullopt;
   std::optional<std::string> path = path_inside(id_of(*status), caller.path_of(fd));
   if (!path) return std::nullopt;
-  std::optional<Handle> file = caller.fetch(fd);
+  const SharedOpenFile file = caller.open_file(fd);
   if (!file) return std::nullopt;
-  if (file->id() != id_of(*status)) return file_inside(fd);  // another thread has replaced it
-  const int flags = checked(::fcntl(file->get(), F_GETFL), "fcntl");
-  return InsideFile{std::move(*file), std::move(*path), flags};
+  if (file->handle.id() != id_of(*status)) return file_inside(fd);  // another thread replaced it
+  return InsideFile{file->handle.with_status(*status), std::move(*path), file->flags};
 }
 
 std::optional<InsideFile> Call::writable_inside(int fd) const {

@@ -20,8 +20,15 @@ std::string link_text(int folder, const std::string& name) {
   return length < 0 ? std::string() : std::string(text, static_cast<std::size_t>(length));
 }
 
-Handle::Handle(int fd, const std::string& detail) : descriptor_(fd, detail) {
+Handle::Handle(int fd, const std::string& detail)
+    : descriptor_(std::make_shared<proxy::Descriptor>(fd, detail)) {
   status_ = status_now();
+}
+
+Handle Handle::with_status(const FileStatus& status) const {
+  Handle copy = *this;
+  copy.status_ = status;
+  return copy;
 }
 
 std::optional<Handle> Handle::find(int folder, const std::string& path, int flags) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cerrno>
+#include <memory>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -35,7 +36,10 @@ class Handle {
   // nothing, with errno, if the path is at fault, and throws if this process is.
   static std::optional<Handle> find(int folder, const std::string& path, int flags = 0);
 
-  int get() const { return descriptor_.get(); }
+  // It shares the descriptor. `status` is a newer one of the same file.
+  Handle with_status(const FileStatus& status) const;
+
+  int get() const { return descriptor_->get(); }
   // As it was when the handle was made.
   const FileStatus& status() const { return status_; }
   FileStatus status_now() const;
@@ -50,7 +54,7 @@ class Handle {
   std::string path() const;
 
  private:
-  proxy::Descriptor descriptor_;
+  std::shared_ptr<const proxy::Descriptor> descriptor_;
   FileStatus status_{};
 };
 

@@ -21,6 +21,14 @@ std::uint32_t from_hex(std::string_view digits) {
   return number;
 }
 
+std::string address_text(int family, const void* bytes) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  ::inet_ntop(family, bytes, text.data(), text.size());
+  std::string address = text.data();
+  if (address.starts_with("::ffff:")) address.erase(0, 7);  // Java listens on IPv4 in this way
+  return address.find(':') == std::string::npos ? address : '[' + address + ']';
+}
+
 }  // namespace
 
 // "0: 0100007F:094B 00000000:0000 0A ...": an address is words in host byte order.
@@ -34,12 +42,15 @@ std::optional<Listener> parse_listener(const std::string& line) {
   std::array<std::uint32_t, 4> words{};
   for (std::size_t i = 0; i < colon / 8; ++i)
     words[i] = from_hex(local.substr(i * 8, 8));
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  ::inet_ntop(colon == 8 ? AF_INET : AF_INET6, words.data(), text.data(), text.size());
-  std::string address = text.data();
-  if (address.starts_with("::ffff:")) address.erase(0, 7);  // Java listens on IPv4 in this way
-  if (address.find(':') != std::string::npos) address = '[' + address + ']';
-  return Listener{address, static_cast<std::uint16_t>(from_hex(local.substr(colon + 1)))};
+  return Listener{address_text(colon == 8 ? AF_INET : AF_INET6, words.data()),
+                  static_cast<std::uint16_t>(from_hex(local.substr(colon + 1)))};
+}
+
+Listener listener_at(const sockaddr_in6& address) {
+  const void* const bytes = address.sin6_family == AF_INET
+                                ? &reinterpret_cast<const sockaddr_in&>(address).sin_addr
+                                : static_cast<const void*>(&address.sin6_addr);
+  return {address_text(address.sin6_family, bytes), ntohs(address.sin6_port)};
 }
 
 PortState state_of_port(const std::vector<Listener>& listeners, raft::NodeId node,

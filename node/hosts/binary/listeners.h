@@ -11,6 +11,8 @@
 
 #include "raft/types.h"
 
+struct sockaddr_in6;
+
 namespace node {
 
 struct Listener {
@@ -21,6 +23,8 @@ struct Listener {
 
 // Nothing for the header line, and for a socket that does not listen.
 std::optional<Listener> parse_listener(const std::string& line);
+// `address` may also hold a sockaddr_in.
+Listener listener_at(const sockaddr_in6& address);
 
 enum class PortState : std::uint8_t { closed, on_other_address, open };
 PortState state_of_port(const std::vector<Listener>& listeners, raft::NodeId node,

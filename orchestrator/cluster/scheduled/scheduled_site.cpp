@@ -101,10 +101,16 @@ std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*no
 }
 
 std::vector<node::Listener> ScheduledSite::listeners() const {
-  // The kernel visits its whole table of connections for this.
-  if (const std::uint64_t now = supervisor_.listener_changes();
-      std::exchange(listener_changes_, now) != now)
+  const std::uint64_t now = supervisor_.listener_changes();
+  if (std::exchange(listener_changes_, now) == now) return listeners_;
+  listeners_.clear();
+  if (const std::optional<std::vector<sockaddr_in6>> known = supervisor_.listeners()) {
+    for (const sockaddr_in6& address : *known)
+      listeners_.push_back(node::listener_at(address));
+  } else {
+    // This takes milliseconds, since the kernel visits its whole table of connections.
     listeners_ = node::read_listeners("/proc/" + std::to_string(sandbox_.first_process()));
+  }
   return listeners_;
 }
 

@@ -81,21 +81,27 @@ void ProcessCode::write(std::uint64_t address, std::string_view bytes) const {
 bool ProcessCode::replace(std::string_view file, std::string_view found,
                           std::string_view replacement) const {
   constexpr std::uint64_t kSearched = 2 << 20;
+  constexpr std::uint64_t kChunk = 1 << 16;  // a buffer for all would cost a page fault per page
   for (const CodeMapping& mapping : code_mappings(caller_)) {
     if (mapping.path.find(file) == std::string::npos) continue;
-    const std::uint64_t from = mapping.from;
-    std::string text(std::min(mapping.to - from, kSearched), '\0');
-    caller_.read(from, text.data(), text.size());
-    // Most bytes of code are common, so a search for the first one would be slow.
-    const auto next = [&](std::size_t at) {
-      return static_cast<const char*>(
-          ::memmem(&text[at], text.size() - at, found.data(), found.size()));
-    };
-    const char* const first = next(0);
-    for (const char* at = first; at != nullptr;
-         at = next(static_cast<std::size_t>(at - text.data()) + 1))
-      write(from + static_cast<std::uint64_t>(at - text.data()), replacement);
-    return first != nullptr;
+    const std::uint64_t end = std::min(mapping.to, mapping.from + kSearched);
+    bool has_found = false;
+    std::string text;
+    for (std::uint64_t from = mapping.from; from < end; from += kChunk) {
+      text.resize(std::min(end - from, kChunk + found.size() - 1));
+      if (!caller_.read(from, text.data(), text.size())) break;
+      // Most bytes of code are common, so a search for the first one would be slow.
+      const auto next = [&](std::size_t at) {
+        return static_cast<const char*>(
+            ::memmem(&text[at], text.size() - at, found.data(), found.size()));
+      };
+      for (const char* at = next(0); at != nullptr;
+           at = next(static_cast<std::size_t>(at - text.data()) + 1)) {
+        write(from + static_cast<std::uint64_t>(at - text.data()), replacement);
+        has_found = true;
+      }
+    }
+    return has_found;
   }
   return false;
 }

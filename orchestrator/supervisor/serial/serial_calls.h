@@ -27,6 +27,7 @@ class SerialCalls {
     Tasks& tasks;
     ProcessCalls& processes;
     SocketCalls& sockets;
+    Unmodelled& unmodelled;
   };
 
   SerialCalls(const Parts& parts, std::uint64_t seed)

@@ -104,7 +104,8 @@ class SerialSupervisor::Session {
         processes(tasks, clock),
         programs(tasks, processes),
         sockets(tasks, machine.unmodelled, raft::mix(seed + 1)),
-        serial_calls({machine.disk, machine.disk_options, clock, tasks, processes, sockets},
+        serial_calls({machine.disk, machine.disk_options, clock, tasks, processes, sockets,
+                      machine.unmodelled},
                      raft::mix(seed)),
         machine_(machine) {}
 
@@ -346,6 +347,12 @@ void SerialSupervisor::kill_all() {
 std::uint64_t SerialSupervisor::listener_changes() const {
   const std::uint64_t listens = session_->sockets.listen_calls();
   return listens == 0 ? 0 : listens + session_->programs.collected();
+}
+
+std::optional<std::vector<sockaddr_in6>> SerialSupervisor::listeners() const try {
+  return session_->sockets.listeners();
+} catch (const supervision::Unreachable&) {  // the first thread of a process may have ended
+  return std::nullopt;
 }
 
 bool SerialSupervisor::run(node::Instant now, bool has_input) {

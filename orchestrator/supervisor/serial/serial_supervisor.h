@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <netinet/in.h>
 #include <sys/types.h>
 
 #include "node/disk/disk.h"
@@ -73,6 +74,8 @@ class SerialSupervisor {
   // It grows whenever a program begins to listen on a TCP port, or ends. It is 0 before the first
   // listens.
   std::uint64_t listener_changes() const;
+  // The addresses of its TCP listeners, also those of IPv4. Nothing if it has lost track of one.
+  std::optional<std::vector<sockaddr_in6>> listeners() const;
 
   // Runs threads until all block, or for one slice. Their clock is then ahead of `now`.
   // `has_input`: the caller may have used their descriptors since the last call. Returns whether

@@ -26,11 +26,15 @@ bool is_idle_option(const OpenFile& socket, int level, int option) {
          (option == TCP_USER_TIMEOUT || option == TCP_CORK || option == TCP_DEFER_ACCEPT);
 }
 
-bool has_sent_syn(const Handle& socket) {
+int state_of(const Handle& socket) {
   tcp_info info{};
   socklen_t size = sizeof info;
-  return ::getsockopt(socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
-         info.tcpi_state == TCP_SYN_SENT;
+  ::getsockopt(socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size);
+  return info.tcpi_state;
+}
+
+bool has_sent_syn(const Handle& socket) {
+  return state_of(socket) == TCP_SYN_SENT;
 }
 
 // No setting stops the kernel from retransmitting a SYN after one real second. So listeners ignore
@@ -77,7 +81,7 @@ Served SocketCalls::serve(Thread& thread, const TimedCall& call) {
     case Syscall::bind:
       return serve_bind(call, *socket);
     case Syscall::listen:
-      return serve_listen(call, *socket);
+      return serve_listen(thread, call, *socket);
     case Syscall::setsockopt:
       return serve_setsockopt(call, *socket);
     default:
@@ -93,7 +97,7 @@ std::optional<SocketCalls::Address> SocketCalls::internet_address_of(const Timed
   return family == AF_INET || family == AF_INET6 ? std::optional(address) : std::nullopt;
 }
 
-SocketCalls::Address SocketCalls::own_address_of(const OpenFile& socket) {
+SocketCalls::Address SocketCalls::own_address_of(const Handle& socket) {
   Address own;
   ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own.bytes), &own.size);
   return own;
@@ -112,7 +116,7 @@ bool SocketCalls::bind_to_next_port(const OpenFile& socket, Address address) {
 
 void SocketCalls::give_port(const OpenFile& socket) {
   if (!socket.is_internet_socket()) return;
-  if (const Address own = own_address_of(socket); own.bytes.sin6_port == 0)
+  if (const Address own = own_address_of(socket.handle); own.bytes.sin6_port == 0)
     bind_to_next_port(socket, own);
 }
 
@@ -121,7 +125,7 @@ void SocketCalls::give_port(const OpenFile& socket) {
 void SocketCalls::steer_reused_port(const Caller& caller, const OpenFile& socket) {
   if (socket.socket_option(SO_REUSEPORT) == 0) return;
   const std::uint32_t count =
-      sockets_on_port(caller, socket, ntohs(own_address_of(socket).bytes.sin6_port));
+      sockets_on_port(caller, socket, ntohs(own_address_of(socket.handle).bytes.sin6_port));
   constexpr std::uint32_t kSourcePortInIpv4 = 20;
   std::array<sock_filter, 3> code{
       {BPF_STMT(BPF_LD | BPF_H | BPF_ABS,
@@ -143,14 +147,34 @@ Answer SocketCalls::serve_bind(const TimedCall& call, const OpenFile& socket) {
   return is_bound ? result_of(0) : Answer::pass();
 }
 
-Answer SocketCalls::serve_listen(const TimedCall& call, const OpenFile& socket) {
+Answer SocketCalls::serve_listen(const Thread& thread, const TimedCall& call,
+                                 const OpenFile& socket) {
   if (!socket.is_internet_socket() || socket.type != SOCK_STREAM) return Answer::pass();
-  ++listen_calls_;
   set_for_both_families(socket.handle, IP_MINTTL, IPV6_MINHOPCOUNT, kIgnoredTtl + 1);
   give_port(socket);
   if (::listen(socket.get(), call.integer(1)) != 0) return Answer::error(errno);
   steer_reused_port(call.caller, socket);
+  if (std::ranges::count(listeners_, socket.handle.id(), &KnownSocket::id) == 0)
+    listeners_.push_back({thread.process->id, call.integer(0), socket.handle.id()});
   return result_of(0);
+}
+
+std::optional<std::vector<sockaddr_in6>> SocketCalls::listeners() const {
+  std::vector<sockaddr_in6> addresses;
+  for (const KnownSocket& listener : listeners_) {
+    const std::optional<Handle> socket = fetch(listener);
+    if (!socket || state_of(*socket) != TCP_LISTEN) return std::nullopt;
+    addresses.push_back(own_address_of(*socket).bytes);
+  }
+  return addresses;
+}
+
+std::optional<Handle> SocketCalls::fetch(const KnownSocket& socket) const {
+  const auto process = tasks_.processes().find(socket.process);
+  if (process == tasks_.processes().end() || process->second.has_ended) return std::nullopt;
+  std::optional<Handle> file =
+      Caller(process->second.pid, process->second.pidfd.get()).fetch(socket.fd);
+  return file && file->id() == socket.id ? file : std::nullopt;
 }
 
 Served SocketCalls::serve_accept(Thread& thread, const TimedCall& call) {
@@ -189,7 +213,7 @@ Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
   const NonBlocking briefly(socket);
   const int error = ::connect(socket->get(), peer->get(), peer->size) == 0 ? 0 : errno;
   if (error == EINPROGRESS && has_sent_syn(socket->handle)) {
-    const Address own = own_address_of(*socket);
+    const Address own = own_address_of(socket->handle);
     const auto* const own_ipv4 = reinterpret_cast<const sockaddr_in*>(&own.bytes);
     const auto* const peer_ipv4 = reinterpret_cast<const sockaddr_in*>(&peer->bytes);
     const bool is_local = socket->domain == AF_INET
@@ -197,7 +221,8 @@ Served SocketCalls::serve_connect(Thread& thread, const TimedCall& call) {
                               : IN6_ARE_ADDR_EQUAL(&own.bytes.sin6_addr, &peer->bytes.sin6_addr);
     if (is_local) {
       set_ttl(socket->handle, kIgnoredTtl);
-      dropped_syns_.push_back({thread.process->id, call.integer(0), socket->handle.id(), *peer,
+      dropped_syns_.push_back({{thread.process->id, call.integer(0), socket->handle.id()},
+                               *peer,
                                call.now.mono + kSynInterval});
     }
   }
@@ -211,11 +236,8 @@ bool SocketCalls::retransmit_syns(Nanos mono) {
   if (next_retransmit().value_or(Nanos::max()) > mono) return false;
   std::erase_if(dropped_syns_, [&](DroppedSyn& syn) {
     if (syn.retransmit_at > mono) return false;
-    const auto process = tasks_.processes().find(syn.process);
-    if (process == tasks_.processes().end() || process->second.has_ended) return true;
-    const std::optional<Handle> socket =
-        Caller(process->second.pid, process->second.pidfd.get()).fetch(syn.fd);
-    if (!socket || socket->id() != syn.socket || !has_sent_syn(*socket)) return true;
+    const std::optional<Handle> socket = fetch(syn.socket);
+    if (!socket || !has_sent_syn(*socket)) return true;
     // The socket keeps its port, since it was bound to it.
     const int flags = ::fcntl(socket->get(), F_GETFL);
     ::fcntl(socket->get(), F_SETFL, flags | O_NONBLOCK);

@@ -25,7 +25,10 @@ class SocketCalls {
   // Binds an internet socket that has no port yet.
   void give_port(const OpenFile& socket);
 
-  std::uint64_t listen_calls() const { return listen_calls_; }
+  std::uint64_t listen_calls() const { return listeners_.size(); }
+  // The addresses of the node's TCP listeners. Nothing if one has been closed or moved, since
+  // another descriptor may still have it.
+  std::optional<std::vector<sockaddr_in6>> listeners() const;
   // Whether any socket of the node has asked for it.
   bool may_pass_credentials() const { return may_pass_credentials_; }
   bool may_stamp_packets() const { return may_stamp_packets_; }
@@ -44,20 +47,24 @@ class SocketCalls {
     socklen_t size = sizeof bytes;
   };
   // It keeps no copy, which would outlive a close.
-  struct DroppedSyn {
+  struct KnownSocket {
     pid_t process = 0;  // its `id`
     int fd = -1;
-    node::FileId socket = 0;
+    node::FileId id = 0;
+  };
+  struct DroppedSyn {
+    KnownSocket socket;
     Address peer;
     Nanos retransmit_at{};
   };
 
   static std::optional<Address> internet_address_of(const TimedCall& call);
-  static Address own_address_of(const OpenFile& socket);
+  static Address own_address_of(const Handle& socket);
+  std::optional<Handle> fetch(const KnownSocket& socket) const;
   bool bind_to_next_port(const OpenFile& socket, Address address);
   static void steer_reused_port(const Caller& caller, const OpenFile& socket);
   Answer serve_bind(const TimedCall& call, const OpenFile& socket);
-  Answer serve_listen(const TimedCall& call, const OpenFile& socket);
+  Answer serve_listen(const Thread& thread, const TimedCall& call, const OpenFile& socket);
   Served serve_accept(Thread& thread, const TimedCall& call);
   Served serve_connect(Thread& thread, const TimedCall& call);
   Served connect_in_caller(Thread& thread, const TimedCall& call);
@@ -67,7 +74,7 @@ class SocketCalls {
   Tasks& tasks_;
   Unmodelled& unmodelled_;
   std::uint64_t next_port_;
-  std::uint64_t listen_calls_ = 0;
+  std::vector<KnownSocket> listeners_;
   std::vector<DroppedSyn> dropped_syns_;
   std::map<std::tuple<node::FileId, int, int>, int> idle_options_;  // by socket, level and option
   bool may_pass_credentials_ = false;

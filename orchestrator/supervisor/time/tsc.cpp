@@ -8,6 +8,7 @@
 #include <mutex>
 #include <set>
 #include <thread>
+#include <tuple>
 
 #include <fmt/format.h>
 #include <sys/mman.h>
@@ -17,7 +18,6 @@
 #include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/code/tsc_sites.h"
 #include "orchestrator/supervisor/time/vdso.h"
-#include "proxy/edge/diagnostics.h"
 
 extern "C" const char squall_tsc_begin[], squall_tsc_read[], squall_tsc_end[];
 
@@ -26,19 +26,20 @@ namespace {
 
 using Kind = Instruction::Kind;
 
-std::vector<TscSite> sites_in_file(const std::string& path) {
+// Nothing if one leaves no room for a jump. Some readings of each clock would be worse than all of
+// the real one.
+using FileSites = std::optional<std::vector<TscSite>>;
+
+FileSites sites_in_file(const std::string& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return {};
+  if (fd < 0) return std::vector<TscSite>();
   const Handle file(fd);
   const auto size = static_cast<std::size_t>(file.status().st_size);
   void* const bytes = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0);
-  if (bytes == MAP_FAILED) return {};
-  std::optional<std::vector<TscSite>> sites = find_tsc_sites({static_cast<char*>(bytes), size});
+  if (bytes == MAP_FAILED) return std::vector<TscSite>();
+  FileSites sites = find_tsc_sites({static_cast<char*>(bytes), size});
   ::munmap(bytes, size);
-  // Some readings of each clock would be worse than all of the real one.
-  if (!sites)
-    proxy::diagnostics::info(fmt::format("rdtsc reads the real clock in {:?}", file.path()));
-  return std::move(sites).value_or(std::vector<TscSite>());
+  return sites;
 }
 
 // In a chroot, the paths in /proc/PID/maps begin with the chroot's own folder.
@@ -49,11 +50,11 @@ std::string path_through_root(const Caller& caller, std::string_view path) {
   return link + std::string(path);
 }
 
-const std::vector<TscSite>& sites_of(const Caller& caller, const CodeMapping& mapping) {
+const FileSites& sites_of(const Caller& caller, const CodeMapping& mapping) {
   static std::mutex mutex;  // in real time, each supervisor has a thread
-  static std::map<std::pair<std::string, std::uint64_t>, std::vector<TscSite>> known;
+  static std::map<std::pair<std::string, std::uint64_t>, FileSites> known;
   const std::lock_guard lock(mutex);
-  const auto [entry, is_new] = known.try_emplace({mapping.path, mapping.inode});
+  const auto [entry, is_new] = known.try_emplace({mapping.path, mapping.inode}, std::in_place);
   // The loader has timed its start already, only for its statistics.
   if (is_new && mapping.path.find("/ld-linux") == std::string::npos)
     entry->second = sites_in_file(path_through_root(caller, mapping.path));
@@ -153,26 +154,42 @@ class Unpatchable {
  public:
   bool has(const Caller& caller, const CodeMapping& mapping) {
     const std::lock_guard lock(mutex_);
-    return !mappings_.empty() && mappings_.contains({caller.process(), mapping.from});
+    return !mappings_.empty() && mappings_.contains(key_of(caller, mapping));
   }
 
   void add(const Caller& caller, const CodeMapping& mapping) {
-    proxy::diagnostics::info(fmt::format("rdtsc reads the real clock in {:?}", mapping.path));
     const std::lock_guard lock(mutex_);
-    mappings_.emplace(caller.process(), mapping.from);
+    mappings_.insert(key_of(caller, mapping));
   }
 
  private:
+  using Key = std::tuple<pid_t, std::uint64_t, std::uint64_t>;
+
+  static Key key_of(const Caller& caller, const CodeMapping& mapping) {
+    return {caller.process(), mapping.from, mapping.inode};
+  }
+
   std::mutex mutex_;
-  std::set<std::pair<pid_t, std::uint64_t>> mappings_;
+  std::set<Key> mappings_;
 };
 
 }  // namespace
 
-void replace_tsc_reads(const Caller& caller, ClockUse use, const std::function<Tracee*()>& stop) {
+void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelled,
+                       const std::function<Tracee*()>& stop) {
   static Unpatchable unpatchable;
   for (const CodeMapping& mapping : code_mappings(caller)) {
-    const std::vector<TscSite>& sites = sites_of(caller, mapping);
+    const auto give_up = [&] {
+      const std::string_view name =
+          std::string_view(mapping.path).substr(mapping.path.rfind('/') + 1);
+      unmodelled.note(caller, fmt::format("code in {} whose rdtsc reads the real clock", name));
+    };
+    const FileSites& found = sites_of(caller, mapping);
+    if (!found) {
+      give_up();
+      continue;
+    }
+    const std::vector<TscSite>& sites = *found;
     const auto address_of = [&](const TscSite& site) {
       return mapping.from + site.offset - mapping.offset;
     };
@@ -182,13 +199,18 @@ void replace_tsc_reads(const Caller& caller, ClockUse use, const std::function<T
     if (sites.empty() || !std::ranges::all_of(sites, is_mapped)) continue;
     std::string first(sites.front().code.size(), '\0');
     caller.read(address_of(sites.front()), first.data(), first.size());
-    if (first != sites.front().code || unpatchable.has(caller, mapping)) continue;
+    if (first != sites.front().code) continue;
+    if (unpatchable.has(caller, mapping)) {
+      give_up();
+      continue;
+    }
     Tracee* const tracee = stop();
     if (tracee == nullptr) continue;
     const ProcessCode code(caller);
     const auto address = map_near(*tracee, mapping, Trampolines::size_for(sites.size()));
     if (!address) {
       unpatchable.add(caller, mapping);
+      give_up();
       continue;
     }
     Trampolines trampolines(*address, clock_function_of(caller), ticks_per_nanosecond(use));
@@ -235,5 +257,6 @@ squall_tsc_end:
 )");
 #else
 void cluster::supervision::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
+                                             Unmodelled& /*unmodelled*/,
                                              const std::function<Tracee*()>& /*stop*/) {}
 #endif
