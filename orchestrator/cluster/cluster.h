@@ -107,6 +107,8 @@ class Cluster {
   // could not handle the event as soon as it arrived.
   virtual Time happened() const = 0;
 
+  virtual bool is_in_virtual_time() const { return false; }
+
   // Later latencies, crash images and decisions of the network come from this seed. Processes
   // ignore it: no two of their runs share a beginning.
   virtual void reseed(std::uint64_t /*seed*/) {}

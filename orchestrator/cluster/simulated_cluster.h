@@ -50,6 +50,7 @@ class SimulatedCluster : public Cluster {
   Event next(Time deadline) override;
   Time happened() const override { return happened_; }
   void reseed(std::uint64_t seed) override;
+  bool is_in_virtual_time() const override { return true; }
   void flush() override;
   void shut_down() override;
 

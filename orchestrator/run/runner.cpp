@@ -11,7 +11,6 @@
 namespace run {
 namespace {
 
-constexpr raft::Duration kCheckInterval{1'000'000};
 // A run hands its evidence to the observer early if it has this many events, but not more often.
 constexpr unsigned kBusyEvents = 100;
 constexpr raft::Duration kWriteInterval{50'000};
@@ -43,7 +42,7 @@ int Runner::run(std::optional<Fork> fork) {
 
 int Runner::run_to_end() {
   began_ = cluster_.now();
-  next_check_ = began_ + kCheckInterval;
+  checks_ = CheckSchedule(began_, cluster_.is_in_virtual_time());
   perform(interpreter_.start(began_), began_);
   while (!interpreter_.finished())
     handle_next_event();
@@ -88,17 +87,18 @@ void Runner::handle_next_event() {
     fork_.reset();
   }
   const raft::Time deadline =
-      std::min({wanted, next_check_, next_turn_, fork_ ? began_ + fork_->at : limit});
+      std::min({wanted, checks_.next(), next_turn_, fork_ ? began_ + fork_->at : limit});
   const cluster::Event event = clerks_ ? clerks_->next(deadline) : cluster_.next(deadline);
   const raft::Time now = cluster_.now();
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
   if (const auto stall = stalls_.on_wake(now, late)) record({*stall}, now);
   note_signal(event);
   if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
+    checks_.on_event(now);
     perform(interpreter_.on_event(event, now), now);
   }
   if (now >= next_turn_ && !interpreter_.finished()) give_player_a_turn(now);
-  if (now >= next_check_ && !interpreter_.finished()) check_evidence(now);
+  if (now >= checks_.next() && !interpreter_.finished()) check_evidence(now);
   if (++events_since_written_ >= kBusyEvents && now >= written_at_ + kWriteInterval) {
     write_evidence(now);
     observer_.on_evidence_written(now);
@@ -123,6 +123,7 @@ void Runner::hand_over_to(Player& player) {
 }
 
 void Runner::give_player_a_turn(raft::Time now) {
+  checks_.on_event(now);
   write_evidence(now);
   const Player::Move move = player_->turn(now, interpreter_.idle_since());
   next_turn_ = move.next_turn;
@@ -143,7 +144,7 @@ void Runner::write_evidence(raft::Time now) {
 void Runner::check_evidence(raft::Time now) {
   write_evidence(now);
   if (compressor_) compressor_->look();
-  next_check_ = now + kCheckInterval;
+  checks_.on_check(now);
   if (!observer_.violation_found()) return;
   perform(interpreter_.stop(RunEnded::Reason::violation, now), now);
 }

@@ -11,6 +11,7 @@
 #include "orchestrator/cluster/own_clerks.h"
 #include "orchestrator/evidence/compressor.h"
 #include "orchestrator/evidence/journal.h"
+#include "orchestrator/run/check_schedule.h"
 #include "orchestrator/run/interpreter.h"
 #include "orchestrator/run/player.h"
 #include "orchestrator/run/stall_meter.h"
@@ -35,8 +36,8 @@ class RunObserver {
   // Called in a busy run between two calls of violation_found(): the files now hold the evidence
   // from before this time.
   virtual void on_evidence_written(raft::Time) {}
-  // Called about once a second, after all evidence so far was written to the files. Returning true
-  // ends the run: a check has failed, and no later event can change that.
+  // Called as CheckSchedule says, after all evidence so far was written to the files. Returning
+  // true ends the run: a check has failed, and no later event can change that.
   virtual bool violation_found() = 0;
   // Called after each event. Returning true ends the run as its time limit does: virtual time alone
   // does not limit a simulation of 101 nodes that handle a million requests a second.
@@ -107,7 +108,7 @@ class Runner {
   Player* player_ = nullptr;
   raft::Time next_turn_ = raft::Time::max();
   raft::Time began_{};
-  raft::Time next_check_{};
+  CheckSchedule checks_;
   raft::Time written_at_{};
   unsigned events_since_written_ = 0;
   std::optional<Fork> fork_;  // until it is reached

@@ -34,7 +34,9 @@ class DifferentialCase(ClockCase):
     def simulate(self, out, *flags):
         output = self.squall(PASS, "run", "--simulate", "--out", out, *flags,
                              self.waiting("0", "run_program", BEHAVIOURS))
-        self.assertNotRegex(output, "does not model|may not repeat")
+        # One program leaves no room for the patch on purpose.
+        self.assertNotRegex(output, "(?<!reads the real clock, which squall )does not model"
+                                    "|may not repeat")
 
     def check_under(self, fault):
         step = f"{{fault: clock, target: n1, {fault}}}"
@@ -78,6 +80,12 @@ class Limits(Operations):
         self.run_toy(FAIL, self.LINGER % 0 + crash)
         self.run_toy(PASS, self.LINGER % 5)
 
+    def test_a_failure_after_a_real_rdtsc_names_its_file(self):
+        crash = "; (sleep 0.5; kill -ABRT $$) & true"
+        self.run_toy(UNKNOWN, f"{BEHAVIOURS} code_with_rdtsc_loads_far_from_any_free_page" + crash,
+                     says="code in linux_behaviours whose rdtsc reads the real clock")
+        self.run_toy(FAIL, f"{BEHAVIOURS} adjtimex_reads_the_clock" + crash)
+
     def test_an_earlier_failure_stands(self):
         late = f"(sleep 0.5; echo ERROR: AddressSanitizer; sleep 0.3; {self.LINGER % 5}) & true"
         self.run_toy(FAIL, late, "sleep: 2s")
@@ -95,6 +103,25 @@ class Limits(Operations):
     def test_a_stop_is_named(self):
         self.run_toy(HARNESS_ERROR, "kill -STOP $$",
                      says=r"thread \d+ \(sh\) .* SIGSTOP.* no verdict")
+
+
+class IdleNode(Operations):
+    """It has no peer, no client and no status to report, so squall sets no timer for it."""
+
+    def idle(self, verdict, before, steps, says=""):
+        scenario = self.scenario(json.dumps(self.toy_with(before=before)), steps,
+                                 "checks: [no_crash]\nfinish: {converge: false}\ntime_limit: 1h",
+                                 "nodes: 1")
+        self.squall(verdict, "run", "--simulate", scenario, says=says)
+
+    def test_its_late_crash_ends_the_run(self):
+        self.idle(FAIL, "(sleep 600; kill -ABRT $$) & true", "sleep: 3000s")
+        end = (self.folder / "runs/latest/faults.jsonl").read_text().splitlines()[-1]
+        self.assertLess(json.loads(end)["mono_us"], 602e6)
+
+    def test_a_command_still_times_out(self):
+        self.idle(UNKNOWN, "true", "sleep: 600s, run: {command: [sleep, '100'], timeout: 2s}",
+                  says="did not end in time")
 
 
 class EndlessSpin(Operations):

@@ -25,6 +25,7 @@ class ClusterBootstrap {
   // All nodes are ready. One of them `initiates`.
   void begin(bool initiates);
   void on_pulse(raft::Duration elapsed);
+  bool needs_pulse() const { return !initiate_.empty() || !why_not_formed_.empty(); }
   void read();
   void give_up();
 

@@ -36,6 +36,8 @@ class Flows {
   std::size_t reset(std::uint16_t port, raft::Time now, Added& added);
 
   std::size_t size() const { return flows_.size(); }
+  // False while retransmit() can have nothing to do.
+  bool has_timers() const { return !flows_.empty() || !last_acks_.empty(); }
 
  private:
   struct Key {

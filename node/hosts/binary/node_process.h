@@ -22,6 +22,11 @@ class NodeProcess {
   bool is_main() const { return index_ == 0; }
   bool runs() const { return process_.has_value(); }
   bool is_ready() const { return is_ready_; }
+  // It is ready, and no signal is ordered or in effect.
+  bool is_steady() const {
+    return is_ready_ && !is_draining_ && ordered_ == ProcessState::running &&
+           signalled_ == ordered_;
+  }
   // No fault keeps it down.
   bool may_run() const { return ordered_ < ProcessState::terminated; }
   bool wants_to_start() const { return !runs() && may_run(); }

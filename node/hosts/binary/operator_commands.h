@@ -28,6 +28,7 @@ class OperatorCommands {
 
   void start(const Maintain& order, const ServerSpec::Command& command);
   void on_pulse(raft::Duration elapsed);
+  bool needs_pulse() const { return !running_.empty(); }
   void read();
   void kill_all() { running_.clear(); }
 

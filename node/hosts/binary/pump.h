@@ -28,6 +28,7 @@ class Pump {
   void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
   // See Flows.
   void retransmit(Instant now);
+  bool needs_pulse() const { return flows_.has_timers(); }
   std::size_t reset(std::uint16_t port, Instant now);
   // Writes the captured packets.
   void flush();

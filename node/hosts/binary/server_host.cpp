@@ -97,7 +97,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   bool hears_before_go() const override { return true; }
 
   void on_start() override {
-    kind_wake_at_ = now_.mono + kPulse;
+    kind_wake_at_ = pulse_at_ = now_.mono + kPulse;
     guarded([this] { lifecycle_.begin(); });
   }
 
@@ -150,12 +150,20 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   // Any step can be the pulse. Otherwise each packet that waited during a pause would log a stall.
   void on_step_end() override {
-    if (!failure_ && now_.mono >= kind_wake_at_) guarded([this] { on_pulse(); });
+    if (!failure_ && now_.mono >= pulse_at_) guarded([this] { on_pulse(); });
+    if (!failure_) kind_wake_at_ = needs_pulse() ? std::optional(pulse_at_) : std::nullopt;
     pump_.flush();
   }
 
+  // In real time, a late pulse is what shows a stall. In virtual time, the pulses would take most
+  // of the CPU time of an idle node.
+  bool needs_pulse() const {
+    return !commands_.site().is_in_virtual_time() || pump_.needs_pulse() || driver_.needs_pulse() ||
+           lifecycle_.needs_pulse() || bootstrap_.needs_pulse() || operator_.needs_pulse();
+  }
+
   void on_pulse() {
-    kind_wake_at_ = now_.mono + kPulse;
+    pulse_at_ = now_.mono + kPulse;
     pump_.retransmit(now_);
     driver_.on_pulse(kPulse);  // first, or this pulse would count for a driver that it starts
     lifecycle_.on_pulse(kPulse);
@@ -303,6 +311,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   OperatorCommands operator_;
   ClientDriver driver_;
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
+  raft::Time pulse_at_{};
   Transcript transcript_;
   std::exception_ptr failure_;
 };

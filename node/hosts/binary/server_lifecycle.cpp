@@ -90,6 +90,11 @@ void ServerLifecycle::on_pulse(raft::Duration elapsed) {
   }
 }
 
+bool ServerLifecycle::needs_pulse() const {
+  return phase_ != Phase::serving || !assertions_.empty() || !draining_.empty() ||
+         !unconfirmed_.empty() || !std::ranges::all_of(processes_, &NodeProcess::is_steady);
+}
+
 void ServerLifecycle::read() {
   if (running_setup_) return read_setup();
   for (NodeProcess& process : processes_) {

@@ -47,6 +47,7 @@ class ServerLifecycle {
   void join(const std::vector<raft::NodeId>& members);
   // Only these times count towards a timeout, since the time of a pause is not the server's.
   void on_pulse(raft::Duration elapsed);
+  bool needs_pulse() const;
   void read();
   void set_process(const SetProcess& set);
   void signal(std::uint64_t id, const ServerAction& action);
