@@ -4,12 +4,16 @@ import base64
 import json
 import sys
 import unittest
+from unittest import mock
 
 from kit import ROOT
 
 sys.path.insert(0, str(ROOT / "node/adapters/nats"))
+from nats_client import Message  # noqa: E402
 from nats_driver import STREAM, Nats, subject_of  # noqa: E402
 from server_driver import NO_EFFECT, UNKNOWN, Failure  # noqa: E402
+
+NO_MESSAGE = "no message found"
 
 
 class Stream:
@@ -74,3 +78,39 @@ class NatsDriver(unittest.IsolatedAsyncioTestCase):
         for replicas, leader in [({}, None), ({"replicas": [{"name": "n1"}]}, "n2")]:
             driver = self.driver(monitor=Monitor({"leader": "n2", **replicas}))
             self.assertEqual(await driver.status(), {"leader": leader})
+
+    async def test_the_leader_is_cached_only_while_an_election_would_be_noticed(self):
+        async def after(seconds, connected=True, elects=False):
+            monitor = Monitor({"leader": "n1", "replicas": [{}]})
+            driver = self.driver(monitor=monitor)
+            driver.client.writer = mock.Mock() if connected else None
+            with mock.patch("nats_driver.time") as clock:
+                clock.monotonic.return_value = 100
+                await driver.status()
+                monitor.cluster["leader"] = "n3"
+                if elects:
+                    driver.client.dispatch(0, Message("", "", b"", b""))
+                clock.monotonic.return_value += seconds
+                return (await driver.status())["leader"]
+        self.assertEqual(await after(1), "n1")
+        self.assertEqual(await after(1, connected=False), "n3")
+        self.assertEqual(await after(1, elects=True), "n3")
+        self.assertEqual(await after(3), "n3")
+
+    async def test_a_read_fails_early_if_the_server_cannot_find_its_fence(self):
+        for lost, outcome in [(0, "old"), (1, NO_MESSAGE)]:
+            stream = Stream(None)
+            stream.messages += [(subject_of("k", "fence"), "fence")] * 100
+            find, queries = stream.find, []
+
+            def find_all_but_lost(**query):
+                queries.append(query)
+                if query.get("seq", 0) > len(stream.messages) - lost:
+                    return {"error": {"description": NO_MESSAGE}}
+                return find(**query)
+            stream.find = find_all_but_lost
+            try:
+                self.assertEqual(await self.driver(client=stream).read("k"), outcome)
+            except Failure as failure:
+                self.assertEqual(str(failure), outcome)
+                self.assertLess(len(queries), 20)

@@ -9,6 +9,8 @@ from typing import NamedTuple
 
 from server_driver import NO_EFFECT, TROUBLE, UNKNOWN, Failure, Json, connect, spawn
 
+ELECTIONS = b"$JS.EVENT.ADVISORY.STREAM.LEADER_ELECTED.*"
+
 
 class Message(NamedTuple):
     subject: str
@@ -36,7 +38,8 @@ class Client:
         self.address, self.inbox = address, inbox
         self.writer: asyncio.StreamWriter | None = None
         self.connecting = asyncio.Lock()
-        self.numbers = itertools.count(2)  # the subscription 1 gets the replies
+        self.numbers = itertools.count(2)  # the subscription 0 gets ELECTIONS, and 1 the replies
+        self.may_have_new_leader = True  # its user resets it
         self.waiting: dict[str, asyncio.Future[Message]] = {}
         self.subscriptions: dict[int, Subscription] = {}
 
@@ -45,7 +48,8 @@ class Client:
             if self.writer is None:
                 reader, self.writer = await connect(self.address, 4222)
                 self.writer.write(b'CONNECT {"verbose":false,"headers":true,"no_responders":true,'
-                                  b'"protocol":1}\r\nSUB %s.* 1\r\n' % self.inbox.encode())
+                                  b'"protocol":1}\r\nSUB %s 0\r\nSUB %s.* 1\r\n'
+                                  % (ELECTIONS, self.inbox.encode()))
                 spawn(self.receive(reader, self.writer))
             return self.writer
 
@@ -64,6 +68,7 @@ class Client:
         except TROUBLE:
             writer.close()
             self.writer = None
+            self.may_have_new_leader = True
             for reply in self.waiting.values():
                 if not reply.done():
                     reply.set_exception(Failure(UNKNOWN, "the connection ended"))
@@ -71,7 +76,9 @@ class Client:
                 subscription.messages.put_nowait(None)
 
     def dispatch(self, number: int, message: Message) -> None:
-        if subscription := self.subscriptions.get(number):
+        if number == 0:
+            self.may_have_new_leader = True
+        elif subscription := self.subscriptions.get(number):
             subscription.messages.put_nowait(message)
         elif (reply := self.waiting.get(message.subject)) and not reply.done():
             reply.set_result(message)

@@ -40,6 +40,8 @@ CONFLICTS = (10071, 10164)
 MAX_REPLICAS = 5
 REVISIONS = 1_000_000  # of one key; a fenced read must find them without a gap
 LEADER_SECONDS = 0.2  # how long status caches its answer; elections take seconds
+STEADY_SECONDS = 2  # the same if no election was announced, which a partition may hide
+LONG_WALK = 8  # messages between a key's value and a fence
 HEARTBEAT_SECONDS = 1  # of an idle consumer
 SILENCE_SECONDS = 4  # a consumer that is silent for this long counts as lost
 
@@ -71,7 +73,7 @@ class Nats(Driver):
         self.client = Client(self.address, f"_INBOX.{self.name}.{time.time_ns()}")
         self.monitor = Http(self.address, 8222)
         self.leader: str | None = None
-        self.leader_expires = 0.0
+        self.leader_known_at = 0.0
         # Only one node creates the bucket, so that two requests for it never compete.
         if self.name == init["node_ids"][0]:
             spawn(self.provide_bucket())
@@ -114,8 +116,12 @@ class Nats(Driver):
         """A stale node may lack messages, but has no wrong ones. So only "not found" is unsafe."""
         fence = succeeded(await self.client.call(subject_of(key, "fence"), "fence"))["seq"]
         value, revision = await self.get(key)
-        position = revision
+        position, steps = revision, 0
         while position < fence:
+            steps += 1
+            # Each failed read leaves a fence. So fail early if the last step would fail.
+            if steps == LONG_WALK:
+                succeeded(await self.message(seq=fence, next_by_subj=subject_of(key, "*")))
             answer = await self.message(seq=position + 1, next_by_subj=subject_of(key, "*"))
             message = succeeded(answer)["message"]
             position = message["seq"]
@@ -236,15 +242,22 @@ class Nats(Driver):
         succeeded(await self.client.call(f"$JS.API.STREAM.LEADER.STEPDOWN.{STREAM}"))
 
     async def status(self) -> Json:
-        """The leader of the bucket's stream."""
-        if time.monotonic() > self.leader_expires:
-            groups = [stream.get("cluster", {}) for stream in await self.local_streams()]
-            # Until a restarted server has joined the group, it names itself, without replicas.
-            leaders = [group.get("leader") for group in groups
-                       if group.get("replicas") or len(self.addresses) == 1]
-            self.leader = next((name for name in leaders if name in self.addresses), None)
-            self.leader_expires = time.monotonic() + LEADER_SECONDS
+        """The leader of the bucket's stream. The query costs the server more than a write."""
+        is_steady = self.leader and not self.client.may_have_new_leader
+        if time.monotonic() > self.leader_known_at + (
+                STEADY_SECONDS if is_steady else LEADER_SECONDS):
+            self.client.may_have_new_leader = self.client.writer is None
+            self.leader_known_at = 0.0  # if the query fails
+            self.leader = await self.query_leader()
+            self.leader_known_at = time.monotonic()
         return {"leader": self.leader}
+
+    async def query_leader(self) -> str | None:
+        groups = [stream.get("cluster", {}) for stream in await self.local_streams()]
+        # Until a restarted server has joined the group, it names itself, without replicas.
+        leaders = [group.get("leader") for group in groups
+                   if group.get("replicas") or len(self.addresses) == 1]
+        return next((name for name in leaders if name in self.addresses), None)
 
 
 if __name__ == "__main__":
