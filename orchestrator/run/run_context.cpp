@@ -38,7 +38,8 @@ RunContext::RunContext(const scenario::Scenario& scenario)
   if (checks_agreement && scenario::offers(scenario, "replicas"))
     sampler_.emplace(scenario.cluster.settings.raft.election_timeout_max);
   if (!scenario::knows_leader(scenario)) {
-    guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
+    if (scenario.cluster.nodes > 1)
+      guess_.emplace(scenario.cluster.settings.raft.election_timeout_min / 2);
     view_.set_suspects(view_.all());
   }
 }
