@@ -116,16 +116,11 @@ std::optional<std::string> StateFolder::relative(std::string_view path) const {
 // process, and allows no rename to a folder from elsewhere. So the file is opened by its name.
 node::FileId StateFolder::hold(const Handle& file) {
   if (holds(file.id())) return file.id();
-  if (last_held_ && last_held_->id() == file.id())
-    return held_.emplace(file.id(), *last_held_).first->first;
   std::string path = file.path();
   if (const std::optional<std::string> inside = relative(path)) path = root_ + '/' + *inside;
   std::optional<Handle> own = Handle::find(AT_FDCWD, path, O_NOFOLLOW);
-  if (!own || own->id() != file.id()) {
+  if (!own || own->id() != file.id())
     own.emplace(::open(file.proc_path().c_str(), O_PATH | O_CLOEXEC));
-  } else if (own->is_regular()) {
-    last_held_ = own;
-  }
   held_.emplace(file.id(), *std::move(own));
   return file.id();
 }
@@ -137,8 +132,6 @@ void StateFolder::prune(const node::UndoLog& undo) {
 
 void StateFolder::wipe() {
   held_.clear();
-  last_held_.reset();
-  last_read_.reset();
   if (!std::filesystem::is_directory(std::filesystem::symlink_status(root_))) {
     remove_tree(root_);
     std::filesystem::create_directories(root_);
@@ -153,32 +146,22 @@ const Handle& StateFolder::handle(node::FileId file) {
   return held_.at(file);
 }
 
-int StateFolder::reader(node::FileId file) {
-  const Handle& held = handle(file);
-  if (!last_read_ || last_read_->id() != held.id()) {
-    const proxy::Descriptor opened = reopened(held, O_RDONLY);
-    last_read_.emplace(::fcntl(opened.get(), F_DUPFD_CLOEXEC, 0));
-    // Readahead would fill the page cache with the zeros of a preallocated log.
-    ::posix_fadvise(last_read_->get(), 0, 0, POSIX_FADV_RANDOM);
-  }
-  return last_read_->get();
-}
-
 std::uint64_t StateFolder::size(node::FileId file) {
   return static_cast<std::uint64_t>(handle(file).status_now().st_size);
 }
 
 std::string StateFolder::read(node::FileId file, std::uint64_t offset, std::uint64_t length) {
   std::string bytes(std::min(length, std::max(size(file), offset) - offset), '\0');
-  if (bytes.empty()) return bytes;
-  const int from = reader(file);
+  const proxy::Descriptor from = reopened(handle(file), O_RDONLY);
   // Reading a hole would fill the page cache with its zeros.
-  const off_t data = ::lseek(from, static_cast<off_t>(offset), SEEK_DATA);
+  const off_t data = ::lseek(from.get(), static_cast<off_t>(offset), SEEK_DATA);
   if (data < 0 ? errno == ENXIO : static_cast<std::uint64_t>(data) >= offset + bytes.size())
     return bytes;
+  // So would readahead in a preallocated log.
+  ::posix_fadvise(from.get(), 0, 0, POSIX_FADV_RANDOM);
   for (std::size_t done = 0; done < bytes.size();) {
     const ssize_t got =
-        ::pread(from, &bytes[done], bytes.size() - done, static_cast<off_t>(offset + done));
+        ::pread(from.get(), &bytes[done], bytes.size() - done, static_cast<off_t>(offset + done));
     done += static_cast<std::size_t>(checked(got, "read a file"));
     if (got == 0) bytes.resize(done);
   }
@@ -186,7 +169,8 @@ std::string StateFolder::read(node::FileId file, std::uint64_t offset, std::uint
 }
 
 std::uint64_t StateFolder::skip_hole(node::FileId file, std::uint64_t offset) {
-  const off_t data = ::lseek(reader(file), static_cast<off_t>(offset), SEEK_DATA);
+  const proxy::Descriptor from = reopened(handle(file), O_RDONLY);
+  const off_t data = ::lseek(from.get(), static_cast<off_t>(offset), SEEK_DATA);
   if (data >= 0) return static_cast<std::uint64_t>(data);
   return errno == ENXIO ? std::max(offset, size(file)) : offset;
 }

@@ -44,7 +44,6 @@ class StateFolder final : public node::Medium {
 
  private:
   const Handle& handle(node::FileId file);
-  int reader(node::FileId file);
   // Nothing if the folder is no longer within the state folder.
   std::optional<std::string> path_of(const node::FolderEntry& entry);
   // The regular files, by their absolute paths.
@@ -54,9 +53,6 @@ class StateFolder final : public node::Medium {
   std::string alias_;
   dev_t device_ = 0;
   std::map<node::FileId, Handle> held_;
-  // A server writes and syncs the same file again and again, so these two stay open.
-  std::optional<Handle> last_held_;
-  std::optional<Handle> last_read_;
   // The paths of the ids that files() gave. There may be too many to open them all.
   std::map<node::FileId, std::string> listed_;
 };
