@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The subset of asyncio that the drivers of etcd and NATS use, for sys.modules["asyncio"].
 
-A driver starts again with each start of its server, and a simulated run lasts about a second. With
-asyncio itself, its imports and its event loop take a tenth of a soak's CPU time.
+A driver restarts with its server, several times in a simulated run of a few seconds, and importing
+asyncio would double its startup time.
 """
 import _socket
 import builtins

@@ -39,7 +39,7 @@ class Client:
         self.writer: asyncio.StreamWriter | None = None
         self.connecting = asyncio.Lock()
         self.numbers = itertools.count(2)  # the subscription 0 gets ELECTIONS, and 1 the replies
-        self.may_have_new_leader = True  # its user resets it
+        self.may_have_new_leader = True  # the driver clears it
         self.waiting: dict[str, asyncio.Future[Message]] = {}
         self.subscriptions: dict[int, Subscription] = {}
 

@@ -150,6 +150,7 @@ Answer SocketCalls::serve_bind(const TimedCall& call, const OpenFile& socket) {
 Answer SocketCalls::serve_listen(const Thread& thread, const TimedCall& call,
                                  const OpenFile& socket) {
   if (!socket.is_internet_socket() || socket.type != SOCK_STREAM) return Answer::pass();
+  ++listen_calls_;
   set_for_both_families(socket.handle, IP_MINTTL, IPV6_MINHOPCOUNT, kIgnoredTtl + 1);
   give_port(socket);
   if (::listen(socket.get(), call.integer(1)) != 0) return Answer::error(errno);

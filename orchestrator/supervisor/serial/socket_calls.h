@@ -25,7 +25,7 @@ class SocketCalls {
   // Binds an internet socket that has no port yet.
   void give_port(const OpenFile& socket);
 
-  std::uint64_t listen_calls() const { return listeners_.size(); }
+  std::uint64_t listen_calls() const { return listen_calls_; }
   // The addresses of the node's TCP listeners. Nothing if one has been closed or moved, since
   // another descriptor may still have it.
   std::optional<std::vector<sockaddr_in6>> listeners() const;
@@ -74,6 +74,7 @@ class SocketCalls {
   Tasks& tasks_;
   Unmodelled& unmodelled_;
   std::uint64_t next_port_;
+  std::uint64_t listen_calls_ = 0;
   std::vector<KnownSocket> listeners_;
   std::vector<DroppedSyn> dropped_syns_;
   std::map<std::tuple<node::FileId, int, int>, int> idle_options_;  // by socket, level and option
