@@ -81,7 +81,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     set_target_properties(${program} PROPERTIES
       RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
   endforeach()
-  foreach(class Differential Limits IdleNode Sanitizers StartDate)
+  foreach(class Differential Limits IdleNode GoRuntime Sanitizers StartDate)
     squall_script_test(servers as_on_linux_test ${class} suite)
   endforeach()
   foreach(class MoreDifferential EndlessSpin Chaos)

@@ -124,6 +124,30 @@ class IdleNode(Operations):
                   says="did not end in time")
 
 
+@unittest.skipUnless(shutil.which("go"), "needs Go")
+class GoRuntime(ClockCase):
+    """The simulator lets the runtime's sysmon thread doze."""
+
+    def simulate(self, *arguments):
+        subprocess.run(["go", "build", "-o", self.folder / "program", HERE / "linux/go_runtime.go"],
+                       check=True)
+        self.squall(PASS, "run", "--simulate", "--set", "log_syscalls=true",
+                    self.waiting("0", "run_program", str(self.folder / "program"), *arguments))
+        return self.said()
+
+    def test_a_goroutine_that_holds_the_processor_soon_loses_it(self):
+        delays = self.simulate()
+        self.assertEqual(delays.pop("status"), "0")
+        self.assertEqual(delays.keys(), {"sleep", "poll", "read", "loop"})
+        self.assertLess(max(map(int, delays.values())), 200, delays)
+
+    def test_a_timer_of_an_idle_program_costs_about_one_syscall(self):
+        self.assertEqual(self.simulate("idle"), {"status": "0"})
+        trace = (self.folder / "runs/latest/nodes/n1.syscalls").read_text()
+        waits = re.findall(r" (?:epoll_pwait|nanosleep|futex(?=\(\w+, 12[89],))", trace)
+        self.assertTrue(200 <= len(waits) < 400, len(waits))
+
+
 class EndlessSpin(Operations):
     def test_virtual_time_goes_on_beside_it(self):
         spinning = self.toy_with(before="(while :; do :; done) & true")

@@ -6,6 +6,7 @@
 #include "orchestrator/supervisor/serial/aio_ring.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/serial/deterministic_syscalls.h"
+#include "orchestrator/supervisor/serial/go_runtime.h"
 #include "orchestrator/supervisor/serial/retried_calls.h"
 #include "orchestrator/supervisor/serial/short_sleeps.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
@@ -44,7 +45,9 @@ Served SerialCalls::serve(Thread& thread, const TimedCall& call) {
         blocking->has_ready_descriptor())
       return Answer::pass();
   }
-  adjust_sleeps(parts_.tasks, parts_.clock.held, thread, call, *blocking);
+  if (thread.process->is_go)
+    adjust_go_waits(parts_.tasks, parts_.clock.held, thread, call, *blocking);
+  lengthen_sleep(call, *blocking);
   return served;
 }
 

@@ -8,6 +8,7 @@
 
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/serial/debugger.h"
+#include "orchestrator/supervisor/serial/go_runtime.h"
 #include "orchestrator/supervisor/serial/programs.h"
 #include "orchestrator/supervisor/serial/scheduler.h"
 #include "orchestrator/supervisor/serial/serial_calls.h"
@@ -157,6 +158,7 @@ class SerialSupervisor::Session {
   }
 
   void make_ready(const Thread& thread) {
+    end_go_idleness(clock.held, thread, mono());
     scheduler.make_ready(thread.id, thread.process->family->number, mono());
   }
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include "orchestrator/supervisor/serial/tasks.h"
-#include "orchestrator/supervisor/time/held_calls.h"
 
 namespace cluster::supervision {
 
@@ -14,7 +13,6 @@ Blocking pause_after_yield(Thread& thread, const TimedCall& call);
 void end_yields(Thread& thread, const Served& served);
 
 // Call it for each call that is about to be held.
-void adjust_sleeps(const Tasks& tasks, HeldCalls& held, const Thread& thread, const TimedCall& call,
-                   Blocking& blocking);
+void lengthen_sleep(const TimedCall& call, Blocking& blocking);
 
 }  // namespace cluster::supervision

@@ -349,6 +349,7 @@ void Tasks::after_exec(Process& process) {
       patch_vdso(threads_.at(id).caller(), ClockUse::virtual_time);
   if (!runtime) return;
   process.is_go = runtime == Runtime::go;
+  process.sysmon.reset();
   process.has_new_program = true;
   process.memory = process.pid;
   events_.on_exec(process);

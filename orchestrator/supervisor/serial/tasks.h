@@ -24,6 +24,14 @@ struct Family {
   std::vector<std::uint64_t> calls{};  // how many were trapped, by their number
 };
 
+// The monitor thread of Go's runtime (go_runtime.h).
+struct Sysmon {
+  ThreadId id = 0;
+  std::uint64_t code = 0;  // the address of its syscall instruction
+  std::optional<Nanos> dozing_since{};
+  bool is_postponed = false;  // its doze lasts longer, since the other threads are idle
+};
+
 // `pid` and `tid` are in squall's PID namespace. `id` is that in the node's PID namespace, and the
 // same in each run.
 struct Process {
@@ -44,7 +52,7 @@ struct Process {
   Family* family = nullptr;
   proxy::Descriptor pidfd{};
   bool is_go = false;
-  std::optional<ThreadId> dozing_monitor{};  // see short_sleeps.h
+  std::optional<Sysmon> sysmon{};
   bool has_ended = false;
   bool is_settled = false;                 // the others have learnt of its end
   bool has_new_program = false;            // whose first call has not been served

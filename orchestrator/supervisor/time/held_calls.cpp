@@ -22,6 +22,20 @@ void HeldCalls::hold(ThreadId thread, const TimedCall& call, Blocking blocking) 
   held_.emplace(thread, Held{&call.request, call.syscall, std::move(blocking)});
 }
 
+bool HeldCalls::is_waiting(ThreadId thread) const {
+  const auto found = held_.find(thread);
+  return found != held_.end() && found->second.cause == Cause::none;
+}
+
+void HeldCalls::move_deadline(ThreadId thread, Nanos to) {
+  if (!is_waiting(thread)) return;
+  Wait& wait = held_.at(thread).blocking.wait;
+  RAFT_ASSERT(wait.deadline && !wait.deadline->is_wall);
+  wait.deadline->at = to;
+  queue_.remove(thread);
+  queue_.add(thread, wait);
+}
+
 void HeldCalls::forget(ThreadId thread) {
   if (held_.erase(thread) == 0) return;
   queue_.remove(thread);

@@ -18,6 +18,10 @@ class HeldCalls {
   // `call.request` must live until release() or forget().
   void hold(ThreadId thread, const TimedCall& call, Blocking blocking);
   bool holds(ThreadId thread) const { return held_.contains(thread); }
+  // It is held, and no event has woken it.
+  bool is_waiting(ThreadId thread) const;
+  // For a wait with a deadline on the monotonic clock. No effect after the thread was woken.
+  void move_deadline(ThreadId thread, Nanos to);
   void forget(ThreadId thread);
   // In real time, the thread's latest call may wait for this futex in the kernel, or for none.
   void left_to_kernel(ThreadId thread, const std::optional<Futex>& futex);
