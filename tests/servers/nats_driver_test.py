@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for NATS, with answers that a real server gives only at rare moments."""
+import asyncio
 import base64
 import json
+import pathlib
 import sys
+import tempfile
 import unittest
 from unittest import mock
 
@@ -11,9 +14,11 @@ from kit import ROOT
 sys.path.insert(0, str(ROOT / "node/adapters/nats"))
 from nats_client import Message  # noqa: E402
 from nats_driver import STREAM, Nats, subject_of  # noqa: E402
+from nats_store import RECORD, Store  # noqa: E402
 from server_driver import NO_EFFECT, UNKNOWN, Failure  # noqa: E402
 
 NO_MESSAGE = "no message found"
+FENCE = (subject_of("k", "fence"), "fence")
 
 
 class Stream:
@@ -100,7 +105,7 @@ class NatsDriver(unittest.IsolatedAsyncioTestCase):
     async def test_a_read_fails_early_if_the_server_cannot_find_its_fence(self):
         for lost, outcome in [(0, "old"), (1, NO_MESSAGE)]:
             stream = Stream(None)
-            stream.messages += [(subject_of("k", "fence"), "fence")] * 100
+            stream.messages += [FENCE] * 100
             find, queries = stream.find, []
 
             def find_all_but_lost(**query):
@@ -114,3 +119,60 @@ class NatsDriver(unittest.IsolatedAsyncioTestCase):
             except Failure as failure:
                 self.assertEqual(str(failure), outcome)
                 self.assertLess(len(queries), 20)
+
+    async def test_a_read_skips_the_fences_that_an_earlier_one_has_walked(self):
+        stream = Stream(None)
+        stream.messages += [FENCE] * 100
+        driver = self.driver(client=stream)
+        await driver.read("k")
+        stream.find = mock.Mock(wraps=stream.find)
+        self.assertEqual(await driver.read("k"), "old")
+        self.assertEqual(stream.find.call_count, 1)
+
+    async def test_a_read_is_fresh_although_a_stale_node_names_the_last_value(self):
+        for before, after in [(0, 0), (1, 0), (0, 1), (3, 3)]:
+            stream = Stream(None)
+            driver, find = self.driver(client=stream), stream.find
+            stream.find = lambda **query: (find(next_by_subj=query["last_by_subj"])
+                                           if "last_by_subj" in query else find(**query))
+            for value in ("new", "newer"):
+                await driver.read("k")
+                stream.messages += [FENCE] * before + [(subject_of("k"), value)] + [FENCE] * after
+                self.assertEqual(await driver.read("k"), value)
+
+    async def test_a_read_shows_that_the_server_has_lost_a_value(self):
+        for kept in (1, 20):  # the log is then shorter, or longer, than at the first read
+            stream = Stream(None)
+            stream.messages += [(subject_of("k"), "lost"), FENCE, FENCE]
+            driver = self.driver(client=stream)
+            self.assertEqual(await driver.read("k"), "lost")
+            stream.messages[1:] = [FENCE] * kept
+            self.assertEqual(await driver.read("k"), "old")
+
+    async def test_the_bucket_is_created_again_once_its_leader_is_gone(self):
+        monitor = Monitor({"leader": "n1", "replicas": [{}]})
+        created = asyncio.Event()
+        driver = self.driver(monitor=monitor, create_bucket=mock.AsyncMock(side_effect=created.set))
+        driver.client.call = mock.AsyncMock(return_value={"error": {"err_code": 10059}})
+        await driver.status()
+        provider = asyncio.create_task(driver.provide_bucket())
+        self.addCleanup(provider.cancel)
+        await asyncio.sleep(0)
+        self.assertFalse(created.is_set())
+        monitor.cluster, driver.leader_known_at = {}, 0.0
+        await driver.status()
+        await asyncio.wait_for(created.wait(), 30)
+
+    async def test_the_store_notices_each_change_of_a_block(self):
+        def record(sequence, payload):
+            size = RECORD.size + len(b"subject" + payload) + 8
+            return RECORD.pack(size, sequence, 0, 7) + b"subject" + payload + bytes(8)
+        one, two = record(1, b"a"), record(2, b"b")
+        store, seen = Store(), []
+        with tempfile.TemporaryDirectory() as folder:
+            for content in (one, one + two[:-1], one + two, record(1, b"A") + two, one, b""):
+                pathlib.Path(folder, "1.blk").write_bytes(content)
+                seen.append(store.read(folder))
+                self.assertEqual(seen[-1], Store().read(folder))
+        self.assertEqual([sorted(hashes) for hashes in seen], [[1], [1], [1, 2], [1, 2], [1], []])
+        self.assertNotEqual(seen[2][1], seen[3][1])

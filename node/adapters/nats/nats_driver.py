@@ -26,7 +26,7 @@ import time
 from collections.abc import AsyncGenerator
 
 from nats_client import Client
-from nats_store import stored_messages
+from nats_store import Store
 from server_driver import (NO_EFFECT, TROUBLE, UNKNOWN, Changes, Driver, Failure, Http, Json,
                            Replica, choice, describe, digest_of, harmless, serve, spawn)
 
@@ -74,6 +74,9 @@ class Nats(Driver):
         self.monitor = Http(self.address, 8222)
         self.leader: str | None = None
         self.leader_known_at = 0.0
+        self.lost_leader = asyncio.Event()
+        self.store = Store()
+        self.walks: dict[str, tuple[int, int]] = {}  # by key: the last read's revision and its end
         # Only one node creates the bucket, so that two requests for it never compete.
         if self.name == init["node_ids"][0]:
             spawn(self.provide_bucket())
@@ -82,8 +85,11 @@ class Nats(Driver):
         """Creates the bucket, also after the cluster has lost it. Reads then show the loss.
         squall's own polls notice when its leader is gone."""
         while True:
+            if self.leader:
+                self.lost_leader.clear()
+                await self.lost_leader.wait()
             try:
-                if not self.leader and not (await self.status())["leader"]:
+                if not (await self.status())["leader"]:
                     async with asyncio.timeout(1):
                         info = await self.client.call(f"$JS.API.STREAM.INFO.{STREAM}")
                     if error_of(info) == NO_STREAM:
@@ -116,8 +122,11 @@ class Nats(Driver):
         """A stale node may lack messages, but has no wrong ones. So only "not found" is unsafe."""
         fence = succeeded(await self.client.call(subject_of(key, "fence"), "fence"))["seq"]
         value, revision = await self.get(key)
-        position, steps = revision, 0
-        while position < fence:
+        # An earlier read may have seen that only fences follow this revision for a while.
+        walked_from, walked_to = self.walks.get(key, (0, 0))
+        position = walked_to if walked_from == revision and walked_to < fence else revision
+        steps = 0
+        while position + 1 < fence:
             steps += 1
             # Each failed read leaves a fence. So fail early if the last step would fail.
             if steps == LONG_WALK:
@@ -127,6 +136,7 @@ class Nats(Driver):
             position = message["seq"]
             if message["subject"] == subject_of(key):
                 value, revision = value_of(message), position
+        self.walks[key] = revision, max(position, fence)
         return value, revision
 
     async def read(self, key: str) -> str | None:
@@ -228,12 +238,12 @@ class Nats(Driver):
         """From the files, since another replica may answer a direct get unnoticed. They count only
         as far as the server has them loaded."""
         loaded = [stream["state"]["last_seq"] for stream in await self.local_streams()]
-        messages = stored_messages(f"{sys.argv[1]}/jetstream/$G/streams/{STREAM}/msgs")
-        last = min(max(loaded, default=0), max(messages, default=0))
+        hashes = self.store.read(f"{sys.argv[1]}/jetstream/$G/streams/{STREAM}/msgs")
+        last = min(max(loaded, default=0), max(hashes, default=0))
         if last == 0 or last < (position or 0):
             raise Failure(NO_EFFECT, "the replica lacks that position")
         last = position or last
-        content = sorted(message for message in messages.items() if message[0] <= last)
+        content = [hashes[sequence] for sequence in sorted(hashes) if sequence <= last]
         return Replica(last, digest_of(content, "messages"), from_files=True)
 
     async def action(self, name: str) -> None:
@@ -250,6 +260,8 @@ class Nats(Driver):
             self.leader_known_at = 0.0  # if the query fails
             self.leader = await self.query_leader()
             self.leader_known_at = time.monotonic()
+            if not self.leader:
+                self.lost_leader.set()
         return {"leader": self.leader}
 
     async def query_leader(self) -> str | None:
