@@ -248,6 +248,24 @@ std::vector<raft::NodeId> ReplicaRecord::servers_without_samples() const {
   return {silent.begin(), silent.end()};
 }
 
+std::string ReplicaRecord::describe_final_lag() const {
+  std::map<raft::NodeId, std::uint64_t> reached;
+  std::uint64_t newest = 0;
+  for (const Sample& sample : samples_) {
+    if (!converged_at_ || sample.at < *converged_at_ || is_of_damaged_files(sample)) continue;
+    reached[sample.node] = std::max(reached[sample.node], sample.position);
+    newest = std::max(newest, sample.position);
+  }
+  std::string text;
+  for (const auto& [node, position] : reached) {
+    const bool is_arbiter = position == 0;
+    if (position < newest && !is_arbiter)
+      text +=
+          fmt::format("; {} ended at position {} of {}", node::node_name(node), position, newest);
+  }
+  return text;
+}
+
 std::vector<raft::NodeId> ReplicaRecord::silent_servers(const replay::Incidents& incidents) const {
   if (!converged_at_) return {};
   NodeSet silent = servers_;
@@ -287,6 +305,7 @@ workloads::Analysis ReplicaRecord::compare(const replay::Incidents& incidents) c
                                         evidence::count(samples_.size(), "replica sample"));
     const std::vector<raft::NodeId> silent = servers_without_samples();
     if (!silent.empty()) analysis.findings.saw += ", none of " + evidence::names_of_nodes(silent);
+    analysis.findings.saw += describe_final_lag();
   }
   return analysis;
 }

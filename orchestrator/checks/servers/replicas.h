@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "orchestrator/checks/workloads/analysis.h"
@@ -37,6 +38,8 @@ class ReplicaRecord final : public evidence::Observer {
   // Its files may then have bytes that its server would reject.
   bool is_of_damaged_files(const Sample& sample) const;
   std::vector<raft::NodeId> servers_without_samples() const;
+  // The replicas that did not catch up during the finish. No client may have noticed that.
+  std::string describe_final_lag() const;
 
   std::set<raft::NodeId> servers_;  // the nodes on which a server has run
   std::vector<Sample> samples_;

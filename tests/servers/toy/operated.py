@@ -195,6 +195,16 @@ class ReplicaWithheld(Operated):
             super().serve(op)
 
 
+class ReplicaStuck(Operated):
+    """n2 keeps reporting the first replica that had any content."""
+    first = None
+
+    def reply(self, op, body):
+        if op["type"] == "replica" and self.name == "n2" and body["position"]:
+            body = self.first = self.first or body
+        super().reply(op, body)
+
+
 class TermReused(Operated):
     """It reports every term as the first one."""
 
