@@ -149,6 +149,19 @@ class NatsDriver(unittest.IsolatedAsyncioTestCase):
             stream.messages[1:] = [FENCE] * kept
             self.assertEqual(await driver.read("k"), "old")
 
+    async def test_a_new_leader_may_have_another_value_among_the_walked_fences(self):
+        stream, monitor = Stream(None), Monitor({"leader": "n1", "replicas": [{}]})
+        stream.writer, stream.may_have_new_leader = mock.Mock(), False
+        stream.messages += [FENCE] * 5
+        driver, find = self.driver(client=stream, monitor=monitor), stream.find
+        stream.find = lambda **query: find(**query) if "seq" in query else find(seq=1)
+        await driver.status()
+        self.assertEqual(await driver.read("k"), "old")
+        stream.messages[2] = (subject_of("k"), "new")
+        monitor.cluster["leader"], driver.leader_known_at = "n3", 0.0
+        await driver.status()
+        self.assertEqual(await driver.read("k"), "new")
+
     async def test_the_bucket_is_created_again_once_its_leader_is_gone(self):
         monitor = Monitor({"leader": "n1", "replicas": [{}]})
         created = asyncio.Event()

@@ -44,12 +44,12 @@ class Replicas(Operations):
         self.simulate(PASS, toy(), LAG)
         self.assertRegex(json.dumps(self.check("state_machine_safety")), r"\d\d comparisons")
         self.assertIn("election_safety", self.checks("pass"))
-        self.assertNotIn("ended at", self.check("state_machine_safety")["saw"])
+        self.assertNotIn("last reported", self.check("state_machine_safety")["saw"])
 
     def test_a_replica_that_never_catches_up_is_named(self):
         self.simulate(PASS, toy("replica_stuck"), "sleep: 1s")
         self.assertRegex(self.check("state_machine_safety")["saw"],
-                         r"samples; n2 ended at position \d+ of \d+$")
+                         r"samples; n2 last reported position \d+ of \d+$")
 
     def test_a_divergence_that_heals_names_its_replica_and_fault(self):
         self.simulate(FAIL, toy("healed_by_snapshot"), LAG)

@@ -257,9 +257,12 @@ class Nats(Driver):
         if time.monotonic() > self.leader_known_at + (
                 STEADY_SECONDS if is_steady else LEADER_SECONDS):
             self.client.may_have_new_leader = self.client.writer is None
+            steady_leader = self.leader if is_steady else None
             self.leader_known_at = 0.0  # if the query fails
             self.leader = await self.query_leader()
             self.leader_known_at = time.monotonic()
+            if not self.leader or self.leader != steady_leader:
+                self.walks.clear()  # a leader that has lost messages uses their numbers again
             if not self.leader:
                 self.lost_leader.set()
         return {"leader": self.leader}

@@ -249,19 +249,30 @@ std::vector<raft::NodeId> ReplicaRecord::servers_without_samples() const {
 }
 
 std::string ReplicaRecord::describe_final_lag() const {
-  std::map<raft::NodeId, std::uint64_t> reached;
-  std::uint64_t newest = 0;
+  struct Reached {
+    std::uint64_t position = 0;  // the highest, since a sample may be of an old version
+    raft::Time last_at{};
+  };
+  const auto is_final = [this](const Sample& sample) {
+    return converged_at_ && sample.at >= *converged_at_ && !is_of_damaged_files(sample);
+  };
+  std::map<raft::NodeId, Reached> reached;
+  NodeSet with_data;  // the others may be arbiters
   for (const Sample& sample : samples_) {
-    if (!converged_at_ || sample.at < *converged_at_ || is_of_damaged_files(sample)) continue;
-    reached[sample.node] = std::max(reached[sample.node], sample.position);
-    newest = std::max(newest, sample.position);
+    if (sample.position > 0) with_data.insert(sample.node);
+    if (!is_final(sample)) continue;
+    Reached& own = reached[sample.node];
+    own = {std::max(own.position, sample.position), std::max(own.last_at, sample.at)};
   }
   std::string text;
-  for (const auto& [node, position] : reached) {
-    const bool is_arbiter = position == 0;
-    if (position < newest && !is_arbiter)
-      text +=
-          fmt::format("; {} ended at position {} of {}", node::node_name(node), position, newest);
+  for (const auto& [node, own] : reached) {
+    std::uint64_t ahead = 0;
+    for (const Sample& sample : samples_)
+      if (is_final(sample) && sample.at < own.last_at) ahead = std::max(ahead, sample.position);
+    if (own.position < ahead && with_data.contains(node)) {
+      text += fmt::format("; {} last reported position {} of {}", node::node_name(node),
+                          own.position, ahead);
+    }
   }
   return text;
 }

@@ -13,7 +13,7 @@ constexpr std::chrono::microseconds kMinSysmonSleep{20};
 constexpr std::chrono::milliseconds kMaxSysmonSleep{10};
 // Its other jobs, such as a forced garbage collection, have periods of seconds or minutes.
 constexpr std::chrono::seconds kMaxIdleDoze{1};
-// The linker keeps the runtime's code together, and apart from that of cgo.
+// The linker keeps the runtime's code together, and far from shared libraries.
 constexpr std::uint64_t kRuntimeCodeBytes = 1 << 20;
 constexpr std::uint64_t kNetpollEvents = 128;
 constexpr std::chrono::milliseconds kEpollResolution{1};
@@ -73,7 +73,8 @@ void adjust_sysmon_wait(const Tasks& tasks, const HeldCalls& held, const Thread&
 void adjust_go_waits(const Tasks& tasks, HeldCalls& held, const Thread& thread,
                      const TimedCall& call, Blocking& blocking) {
   std::optional<Sysmon>& sysmon = thread.process->sysmon;
-  if (!sysmon && sleep_time_of(call, blocking) == kMinSysmonSleep)
+  if (!sysmon && thread.id != thread.process->id &&
+      sleep_time_of(call, blocking) == kMinSysmonSleep)
     sysmon = {thread.id, thread.request.notification.data.instruction_pointer};
   if (!sysmon) return;
   if (thread.id == sysmon->id) return adjust_sysmon_wait(tasks, held, thread, call, blocking);
