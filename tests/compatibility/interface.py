@@ -62,8 +62,19 @@ FOURTH_COMMANDS = THIRD_COMMANDS + [
       for command in ("logs", "report") for workload in WORKLOADS),
     ("merge --json 8042863/failed_campaign", FAIL),
 ]
+# By the name of the stored run: the toy's plant, and the exit code.
+OPERATED_RUNS = {"operated_passing": ("", PASS),
+                 "operated_diverged": ("snapshot_drops_entry", FAIL),
+                 "operated_crashed": ("crashes_while_draining", FAIL)}
+FIFTH_COMMANDS = FOURTH_COMMANDS + [
+    *((f"check --json 9c9e08b/runs/{name}/*", run[-1]) for name, run in OPERATED_RUNS.items()),
+    *((f"{command} --json 9c9e08b/runs/{name}/*", PASS)
+      for command in ("logs", "report") for name in OPERATED_RUNS),
+    ("merge --json 9c9e08b/failed_campaign", FAIL),
+    ("merge --json --known-file 9c9e08b/known.txt 9c9e08b/failed_campaign", PASS),
+]
 COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
-            "8042863": FOURTH_COMMANDS}
+            "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":

@@ -9,7 +9,7 @@ import subprocess
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import FOURTH, HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
+from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -87,6 +87,11 @@ class CommandLine(Case):
         for part in ("0 passed, 3 failed", "1 2 3", "Lost write", group["run_again"]):
             self.assertIn(part, said)
 
+    def test_every_rule_can_still_be_listed_as_known(self):
+        self.assertIn("set.lost_write", (self.folder / FIFTH / "known.txt").read_text())
+        self.assertIn("3 failed (3 known)", self.complaint(
+            PASS, f"merge --known-file {FIFTH}/known.txt {FIFTH}/failed_campaign"))
+
 
 class Kinds(Case):
     def test_a_kind_that_was_compiled_against_the_old_header_runs(self):
@@ -111,7 +116,7 @@ class Kinds(Case):
         shipped = [f"adapters/{name}/{name}.yaml" for name in
                    ("dqlite", "etcd", "nats", "ovsdb", "redis-sentinel", "zookeeper")]
         for kind in ("toy/toy.yaml", *shipped):
-            self.squall(PASS, f"validate {FOURTH}/{kind}")
+            self.squall(PASS, f"validate {FOURTH}/{kind} {FIFTH}/{kind}")
         for kind, promise in [("toy/toy.yaml:PROMISE=snapshot_isolation", "snapshot_isolation"),
                               ("adapters/etcd/etcd.yaml:READS=serializable", "read_set"),
                               ("adapters/zookeeper/zookeeper.yaml", "at_most_once")]:

@@ -119,6 +119,16 @@ def record_workloads(work: pathlib.Path, checkout: pathlib.Path, stored: pathlib
         shutil.copy(file, stored / "failed_campaign")
 
 
+def record_operations(work: pathlib.Path, checkout: pathlib.Path, stored: pathlib.Path) -> None:
+    for name, (plant, exit_code) in interface.OPERATED_RUNS.items():
+        kind = "toy/toy.yaml:OPERATED=yes" + (f" PLANT={plant}" if plant else "")
+        record_runs(work, stored,
+                    [(name, f"--simulate toy/maintenance.yaml --kind '{kind}'", exit_code)])
+    rules = re.findall(r"^\| `(\w+\.\w+)`", (checkout / "docs/reference/rules.md").read_text(),
+                       re.MULTILINE)
+    write_lines(stored / "known.txt", {"# every rule", "panic: log not found", *rules})
+
+
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = member.mtime = 0
     member.uname = member.gname = ""
@@ -141,7 +151,10 @@ def write_lines(file: pathlib.Path, lines: set[str]) -> None:
 
 def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
     shutil.copytree(HERE / "scenarios", work, dirs_exist_ok=True)
-    (work / "bin").symlink_to(checkout / "build/bin")
+    # A copy, because a run stores the folders beside the program in which it looked for servers.
+    shutil.copytree(checkout / "build/bin", work / "bin")
+    for folder in ("share", "lib"):
+        (work / folder).symlink_to(checkout / "build" / folder)
     if release not in interface.output_of(SQUALL, work, "--version"):
         sys.exit(f"{checkout} was not built from {release}")
     out = HERE / release
@@ -155,6 +168,8 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_servers_and_lab(work, checkout, stored)
     if (checkout / "tests/servers/toy").is_dir():
         record_workloads(work, checkout, stored)
+    if (checkout / "docs/reference/rules.md").is_file():
+        record_operations(work, checkout, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs

@@ -8,8 +8,8 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import FAIL, PASS, UNKNOWN, USAGE, WORKLOAD_RUNS
-from stored import FIRST, FOURTH, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
+from interface import FAIL, OPERATED_RUNS, PASS, UNKNOWN, USAGE, WORKLOAD_RUNS
+from stored import FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -183,6 +183,23 @@ class Workloads(Case):
                 now = json.loads(self.squall(exit_code, f"check --json --deep {self.name_of(run)}"))
                 self.assertLessEqual(summary(result_of(run)).items(), summary(now).items())
                 self.assertEqual(now["numbers"], result_of(run)["numbers"])
+
+    def test_check_gives_the_stored_rules(self):
+        def rules(result):
+            return {rule for check in result["checks"] for rule in check.get("rules", [])}
+
+        for name, (*_, exit_code) in {**WORKLOAD_RUNS, **OPERATED_RUNS}.items():
+            with self.subTest(name):
+                run = self.run_of(FIFTH, name)
+                now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
+                self.assertEqual(rules(now), rules(result_of(run)))
+                self.assertEqual(bool(rules(now)), exit_code == FAIL)
+
+    def test_replica_samples_and_actions_are_shown(self):
+        run = self.name_of(self.run_of(FIFTH, "operated_passing"))
+        self.assertIn("run echo: n1", self.squall(PASS, f"logs {run}"))
+        data = json.loads(self.squall(PASS, f"report --json {run}"))
+        self.assertEqual((data["replicas"]["lanes"], data["damage"]), (["n1", "n2", "n3"], []))
 
     def test_logs_and_report_read_the_whole_history_and_change_nothing(self):
         self.assertIn("preallocated.zst",
