@@ -23,6 +23,7 @@ std::uint64_t seed_of(Stream stream, std::uint64_t seed) {
 
 RunContext::RunContext(const scenario::Scenario& scenario)
     : scenario_(scenario),
+      has_clerks_(scenario::has_clerks(scenario)),
       watch_(watched_by(scenario)),
       view_(scenario.cluster.nodes, scenario::first_configuration(scenario.cluster)),
       random_(seed_of(Stream::targets, scenario.seed)) {
@@ -80,7 +81,7 @@ void RunContext::append(ClientOutput out) {
   }
   std::move(out.history.begin(), out.history.end(), std::back_inserter(out_.history));
   for (Request& request : out.requests) {
-    if (scenario::has_clerks(scenario_)) {
+    if (has_clerks_) {
       out_.actions.push_back(AskClerk{std::move(request.request), std::move(request.only)});
       continue;
     }

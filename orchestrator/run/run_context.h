@@ -179,6 +179,7 @@ class RunContext {
   };
 
   const scenario::Scenario& scenario_;
+  const bool has_clerks_;             // to find that out walks all steps
   std::optional<node::Watch> watch_;  // sent to each process when it is ready
   raft::Time now_{};
   ClusterView view_;
