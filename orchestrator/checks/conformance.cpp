@@ -49,6 +49,8 @@ class Conformance final : public Check {
              {event.where}, std::move(sender));
   }
 
+  void settle(const replay::Horizon&) override { reliances_.thin_out(run()); }
+
   Conclusion conclude(const Ending& ending) override {
     std::string unknown;
     if (ending.whole) {

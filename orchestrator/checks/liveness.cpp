@@ -97,6 +97,11 @@ class Liveness final : public Check {
     lives.back().to = event.at;
   }
 
+  void settle(const replay::Horizon&) override {
+    waits_.forget_shorter_than(kElectionTimeouts * run().course().settings().longest_timeout);
+    throughput_.forget_old_periods();
+  }
+
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
     settings_ = run().course().settings();

@@ -44,6 +44,26 @@ void Reliances::add(Reliance reliance, const evidence::NodeEvent& event, const S
   steps_.push_back(step);
 }
 
+void Reliances::thin_out(const replay::Replay& run) {
+  if (steps_.empty()) return;
+  const std::vector<const replay::Change*> changes = run.course().changes();
+  const raft::Time known_until = run.now() - std::chrono::seconds(1);
+  const auto replaces = [&](const Step& later, const Step& earlier) {
+    if (later.reliance != Reliance::lease || earlier.reliance != Reliance::lease ||
+        later.node != earlier.node)
+      return false;
+    const auto next =
+        std::ranges::upper_bound(changes, earlier.at + kHandling, {}, &replay::Change::at);
+    return later.at < known_until && (next == changes.end() || later.at + kHandling < (*next)->at);
+  };
+  std::vector<Step> kept;
+  for (const Step& step : steps_) {
+    if (!kept.empty() && replaces(step, kept.back())) kept.pop_back();
+    kept.push_back(step);
+  }
+  steps_ = std::move(kept);
+}
+
 void Reliances::judge(const replay::Replay& run, const std::function<void(Violation)>& on_wrong) {
   std::sort(steps_.begin(), steps_.end(), [](const Step& a, const Step& b) {
     return std::tuple(a.at, a.where.file, a.where.line) <

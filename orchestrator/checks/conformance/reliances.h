@@ -26,6 +26,10 @@ class Reliances {
   // Remembers a step of a node. `state` is the node's state.
   void add(Reliance reliance, const evidence::NodeEvent& event, const State& state);
 
+  // Forgets each read by a lease that a later one follows before anything in the cluster changes.
+  // If the earlier read was too late, so is the later one.
+  void thin_out(const replay::Replay& run);
+
   // Calls `on_wrong` for each wrong step. All evidence must have been read.
   void judge(const replay::Replay& run, const std::function<void(Violation)>& on_wrong);
 

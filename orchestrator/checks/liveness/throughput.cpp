@@ -56,6 +56,19 @@ void Throughput::on_operation(const evidence::Operation& operation) {
   last_end_ = operation.at;
 }
 
+void Throughput::forget_old_periods() {
+  const raft::Time end = leader_changed_ - std::chrono::minutes(1);
+  const std::optional<raft::Duration> best = best_latency_before(end);
+  bool has_best = false;
+  std::erase_if(periods_, [&](const auto& entry) {
+    const auto& [began, period] = entry;
+    if (began >= end) return false;
+    const bool is_best = began >= sole_voter_until_ && period.done >= kMinEarlierWrites &&
+                         period.latencies / static_cast<std::int64_t>(period.done) == best;
+    return !is_best || std::exchange(has_best, true);
+  });
+}
+
 // A sole voter is faster for a good reason: it needs no round trip.
 std::optional<raft::Duration> Throughput::best_latency_before(raft::Time end) const {
   std::optional<raft::Duration> best;

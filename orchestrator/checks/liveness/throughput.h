@@ -28,6 +28,9 @@ class Throughput {
   void on_node(const evidence::NodeEvent& event);
   void on_operation(const evidence::Operation& operation);
 
+  // Of the periods well before the last election, collapse() needs only the fastest.
+  void forget_old_periods();
+
   // Judges the time up to the finish. It begins `recovery` after `healed`, and after the last
   // election, transfer or membership change.
   std::optional<Collapse> collapse(raft::Time healed, raft::Duration recovery) const;

@@ -35,6 +35,9 @@ class Waits {
 
   void on_operation(const evidence::Operation& operation);
   void on_node(const evidence::NodeEvent& event);
+  void forget_shorter_than(raft::Duration length) {
+    std::erase_if(over_, [length](const Wait& wait) { return wait.to - wait.from < length; });
+  }
   // All waits, those that had not ended at `end` included.
   std::vector<Wait> until(raft::Time end) const;
   // The nodes that copied old entries, or a snapshot, at some time in between.
