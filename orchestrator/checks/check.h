@@ -29,6 +29,9 @@ class Check : public evidence::Observer {
   // The replay is about to forget what was settled before the horizon. A check that needs it later
   // judges it now, and forgets what it knows about it, too.
   virtual void settle(const replay::Horizon&) {}
+  // After finish(): the result may be wrong because of what settle() has forgotten. The judge then
+  // gives the whole run to a new check, and never lets that one settle.
+  bool needs_whole_run() const { return needs_whole_run_; }
   // The check has found a violation for which the run may be stopped.
   bool failed() const { return failed_; }
   // Call it once, after the last event.
@@ -39,6 +42,8 @@ class Check : public evidence::Observer {
   const replay::Replay& run() const { return *run_; }
 
   Model model() const { return model_of(run().incidents().promises()); }
+
+  void ask_for_whole_run() { needs_whole_run_ = true; }
 
   // Call it for every violation, so that an excused one hides no other.
   void report(Violation violation);
@@ -62,6 +67,7 @@ class Check : public evidence::Observer {
   const replay::Replay* run_ = nullptr;
   std::vector<Violation> violations_;
   bool failed_ = false;
+  bool needs_whole_run_ = false;
 };
 
 struct NamedCheck {

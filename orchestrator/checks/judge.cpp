@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/scenario/check_names.h"
+#include "raft/assert.h"
 
 namespace checks {
 
@@ -19,7 +20,7 @@ namespace checks {
 class Judge::Impl final : public evidence::Observer {
  public:
   Impl(const std::filesystem::path& folder, Depth depth, std::size_t remembered)
-      : reader_(folder), replay_(remembered) {
+      : folder_(folder), reader_(folder), replay_(remembered) {
     if (depth != Depth::files) return;
     mandatory_.push_back({"files", files(folder)});
     mandatory_.back().check->attach(replay_);
@@ -66,6 +67,7 @@ class Judge::Impl final : public evidence::Observer {
     if (guest_) guest_->on_caught_up();
     const auto horizon = replay_.next_horizon();
     if (!horizon) return;
+    if (!only_check_.empty()) return replay_.forget(*horizon);
     for (const NamedCheck& c : checks_)
       c.check->settle(*horizon);
     for (const NamedCheck& c : mandatory_)
@@ -100,8 +102,9 @@ class Judge::Impl final : public evidence::Observer {
       if (c.relies_on && !reader_.records(*c.relies_on)) {
         return CheckResult{c.name, Verdict::not_applicable, {}, {}, {}};
       }
-      return c.check->finish(c.name,
-                             {unsound.empty(), c.rests_on_absence ? unsound : contradiction});
+      const Ending ending{unsound.empty(), c.rests_on_absence ? unsound : contradiction};
+      CheckResult result = c.check->finish(c.name, ending);
+      return c.check->needs_whole_run() ? judge_whole_run(c.name, ending) : result;
     };
     Result result;
     for (const NamedCheck& c : checks_)
@@ -121,6 +124,15 @@ class Judge::Impl final : public evidence::Observer {
   }
 
  private:
+  CheckResult judge_whole_run(const std::string& check, const Ending& ending) const {
+    RAFT_ASSERT(!folder_.empty());  // only squall's own Raft runs in memory
+    Impl again(folder_, Depth::evidence, replay::kRemembered);
+    again.only_check_ = check;
+    again.look();
+    RAFT_ASSERT(!again.checks_.empty());
+    return again.checks_.front().check->finish(check, ending);
+  }
+
   void choose_checks() {
     const auto& started = facts_.started();
     if (!replay_.offers(evidence::offer::kStore)) {  // the files have a format of their own
@@ -137,6 +149,12 @@ class Judge::Impl final : public evidence::Observer {
       checks = make_checks(scenario::check_names(), replay_);
     }
     checks_ = *std::move(checks);
+    if (!only_check_.empty()) {
+      std::ranges::move(mandatory_, std::back_inserter(checks_));
+      mandatory_.clear();
+      std::erase_if(checks_, [this](const NamedCheck& c) { return c.name != only_check_; });
+      return;
+    }
     if (judges_only_progress_) {
       std::erase_if(checks_, [](const NamedCheck& c) {
         return c.name != "liveness" && c.name != "convergence";
@@ -193,6 +211,7 @@ class Judge::Impl final : public evidence::Observer {
     if (mandatory.verdict != Verdict::not_applicable) result.checks.push_back(std::move(mandatory));
   }
 
+  std::filesystem::path folder_;
   evidence::RunReader reader_;
   RunFacts facts_;
   replay::Replay replay_;
@@ -202,6 +221,7 @@ class Judge::Impl final : public evidence::Observer {
   std::vector<std::unique_ptr<Comparison>> of_nodes_;
   std::vector<std::string> failed_;
   std::string unknown_check_;
+  std::string only_check_;  // see judge_whole_run()
   evidence::Observer* guest_ = nullptr;
   bool judges_only_progress_ = false;
 };

@@ -17,8 +17,10 @@
 #include "orchestrator/checks/clients/weaker_registers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/check.h"
+#include "orchestrator/linearizability/cut.h"
 #include "orchestrator/linearizability/picture.h"
 #include "orchestrator/linearizability/settle.h"
+#include "raft/assert.h"
 
 namespace checks {
 namespace {
@@ -36,6 +38,7 @@ constexpr const char* kLinearizableRule =
     "instantaneously, exactly once, at some point between its invocation and its response.";
 
 constexpr std::uint64_t kConfigurations = 20'000'000;
+constexpr std::uint64_t kConfigurationsOfCut = 100'000;  // the run waits for this search
 constexpr std::size_t kPictureColumns = 68;
 
 Kind kind_of(node::OpKind op) {
@@ -61,7 +64,7 @@ class Linearizable final : public Check {
         event.op == node::OpKind::get && event.client == "final" && event.key == "probe";
     if (reads_probe && !model().fresh_probe) return;
     ++now_;
-    if (!sees_store()) moments_.push_back({event.at, event.node});
+    if (!sees_store()) moments_.push_back({now_, {event.at, event.node}});
     Place& place = places_[run().requests().latest()];
     if (event.phase == evidence::Operation::Phase::invoke) return invoked(event, place);
     if (!std::exchange(place.open, false)) return;
@@ -98,8 +101,8 @@ class Linearizable final : public Check {
   }
 
   void settle(const replay::Horizon& horizon) override {
-    if (!sees_store()) return;
     remove_void();
+    if (!sees_store()) return cut_history();
     const std::size_t before = history_.operations.size();
     linearizability::settle(history_, horizon.index.value);
     settled_ += before - history_.operations.size();
@@ -123,12 +126,13 @@ class Linearizable final : public Check {
       return outage.how == node::ProcessEnd::wiped || outage.how == node::ProcessEnd::damaged;
     });
     Conclusion conclusion = having_seen({}, ending.whole ? "" : "the evidence is incomplete");
-    if (sees_store() || (model().fresh_reads && model().writes_once && model().keeps_writes)) {
+    if (is_strict()) {
       conclusion.saw = saw(judge(options, conclusion));
       if (!failed() && conclusion.unknown.empty()) conclusion.unknown = doubt_by_copies(options);
     } else {
       judge_by_weaker_model(options, conclusion);
     }
+    if (is_cut() && ending.whole && !conclusion.unknown.empty()) ask_for_whole_run();
     return conclusion;
   }
 
@@ -141,14 +145,87 @@ class Linearizable final : public Check {
     raft::Index effective;                // its first entry that took effect
   };
 
+  struct Moment {
+    linearizability::Timestamp timestamp = 0;
+    Write event;
+  };
+
   struct GivenUp {
     raft::Time at{};
     linearizability::Timestamp call = 0;
   };
 
   bool sees_store() const { return run().offers(evidence::offer::kStore); }
+  bool is_strict() const {
+    return sees_store() || (model().fresh_reads && model().writes_once && model().keeps_writes);
+  }
+  bool is_cut() const { return !sees_store() && settled_ > 0; }
   const Write& moment(linearizability::Timestamp timestamp) const {
-    return moments_.at(static_cast<std::size_t>(timestamp - 1));
+    const auto found = std::ranges::lower_bound(moments_, timestamp, {}, &Moment::timestamp);
+    RAFT_ASSERT(found != moments_.end() && found->timestamp == timestamp);
+    return found->event;
+  }
+
+  // Forgets the history up to the previous attempt, for each key that is proven with and without
+  // it.
+  void cut_history() {
+    Operations& operations = history_.operations;
+    if (operations.size() <= next_cut_at_) return;
+    linearizability::Timestamp before = std::exchange(last_cut_at_, now_);
+    places_.for_each(run().requests(), [&before](const replay::Request&, const Place& place) {
+      if (place.open) before = std::min(before, place.call);
+    });
+    std::vector<linearizability::Timestamp> cuts = find_cuts(history_, before);
+    for (const auto& [attempt, copy] : copies_)
+      cuts[find(attempt)->key] = linearizability::kNoCut;
+    const std::vector<std::size_t> in_whole = prove(operations, cuts);
+    const std::vector<std::size_t> in_rest = prove(from_cuts(operations, cuts), cuts);
+    for (std::size_t key = 0; key < cuts.size(); ++key)
+      if (cuts[key] != linearizability::kNoCut) judged_ += in_whole[key] - in_rest[key];
+    settled_ += operations.size();
+    operations = from_cuts(operations, cuts);
+    settled_ -= operations.size();
+    drop_unused_values(history_);
+    drop_unused_moments();
+    // If a key cannot be cut, the attempts become rarer, so that their total time stays linear.
+    next_cut_at_ = operations.size() * 5 / 4;
+  }
+
+  // Withdraws the cut of each key that is not proven. Returns the number of judged operations by
+  // key.
+  std::vector<std::size_t> prove(Operations operations,
+                                 std::vector<linearizability::Timestamp>& cuts) {
+    std::erase_if(operations, [&cuts](const linearizability::Operation& operation) {
+      return cuts[operation.key] == linearizability::kNoCut ||
+             (!operation.completed() && !operation.mutates());
+    });
+    std::vector<std::size_t> judged(cuts.size());
+    const auto check_keys = [&] {
+      const HistoryResult result = linearizability::check(
+          history_, {.configurations = kConfigurationsOfCut, .every_key = true});
+      for (const KeyResult& key : result.keys) {
+        judged[key.key] += key.operations;
+        if (key.verdict != KeyVerdict::linearizable) cuts[key.key] = linearizability::kNoCut;
+      }
+    };
+    history_.operations.swap(operations);
+    if (is_strict()) {
+      check_keys();
+    } else {
+      for_each_epoch(epochs_of(run().incidents()), check_keys);
+    }
+    history_.operations.swap(operations);
+    return judged;
+  }
+
+  void drop_unused_moments() {
+    std::vector<Moment> used;
+    for (const linearizability::Operation& operation : history_.operations) {
+      for (const linearizability::Timestamp timestamp : {operation.call, operation.ret})
+        if (timestamp != linearizability::kNever) used.push_back({timestamp, moment(timestamp)});
+    }
+    std::ranges::sort(used, {}, &Moment::timestamp);
+    moments_ = std::move(used);
   }
 
   HistoryResult judge(const linearizability::CheckOptions& options, Conclusion& conclusion) {
@@ -173,7 +250,9 @@ class Linearizable final : public Check {
     }
   }
 
-  void judge_by_weaker_model(const linearizability::CheckOptions& options, Conclusion& conclusion) {
+  // During each call of `visit`, history_ holds the reduced operations of one epoch.
+  template <class Visit>
+  void for_each_epoch(const std::vector<Epoch>& epochs, const Visit& visit) {
     std::vector<from_clients::OperationContext> circumstances;
     for (const linearizability::Operation& operation : history_.operations) {
       const bool has_ended = operation.ret != linearizability::kNever;
@@ -184,30 +263,35 @@ class Linearizable final : public Check {
                                    operation.outcome != Outcome::cas_failed});
     }
     if (run().end().converged()) mark_settled(circumstances);
-    const std::vector<Epoch> epochs = epochs_of(run().incidents());
-    std::size_t judged = 0;
-    std::set<std::uint32_t> unjudged;
     for (const Epoch& epoch : epochs) {
       auto [operations, keys] = reduce(history_, circumstances, epoch, model());
-      unjudged.insert(keys.begin(), keys.end());
-      judged += operations.size();
+      unjudged_.insert(keys.begin(), keys.end());
       history_.operations.swap(operations);
-      judge(options, conclusion);
+      visit();
       history_.operations.swap(operations);
     }
-    conclusion.saw = fmt::format("{} of {}", evidence::grouped(judged),
-                                 evidence::count(history_.operations.size(), "operation"));
+  }
+
+  void judge_by_weaker_model(const linearizability::CheckOptions& options, Conclusion& conclusion) {
+    const std::vector<Epoch> epochs = epochs_of(run().incidents());
+    for_each_epoch(epochs, [&] {
+      judged_ += history_.operations.size();
+      judge(options, conclusion);
+    });
+    conclusion.saw =
+        fmt::format("{} of {}", evidence::grouped(judged_),
+                    evidence::count(settled_ + history_.operations.size(), "operation"));
     if (!model().fresh_reads) conclusion.saw += "; reads may be stale";
     if (!model().writes_once) conclusion.saw += "; each write by its last effect";
     if (!epochs.back().is_whole_run()) {
       conclusion.saw +=
           fmt::format("; in {} between permitted losses", evidence::count(epochs.size(), "period"));
     }
-    if (!unjudged.empty()) {
+    if (!unjudged_.empty()) {
       conclusion.saw += fmt::format("; not all of {} with values that are not unique",
-                                    evidence::count(unjudged.size(), "key"));
+                                    evidence::count(unjudged_.size(), "key"));
     }
-    conclusion.applies = judged > 0;
+    conclusion.applies = judged_ > 0;
   }
 
   // Sorted by call, so that this finds the operation unless it was settled.
@@ -343,6 +427,7 @@ class Linearizable final : public Check {
   // The last answer comes first: without it the other operations are linearizable.
   void report_order(std::string_view rule, const std::string& account,
                     const std::vector<OpIndex>& operations) {
+    if (is_cut()) ask_for_whole_run();
     Violation violation{
         .broken = {std::string(rule)},
         .account = fmt::format("{} {}.\n\n{}", kLinearizableRule, account,
@@ -384,13 +469,17 @@ class Linearizable final : public Check {
                  key.log_order_flaw->operations);
   }
 
-  std::vector<Write> moments_;  // of the timestamps from 1, unless squall sees the store
+  std::vector<Moment> moments_;  // of the timestamps in history_, unless squall sees the store
   // Otherwise these date a violation: the faults that hit a disk, by the last timestamp before
   // each.
   std::map<linearizability::Timestamp, raft::Time> blows_;
   linearizability::History history_;
   std::vector<linearizability::Timestamp> void_calls_;  // of operations that restrict nothing
-  std::uint64_t settled_ = 0;  // operations that are not in history_ any more
+  std::uint64_t settled_ = 0;         // operations that are not in history_ any more
+  std::uint64_t judged_ = 0;          // under a weaker model
+  std::set<std::uint32_t> unjudged_;  // keys, under a weaker model
+  std::size_t next_cut_at_ = 0;       // a size of history_
+  linearizability::Timestamp last_cut_at_ = 0;
   linearizability::Timestamp now_ = 0;
   replay::PerRequest<Place> places_;
   raft::Index read_to_;  // the committed entries up to here are in places_

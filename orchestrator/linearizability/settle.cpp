@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "orchestrator/linearizability/cut.h"
 #include "orchestrator/linearizability/log_order.h"
 
 namespace linearizability {
@@ -41,20 +42,14 @@ class Settlement {
     for (std::size_t i = 0; i < history_.operations.size(); ++i)
       if (!replaced_[i] && !is_superseded(history_.operations[i]))
         left.push_back(history_.operations[i]);
-    StringPool values;
-    for (Operation& operation : left) {
-      for (Value* value : {&operation.argument, &operation.expected, &operation.output})
-        *value = values.intern(history_.values.at(*value));
-    }
     for (auto& [write, value] : writes_) {
-      write.argument = values.intern(value);
+      write.argument = history_.values.intern(value);
       left.push_back(write);
     }
     std::stable_sort(left.begin(), left.end(),
                      [](const Operation& a, const Operation& b) { return a.call < b.call; });
-    history_.initial = values.intern(history_.values.at(history_.initial));
     history_.operations = std::move(left);
-    history_.values = std::move(values);
+    drop_unused_values(history_);
   }
 
  private:

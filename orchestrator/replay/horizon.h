@@ -20,6 +20,10 @@ struct Horizon {
 };
 
 // So many entries and answers are remembered at least. A shorter run is remembered as a whole.
-inline constexpr std::size_t kRemembered = std::size_t{1} << 16;
+inline constexpr std::size_t kRemembered = std::size_t{1} << 14;
+
+// If the nodes report no log, only answers are remembered, and this many are enough: a check that
+// misses a forgotten one reads the run again (checks/check.h).
+inline constexpr std::size_t kRememberedAnswers = std::size_t{1} << 12;
 
 }  // namespace replay

@@ -34,6 +34,8 @@ void Replay::on_operation(const evidence::Operation& operation) {
 void Replay::on_fault(const evidence::FaultEvent& event) {
   if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail)) {
     offers_ = started->offers();
+    if (!reports_entries()) remembered_ = std::min(remembered_, kRememberedAnswers);
+    look_at_ = 2 * remembered_;
   }
   course_.on_fault(event);
   incidents_.on_fault(event);
@@ -70,7 +72,7 @@ std::optional<Horizon> Replay::next_horizon() {
 
 void Replay::forget(const Horizon& horizon) {
   committed_.forget_before(horizon.index);
-  requests_.forget(horizon);
+  requests_.forget(horizon, reports_entries());
   std::vector<LogTree::Part> parts;
   for (const auto& [id, node] : nodes_)
     node.log.add_needed(horizon.index, parts);

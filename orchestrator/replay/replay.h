@@ -88,6 +88,9 @@ class Replay final : public evidence::Observer {
     Horizon horizon;
     std::uint64_t size = 0;  // size_of_run() at that moment
   };
+  bool reports_entries() const {
+    return offers(evidence::offer::kApplied) || offers(evidence::offer::kCommits);
+  }
   std::uint64_t size_of_run() const { return committed_.last_index().value + requests_.ended(); }
 
   unsigned offers_ = evidence::offer::kAll;
@@ -103,7 +106,7 @@ class Replay final : public evidence::Observer {
   DiskHistory disks_;
   RunEnd end_;
   raft::Time now_{};
-  const std::size_t remembered_;
+  std::size_t remembered_;
   std::deque<Moment> moments_;  // since the last horizon
   std::uint64_t look_at_ =
       2 * remembered_;  // the size of the run at which to look for the next one

@@ -71,14 +71,15 @@ void Requests::on_entry_forgotten(const Request& request, raft::Index index, boo
   if (!request.is_known() && request.last_entry <= index) remove(request);
 }
 
-void Requests::forget(const Horizon& horizon) {
+void Requests::forget(const Horizon& horizon, bool has_entries) {
   for (; settled_ < horizon.invocations && !in_order_.empty(); ++settled_) {
     unsettled_.push_back(in_order_.front());
     in_order_.pop_front();
   }
   const auto kept =
-      std::partition(unsettled_.begin(), unsettled_.end(),
-                     [&](const Request* request) { return !is_settled(*request, horizon.index); });
+      std::partition(unsettled_.begin(), unsettled_.end(), [&](const Request* request) {
+        return has_entries ? !is_settled(*request, horizon.index) : !request->ended;
+      });
   std::for_each(kept, unsettled_.end(), [this](const Request* request) { remove(*request); });
   unsettled_.erase(kept, unsettled_.end());
 }

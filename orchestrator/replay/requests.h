@@ -53,8 +53,9 @@ class Requests {
   // An entry that is this request is forgotten. If it took effect there, the client's earlier
   // requests can't take effect any more.
   void on_entry_forgotten(const Request& request, raft::Index index, bool took_effect);
-  // Forgets the requests before the horizon that can't take effect any more.
-  void forget(const Horizon& horizon);
+  // Forgets the requests before the horizon that can't take effect any more. If the nodes report no
+  // entries, no later line mentions a request that has ended.
+  void forget(const Horizon& horizon, bool has_entries = true);
 
  private:
   struct Client {

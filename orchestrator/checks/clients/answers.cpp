@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -43,7 +44,15 @@ class AnswersCome final : public Check {
     changes_.push_back({event.at, 0, event.phase == Phase::invoke ? 1 : -1, served, event.where});
   }
 
+  // The newer half stays, because a line of another file may still fall between those changes.
+  void settle(const replay::Horizon& /*horizon*/) override { follow(changes_.size() / 2); }
+
  private:
+  struct LongWait {
+    raft::Duration length{};
+    raft::Time end{};
+    evidence::Where overdue;  // the line at which it became too long
+  };
   struct Change {
     raft::Time at{};
     int disturbances = 0;
@@ -79,32 +88,41 @@ class AnswersCome final : public Check {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
     const replay::ElectionSettings& settings = run().course().settings();
     if (settings.spread() < settings.heartbeat_interval) return {{}, {}, false};  // votes may split
-    // Twice the ten timeouts of liveness.cpp, since clients must also find the leader. A server
-    // that was slow to serve after its first start may be as slow after each other one.
-    const raft::Duration start_up = first_step_.value_or(all_ready_) - all_ready_;
-    const raft::Duration patience =
-        20 * settings.longest_timeout + std::chrono::seconds(2) + 2 * start_up;
-    std::stable_sort(changes_.begin(), changes_.end(),
-                     [](const Change& a, const Change& b) { return a.at < b.at; });
-    Change sum;
-    raft::Duration waited{};
-    raft::Duration longest{};
-    std::optional<evidence::Where> overdue;  // the line at which this wait became too long
-    for (const Change& change : changes_) {
-      if (sum.disturbances == 0 && sum.open_operations > 0) waited += change.at - sum.at;
-      longest = std::max(longest, waited);
-      sum = {change.at, sum.disturbances + change.disturbances,
-             sum.open_operations + change.open_operations};
-      if (waited > patience && !overdue) overdue = change.where;
-      const bool is_over = change.served || sum.disturbances > 0 || &change == &changes_.back();
-      if (is_over && overdue) too_long(waited, patience, change.at, *std::exchange(overdue, {}));
-      if (is_over) waited = {};
-    }
-    const bool served =
-        std::any_of(changes_.begin(), changes_.end(), [](const Change& c) { return c.served; });
-    if (!served || longest == raft::Duration{}) return {{}, {}, false};
+    follow(changes_.size());
+    end_wait();
+    for (const LongWait& wait : long_waits_)
+      if (wait.length > patience()) too_long(wait.length, patience(), wait.end, wait.overdue);
+    if (!sum_.served || longest_ == raft::Duration{}) return {{}, {}, false};
     return having_seen(fmt::format("without a fault, clients waited at most {:.1f} s",
-                                   std::chrono::duration<double>(longest).count()));
+                                   std::chrono::duration<double>(longest_).count()));
+  }
+
+  // Twice the ten timeouts of liveness.cpp, since clients must also find the leader. A server
+  // that was slow to serve after its first start may be as slow after each other one.
+  raft::Duration patience() const {
+    const raft::Duration start_up = first_step_.value_or(all_ready_) - all_ready_;
+    return 20 * run().course().settings().longest_timeout + std::chrono::seconds(2) + 2 * start_up;
+  }
+
+  // Measures the waits in the earliest `count` changes, and removes those.
+  void follow(std::size_t count) {
+    std::ranges::stable_sort(changes_, {}, &Change::at);
+    const raft::Duration limit = patience();
+    for (const Change& change : std::span(changes_).first(count)) {
+      if (sum_.disturbances == 0 && sum_.open_operations > 0) waited_ += change.at - sum_.at;
+      longest_ = std::max(longest_, waited_);
+      sum_ = {change.at, sum_.disturbances + change.disturbances,
+              sum_.open_operations + change.open_operations, sum_.served || change.served};
+      if (waited_ > limit && !overdue_) overdue_ = change.where;
+      if (change.served || sum_.disturbances > 0) end_wait();
+    }
+    changes_.erase(changes_.begin(), changes_.begin() + static_cast<std::ptrdiff_t>(count));
+  }
+
+  void end_wait() {
+    if (overdue_) long_waits_.push_back({waited_, sum_.at, *overdue_});
+    overdue_.reset();
+    waited_ = {};
   }
 
   void too_long(raft::Duration waited, raft::Duration patience, raft::Time end,
@@ -122,6 +140,11 @@ class AnswersCome final : public Check {
 
   std::set<std::string> disturbances_;  // faults in force, and nodes that are down
   std::vector<Change> changes_;
+  Change sum_;  // of the changes that follow() has removed
+  raft::Duration waited_{};
+  raft::Duration longest_{};
+  std::optional<evidence::Where> overdue_;
+  std::vector<LongWait> long_waits_;
   raft::Time all_ready_{};
   std::optional<raft::Time> first_step_;
 };

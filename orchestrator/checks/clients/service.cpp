@@ -41,6 +41,23 @@ class ServiceMetFaults final : public Check {
     if (!run().offers(evidence::offer::kApplied)) answers_[event.key].push_back(answer);
   }
 
+  // would_show() needs only a key's first write, and its first decisive answer after each loss.
+  void settle(const replay::Horizon& /*horizon*/) override {
+    for (auto& [key, answers] : answers_) {
+      std::vector<Answer> kept;
+      bool was_written = false;
+      auto loss = power_losses_.begin();
+      for (const Answer& answer : answers) {
+        const bool decides =
+            loss != power_losses_.end() && *loss < answer.at && is_decisive(key, answer);
+        if (decides) loss = std::lower_bound(loss, power_losses_.end(), answer.at);
+        if (decides || (answer.writes && !was_written)) kept.push_back(answer);
+        was_written = was_written || answer.writes;
+      }
+      answers = std::move(kept);
+    }
+  }
+
  private:
   using Moment = std::optional<raft::Time>;
   struct Answer {
@@ -138,12 +155,17 @@ class ServiceMetFaults final : public Check {
            "before it, so a lost write would not have shown";
   }
 
+  // After a loss, the answer either shows the key's value or hides it for good.
+  bool is_decisive(const std::string& key, const Answer& answer) const {
+    return answer.observes || (answer.overwrites && !watched_.contains(key));
+  }
+
   bool would_show(const std::string& key, raft::Time loss) const {
     bool was_written = false;
     for (const Answer& answer : answers_.at(key)) {
       if (answer.at <= loss) {
         was_written = was_written || answer.writes;
-      } else if (answer.observes || (answer.overwrites && !watched_.contains(key))) {
+      } else if (is_decisive(key, answer)) {
         return was_written && answer.observes;
       }
     }

@@ -28,8 +28,11 @@ class ByValues : public Check {
     ++now_;
     if (event.op == node::OpKind::get) {
       if (event.phase == Phase::invoke) open_[event.client] = key.newest;
-      if (event.phase == Phase::ok)
-        on_read(event, key.values.parts_of(event.value), open_[event.client]);
+      if (event.phase != Phase::ok) return;
+      is_finishing_ = is_finishing_ || event.client == kFinalReader;
+      const Parts parts = key.values.parts_of(event.value);
+      if (parts.is_garbage && key.values.has_forgotten()) return ask_for_whole_run();
+      on_read(event, parts, open_[event.client]);
     } else if (event.phase == Phase::invoke) {
       invoked(key, event);
     } else if (ValueWrite* write = open_[event.client]) {
@@ -42,6 +45,20 @@ class ByValues : public Check {
       write->acknowledged = now_;
       write->answered_at = event.at;
       if (key.newest == nullptr || key.newest->invoked < write->invoked) key.newest = write;
+    }
+  }
+
+  // Forgets the writes that were already overwritten at the previous call.
+  void settle(const replay::Horizon& /*horizon*/) final {
+    if (is_finishing_) return;  // the final reads point to their writes
+    const std::uint64_t before = std::exchange(settled_at_, now_);
+    std::set<const ValueWrite*> in_use = repeated_;
+    for (const auto& [client, write] : open_)
+      in_use.insert(write);
+    for (auto& [name, key] : keys_) {
+      key.values.forget_overwritten(
+          [before](const ValueWrite& write) { return write.acknowledged < before; },
+          [&in_use](const ValueWrite& write) { return in_use.contains(&write); });
     }
   }
 
@@ -135,6 +152,8 @@ class ByValues : public Check {
 
   std::uint64_t now_ = 0;
   std::uint64_t writes_ = 0;
+  std::uint64_t settled_at_ = 0;
+  bool is_finishing_ = false;
   std::map<std::string, Key> keys_;
   std::map<std::string, ValueWrite*> open_;  // by client: its write, or `newest` for its read
   std::set<const ValueWrite*> repeated_;
@@ -164,7 +183,7 @@ class NothingMissed final : public ByValues {
 
   // The last line of the history that shows a write.
   struct Sighting {
-    const ValueWrite* write = nullptr;
+    std::uint64_t invoked = kNever;  // identifies the write
     raft::Time at{};
     evidence::Where where{};
   };
@@ -200,7 +219,8 @@ class NothingMissed final : public ByValues {
   std::optional<Violation> miss_of(const evidence::Operation& read, const Parts& parts,
                                    const ValueWrite& newest) {
     const ValueWrite& seen = *parts.writes.front();
-    if (&seen == &newest && !ends_.empty()) sightings_[read.key] = {&newest, read.at, read.where};
+    if (&seen == &newest && !ends_.empty())
+      sightings_[read.key] = {newest.invoked, read.at, read.where};
     if (!missing_.empty()) {
       for (const ValueWrite* write : parts.writes)
         missing_.erase(write->name);
@@ -208,7 +228,7 @@ class NothingMissed final : public ByValues {
     if (seen.acknowledged > newest.invoked) return std::nullopt;
 
     Sighting last = sightings_[read.key];
-    if (last.write != &newest) last = {&newest, newest.answered_at, newest.where};
+    if (last.invoked != newest.invoked) last = {newest.invoked, newest.answered_at, newest.where};
     const auto cause = ends_.cause_in({newest.invoked_at, last.at, read.at});
     const bool follows_loss = cause && cause->hit_majority_of_disks;
     if (follows_loss && model().fresh_reads && model().keeps_writes && !is_repeated(read))

@@ -11,9 +11,11 @@
 namespace checks::workloads {
 namespace {
 
-enum class Flaw : std::uint8_t { none, cas_never_compares, drops_writes };
+enum class Flaw : std::uint8_t { none, cas_never_compares, drops_writes, one_old_read };
 
 struct Checks final : evidence::Observer {
+  explicit Checks(std::size_t remembered = replay::kRemembered) : replay(remembered) {}
+
   void on_fault(const evidence::FaultEvent& event) override {
     replay.on_fault(event);
     if (all.empty()) {
@@ -29,6 +31,11 @@ struct Checks final : evidence::Observer {
     replay.on_operation(event);
     for (const NamedCheck& check : all)
       check.check->on_operation(event);
+    const auto horizon = replay.next_horizon();
+    if (!horizon) return;
+    for (const NamedCheck& check : all)
+      check.check->settle(*horizon);
+    replay.forget(*horizon);
   }
 
   replay::Replay replay;
@@ -44,11 +51,11 @@ class RandomRegister {
         flaw_(flaw),
         appends_(seed % 2 == 0) {}
 
-  // The messages of the checks that do not pass.
-  std::string objections() {
-    for (unsigned step = 0; step < 600; ++step) {
+  const WrittenRun& play(unsigned steps, unsigned clients) {
+    for (unsigned step = 0; step < steps; ++step) {
+      is_past_half_ = step > steps / 2;
       run_.wait(static_cast<int>(below(20)));
-      advance(fmt::format("c{}", 1 + below(4)));
+      advance(fmt::format("c{}", 1 + below(clients)));
       if (!late_.empty() && below(30) == 0) {
         apply(late_.back());
         late_.pop_back();
@@ -57,8 +64,13 @@ class RandomRegister {
       run_.power_loss();
       states_.resize(states_.size() - below(std::min<std::size_t>(6, states_.size())));
     }
+    return run_;
+  }
+
+  // The messages of the checks that do not pass.
+  std::string objections() {
     Checks checks;
-    run_.tell(checks);
+    play(600, 4).tell(checks);
     std::string text;
     for (const NamedCheck& check : checks.all)
       text += check.check->finish(check.name, {}).message;
@@ -82,6 +94,10 @@ class RandomRegister {
         states_[states_.size() - 1 - (lags ? below(std::min<std::size_t>(4, states_.size())) : 0)];
     if (request.op == OpKind::cas && flaw_ == Flaw::cas_never_compares)
       request.found = request.expected;
+    if (request.op == OpKind::get && flaw_ == Flaw::one_old_read && is_past_half_) {
+      request.found = states_[below(states_.size())];
+      flaw_ = Flaw::none;
+    }
     const bool is_refused = request.op == OpKind::cas && request.found != request.expected;
     if (request.op == OpKind::get || is_refused) return;
     if (flaw_ == Flaw::drops_writes && below(3) == 0) return;
@@ -130,6 +146,7 @@ class RandomRegister {
   node::Promises promises_;
   Flaw flaw_;
   bool appends_;
+  bool is_past_half_ = false;
   std::vector<std::string> states_{1};
   std::map<std::string, Request> open_;
   std::map<std::string, std::string> last_seen_;
@@ -159,6 +176,32 @@ TEST_P(RandomRegisters, fail_with_a_flaw_whatever_they_declare) {
       objections += RandomRegister(seed, promises(), flaw).objections();
     EXPECT_THAT(objections, HasSubstr("Linearizability")) << static_cast<int>(flaw);
   }
+}
+
+// A check that has forgotten too much says so, and the judge then repeats it on the whole run.
+TEST_P(RandomRegisters, keep_their_verdicts_if_the_checks_forget) {
+  unsigned compared = 0;
+  unsigned repeated = 0;
+  for (unsigned seed = 1; seed <= 8; ++seed) {
+    RandomRegister system(seed, promises(), seed > 2 ? Flaw::one_old_read : Flaw::none);
+    const WrittenRun& run = system.play(6000, 2);
+    Checks whole;
+    Checks forgetful(64);
+    run.tell(whole);
+    run.tell(forgetful);
+    for (std::size_t i = 0; i < whole.all.size(); ++i) {
+      const NamedCheck& check = forgetful.all[i];
+      const CheckResult expected = whole.all[i].check->finish(check.name, {});
+      const CheckResult found = check.check->finish(check.name, {});
+      ASSERT_FALSE(whole.all[i].check->needs_whole_run());
+      ++(check.check->needs_whole_run() ? repeated : compared);
+      if (check.check->needs_whole_run()) continue;
+      EXPECT_EQ(found.verdict, expected.verdict) << check.name << ", seed " << seed;
+      EXPECT_EQ(found.message, expected.message) << check.name << ", seed " << seed;
+    }
+  }
+  EXPECT_GT(compared, 5U);
+  EXPECT_GT(repeated, 0U);
 }
 
 INSTANTIATE_TEST_SUITE_P(AllPromises, RandomRegisters,
