@@ -10,6 +10,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_folders.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/export.h"
 #include "orchestrator/report/logs/layout.h"
@@ -54,6 +55,22 @@ void warn_of_cap(const evidence::Capped& capped) {
              "squall logs: the export lacks some {} messages, because the proxy's log was full; "
              "'squall run --log-network all' logs them all\n",
              report::printable(capped.lines));
+}
+
+// The time from which the logs must be read. The minute before the first printed event gives the
+// narrator the state of the nodes. With a filter, the neighbours of an event may be much older.
+raft::Time first_needed_time(const fs::path& folder, const report::LogRequest& request,
+                             bool is_filtered) {
+  constexpr raft::Duration kLookBack = std::chrono::minutes(1);
+  constexpr raft::Duration kWorthSeeking = std::chrono::minutes(5);
+  raft::Duration first = request.from;
+  if (request.line) {
+    const raft::Duration at = evidence::times_of(folder, {*request.line})[*request.line];
+    first = is_filtered ? std::min(first, at) : at;
+  } else if (request.moment) {
+    first = is_filtered ? std::min(first, *request.moment) : *request.moment;
+  }
+  return first < kWorthSeeking ? raft::Time{} : evidence::start_of(folder) + first - kLookBack;
 }
 
 bool has_result(const evidence::RunFolder& run) {
@@ -105,7 +122,12 @@ int logs(const LogsOptions& options) {
     }
   }
   const report::Layout layout(how);
-  report::Merge merge(folder, {.nodes = all});
+  const bool is_filtered = request->pattern || request->filter.is_sparse();
+  // An export has the spans that began before its first event.
+  const raft::Time from = report::export_from(options.format)
+                              ? raft::Time{}
+                              : first_needed_time(folder, *request, is_filtered);
+  report::Merge merge(folder, {.nodes = all, .from = from});
   // A run that is being followed may not have written a line yet.
   const bool may_grow = options.follow && merge.damage().empty() && !has_result(run);
   if (const std::string why = merge.why_unreadable(); !why.empty() && !may_grow) {

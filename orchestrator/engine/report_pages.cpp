@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/html/page.h"
 #include "orchestrator/report/html/page_data.h"
@@ -26,6 +27,37 @@ std::string result_line_of(const fs::path& folder) {
   return report::result_json(checks::judge(folder));
 }
 
+// The picture of any other workload needs the whole history.
+bool has_registers(const fs::path& folder) {
+  evidence::EventReader<evidence::FaultEvent> reader(folder, evidence::Where::kFaults);
+  const evidence::FaultEvent* first = reader.next();
+  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
+  return started != nullptr && started->workload.empty();
+}
+
+// A run of hours has gigabytes of logs. Its page reads only the minutes around the first wrong
+// step, or the last ones. The JSON for other programs covers the whole run.
+report::Merge::Files choose_span(const evidence::RunFolder& run, const report::PageOptions& options,
+                                 report::PageData& data) {
+  constexpr raft::Duration kReadWhole = std::chrono::minutes(10);
+  constexpr raft::Duration kBefore = std::chrono::minutes(2);
+  constexpr raft::Duration kAfter = std::chrono::minutes(1);
+  const raft::Time start = evidence::start_of(run.root);
+  raft::Duration focus = evidence::end_of(run.root) - start;
+  if (options.plain || focus <= kReadWhole || !has_registers(run.root))
+    return {.nodes = run.logged_nodes()};
+  if (options.focus) {
+    focus = std::min(focus, *options.focus);
+  } else {
+    const std::vector lines(data.wrong_steps().begin(), data.wrong_steps().end());
+    for (const auto& [line, at] : evidence::times_of(run.root, lines))
+      focus = std::min(focus, at);
+  }
+  const raft::Duration from = std::max(focus - kBefore, raft::Duration{});
+  data.limit_to(from, focus + kAfter);
+  return {.nodes = run.logged_nodes(), .from = start + from, .to = start + focus + kAfter};
+}
+
 }  // namespace
 
 std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
@@ -37,11 +69,12 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
       throw std::runtime_error(
           fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
     }
-    report::Merge merge(folder, {.nodes = run.logged_nodes()});
-    if (const std::string why = merge.why_unreadable(); !why.empty()) {
+    const std::string why = report::Merge(folder, {.nodes = run.logged_nodes()}).why_unreadable();
+    if (!why.empty()) {
       throw std::runtime_error(fmt::format("cannot read {}: {}", folder.string(), why));
     }
     report::PageData data(result_line_of(folder), options);
+    report::Merge merge(folder, choose_span(run, options, data));
     while (const auto event = merge.next())
       data.add(*event);
     data.quote(report::server_errors(folder));

@@ -3,6 +3,9 @@
 
 #include <cstring>
 
+#include "proxy/edge/log_file.h"
+#include "proxy/wire/log_line.h"
+
 namespace evidence {
 namespace {
 
@@ -25,6 +28,23 @@ std::optional<std::string_view> LineReader::next() {
     searched = size;
     if (!read_more()) return std::nullopt;
   }
+}
+
+std::uint32_t LineReader::skip_parts(
+    const std::function<bool(std::uint64_t number, std::string_view line)>& is_early) {
+  std::uint32_t skipped = 0;
+  for (unsigned part = 2; proxy::is_log_part_finished(bytes_.log(), part - 1); ++part) {
+    LineReader probe(bytes_.log());
+    probe.bytes_.start_at_part(part);
+    const std::optional<std::string_view> first = probe.next();
+    if (!first) break;
+    const squall::Result<std::uint64_t> number = proxy::number_of_log_line(*first);
+    if (!number) continue;  // a kill has torn the line
+    if (!is_early(*number, *first)) break;
+    bytes_.start_at_part(part);
+    skipped = static_cast<std::uint32_t>(*number - 1);
+  }
+  return skipped;
 }
 
 bool LineReader::read_more() {

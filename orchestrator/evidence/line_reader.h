@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,10 @@ class LineReader {
   // The next complete line, without its newline, valid until the next call. nullopt at the end of
   // the log; a later call returns lines that were appended since.
   std::optional<std::string_view> next();
+  // Goes to the last part of the log whose first line `is_early`, without unpacking the parts
+  // before it. Returns the number of lines that it has skipped. Call it before the first next().
+  std::uint32_t skip_parts(
+      const std::function<bool(std::uint64_t number, std::string_view line)>& is_early);
   // See LogBytes.
   const std::string& problem() const { return bytes_.problem(); }
 

@@ -26,6 +26,10 @@ class LogBytes {
   LogBytes(LogBytes&&) noexcept;
   LogBytes& operator=(LogBytes&&) = delete;
 
+  // Call it before the first read().
+  void start_at_part(unsigned part) { part_ = part; }
+  const std::filesystem::path& log() const { return log_; }
+
   // Reads at most `size` bytes and returns their number. Returns 0 at the end of the log; a later
   // call returns bytes that were appended since.
   std::size_t read(char* to, std::size_t size);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/evidence/look_up.h"
 
+#include <charconv>
 #include <optional>
 #include <set>
 
@@ -10,11 +11,23 @@ namespace {
 template <class Event>
 std::optional<Event> event_at(const std::filesystem::path& folder, Where line) {
   std::optional<Event> found;
-  each_event<Event>(folder, line.file, [&](const Event& event) {
-    if (event.where.line == line.line) found = event;
-    return !found;
-  });
+  each_event<Event>(
+      folder, line.file,
+      [&](const Event& event) {
+        if (event.where.line == line.line) found = event;
+        return false;
+      },
+      line.line);
   return found;
+}
+
+// Zero if the line has none. Inside a JSON string, the quotes of the key would be escaped.
+raft::Time time_in(std::string_view line) {
+  constexpr std::string_view kKey = "\"mono_us\":";
+  raft::Time::rep time = 0;
+  if (const std::size_t at = line.find(kKey); at != line.npos)
+    std::from_chars(line.data() + at + kKey.size(), line.data() + line.size(), time);
+  return raft::Time(time);
 }
 
 }  // namespace
@@ -23,6 +36,25 @@ raft::Time start_of(const std::filesystem::path& folder) {
   EventReader<FaultEvent> reader(folder, Where::kFaults);
   const FaultEvent* first = reader.next();
   return first ? first->at : raft::Time{};
+}
+
+raft::Time end_of(const std::filesystem::path& folder) {
+  LineReader lines(folder / file_name(Where::kFaults));
+  lines.skip_parts([](std::uint64_t, std::string_view) { return true; });
+  raft::Time end{};
+  while (const auto line = lines.next())
+    end = std::max(end, time_in(*line));
+  return end;
+}
+
+std::uint32_t lines_before(const std::filesystem::path& folder, std::uint32_t file,
+                           raft::Time time) {
+  LineReader lines(folder / file_name(file));
+  std::uint32_t count = lines.skip_parts(
+      [time](std::uint64_t, std::string_view first) { return time_in(first) < time; });
+  for (auto line = lines.next(); line && time_in(*line) < time; line = lines.next())
+    ++count;
+  return count;
 }
 
 unsigned offers_of(const std::filesystem::path& folder) {
@@ -48,27 +80,25 @@ raft::NodeId node_of_line(const std::filesystem::path& folder, Where line) {
 std::map<Where, raft::Duration> times_of(const std::filesystem::path& folder,
                                          const std::vector<Where>& lines) {
   const raft::Time start = start_of(folder);
-  std::map<std::uint32_t, std::set<std::uint32_t>> wanted;
-  for (const Where& line : lines)
-    wanted[line.file].insert(line.line);
+  constexpr std::uint32_t kNearLines = 50'000;  // to decode them costs no more than to seek again
   std::map<Where, raft::Duration> times;
-  for (const auto& entry : wanted) {
-    const std::uint32_t file = entry.first;
-    const std::set<std::uint32_t>& numbers = entry.second;
+  for (std::set<Where> wanted(lines.begin(), lines.end()); !wanted.empty();) {
+    const Where first = *wanted.begin();
     const auto note = [&](const auto& event) {
-      const std::uint32_t line = event.where.line;
-      if (numbers.contains(line)) times[event.where] = event.at - start;
-      return line < *numbers.rbegin();
+      if (wanted.erase(event.where) > 0) times[event.where] = event.at - start;
+      return !wanted.empty() && wanted.begin()->file == first.file &&
+             wanted.begin()->line - event.where.line < kNearLines;
     };
-    if (file == Where::kFaults) {
-      each_event<FaultEvent>(folder, file, note);
-    } else if (file == Where::kHistory) {
-      each_event<Operation>(folder, file, note);
-    } else if (file == Where::kNetwork) {
-      each_event<NetworkEvent>(folder, file, note);
+    if (first.file == Where::kFaults) {
+      each_event<FaultEvent>(folder, first.file, note, first.line);
+    } else if (first.file == Where::kHistory) {
+      each_event<Operation>(folder, first.file, note, first.line);
+    } else if (first.file == Where::kNetwork) {
+      each_event<NetworkEvent>(folder, first.file, note, first.line);
     } else {
-      each_event<NodeEvent>(folder, file, note);
+      each_event<NodeEvent>(folder, first.file, note, first.line);
     }
+    wanted.erase(first);
   }
   return times;
 }

@@ -103,6 +103,11 @@ const Event* EventReader<Event>::next() {
 
 template <class Event>
 void EventReader<Event>::skip_to(std::uint32_t line) {
+  if (line_ == 0 && line > 1) {
+    line_ =
+        lines_.skip_parts([line](std::uint64_t first, std::string_view) { return first <= line; });
+    skipped_ = line_ > 0;
+  }
   while (line_ + 1 < line && read_line())
     skipped_ = true;
 }

@@ -19,16 +19,13 @@ namespace {
 using evidence::NodeEvent;
 using evidence::Where;
 
+// These earlier lines give the state of a node, by which its events are explained.
+constexpr std::uint32_t kLinesOfContext = 20'000;
+
 // The last line that the node wrote until `time`; line 0 if it had written none.
 Where last_line_until(const std::filesystem::path& folder, raft::NodeId node, raft::Time time) {
   const std::uint32_t file = evidence::file_of(node);
-  evidence::EventReader<NodeEvent> reader(folder, file);
-  Where last{file, 0};
-  while (const NodeEvent* event = reader.next()) {
-    if (event->at > time) break;
-    last = event->where;
-  }
-  return last;
+  return {file, evidence::lines_before(folder, file, time + raft::Duration(1))};
 }
 
 }  // namespace
@@ -50,7 +47,10 @@ std::string Excerpts::text_of_events(const Section& section) {
   const Where centre = section.centre;
   std::string out;
   NodeContext node;
-  evidence::each_event<Event>(folder_, centre.file, [&](const Event& event) {
+  std::uint32_t first = centre.line;
+  for (const std::uint32_t line : section.marked)
+    first = std::min(first, line);
+  const auto add = [&](const Event& event) {
     const std::uint32_t line = event.where.line;
     if (line > centre.line + context_.after) return false;
     const auto& marked = section.marked;
@@ -80,7 +80,8 @@ std::string Excerpts::text_of_events(const Section& section) {
       if (mark && is_outcome && event.node != raft::NodeId{}) involved_[event.node] = event.at;
     }
     return true;
-  });
+  };
+  evidence::each_event<Event>(folder_, centre.file, add, first - std::min(first, kLinesOfContext));
   return out;
 }
 

@@ -94,6 +94,11 @@ void PageData::record_workload(const LogEvent& event) {
   }
 }
 
+void PageData::limit_to(raft::Duration from, raft::Duration to) {
+  details_from_ = from.count();
+  limit_ = to.count();
+}
+
 void PageData::extend_to(raft::Time now) {
   if (start_) end_ = (now - *start_).count();
 }
@@ -304,7 +309,9 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   proxy::JsonLine line(out);
   line.field("squall", 1).raw("result", result_).field("nodes", nodes_).field("duration", duration);
   line.field("system", system_);
-  line.begin_array("details").element(details_from_).element(details_to_.value_or(duration));
+  line.begin_array("details")
+      .element(details_from_)
+      .element(details_to_.value_or(std::min(limit_, duration)));
   line.end_array().begin_array("damage");
   for (const std::string& text : damage)
     line.element(printable(text));

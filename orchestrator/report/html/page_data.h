@@ -35,6 +35,11 @@ class PageData {
   // `result` is the text of result.json; anything else than a JSON object means that there is none.
   PageData(std::string_view result, const PageOptions& options);
 
+  // The first line that each check names.
+  const std::set<evidence::Where>& wrong_steps() const { return wrong_steps_; }
+  // Outside of this span of the run, only the orchestrator's events will be added.
+  void limit_to(raft::Duration from, raft::Duration to);
+
   // Add the events in the order of their times.
   void add(const LogEvent& event);
   // The run has reached this time, even if nothing has happened.
@@ -98,7 +103,8 @@ class PageData {
   std::int64_t end_ = 0;
   std::int64_t details_from_ = 0;
   std::optional<std::int64_t> details_to_;
-  std::size_t kept_ = 0;  // rows before details_from_
+  std::int64_t limit_ = INT64_MAX;  // see limit_to()
+  std::size_t kept_ = 0;            // rows before details_from_
 
   unsigned nodes_ = 0;
   std::string system_;  // under test; empty for squall's own Raft

@@ -28,6 +28,8 @@ struct LogFilter {
     yes,
   };
   Choice choose(const LogEvent& event, const Narrator& narrator) const;
+  // Whether minutes may pass between two events that it chooses.
+  bool is_sparse() const { return !topics.empty() || !events.empty() || term || !client.empty(); }
 
  private:
   Choice choose(const evidence::NodeEvent& event) const;

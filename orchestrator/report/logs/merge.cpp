@@ -3,15 +3,20 @@
 
 #include <type_traits>
 
+#include "orchestrator/evidence/look_up.h"
+
 namespace report {
 
 using evidence::Where;
 
 // At equal times the first source comes first: in a simulation a node logs its step at the moment
 // in which clients ask it and in which its messages leave.
-Merge::Merge(const std::filesystem::path& folder, const Files& files) {
+Merge::Merge(const std::filesystem::path& folder, const Files& files) : to_(files.to) {
   const auto add = [&](auto type, std::uint32_t file) {
-    sources_.emplace_back(std::in_place_type<Source<typename decltype(type)::type>>, folder, file);
+    const bool skips = file != Where::kFaults && files.from > raft::Time{};
+    const std::uint32_t skipped = skips ? evidence::lines_before(folder, file, files.from) : 0;
+    sources_.emplace_back(std::in_place_type<Source<typename decltype(type)::type>>, folder, file,
+                          skipped + 1);
   };
   add(std::type_identity<evidence::FaultEvent>{}, Where::kFaults);
   if (files.history) add(std::type_identity<evidence::Operation>{}, Where::kHistory);
@@ -32,6 +37,7 @@ std::optional<LogEvent> Merge::next(raft::Time until) {
     std::visit(
         [&](auto& source) {
           if (!source.event || source.event->at > until) return;
+          if (source.event->at > to_ && source.event->where.file != Where::kFaults) return;
           if (first && source.event->at >= first_at) return;
           first = source.event;
           first_at = source.event->at;

@@ -23,6 +23,9 @@ class Merge {
     std::vector<raft::NodeId> nodes{};
     bool history = true;
     bool network = true;
+    // Outside of these times, only the orchestrator's file is read.
+    raft::Time from{};
+    raft::Time to = raft::Time::max();
   };
   Merge(const std::filesystem::path& folder, const Files& files);
 
@@ -41,14 +44,18 @@ class Merge {
  private:
   template <class Event>
   struct Source {
-    Source(const std::filesystem::path& folder, std::uint32_t file)
-        : reader(folder, file), event(reader.next()) {}
+    Source(const std::filesystem::path& folder, std::uint32_t file, std::uint32_t first)
+        : reader(folder, file) {
+      reader.skip_to(first);
+      event = reader.next();
+    }
     evidence::EventReader<Event> reader;
-    const Event* event;  // the next one; null at the end of the file
+    const Event* event = nullptr;  // the next one; null at the end of the file
   };
   using AnySource = std::variant<Source<evidence::NodeEvent>, Source<evidence::FaultEvent>,
                                  Source<evidence::Operation>, Source<evidence::NetworkEvent>>;
 
+  raft::Time to_;
   std::deque<AnySource> sources_;  // readers can't be moved
   AnySource* returned_ = nullptr;  // the source of the event that next() returned last
 };

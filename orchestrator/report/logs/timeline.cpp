@@ -32,6 +32,7 @@ bool Timeline::print_until(raft::Time until) {
     Choice choice = at < request_.from ? Choice::no : request_.filter.choose(*event, narrator_);
     if (centre) choice = Choice::yes;
     if (choice != Choice::no && !print(*event, choice, centre)) return false;
+    if ((request_.line || request_.moment) && window_.is_complete()) return false;
     narrator_.on_event(*event);
   }
   return true;

@@ -17,6 +17,8 @@ class Window {
   // Returns the text to print now. Lines that are not printed yet are kept in case the next chosen
   // one follows soon.
   std::string add(std::string line, bool chosen);
+  // A chosen line has been printed with all its neighbours.
+  bool is_complete() const { return printed_ && after_ == 0; }
 
  private:
   std::size_t neighbours_;

@@ -11,6 +11,7 @@
 
 #include "orchestrator/evidence/compressor.h"
 #include "orchestrator/evidence/line_reader.h"
+#include "orchestrator/evidence/look_up.h"
 #include "proxy/edge/log_file.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
@@ -62,6 +63,17 @@ TEST_F(LogParts, are_read_in_the_order_of_their_numbers) {
   EXPECT_EQ(read_rest(reader), written);
   EXPECT_EQ(reader.problem(), "");
   EXPECT_EQ(run_.logged_nodes(), std::vector<raft::NodeId>{{1}});
+}
+
+TEST_F(LogParts, are_skipped_without_being_read) {
+  proxy::LogFile writer = open();
+  for (unsigned i = 1; i <= 60; ++i)
+    writer.append(fmt::format("{{\"mono_us\":{}}}\n", 10 * i));
+  Compressor(run_).finish();
+  for (unsigned i = 1; i <= 61; ++i)
+    EXPECT_EQ(lines_before(run_.root, file_of({1}), raft::Time(10 * i)), i - 1);
+  std::ofstream(log_.string() + ".0001.zst") << "unreadable";
+  EXPECT_EQ(lines_before(run_.root, file_of({1}), raft::Time(505)), 50U);
 }
 
 TEST_F(LogParts, lose_no_line_for_a_reader_that_follows_the_writer) {
