@@ -6,6 +6,7 @@
 #include "orchestrator/commands/soak.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/search/grammar/motif_loop.h"
 
 namespace command_line {
 namespace {
@@ -20,6 +21,16 @@ CLI::callback_t seeds_into(const std::shared_ptr<commands::SoakOptions>& o) {
     if (parse_seeds(text[0], *o)) return true;
     throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
   };
+}
+
+// Whoever asks for a long run means one cluster, and wants to read its logs afterwards.
+void apply_defaults_of_length(commands::SoakOptions& o, bool has_keep) {
+  if (!o.limits.length) return;
+  if (*o.limits.length > search::kMaxLength)
+    throw CLI::ValidationError("--length", "expected at most 24h; add --seeds for further runs");
+  const bool has_end = o.seeds || o.for_duration || o.until_fail || o.shard.count > 1;
+  if (search::is_long(o.limits.length) && !has_end) o.seeds = 1;
+  if (o.seeds == 1 && !has_keep) o.keep = commands::Keep::always;
 }
 
 }  // namespace
@@ -77,7 +88,7 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->check(whole_number(1, scenario::kMaxTimeScale));
   add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
       ->check(why_no_start_date);
-  add_duration(*soak, "--length", only.length, "minimum duration of each scenario");
+  add_duration(*soak, "--length", only.length, "run each cluster for this long, up to 24h");
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')
       ->check(any_seed());
@@ -89,7 +100,10 @@ void add_soak(CLI::App& app, Command& chosen) {
   add_known(*soak, o->known);
   soak->add_flag("--no-shrink", o->no_shrink, "report a failure without shrinking it");
   add_search(*soak, *o, true);
-  soak->callback([o, &chosen] { chosen = [o] { return commands::soak(*o); }; });
+  soak->callback([o, soak, &chosen] {
+    apply_defaults_of_length(*o, soak->count("--keep") > 0);
+    chosen = [o] { return commands::soak(*o); };
+  });
 }
 
 }  // namespace command_line

@@ -11,6 +11,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/grammar/draw.h"
+#include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/search/grammar/workloads.h"
 
 namespace search {
@@ -214,11 +215,20 @@ bool drop_refused(Tree& root) {
       });
     });
   }
-  dropped += std::erase_if(entry(numbered, "steps").children, [&](Tree step) {
+  const auto has_refusal = [&](Tree step) {
+    if (const std::vector<Tree>* choices = choices_of_loop(step)) return choices->empty();
     bool refused = false;
     walk(step, [&](Tree& tree) { refused = refused || is_refused(tree); });
     return refused;
-  });
+  };
+  for (Tree& step : entry(numbered, "steps").children) {
+    std::vector<Tree>* choices = choices_of_loop(step);
+    if (choices == nullptr) continue;
+    for (Tree& choice : *choices)
+      dropped += std::erase_if(entry(choice, "serial").children, has_refusal);
+    std::erase_if(*choices, [](const Tree& one) { return one.find("serial")->children.empty(); });
+  }
+  dropped += std::erase_if(entry(numbered, "steps").children, has_refusal);
   walk(numbered, [](Tree& tree) { tree.at = tree.key_at = {}; });
   root = std::move(numbered);
   return dropped > 0;
@@ -239,19 +249,15 @@ class Generator {
     Tree root = draw_settings(seed);
     fit_to_kind(root);
     add(draw_steps(drawer_, grammar_.first));
-    for (const std::uint64_t motif : plan_.motifs)
-      add_motif(motif);
-    raft::Random more(plan_.motifs.back());
-    while (slept_ < limits_.length.value_or(Duration{})) {
-      if (motifs_ == kMostMotifs) {
-        throw GrammarError({}, fmt::format("{} motifs do not fill this length", kMostMotifs));
-      }
-      add_motif(more.next());
+    if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
+    if (limits_.length) {
+      add_loop(*limits_.length);
+    } else {
+      for (const std::uint64_t motif : plan_.motifs)
+        add_motif(motif);
     }
     ++motifs_;
     add(draw_steps(drawer_, grammar_.last));
-    if (needs_true_clock_) std::erase_if(steps_.children, has_inherited_clock_fault);
-    if (needs_calm_start_) std::erase_if(steps_.children, is_inherited_early_strike);
     put(root, "steps", std::move(steps_));
     if (!limits_.start_date.empty()) put(root, "start_date", scalar(limits_.start_date));
     if (!root.find("time_limit")) {
@@ -304,7 +310,8 @@ class Generator {
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     drawer_.set_nodes(std::max<std::uint64_t>(1, nodes));
     has_clients_ = root.find("workload") != nullptr;
-    needs_every_node_ = !limits_.nodes.empty() && nodes < 3;
+    needs_every_node_ = (!limits_.nodes.empty() && nodes < 3) ||
+                        (is_long(limits_.length) && limits_.faults.empty());
     return root;
   }
 
@@ -320,6 +327,8 @@ class Generator {
     if (!kind.actions.empty()) drawer_.set_actions(kind.actions);
     kind.has_remote_clients =
         has_clients_ && text_at(entry(root, "workload"), "through_proxy") == "true";
+    // The checks of the other workloads keep the whole history in memory.
+    if (is_long(limits_.length) && limits_.workloads.empty()) kind.workloads.clear();
     const std::string workload =
         choose_workload(grammar_, root, kind, limits_.workloads, plan_.turn);
     if (const Tree* changes = grammar_.workloads.find(workload))
@@ -356,6 +365,25 @@ class Generator {
   }
   static Words small_targets() { return {"leader", "follower", "one", "minority"}; }
 
+  void add_loop(Duration length) {
+    Tree before = std::exchange(steps_, {.kind = Tree::Kind::sequence});
+    const Duration slept_before = slept_;
+    std::vector<std::uint64_t> seeds = plan_.motifs;
+    for (raft::Random more(seeds.back()); seeds.size() < motifs_in_loop(length);)
+      seeds.push_back(more.next());
+    std::vector<Tree> motifs;
+    for (const std::uint64_t seed : seeds) {
+      add_motif(seed);
+      if (!steps_.children.empty()) motifs.push_back(steps_);
+      steps_.children.clear();
+      if (values_ > kMostValues) break;
+    }
+    if (slept_ == slept_before)
+      throw GrammarError({}, "--length needs motifs that take time; add `between: [sleep: 1s]`");
+    steps_ = std::move(before);
+    steps_.children.push_back(loop_over(std::move(motifs)));
+  }
+
   void add_motif(std::uint64_t seed) {
     ++motifs_;
     raft::Random attempts(seed);
@@ -386,6 +414,8 @@ class Generator {
     if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
     walk(steps, allow_to_miss);
     number_ids(steps, motifs_);
+    if (needs_true_clock_) std::erase_if(steps.children, has_inherited_clock_fault);
+    if (needs_calm_start_) std::erase_if(steps.children, is_inherited_early_strike);
     for (Tree& step : steps.children) {
       if (step.find("sleep")) slept_ += duration_from(text_at(step, "sleep")).value_or(Duration{});
       steps_.children.push_back(std::move(step));
@@ -405,7 +435,8 @@ class Generator {
   bool has_clients_ = false;
   bool needs_true_clock_ = false;
   bool needs_calm_start_ = false;
-  bool needs_every_node_ = false;  // for a quorum, so that no node may refuse its files
+  // No node may refuse its files: a quorum needs it, or it would be missing for hours.
+  bool needs_every_node_ = false;
 };
 
 }  // namespace
@@ -431,7 +462,8 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
     throw GrammarError(errors->front().at, errors->front().message);
   }
   auto& drawn = std::get<scenario::Scenario>(read);
-  if (limits.time_scale) return scenario::fitted_to_time_scale(drawn, *limits.time_scale);
+  if (limits.time_scale) drawn = scenario::fitted_to_time_scale(drawn, *limits.time_scale);
+  if (limits.length) set_loop_length(drawn, *limits.length);
   return std::move(drawn);
 }
 

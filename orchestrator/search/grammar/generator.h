@@ -18,7 +18,7 @@ struct Limits {
   std::vector<std::string> faults{};
   std::vector<unsigned> nodes{};     // one of these sizes; all nodes are voters
   std::optional<unsigned> rate{};    // operations per second
-  std::optional<Duration> length{};  // motifs are added until the steps sleep so long
+  std::optional<Duration> length{};  // the motifs repeat for so long: see motif_loop.h
   std::vector<std::string> checks{};
   std::string kind{};  // of the nodes; settings and steps that it refuses are left out
   std::optional<unsigned> time_scale{};  // of a kind that states none

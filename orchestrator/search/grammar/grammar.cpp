@@ -169,7 +169,9 @@ const Grammar& built_in_grammar(std::string_view name) {
   static std::map<std::string, Grammar, std::less<>> read;
   if (const auto found = read.find(name); found != read.end()) return found->second;
   const auto document = scenario::parse_yaml(built_in_grammar_text(name), std::string(name));
-  return read.emplace(name, read_grammar(document)).first->second;
+  Grammar& grammar = read.emplace(name, read_grammar(document)).first->second;
+  grammar.is_built_in = true;
+  return grammar;
 }
 
 }  // namespace search

@@ -45,6 +45,7 @@ struct Motif {
 struct Grammar {
   std::string name;
   std::string text;  // all of it on one line: equal texts draw equal scenarios
+  bool is_built_in = false;
   bool majority_may_be_down = false;
   Tree let;        // variables, drawn once for each scenario
   Tree rules;      // templates with names, drawn at each use

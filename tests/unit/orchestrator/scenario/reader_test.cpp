@@ -321,7 +321,7 @@ TEST(Reader, explains_how_to_write_a_duration) {
   EXPECT_EQ(error("250"), "3:13: a duration needs a unit: 250ms");
   EXPECT_EQ(error("0"), "3:13: a duration needs a unit: 0ms");
   EXPECT_EQ(error("5sec"), "3:13: unknown unit 'sec': a duration ends in us, ms, s, m or h");
-  EXPECT_EQ(error("500 ms"), "3:13: expected a duration from 1s to 24h, found '500ms'");
+  EXPECT_EQ(error("500 ms"), "3:13: expected a duration from 1s to 25h, found '500ms'");
   EXPECT_EQ(error("5 s"), "3:13: a duration has no spaces: write 5s");
   EXPECT_EQ(error("1 min"), "3:13: unknown unit 'min': a duration ends in us, ms, s, m or h");
   EXPECT_EQ(error("30s1m"), "3:13: '30s1m' must begin with its largest unit");
@@ -333,9 +333,9 @@ TEST(Reader, explains_how_to_write_a_duration) {
   EXPECT_EQ(error("soon"), "3:13: expected a duration such as 250ms, found 'soon'");
   EXPECT_EQ(error("05s"), "3:13: expected a duration such as 250ms, found '05s'");
   EXPECT_EQ(error("9999999999h"), "3:13: '9999999999h' is too long");
-  EXPECT_EQ(error("25h"), "3:13: expected a duration from 1s to 24h, found '25h'");
-  EXPECT_EQ(error("999ms"), "3:13: expected a duration from 1s to 24h, found '999ms'");
-  EXPECT_EQ(error("{s: 1}"), "3:13: expected a duration from 1s to 24h, found a map");
+  EXPECT_EQ(error("26h"), "3:13: expected a duration from 1s to 25h, found '26h'");
+  EXPECT_EQ(error("999ms"), "3:13: expected a duration from 1s to 25h, found '999ms'");
+  EXPECT_EQ(error("{s: 1}"), "3:13: expected a duration from 1s to 25h, found a map");
 }
 
 TEST(Reader, names_a_key_that_lacks_the_space_after_its_colon) {

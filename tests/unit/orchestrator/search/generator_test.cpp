@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/writer.h"
 
 namespace search {
@@ -70,6 +71,30 @@ TEST(Generator, draws_a_motif_only_where_it_applies) {
   EXPECT_NE(drawn["locks"].find("leader outlasts the leases"), std::string::npos);
   EXPECT_EQ(drawn["watch"].find("leader outlasts the leases"), std::string::npos);
   EXPECT_EQ(drawn["watch"].find("one process"), std::string::npos);
+}
+
+TEST(Generator, fills_a_day_with_a_valid_scenario_whatever_the_time_scale) {
+  constexpr Duration kDay = std::chrono::hours(24);
+  for (const char* name : {"default", "programs", "blackbox"}) {
+    const scenario::Scenario drawn = generate(
+        built_in_grammar(name), {1}, {.faults = {"kill"}, .length = kDay, .time_scale = 3});
+    EXPECT_GE(run::expected_time(drawn), kDay) << name;
+    EXPECT_LT(run::expected_time(drawn), kDay + std::chrono::minutes(2)) << name;
+    EXPECT_TRUE(scenario_of(tree_of(drawn))) << name;
+  }
+}
+
+TEST(Generator, gives_a_long_run_snapshots_and_bounded_values) {
+  using Type = scenario::WorkloadSpec::Type;
+  Grammar grammar = default_grammar();
+  grammar.motifs.resize(1);
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    const scenario::Scenario drawn = generate(grammar, {seed}, {.length = std::chrono::hours(1)});
+    EXPECT_GT(drawn.cluster.settings.snapshot_threshold, 0U);
+    EXPECT_GT(number_from(text_at(*tree_of(drawn).find("cluster"), "max_snapshot_bytes")), 2000U);
+    EXPECT_NE(drawn.workload->type, Type::list_append);
+    EXPECT_NE(drawn.workload->type, Type::unique_ids);
+  }
 }
 
 TEST(Generator, keeps_within_the_limits) {
