@@ -35,6 +35,7 @@ struct Shared {
   std::atomic<int> untaken{0};            // `first` until read() returned it
   std::atomic<int> event{-1};             // an eventfd
   std::atomic<bool> has_come{false};
+  std::atomic<std::chrono::milliseconds> patience{Interrupts::kPatience};
   std::atomic<bool> has_folder{false};
   std::array<char, PATH_MAX> folder{};
   std::atomic<bool> has_file{false};
@@ -98,7 +99,8 @@ void write_file() {
 
 void arm_alarm(std::chrono::microseconds after) {
   itimerval timer{};
-  timer.it_value.tv_usec = after.count();
+  timer.it_value.tv_sec = after / std::chrono::seconds(1);
+  timer.it_value.tv_usec = (after % std::chrono::seconds(1)).count();
   ::setitimer(ITIMER_REAL, &timer, nullptr);
 }
 
@@ -120,7 +122,7 @@ void on_signal(int signal) {
     shared.first = shared.untaken = signal;
     const std::uint64_t one = 1;
     [[maybe_unused]] const ssize_t written = ::write(shared.event, &one, sizeof one);
-    arm_alarm(Interrupts::kPatience);
+    arm_alarm(shared.patience.load());
   }
   errno = error;
 }
@@ -154,6 +156,7 @@ Interrupts::Interrupts() {
 Interrupts::~Interrupts() {
   if (--objects > 0) return;
   arm_alarm({});
+  shared.patience = kPatience;
   ::sigaction(SIGALRM, &before.back(), nullptr);
   for (std::size_t i = 0; i < kServed.size(); ++i)
     ::sigaction(kServed[i], &before[i], nullptr);
@@ -175,6 +178,14 @@ std::optional<int> Interrupts::read() {
 
 bool Interrupts::has_come() {
   return shared.has_come;
+}
+
+void Interrupts::extend_patience(std::chrono::milliseconds patience) {
+  shared.patience = patience;
+}
+
+std::chrono::milliseconds Interrupts::patience() {
+  return shared.patience;
 }
 
 RemovedAtOnce::RemovedAtOnce(const std::filesystem::path& folder) {

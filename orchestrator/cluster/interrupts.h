@@ -30,6 +30,9 @@ class Interrupts {
   std::optional<int> read();
   // Whether this process has got a signal. It stays true when the last object has gone.
   static bool has_come();
+  // Replaces kPatience until the last object has gone, also in the workers that start from now on.
+  static void extend_patience(std::chrono::milliseconds patience);
+  static std::chrono::milliseconds patience();
 };
 
 // A folder without subfolders that the immediate end removes. At most one at a time.

@@ -148,7 +148,7 @@ bool Workers::read_output(Worker& worker) {
 void Workers::pass_signal_on() {
   if (const auto signal = interrupts_.read()) {
     signal_ = *signal;
-    repeat_signal_at_ = proxy::monotonic_now() + cluster::Interrupts::kPatience * 2 / 3;
+    repeat_signal_at_ = proxy::monotonic_now() + cluster::Interrupts::patience() * 2 / 3;
   } else if (repeat_signal_at_ && proxy::monotonic_now() >= *repeat_signal_at_) {
     repeat_signal_at_.reset();
   } else {

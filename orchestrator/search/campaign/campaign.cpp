@@ -52,8 +52,7 @@ bool Trial::fails_with(const checks::BrokenRule& rule) const {
 
 Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   const std::uint64_t place = seeds++;
-  for (const auto& [name, number] : trial.activity)
-    activity[name] += number;
+  add_activity(activity, trial.activity);
   if (!trial.workload.empty()) ++workloads[trial.workload];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
@@ -85,8 +84,7 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
 void Campaign::merge(const Campaign& other) {
   seeds += other.seeds;
   seconds = std::max(seconds, other.seconds);
-  for (const auto& [name, number] : other.activity)
-    activity[name] += number;
+  add_activity(activity, other.activity);
   for (const auto& [point, number] : other.coverage)
     coverage[point] += number;
   for (const auto& [workload, number] : other.workloads)

@@ -128,6 +128,13 @@ bool is_open_ended(std::string_view point) {
   return point.starts_with("output: ") || point.starts_with("disk: ");
 }
 
+void add_activity(Activity& sum, const Activity& more) {
+  for (const auto& [name, number] : more) {
+    std::uint64_t& total = sum[name];
+    total = name == kLongestOutage ? std::max(total, number) : total + number;
+  }
+}
+
 void Coverage::on_node(const evidence::NodeEvent& event) {
   now_ = std::max(now_, event.at);
   const auto& detail = event.detail;
@@ -194,10 +201,13 @@ void Coverage::note_crash(const evidence::NodeEvent& event) {
 void Coverage::on_operation(const evidence::Operation& operation) {
   if (operation.phase != evidence::Operation::Phase::invoke) ++operations_;
   under_faults_.on_operation(operation);
+  gaps_.on_operation(operation);
+  last_operation_ = operation.at;
 }
 
 void Coverage::on_fault(const evidence::FaultEvent& event) {
   under_faults_.on_fault(event);
+  if (std::holds_alternative<evidence::RunStarted>(event.detail)) start_ = event.at;
   const auto end = [&](const std::string& id) {
     for (Fault& fault : faults_) {
       if (fault.id == id) fault.until = std::min(fault.until, event.at);
@@ -261,6 +271,7 @@ Activity Coverage::activity() const {
     all.try_emplace(name, 0);
   all["commits"] = commits_;
   all["operations"] = operations_;
+  all[kLongestOutage] = static_cast<std::uint64_t>(gaps_.longest() / std::chrono::milliseconds(1));
   const OperationsUnderFaults::Counts under_faults = under_faults_.counts();
   all["ended_under_faults"] = under_faults.ended;
   all["succeeded_under_faults"] = under_faults.succeeded;

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "orchestrator/evidence/events.h"
+#include "orchestrator/replay/service_gaps.h"
 #include "orchestrator/search/campaign/under_faults.h"
 
 namespace search {
@@ -38,9 +39,12 @@ inline constexpr std::size_t kMostPoints = 10'000;
 bool is_open_ended(std::string_view point);
 
 // How much happened in one run or in many, by name: faults, kills, restarts, partitions, elections
-// (candidacies), terms (with a leader), commits, operations, ended_under_faults and
-// succeeded_under_faults.
+// (candidacies), terms (with a leader), commits, operations, ended_under_faults,
+// succeeded_under_faults and kLongestOutage.
 using Activity = std::map<std::string, std::uint64_t>;
+inline constexpr const char* kLongestOutage = "longest_outage_ms";
+// Adds up the counts, and takes the max of kLongestOutage.
+void add_activity(Activity& sum, const Activity& more);
 
 class Coverage : public evidence::Observer {
  public:
@@ -53,6 +57,8 @@ class Coverage : public evidence::Observer {
   const std::set<std::string>& points() const { return points_; }
   Activity activity() const;
   std::set<std::string> faults_in_force() const;
+  // By the run's clock.
+  raft::Duration elapsed() const { return std::max({now_, last_operation_, start_}) - start_; }
 
  private:
   struct Fault {
@@ -79,6 +85,9 @@ class Coverage : public evidence::Observer {
   std::vector<Node> nodes_;                              // by number
   std::vector<std::vector<std::uint8_t>> last_on_link_;  // by sender and receiver
   raft::Time now_{};
+  raft::Time start_{};
+  raft::Time last_operation_{};
+  replay::ServiceGaps gaps_;
   Activity activity_;
   OperationsUnderFaults under_faults_;
   std::uint64_t commits_ = 0;

@@ -8,10 +8,12 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/process_faults.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/search/campaign/trial.h"
+#include "orchestrator/search/grammar/motif_loop.h"
 
 namespace commands {
 namespace {
@@ -108,6 +110,35 @@ search::Grammar soak_grammar(const std::string& file, const search::Limits& limi
   if (!limits.faults.empty() && !search::draws_faults(grammar, limits))
     throw search::GrammarError({}, "none of these faults applies to this cluster");
   return grammar;
+}
+
+std::string long_run_text(const search::Grammar& grammar, const search::Limits& limits) {
+  if (!search::is_long(limits.length)) return {};
+  const scenario::Scenario sample = search::generate(grammar, {1}, limits);
+  const bool is_chosen =
+      !limits.workloads.empty() || (sample.workload && !sample.workload->is_of_registers());
+  const scenario::NodeKind& kind = scenario::kind_of(sample.cluster.settings);
+  std::vector<std::string> unbounded = is_chosen ? limits.workloads : kind.workloads;
+  if (is_chosen && unbounded.empty()) unbounded = {workload_of(sample)};
+  std::erase(unbounded, search::kWorkloads.front());
+  std::vector<std::string> lines;
+  if (!unbounded.empty() && is_chosen) {
+    lines.push_back(
+        fmt::format("warning: with the workload {}, squall's memory grows with each "
+                    "operation",
+                    fmt::join(unbounded, " or ")));
+  } else if (!unbounded.empty()) {
+    lines.push_back(
+        fmt::format("A long run leaves out the workloads {}: their checks keep the whole "
+                    "history in memory. --workload selects one anyway.",
+                    fmt::join(unbounded, ", ")));
+  }
+  if (limits.faults.empty() && std::ranges::count(grammar.faults, "corrupt_file") > 0)
+    lines.emplace_back("A long run corrupts no files, since a node might then stay down for good.");
+  std::string text;
+  for (const std::string& line : lines)
+    text += report::indented(line, 2);
+  return text;
 }
 
 }  // namespace commands

@@ -12,4 +12,7 @@ namespace commands {
 // GrammarError.
 search::Grammar soak_grammar(const std::string& file, const search::Limits& limits);
 
+// What a long run leaves out and why, as lines; empty for a short one.
+std::string long_run_text(const search::Grammar& grammar, const search::Limits& limits);
+
 }  // namespace commands

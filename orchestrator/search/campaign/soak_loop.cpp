@@ -20,9 +20,11 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/search/campaign/failure.h"
+#include "orchestrator/search/campaign/soak_grammar.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"
+#include "orchestrator/search/grammar/motif_loop.h"
 #include "orchestrator/search/shrink/investigation.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
@@ -32,6 +34,9 @@ namespace {
 
 constexpr scenario::Duration kSoakTime{60'000'000};
 constexpr scenario::Duration kSaveInterval{1'000'000};
+// After a signal, the cluster stops at once, but the verdict on hours of work is worth a short
+// wait.
+constexpr std::chrono::seconds kTimeToJudge{15};
 constexpr std::uint64_t kFoldersPerGroup = 3;
 constexpr std::ptrdiff_t kGroupsShrunk = 3;
 
@@ -97,12 +102,54 @@ class Soak {
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
                     setting_text(scenario_of({options_.seed}), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
+    console_.prose(long_run_text(grammar_, options_.limits));
     if (const int exit_code = fit_to_time_scale()) {
       note_trouble(exit_code, "The time scale of the kind was not measured; the console says why.");
       exit_code_ = exit_code;
       report_once();
       return exit_code;
     }
+    if (const int signal = run_seeds()) exit_code_ = kSignalled + signal;
+    make_folders_of_outputs();  // a run removes its folder if it is empty
+    status_.erase();
+    campaign_.finished = used_up_ && seeds_.empty() && exit_code_ == kPass;
+    save();
+    if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
+    if (exit_code_ >= kSignalled) note_trouble(exit_code_, "A signal interrupted the soak.");
+    if (campaign_.finished && campaign_.seeds == 0)
+      note_trouble(kUnknown, "This shard has no seeds.");
+    for (const auto& [scenario, trial] : to_shrink_) {
+      if (exit_code_ >= kSignalled) break;
+      report_once();  // shrinking takes minutes, and a job may be killed at its time limit
+      if (const int signal = investigate(scenario, trial, options_, console_))
+        exit_code_ = kSignalled + signal;
+    }
+    const int verdict =
+        summarize(campaign_, options_.coverage, console_, campaign_.seeds > 0 || !is_one_run());
+    if (is_one_run() && campaign_.seeds > 0 && verdict != kFail)
+      console_.prose(reading_text(last_kept_));
+    report_once();
+    console_.prose(options_.known.unused_text(campaign_.broken_rules()));
+    for (const std::uint64_t seed : failed_out_of_turn_)
+      console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
+                                 exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
+    if (exit_code_ >= kSignalled && !campaign_.finished && !is_one_run())
+      console_.prose("Interrupted. The same command with --resume continues it.\n");
+    if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
+    const int code = exit_code_with(verdict);
+    return code == kPass && reports_written_ == false ? kHarnessError : code;
+  }
+
+ private:
+  // From its request to its report.
+  struct OpenSeed {
+    search::Lineage lineage;
+    raft::Duration expected{};
+    bool is_shown = false;  // before its turn
+  };
+
+  // Returns the signal that interrupted them, or 0.
+  int run_seeds() {
     const std::uint64_t first = campaign_.seeds;
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     if (options_.guided) series.window = search::Campaign::kLag;
@@ -118,41 +165,23 @@ class Soak {
     series.preview = [&](std::uint64_t place, const search::Trial& trial) {
       preview(first + place, trial);
     };
-    if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
-    make_folders_of_outputs();  // a run removes its folder if it is empty
-    status_.erase();
-    campaign_.finished = used_up_ && seeds_.empty() && exit_code_ == kPass;
-    save();
-    if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
-    if (exit_code_ >= kSignalled) note_trouble(exit_code_, "A signal interrupted the soak.");
-    if (campaign_.finished && campaign_.seeds == 0)
-      note_trouble(kUnknown, "This shard has no seeds.");
-    for (const auto& [scenario, trial] : to_shrink_) {
-      if (exit_code_ >= kSignalled) break;
-      report_once();  // shrinking takes minutes, and a job may be killed at its time limit
-      if (const int signal = investigate(scenario, trial, options_, console_))
-        exit_code_ = kSignalled + signal;
+    if (options_.limits.length) {
+      cluster::Interrupts::extend_patience(kTimeToJudge);
+      series.report_interrupted = [&](std::uint64_t place, const search::Trial& trial) {
+        on_interrupted(seeds_.at(first + place).lineage.back(), trial);
+      };
     }
-    const int verdict = summarize(campaign_, options_.coverage, console_);
-    report_once();
-    console_.prose(options_.known.unused_text(campaign_.broken_rules()));
-    for (const std::uint64_t seed : failed_out_of_turn_)
-      console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
-                                 exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
-    if (exit_code_ >= kSignalled && !campaign_.finished)
-      console_.prose("Interrupted. The same command with --resume continues it.\n");
-    if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
-    const int code = exit_code_with(verdict);
-    return code == kPass && reports_written_ == false ? kHarnessError : code;
+    return run_trials(series);
   }
 
- private:
-  // From its request to its report.
-  struct OpenSeed {
-    search::Lineage lineage;
-    raft::Duration expected{};
-    bool is_shown = false;  // before its turn
-  };
+  bool is_one_run() const { return options_.limits.length && options_.seeds == 1; }
+
+  void on_interrupted(std::uint64_t seed, const search::Trial& trial) {
+    status_.erase();
+    console_.prose(interrupted_text(seed, trial));
+    console_.json(soaked_json(seed, trial));
+    if (!trial.folder.empty() && failed_out_of_turn_.empty()) last_kept_ = trial.folder;
+  }
 
   void make_folders_of_outputs() const {
     for (const auto& file : {options_.coverage, options_.reports.junit, options_.reports.markdown})
@@ -306,6 +335,11 @@ class Soak {
   }
 
   void show_status(const TrialProgress& running, std::uint64_t first) {
+    if (is_one_run()) {
+      if (status_.is_due() && campaign_.seeds == 0)
+        status_.show({one_run_status(running, *options_.limits.length)});
+      return;
+    }
     std::map<std::uint64_t, raft::Duration> slow;
     for (const auto& [place, age] : running.slow)
       slow[seeds_.at(first + place).lineage.back()] = age;
@@ -368,6 +402,8 @@ class Soak {
     try {
       TrialRequest request{scenario_of(lineage), run_options(options_, run_again(lineage)),
                            &options_.known};
+      // Without files, a signal would leave nothing, and a failure would have to run twice.
+      request.options.needs_files = search::is_long(options_.limits.length);
       seeds_[place].expected = run::expected_time(scenario::in_real_time(request.scenario));
       return request;
     } catch (const search::GrammarError& error) {

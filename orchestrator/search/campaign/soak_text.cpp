@@ -35,6 +35,13 @@ std::string per_minute(std::uint64_t number, double seconds) {
   return evidence::grouped(static_cast<std::uint64_t>(rate));
 }
 
+// Empty without operations, and for the campaigns of releases that did not measure it.
+std::string outage_clause(search::Activity activity) {
+  if (activity["operations"] == 0 || !activity.contains(search::kLongestOutage)) return {};
+  return fmt::format(", longest outage {:.1f} s",
+                     static_cast<double>(activity[search::kLongestOutage]) / 1000);
+}
+
 std::array<std::string, 2> activity_lines(search::Activity activity) {
   const auto of = [&](const std::string& noun) {
     const std::uint64_t number = activity[noun + 's'];
@@ -50,7 +57,8 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
     reported += ", ";
   }
   if (activity["commits"] > 0) reported += of("commit") + ", ";
-  return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
+  return {fmt::format("{}, {}, {}, {}{}", of("fault"), of("kill"), of("restart"), of("partition"),
+                      outage_clause(activity)),
           fmt::format("{}{} checked", reported, of("operation"))};
 }
 
@@ -212,8 +220,7 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation) {
   search::Activity activity = running.activity;
-  for (const auto& [name, number] : campaign.activity)
-    activity[name] += number;
+  search::add_activity(activity, campaign.activity);
   const std::array<std::string, 2> counts = activity_lines(activity);
   const std::set<std::string>& faults = running.faults;
   const std::uint64_t done = campaign.seeds + running.finished;
@@ -223,6 +230,29 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
           "  " + counts[0], "  " + counts[1],
           fmt::format("  last violation: {}{}{}", last_violation,
                       faults.empty() ? "" : "; in force: ", fmt::join(faults, ", "))};
+}
+
+std::string one_run_status(const TrialProgress& running, raft::Duration length) {
+  search::Activity activity = running.activity;
+  return fmt::format(
+      "{} of {}, {}, {}{}", stopwatch(std::chrono::duration<double>(running.elapsed).count()),
+      stopwatch(std::chrono::duration<double>(length).count()),
+      evidence::count(activity["restarts"], "restart"),
+      evidence::count(activity["operations"], "operation"), outage_clause(running.activity));
+}
+
+std::string interrupted_text(std::uint64_t seed, const search::Trial& trial) {
+  std::string text =
+      fmt::format("\nseed {} was interrupted after {}\n", seed, stopwatch(trial.seconds));
+  for (const std::string& line : activity_lines(trial.activity))
+    text += report::indented(line, 2);
+  return text + trial.account + reading_text(trial.folder);
+}
+
+std::string reading_text(const std::string& folder) {
+  if (folder.empty()) return {};
+  return fmt::format("\nits logs: {0} logs {1}\nits page: {0} report {1}\n", program(),
+                     shell_quoted_path(folder));
 }
 
 std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages) {
@@ -312,9 +342,11 @@ int exit_code_of(const search::Campaign& campaign) {
 }
 
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
-              report::ConsoleLog& console) {
-  console.prose(
-      console.coloured(Colour::strong, '\n' + report::indented(totals_text(campaign), 0)));
+              report::ConsoleLog& console, bool shows_totals) {
+  if (shows_totals) {
+    console.prose(
+        console.coloured(Colour::strong, '\n' + report::indented(totals_text(campaign), 0)));
+  }
   for (const std::string& fact : facts_of(campaign))
     console.prose(report::indented(fact, 2));
   if (campaign.seeds > 0)

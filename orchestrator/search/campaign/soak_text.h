@@ -30,6 +30,13 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation);
 
+// "0:12:07 of 8:00:00, 85 restarts, 7,210 operations, longest outage 1.2 s", for a single seed.
+std::string one_run_status(const TrialProgress& running, raft::Duration length);
+// What a run survived until a signal ended it.
+std::string interrupted_text(std::uint64_t seed, const search::Trial& trial);
+// The commands that show a kept run.
+std::string reading_text(const std::string& folder);
+
 // "  slow: seed 7 for 0:45". The ages are by seed.
 std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages);
 
@@ -51,6 +58,6 @@ int exit_code_of(const search::Campaign& campaign);
 // Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path
 // is empty. Returns the exit code.
 int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
-              report::ConsoleLog& console);
+              report::ConsoleLog& console, bool shows_totals = true);
 
 }  // namespace commands

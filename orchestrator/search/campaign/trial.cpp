@@ -9,6 +9,7 @@
 #include <sys/resource.h>
 
 #include "node/protocol/crash_identity.h"
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
@@ -96,6 +97,19 @@ report::Reason reason_to_report(const FinishedRun& run, const KnownFailures& kno
   return has_reason || news.checks.empty() ? run.reason : report::reason_for(news, run.folder);
 }
 
+// The checks that need the finish cannot pass a run that was cut short, but the others do.
+std::string account_of_interrupted(const checks::Result& result) {
+  std::string text;
+  for (const checks::CheckResult& check : result.checks) {
+    if (check.verdict == checks::Verdict::unknown && check.name != "evidence")
+      text += report::indented(fmt::format("not judged: {}: {}", check.name, check.message), 2);
+  }
+  const auto passed =
+      std::ranges::count(result.checks, checks::Verdict::pass, &checks::CheckResult::verdict);
+  return fmt::format("  no violation in what ran: {} passed\n{}",
+                     evidence::count(static_cast<std::uint64_t>(passed), "check"), text);
+}
+
 search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   constexpr std::size_t kMessageBytes = 2000;
   search::Trial trial;
@@ -108,6 +122,7 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
         run.error.empty() ? search::TrialVerdict::interrupted : search::TrialVerdict::harness_error;
     trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
     trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));
+    if (run.error.empty()) trial.account = account_of_interrupted(run.result);
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
@@ -137,15 +152,15 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   return trial;
 }
 
-// The newest folder of this seed without a result.
-std::string abandoned_folder(const TrialRequest& request) {
+// The newest folder of this seed without a result. After a signal, result.json may hold an error.
+std::string abandoned_folder(const TrialRequest& request, bool is_signalled = false) {
   std::string newest;
   std::error_code missing;
   for (const auto& run :
        std::filesystem::directory_iterator(request.options.out / request.scenario.name, missing)) {
     const std::string path = run.path().string();
     if (!path.ends_with(fmt::format("Z-{}", request.scenario.seed))) continue;
-    if (!std::filesystem::exists(evidence::RunFolder{path}.result()))
+    if (is_signalled || !std::filesystem::exists(evidence::RunFolder{path}.result()))
       newest = std::max(newest, path);
   }
   return newest;
@@ -230,6 +245,16 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
   if (request.options.keep == Keep::never && !trial.folder.empty()) {
     std::filesystem::remove_all(std::exchange(trial.folder, ""));
   }
+  return trial;
+}
+
+search::Trial unjudged_trial(const TrialRequest& request, int signal) {
+  search::Trial trial;
+  trial.verdict = search::TrialVerdict::interrupted;
+  trial.signal = static_cast<std::uint64_t>(signal);
+  trial.account = "  the checks did not finish in time; 'squall check' judges the folder\n";
+  if (!begins_in_memory(request.scenario, request.options))
+    trial.folder = abandoned_folder(request, true);
   return trial;
 }
 

@@ -23,6 +23,8 @@ int exit_code_of(search::TrialVerdict verdict);
 
 // For a worker that ended within this trial. `crash` is that of Workers::Done.
 search::Trial trial_without_result(const TrialRequest& request, const std::string& crash);
+// For a worker that a signal ended before it had judged its run.
+search::Trial unjudged_trial(const TrialRequest& request, int signal);
 // For a trial that was aborted because it timed out. `folder` is empty if it did not report one.
 search::Trial unfinished_trial(const TrialRequest& request, const std::string& folder,
                                double seconds);

@@ -29,10 +29,11 @@ class ProgressPipe {
  public:
   ProgressPipe() : ProgressPipe(open_pipe()) {}
 
-  // "7 2 kills 3 terms 1 delay pause": the place, so many counts, and the faults in force.
+  // "7 900 2 kills 3 terms 1 delay pause": the place, the elapsed microseconds, so many counts, and
+  // the faults in force.
   void send(std::uint64_t place, const search::Coverage& coverage) const {
     const search::Activity activity = coverage.activity();
-    std::string text = fmt::format("{} {}", place, activity.size());
+    std::string text = fmt::format("{} {} {}", place, coverage.elapsed().count(), activity.size());
     for (const auto& [name, number] : activity)
       text += fmt::format(" {} {}", name, number);
     for (const std::string& fault : coverage.faults_in_force())
@@ -46,8 +47,10 @@ class ProgressPipe {
       std::istringstream words(std::string(packet.data(), static_cast<std::size_t>(size)));
       std::uint64_t place = 0;
       std::size_t counts = 0;
-      words >> place >> counts;
+      raft::Duration::rep elapsed = 0;
+      words >> place >> elapsed >> counts;
       TrialProgress& progress = latest[place] = {};
+      progress.elapsed = raft::Duration(elapsed);
       for (std::string word; counts-- > 0 && words >> word;)
         words >> progress.activity[word];
       for (std::string word; words >> word;)
@@ -98,9 +101,9 @@ class CoverageInProgress final : public search::Coverage {
 
 TrialProgress sum_of(const std::map<std::uint64_t, TrialProgress>& trials) {
   TrialProgress sum;
+  if (!trials.empty()) sum.elapsed = trials.begin()->second.elapsed;
   for (const auto& [place, trial] : trials) {
-    for (const auto& [name, number] : trial.activity)
-      sum.activity[name] += number;
+    search::add_activity(sum.activity, trial.activity);
     sum.faults.insert(trial.faults.begin(), trial.faults.end());
   }
   return sum;
@@ -135,6 +138,10 @@ class SeriesRun {
       }
       if (previewed_.contains(place)) continue;
       if (workers_.signal() != 0 && trial.verdict != search::TrialVerdict::interrupted) continue;
+      if (workers_.signal() != 0 && series_.report_interrupted) {
+        series_.report_interrupted(place, trial);
+        continue;
+      }
       std::error_code ignored;
       std::filesystem::remove_all(trial.folder, ignored);
     }
@@ -274,6 +281,12 @@ class SeriesRun {
     }
     if (place != batch.places.end() && !ended_early) {
       search::Trial trial = trial_without_result(requests_.at(*place), done.crash);
+      if (workers_.signal() != 0 && series_.report_interrupted &&
+          trial.verdict == search::TrialVerdict::harness_error) {
+        trial = unjudged_trial(requests_.at(*place), workers_.signal());
+        trial.activity = unreported_[*place].activity;
+        trial.seconds = std::chrono::duration<double>(unreported_[*place].elapsed).count();
+      }
       const bool is_unfinished = batch.stopped_at && trial.verdict != search::TrialVerdict::fail;
       finish(*place, is_unfinished ? unfinished(*place, trial.folder) : std::move(trial));
       ++place;

@@ -18,6 +18,7 @@ struct TrialProgress {
   std::set<std::string> faults;                    // in force
   std::uint64_t finished = 0;                      // they wait for an earlier one
   std::map<std::uint64_t, raft::Duration> slow{};  // the age of each slow trial, by its place
+  raft::Duration elapsed{};                        // by the clock of the earliest trial
 };
 
 // As many clusters of processes as the machine has room for: see concurrency_limiter.h.
@@ -35,6 +36,8 @@ struct TrialSeries {
   // Gets the failures that `report` did not, because it was not their turn: all after a signal, and
   // otherwise those that their seed may not repeat. Their folders remain.
   std::function<void(std::uint64_t place, const search::Trial& trial)> report_early{};
+  // If set, it gets the trials that a signal has cut short, and their folders remain.
+  std::function<void(std::uint64_t place, const search::Trial& trial)> report_interrupted{};
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};
