@@ -78,9 +78,10 @@ Value threshold_list(std::vector<Threshold>& field, bool of_times) {
 
 std::string threshold_text(const Threshold& threshold) {
   double limit = threshold.limit;
+  double percentile = threshold.percentile;
   return fmt::format("{} {} {}",
                      threshold.statistic == Statistic::percentile
-                         ? fmt::format("p({})", threshold.percentile)
+                         ? fmt::format("p({})", percent(percentile).write()->text)
                          : std::string(kStatistics[static_cast<std::size_t>(threshold.statistic)]),
                      kComparisons[static_cast<std::size_t>(threshold.comparison)],
                      threshold.is_duration()

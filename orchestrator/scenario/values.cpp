@@ -65,6 +65,10 @@ std::string number_hint(const YamlNode& node) {
   return {};
 }
 
+bool looks_like_probability(double percentage) {
+  return percentage > 0 && percentage < 1;
+}
+
 struct Unit {
   std::string_view name;
   Duration::rep us;
@@ -214,18 +218,28 @@ Value percent(double& field) {
   Value value = decimal(field, 0, 100);
   value.expected = "a percentage from 0 to 100";
   value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
-    const bool scalar = node.kind == YamlNode::Kind::scalar && !node.quoted;
-    const auto n = scalar ? with_fraction(node.text) : std::nullopt;
-    const bool with_sign = scalar && node.text.ends_with('%');
+    const bool with_sign = node.text.ends_with('%');
+    const std::string digits = node.text.substr(0, node.text.size() - (with_sign ? 1 : 0));
+    // JSON can write the sign only in quotes.
+    const auto n = with_sign || !node.quoted ? with_fraction(digits) : std::nullopt;
     if (!n || *n > 100) {
       return reading.refuse(node, expected,
-                            with_sign ? ": write it without the sign" : number_hint(node));
+                            with_sign && !n ? ": write it like 15% or 0.1%" : number_hint(node));
     }
-    if (*n > 0 && *n < 1) {
+    if (!with_sign && looks_like_probability(*n)) {
       return reading.refuse(node, expected,
-                            fmt::format(", which looks like a probability: write {}", *n * 100));
+                            fmt::format(": write {}%, or {}% if it is a probability", digits,
+                                        decimal_text(std::round(*n * 1e14) / 1e12)));
     }
     field = *n;
+  };
+  value.write = [&field] {
+    return plain(decimal_text(field) + (looks_like_probability(field) ? "%" : ""));
+  };
+  value.sample = [sample = value.sample](Sampler& s) {
+    return s.edited(
+        R"({"type": ["number", "string"], "minimum": 0, "maximum": 100, "pattern": "^[0-9.]+%$"})",
+        sample);
   };
   return value;
 }

@@ -177,10 +177,13 @@ TEST(ReaderFaults, rejects_invalid_percentages) {
     return errors.size() == 1 ? errors.front() : fmt::format("{} errors", errors.size());
   };
   const std::string expected = "5:28: expected a percentage from 0 to 100, found ";
-  EXPECT_EQ(error("0.15"), expected + "'0.15', which looks like a probability: write 15");
+  EXPECT_EQ(error("0.15"), expected + "'0.15': write 0.15%, or 15% if it is a probability");
   EXPECT_EQ(error("100.5"), expected + "'100.5'");
   EXPECT_EQ(error("-1"), expected + "'-1'");
-  EXPECT_EQ(error("15%"), expected + "'15%': write it without the sign");
+  EXPECT_EQ(error("15%"), "0 errors");
+  EXPECT_EQ(error("'0.1%'"), "0 errors");
+  EXPECT_EQ(error("101%"), expected + "'101%'");
+  EXPECT_EQ(error("1 %"), expected + "'1 %': write it like 15% or 0.1%");
   EXPECT_EQ(error("'15'"), expected + "'15': remove the quotes");
   EXPECT_EQ(error("100"), "0 errors");
   EXPECT_EQ(error("0"), "0 errors");
