@@ -19,19 +19,20 @@ constexpr std::size_t kDayLength = 10;
 constexpr int kMinStartYear = 1980;
 constexpr int kMaxStartYear = 2099;
 
-bool has_date_shape(std::string_view text) {
-  const auto fits = [](char given, char shape) {
-    return shape == '0' ? given >= '0' && given <= '9' : given == shape;
-  };
-  return (text.size() == kDayLength || text.size() == kDateShape.size()) &&
-         std::equal(text.begin(), text.end(), kDateShape.begin(), fits);
+bool has_shape(std::string_view text, std::string_view shape) {
+  return std::ranges::equal(text, shape, [](char given, char wanted) {
+    return wanted == '0' ? given >= '0' && given <= '9' : given == wanted;
+  });
 }
 
 }  // namespace
 
 std::optional<Duration> parse_date(std::string_view text) {
   namespace chrono = std::chrono;
-  if (!has_date_shape(text)) return std::nullopt;
+  const bool is_west = has_shape(text, "0000-00-00T00:00:00-00:00");
+  if (!is_west && !has_shape(text, "0000-00-00T00:00:00+00:00") && !has_shape(text, kDateShape) &&
+      !has_shape(text, kDateShape.substr(0, kDayLength)))
+    return std::nullopt;
   const auto digits = [text](std::size_t at, std::size_t count) {
     return at < text.size() ? std::stoi(std::string(text.substr(at, count))) : 0;
   };
@@ -41,10 +42,11 @@ std::optional<Duration> parse_date(std::string_view text) {
   const int minute = digits(14, 2);
   const int second = digits(17, 2);
   if (!day.ok() || year < kMinStartYear || year > kMaxStartYear || hour > 23 || minute > 59 ||
-      second > 59)
+      second > 59 || digits(20, 2) > 23 || digits(23, 2) > 59)
     return std::nullopt;
+  const chrono::minutes offset(60 * digits(20, 2) + digits(23, 2));
   return chrono::sys_days(day).time_since_epoch() + chrono::hours(hour) + chrono::minutes(minute) +
-         chrono::seconds(second);
+         chrono::seconds(second) + (is_west ? offset : -offset);
 }
 
 std::string date_text(Duration since_1970) {

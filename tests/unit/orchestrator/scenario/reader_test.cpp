@@ -9,6 +9,7 @@
 
 #include "orchestrator/checks/check.h"
 #include "orchestrator/scenario/check_names.h"
+#include "orchestrator/scenario/start_date.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace scenario {
@@ -450,6 +451,12 @@ TEST(Reader, names_the_file_in_errors) {
   ASSERT_NE(errors, nullptr);
   EXPECT_EQ(errors->front().text(),
             "/nonexistent/x.yaml:1:1: cannot read the file: No such file or directory");
+}
+
+TEST(StartDate, may_have_an_offset_from_utc) {
+  EXPECT_EQ(date_text(parse_date("2026-03-01T01:00:00+02:30").value()), "2026-02-28T22:30:00Z");
+  EXPECT_EQ(date_text(parse_date("2026-03-01T01:00:00-08:00").value()), "2026-03-01T09:00:00Z");
+  EXPECT_FALSE(parse_date("2026-03-01T01:00:00+24:00"));
 }
 
 }  // namespace
