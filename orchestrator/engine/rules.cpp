@@ -10,6 +10,7 @@
 
 #include "node/protocol/crash_identity.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/encodings.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/text/printable.h"
@@ -69,15 +70,15 @@ void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) 
 }
 
 squall::Result<void> KnownFailures::add_rule(std::string_view id) {
+  if (std::ranges::count(rule_rows(), id, &RuleRow::id) > 0) {
+    entries_.push_back({std::string(id), false});
+    return {};
+  }
   std::vector<std::string_view> ids;
   std::vector<std::string_view> of_check;
   for (const RuleRow& row : rule_rows()) {
     ids.push_back(row.id);
     if (row.id.starts_with(fmt::format("{}.", id))) of_check.push_back(row.id);
-  }
-  if (std::ranges::count(ids, id) > 0) {
-    entries_.push_back({std::string(id), false});
-    return {};
   }
   if (!of_check.empty()) {
     return squall::Error{
@@ -105,10 +106,13 @@ squall::Result<void> KnownFailures::add_panic(std::string_view text) {
 }
 
 squall::Result<void> KnownFailures::add_lines(std::string_view text) {
-  std::istringstream lines{std::string(text)};
-  const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
+  if (text.size() > scenario::kMaxFileBytes)
+    return squall::Error{
+        fmt::format("the file is larger than {} MiB", scenario::kMaxFileBytes >> 20)};
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
+  std::istringstream lines{scenario::as_utf8_lines(std::string(text))};
   int number = 0;
-  for (std::string line; std::getline(lines, line, line_end);) {
+  for (std::string line; std::getline(lines, line);) {
     ++number;
     line.erase(line.find_last_not_of(" \t\r") + 1).erase(0, line.find_first_not_of(" \t"));
     if (line.empty() || line.starts_with('#')) continue;

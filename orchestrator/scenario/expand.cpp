@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 
@@ -37,15 +39,33 @@ void replace_value(YamlNode& node, YamlNode value) {
 // Adds the keys that `map` lacks, down to `levels` of maps inside it.
 void add_defaults(YamlNode& map, const YamlNode& defaults, int levels) {
   if (map.kind != YamlNode::Kind::map || defaults.kind != YamlNode::Kind::map) return;
+  std::map<std::string, std::size_t> places;
+  for (std::size_t i = 0; i < map.children.size(); ++i)
+    places.emplace(map.children[i].key, i);
   for (const YamlNode& entry : defaults.children) {
-    YamlNode* own = child_of(map, entry.key);
-    if (own == nullptr) {
+    const auto own = places.find(entry.key);
+    if (own == places.end()) {
       map.children.push_back(entry);
     } else if (levels > 0) {
-      add_defaults(*own, entry, levels - 1);
+      add_defaults(map.children[own->second], entry, levels - 1);
     }
   }
 }
+
+// The variables of a file. They hide those of the files that include it.
+struct Scope {
+  Scope(const YamlNode& variables, const Scope* includer) : outer(includer) {
+    for (const YamlNode& variable : variables.children)
+      values.emplace(variable.key, &variable);
+  }
+  const YamlNode* find(std::string_view name) const {
+    if (const auto own = values.find(name); own != values.end()) return own->second;
+    return outer != nullptr ? outer->find(name) : nullptr;
+  }
+
+  std::map<std::string_view, const YamlNode*> values;
+  const Scope* outer;
+};
 
 void set_source(YamlNode& node, int source, int included_at) {
   node.at.source = node.key_at.source = source;
@@ -71,7 +91,7 @@ class Expander {
       YamlNode variables = variables_in(root, "variables");
       for (const std::string& text : overrides)
         override_with(text, root, variables);
-      if (result_.errors.empty()) substitute(root, variables, 0);
+      if (result_.errors.empty()) substitute(root, Scope(variables, nullptr), 0);
     }
     result_.root = std::move(root);
     return std::move(result_);
@@ -169,7 +189,7 @@ class Expander {
     replace_value(*place, *value);
   }
 
-  void substitute(YamlNode& node, const YamlNode& variables, std::size_t depth) {
+  void substitute(YamlNode& node, const Scope& variables, std::size_t depth) {
     if (depth > kMaxDepth) return fail(node.at, "includes and variables are nested too deeply");
     if (node.kind == YamlNode::Kind::scalar && !node.quoted && node.text.starts_with('$')) {
       const YamlNode* value = variables.find(node.text.substr(1));
@@ -184,22 +204,24 @@ class Expander {
     if (is_item && node.find("include") != nullptr) include_steps(node, variables, depth);
   }
 
-  void fail_unknown(const YamlNode& use, const YamlNode& variables) {
+  void fail_unknown(const YamlNode& use, const Scope& variables) {
     std::vector<std::string_view> known;
-    for (const YamlNode& variable : variables.children)
-      known.push_back(variable.key);
+    const bool is_shown = result_.errors.size() < kMaxErrors;
+    for (const Scope* scope = &variables; is_shown && scope != nullptr; scope = scope->outer) {
+      for (const auto& [name, value] : scope->values)
+        known.push_back(name);
+    }
     fail(use.at, fmt::format("unknown variable '{}'{}", shown(use.text),
                              did_you_mean(use.text.substr(1), known)));
   }
 
   // {include: FILE} becomes {serial: [the steps of the file]}.
-  void include_steps(YamlNode& step, const YamlNode& outer, std::size_t depth) {
-    YamlNode variables = variables_in(step, "with");
-    add_defaults(variables, outer, 0);
+  void include_steps(YamlNode& step, const Scope& outer, std::size_t depth) {
+    const YamlNode variables = variables_in(step, "with");
     YamlNode& path = *child_of(step, "include");
     std::optional<YamlNode> steps = load(path, YamlNode::Kind::sequence);
     if (!steps) return;
-    substitute(*steps, variables, depth + 1);
+    substitute(*steps, Scope(variables, &outer), depth + 1);
     replace_value(path, *std::move(steps));
     path.key = "serial";
   }

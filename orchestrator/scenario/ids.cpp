@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/values.h"
 
@@ -40,6 +41,7 @@ std::optional<std::string> read_id(const YamlNode& node, Reading& reading, bool 
   }
   std::vector<std::string_view> known;
   for (const auto& [name, uses] : reading.ids) {
+    if (reading.errors.size() >= kMaxErrors) break;  // nobody would see the suggestion
     if (uses.*use) known.push_back(name);
   }
   reading.refuse(node, expected, did_you_mean(node.text, known));
@@ -112,6 +114,7 @@ Value clerk_name(std::string& field, bool is_known) {
           fmt::format("squall has a client '{}' of its own: choose another name", node.text));
     }
     if (is_known && !reading.clerks.contains(node.text)) {
+      if (reading.errors.size() >= kMaxErrors) return reading.refuse(node, expected);
       const std::vector<std::string_view> known(reading.clerks.begin(), reading.clerks.end());
       return reading.refuse(node, expected, did_you_mean(node.text, known));
     }

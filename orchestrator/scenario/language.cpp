@@ -148,10 +148,9 @@ Value checks_value(std::vector<std::string>& checks) {
     if (node.kind == YamlNode::Kind::scalar && node.text == "all") return checks.clear();
     if (node.kind != YamlNode::Kind::sequence) return reading.refuse(node, expected);
     names.read(node, reading);
+    std::set<std::string_view> seen;
     for (std::size_t i = 0; i < checks.size(); ++i) {
-      if (std::find(checks.begin(), checks.begin() + static_cast<std::ptrdiff_t>(i), checks[i]) !=
-              checks.begin() + static_cast<std::ptrdiff_t>(i) &&
-          !checks[i].empty()) {
+      if (!checks[i].empty() && !seen.insert(checks[i]).second) {
         reading.fail(node.children[i].at, fmt::format("check '{}' is listed twice", checks[i]));
       }
     }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
@@ -84,6 +85,7 @@ std::optional<Target> read_nodes(const YamlNode& node, std::string_view expected
     if (!one) return std::nullopt;
     if (std::find(target.nodes.begin(), target.nodes.end(), *one) != target.nodes.end()) {
       reading.fail(item.at, fmt::format("node '{}' is listed twice", item.text));
+      continue;
     }
     target.nodes.push_back(*one);
   }
@@ -103,6 +105,7 @@ std::optional<Target> read_remembered(const YamlNode& node, std::string_view wor
       known.push_back(name.word);
     }
     for (const auto& [name, use] : reading.ids) {
+      if (reading.errors.size() >= kMaxErrors) break;
       if (use.nodes) known.push_back(name);
     }
     reading.fail(node.at, fmt::format("unknown target '{}': neither a target word nor the id of an "

@@ -16,6 +16,9 @@ constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 // Far above kMaxDepth, because brackets in comments and quoted texts count too.
 constexpr std::size_t kMaxOpenBrackets = 1000;
 
+// Counting characters from the start of a line would take quadratic time for a file on one line.
+constexpr std::size_t kCountedBlock = 64;
+
 bool continues(char c) {
   return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U;
 }
@@ -29,8 +32,11 @@ bool is_forbidden(std::uint32_t code) {
 
 SourceText::SourceText(std::string_view text) : text_(text), lines_{0} {
   if (text_.starts_with(kByteOrderMark)) text_.remove_prefix(kByteOrderMark.size());
+  std::size_t characters = 0;
   for (std::size_t i = 0; i < text_.size(); ++i) {
     if (text_[i] == '\n') lines_.push_back(i + 1);
+    if (!continues(text_[i])) ++characters;
+    if ((i + 1) % kCountedBlock == 0) characters_.push_back(characters);
   }
 }
 
@@ -74,10 +80,12 @@ Position SourceText::position(std::size_t offset) const {
   offset = std::min(offset, text_.size());
   const auto after = std::upper_bound(lines_.begin(), lines_.end(), offset);
   const auto line = static_cast<std::size_t>(after - lines_.begin());
-  const std::size_t start = lines_[line - 1];
-  const std::string_view before = text_.substr(start, offset - start);
-  const auto column =
-      std::count_if(before.begin(), before.end(), [](char c) { return !continues(c); });
+  const auto characters_before = [this](std::size_t end) {
+    const std::string_view rest = text_.substr(end - end % kCountedBlock, end % kCountedBlock);
+    return characters_[end / kCountedBlock] + rest.size() -
+           static_cast<std::size_t>(std::ranges::count_if(rest, continues));
+  };
+  const std::size_t column = characters_before(offset) - characters_before(lines_[line - 1]);
   return {static_cast<int>(line), static_cast<int>(column) + 1};
 }
 

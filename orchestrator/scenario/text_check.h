@@ -35,7 +35,8 @@ class SourceText {
 
  private:
   std::string_view text_;
-  std::vector<std::size_t> lines_;  // the offset at which each line begins
+  std::vector<std::size_t> lines_;          // the offset at which each line begins
+  std::vector<std::size_t> characters_{0};  // the number before each block of bytes
 };
 
 // `rest` starts with a quote. Returns true if the matching quote is on the same line.

@@ -94,8 +94,11 @@ std::string brief(std::string_view text, std::size_t most) {
   if (columns <= most) return shown;
   const std::size_t tail = (most - 1) / 2;
   std::string_view end(shown);
-  while (columns_of(end) > tail)
-    end.remove_prefix(std::max<std::size_t>(squall::first_character(end).bytes, 1));
+  for (std::size_t left = columns; left > tail && !end.empty();) {
+    const std::size_t bytes = std::max<std::size_t>(squall::first_character(end).bytes, 1);
+    left -= columns_of(end.substr(0, bytes));
+    end.remove_prefix(bytes);
+  }
   return shown.substr(0, bytes_within(shown, most - 2 - tail)) + ".." + std::string(end);
 }
 

@@ -16,6 +16,7 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
@@ -130,6 +131,7 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
     std::erase_if(reading.errors,
                   [](const Error& error) { return error.message.starts_with("unknown key"); });
   }
+  reading.errors.resize(std::min(reading.errors.size(), kMaxErrors));
   for (Error& error : reading.errors) {
     // The position 1:1 also stands for a file that cannot be read, such as a pipe.
     const bool is_of_syntax = !document.complete && error.at != Position{1, 1};
@@ -157,8 +159,15 @@ std::variant<NodeKind, Errors> read_with_options(const Document& document, const
     return read_kind({with_options(document.root, assignments), true}, plain.source, path);
   };
   std::vector<NodeKind> each_chosen;
-  for (const std::string& option : plain.options) {
-    auto found = read_with({option});
+  YamlNode base = document.root;
+  std::erase_if(base.children, [](const YamlNode& entry) { return entry.key == "options"; });
+  for (const YamlNode& keys : document.root.find("options")->children) {
+    const std::string& option = keys.key;
+    YamlNode varied = base;
+    replace_keys(varied, keys);
+    auto found = is_chosen(option, chosen)
+                     ? read_with({option})
+                     : read_kind({std::move(varied), true}, plain.source, path);
     auto* errors = std::get_if<Errors>(&found);
     if (errors == nullptr) {
       if (is_chosen(option, chosen)) each_chosen.push_back(std::get<NodeKind>(std::move(found)));
