@@ -161,7 +161,7 @@ class Expander {
   YamlNode variables_in(YamlNode& map, std::string_view key) {
     const std::optional<YamlNode> given = take_child(map, key);
     if (given && given->kind == YamlNode::Kind::map) return *given;
-    if (given) fail(given->at, "expected a map from names to values");
+    if (given) fail(given->at, "expected a map from names to values, such as {size: 3}");
     return {.kind = YamlNode::Kind::map};
   }
 

@@ -5,6 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/examples.h"
+#include "orchestrator/scenario/guesses.h"
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/writer.h"
@@ -62,8 +65,9 @@ class ReadForm : public Form {
       const Alternative* found_here = find(alternatives, entry.key);
       if (found_here == nullptr) continue;
       if (chosen != nullptr) {
-        reading_.fail(entry.key_at, fmt::format("{} has both '{}' and '{}': use one of them", name_,
-                                                chosen->word, entry.key));
+        reading_.fail(entry.key_at,
+                      fmt::format("{} has both '{}' and '{}': use one of them{}", name_,
+                                  chosen->word, entry.key, advice_on_key(chosen->word, entry.key)));
         no_alternative_ = true;
         return;
       }
@@ -74,7 +78,9 @@ class ReadForm : public Form {
     const auto known = words_of(alternatives);
     bool explained = false;
     for (const YamlNode& entry : map_.children) {
-      const bool near = !nearest(entry.key, known).empty() || !space_hint(entry.key).empty();
+      if (!shows_hints()) break;
+      const bool near = !nearest(entry.key, known).empty() || !space_hint(entry.key).empty() ||
+                        !advice_on_key(name_, entry.key).empty();
       if (!near || is_known(entry.key)) continue;
       fail_unknown(entry, known);
       explained = true;
@@ -97,7 +103,9 @@ class ReadForm : public Form {
     if (value == nullptr) {
       reading_.fail(map_.at, fmt::format("{} needs '{}'", name_, key));
     } else {
-      const std::string near = is_word ? did_you_mean(value->text, words_of(alternatives)) : "";
+      std::string near =
+          is_word ? advice_on_key(key, value->text) : hint_on_bare_step(name_, "kill");
+      if (near.empty()) near = did_you_mean(value->text, words_of(alternatives));
       reading_.refuse(*value, in_words(alternatives), near);
     }
   }
@@ -119,7 +127,9 @@ class ReadForm : public Form {
       if (!is_known(entry.key)) invalid_.push_back(fail_unknown(entry, known_));
     }
     for (const std::string_view key : missing_) {
-      if (!is_invalid(key)) reading_.fail(map_.at, fmt::format("{} needs '{}'", name_, key));
+      if (!is_invalid(key))
+        reading_.fail(map_.at, fmt::format("{} needs '{}'{}", name_, key,
+                                           key == "version" ? ": add 'version: 1'" : ""));
     }
     for (const Broken& check : broken_) {
       report(check);
@@ -166,13 +176,20 @@ class ReadForm : public Form {
     const std::size_t errors = reading_.errors.size();
     value.read(*entry, reading_);
     if (reading_.errors.size() != errors) invalid_.push_back(key);
+    if (shows_hints() && reading_.errors.size() == errors + 1 &&
+        reading_.errors.back().at == entry->at)
+      reading_.errors.back().message += hint_on_shape(*entry, value, reading_);
     return true;
   }
 
+  // A hint takes time, and only the first errors are printed.
+  bool shows_hints() const { return reading_.errors.size() <= kMaxErrors; }
+
   std::string_view fail_unknown(const YamlNode& entry, const std::vector<std::string_view>& known) {
-    const std::string hint = space_hint(entry.key);
-    reading_.fail(entry.key_at, fmt::format("unknown key '{}' in {}{}", shown(entry.key), name_,
-                                            hint.empty() ? did_you_mean(entry.key, known) : hint));
+    std::string hint = space_hint(entry.key);
+    if (hint.empty() && shows_hints()) hint = hint_on_key(name_, entry.key, known);
+    reading_.fail(entry.key_at,
+                  fmt::format("unknown key '{}' in {}{}", shown(entry.key), name_, hint));
     return nearest(entry.key, known);
   }
 
@@ -309,7 +326,10 @@ Value map(const std::string& name, const std::function<void(Form&)>& fields) {
   Value value{.expected = "a map"};
   value.read = [name, fields](const YamlNode& node, Reading& reading) {
     if (node.kind != YamlNode::Kind::map) {
-      return reading.refuse(node, fmt::format("a map for {}", name), space_hint(node.text));
+      std::string hint = space_hint(node.text);
+      if (hint.empty() && reading.errors.size() < kMaxErrors)
+        hint = hint_on_bare_step(name, node.text);
+      return reading.refuse(node, fmt::format("a map for {}", name), hint);
     }
     ReadForm form(name, node, reading);
     fields(form);

@@ -143,6 +143,8 @@ Value what_to_heal(HealStep& field) {
     if (is_fault) return by_id.read(node, reading);
     const std::size_t errors = reading.errors.size();
     who.read(node, reading);
+    if (reading.errors.size() > errors && node.kind == YamlNode::Kind::sequence)
+      reading.errors.back().message += "; to end several faults, write a 'heal' step for each";
     if (reading.errors.size() == errors || !is_id(node.text) || is_reserved(node.text)) return;
     // An unknown word is most likely the misspelled id of a fault.
     reading.errors.resize(errors);

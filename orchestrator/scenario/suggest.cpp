@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/suggest.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include <fmt/format.h>
 
@@ -9,7 +10,7 @@ namespace scenario {
 namespace {
 
 struct Synonym {
-  std::string_view theirs, ours;
+  std::string_view theirs, ours;  // `theirs` may be several words
 };
 
 // Terms of Chaos Mesh, tc-netem, toxiproxy, Jepsen, k6, etcd and the 6.5840 lab, and common
@@ -129,6 +130,69 @@ constexpr Synonym kSynonyms[] = {
     {"gaussian", "normal"},
     {"ingress", "to"},
     {"egress", "from"},
+    {"for length lasts time", "duration"},
+    {"within", "timeout"},
+    {"expect expected equals result returns val", "value"},
+    {"expect expected old", "from"},
+    {"new value", "to"},
+    {"random any_node random_node", "one"},
+    {"everyone everything", "all"},
+    {"master", "leader"},
+    {"replica secondary", "follower"},
+    {"replicas others", "followers"},
+    {"replicas count node_count", "nodes"},
+    {"on who victim", "target"},
+    {"node target on", "at"},
+    {"node nodes target on", "of"},
+    {"node nodes", "isolate"},
+    {"between split partitions sides", "groups"},
+    {"percentage chance ratio", "percent"},
+    {"by amount", "latency"},
+    {"offset shift", "jump"},
+    {"speed factor", "rate"},
+    {"rate limit bandwidth", "bytes_per_second"},
+    {"iterations rounds n", "times"},
+    {"do body actions events faults timeline", "steps"},
+    {"load traffic", "workload"},
+    {"workers threads users vus", "clients"},
+    {"qps rps tps ops_per_second throughput", "rate"},
+    {"ops requests", "operations"},
+    {"assert assertions expect verify", "checks"},
+    {"linearizability", "linearizable"},
+    {"limits slo", "thresholds"},
+    {"downtime outage unavailability", "availability_gap"},
+    {"title label description comment", "name"},
+    {"vars params", "variables"},
+    {"system server implementation type", "kind"},
+    {"read", "get"},
+    {"await", "wait_for"},
+    {"verify", "expect"},
+    {"freeze hang suspend sigstop", "pause"},
+    {"isolate split split_brain", "partition"},
+    {"skew time", "clock"},
+    {"restart restarts reboot", "kill"},
+    {"lag", "delay"},
+    {"throttle", "bandwidth"},
+    {"shutdown", "terminate"},
+    {"power_off power_failure", "power_loss"},
+    {"enospc full_disk", "disk_full"},
+    {"elected exists true", "one"},
+    {"cmd args binary exec entrypoint run start", "command"},
+    {"env", "environment"},
+    {"protocol type", "speaks"},
+    {"client", "driver"},
+    {"healthcheck health_check readiness", "ready"},
+    {"init", "setup"},
+    {"config", "files"},
+    {"faults", "motifs"},
+    {"base", "extends"},
+    {"list", "ls"},
+    {"lint", "validate"},
+    {"fuzz chaos stress", "soak"},
+    {"tail show timeline", "logs"},
+    {"minimize reduce", "shrink"},
+    {"replay start simulate", "run"},
+    {"ui web dashboard compare diff", "serve"},
 };
 
 // Optimal string alignment distance: insertions, deletions, substitutions, and swaps of adjacent
@@ -157,13 +221,24 @@ bool contains(const std::vector<std::string_view>& words, std::string_view word)
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
+// Whether one word is a part of the other, as with "num_nodes" and "nodes".
+bool overlap(std::string_view a, std::string_view b) {
+  if (a.size() < b.size()) std::swap(a, b);
+  return b.size() > 3 && fmt::format("_{}_", a).find(fmt::format("_{}_", b)) != std::string::npos;
+}
+
 }  // namespace
+
+bool is_among(std::string_view word, std::string_view words) {
+  return words.find(word) != words.npos && word.find(' ') == word.npos &&
+         fmt::format(" {} ", words).find(fmt::format(" {} ", word)) != std::string::npos;
+}
 
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates) {
   constexpr std::size_t kLongest = 64;  // every word of the language is shorter
   if (word.size() > kLongest) return {};
   for (const Synonym& synonym : kSynonyms) {
-    if (synonym.theirs == word && contains(candidates, synonym.ours)) return synonym.ours;
+    if (is_among(word, synonym.theirs) && contains(candidates, synonym.ours)) return synonym.ours;
   }
   std::string_view best;
   std::size_t best_distance = kLongest;
@@ -176,7 +251,15 @@ std::string_view nearest(std::string_view word, const std::vector<std::string_vi
       best_distance = d;
     }
   }
-  return best;
+  if (!best.empty()) return best;
+  std::string plain(word);
+  for (char& c : plain)
+    c = c == '-' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (plain != word) return nearest(plain, candidates);
+  const auto overlaps = [word](std::string_view candidate) { return overlap(word, candidate); };
+  return std::ranges::count_if(candidates, overlaps) == 1
+             ? *std::ranges::find_if(candidates, overlaps)
+             : best;
 }
 
 std::string did_you_mean(std::string_view word, const std::vector<std::string_view>& candidates) {

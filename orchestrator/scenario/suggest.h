@@ -12,6 +12,9 @@ namespace scenario {
 // similar spelling. Empty if none is similar.
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates);
 
+// `words` are separated by spaces.
+bool is_among(std::string_view word, std::string_view words);
+
 // "; did you mean 'x'?", or an empty string.
 std::string did_you_mean(std::string_view word, const std::vector<std::string_view>& candidates);
 

@@ -108,9 +108,11 @@ std::optional<Target> read_remembered(const YamlNode& node, std::string_view wor
       if (reading.errors.size() >= kMaxErrors) break;
       if (use.nodes) known.push_back(name);
     }
+    const std::string hint = did_you_mean(word, known);
     reading.fail(node.at, fmt::format("unknown target '{}': neither a target word nor the id of an "
                                       "earlier step{}",
-                                      shown(node.text), did_you_mean(word, known)));
+                                      shown(node.text),
+                                      hint.empty() ? "; for example, n1, leader or all" : hint));
     return std::nullopt;
   }
   if (!id->second.nodes) {

@@ -251,6 +251,12 @@ squall::Result<Duration> parse_duration(const std::string& text, Duration least,
     const auto meant = parse_duration(joined, least, most);
     return meant ? squall::Error{fmt::format("a duration has no spaces: write {}", joined)} : meant;
   }
+  if (text.starts_with('+'))
+    return squall::Error{
+        fmt::format("a duration has no plus sign: write {}", shown(text.substr(1)))};
+  if (text.find_first_of("0123456789") == 0 &&
+      (text.find('-') != text.npos || text.find("..") != text.npos))
+    return squall::Error{fmt::format("expected a duration such as 250ms, found '{}'", shown(text))};
   const bool negative = least < Duration::zero() && text.starts_with('-');
   std::string_view rest = std::string_view(text).substr(negative ? 1 : 0);
   double us = 0;

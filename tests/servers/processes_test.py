@@ -238,4 +238,4 @@ class KindFiles(ToyCase):
             self.squall(USAGE, "validate", kind, says="put the whole word in quotes")
 
     def test_a_command_on_one_line_gets_its_remedy(self):
-        self.squall(USAGE, "validate", self.server(command="db --fast"), says="write a command as")
+        self.squall(USAGE, "validate", self.server(command="db --fast"), says="db, --fast")

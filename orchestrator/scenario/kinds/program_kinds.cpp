@@ -34,7 +34,7 @@ Value command_value(NodeKind::Words& field) {
   value.read = [read = value.read, expected = value.expected](const YamlNode& node,
                                                               Reading& reading) {
     if (node.kind != YamlNode::Kind::scalar) return read(node, reading);
-    reading.refuse(node, expected, "; write a command as [program, argument, ...]");
+    reading.refuse(node, expected, ": a command is [program, argument, ...]");
   };
   return value;
 }

@@ -151,7 +151,7 @@ TEST(ReaderFaults, rejects_invalid_faults) {
           "bandwidth, limit_data, clog, hold, unreliable, long_reordering, reset, kill, terminate, "
           "wipe, power_loss, corrupt_file, blackout, restart_all, rolling_restart, pause, slow, "
           "clock, freeze_timers, slow_disk, disk_error, disk_full, "
-          "found a list"));
+          "found a list; a fault is written like {fault: kill, target: leader}"));
   EXPECT_THAT(step_errors({"{fault: drop, percent: 5}"}),
               ElementsAre(HasSubstr("did you mean 'loss'?")));
   EXPECT_THAT(step_errors({"{action: kill, target: leader}"}),
@@ -159,8 +159,9 @@ TEST(ReaderFaults, rejects_invalid_faults) {
   EXPECT_THAT(step_errors({"{fault: kill}"}), ElementsAre("5:5: fault: kill needs 'target'"));
   EXPECT_THAT(step_errors({"{fault: kill, node: n1}"}),
               ElementsAre("5:19: unknown key 'node' in fault: kill; did you mean 'target'?"));
-  EXPECT_THAT(step_errors({"{fault: kill, target: n1, duration: 1s}"}),
-              ElementsAre("5:31: unknown key 'duration' in fault: kill"));
+  EXPECT_THAT(
+      step_errors({"{fault: kill, target: n1, duration: 1s}"}),
+      ElementsAre("5:31: unknown key 'duration' in fault: kill; did you mean 'restart_after'?"));
   EXPECT_THAT(step_errors({"{fault: delay, jitter: 5ms}"}),
               ElementsAre("5:5: fault: delay needs 'latency'"));
   EXPECT_THAT(step_errors({"{fault: delay, latency: 0ms}"}),

@@ -66,7 +66,9 @@ TEST(ReaderSteps, rejects_targets_that_match_no_node) {
   EXPECT_THAT(target_errors("leader+5"), SizeIs(1));
   EXPECT_THAT(target_errors("leader+"), SizeIs(1));
   EXPECT_THAT(target_errors("cut+1"), ElementsAre(HasSubstr("needs the id of a leader")));
-  EXPECT_THAT(target_errors("[]"), ElementsAre("7:27: expected a target, found an empty list"));
+  EXPECT_THAT(
+      target_errors("[]"),
+      ElementsAre("7:27: expected a target, found an empty list; for example, target: leader"));
   EXPECT_THAT(target_errors("[leader, n9]"),
               ElementsAre("7:36: no node 'n9': the cluster has n1 to n5"));
   EXPECT_THAT(target_errors("[n1, n2, n1]"), ElementsAre("7:36: node 'n1' is listed twice"));
@@ -74,7 +76,8 @@ TEST(ReaderSteps, rejects_targets_that_match_no_node) {
               ElementsAre("7:36: expected a number from 1 to 5, found '6'"));
   EXPECT_THAT(target_errors("{randm: 2}"),
               ElementsAre("7:28: unknown key 'randm' in a target; did you mean 'random'?"));
-  EXPECT_THAT(target_errors("~"), ElementsAre("7:19: expected a target, found nothing"));
+  EXPECT_THAT(target_errors("~"),
+              ElementsAre("7:19: expected a target, found nothing; for example, target: leader"));
 }
 
 TEST(ReaderSteps, only_a_partition_with_one_group_is_a_target) {
@@ -177,12 +180,16 @@ TEST(ReaderSteps, rejects_impossible_membership_changes) {
   EXPECT_THAT(step_errors({"add: {nodes: n1, as: observer}"}),
               ElementsAre("5:26: expected one of voter, learner, found 'observer'; did you mean "
                           "'learner'?"));
-  EXPECT_THAT(step_errors({"remove: {nodes: n1, replacing: n2}"}),
-              ElementsAre("5:25: unknown key 'replacing' in remove"));
+  EXPECT_THAT(
+      step_errors({"remove: {nodes: n1, replacing: n2}"}),
+      ElementsAre(
+          "5:25: unknown key 'replacing' in remove; the keys are nodes, wait, timeout, may_fail"));
   EXPECT_THAT(step_errors({"{add: n1, remove: n2}"}),
               ElementsAre("5:15: a step has both 'add' and 'remove': use one of them"));
-  EXPECT_THAT(step_errors({"transfer: [n1, n2]"}),
-              ElementsAre("5:15: leadership can only be transferred to one node"));
+  EXPECT_THAT(
+      step_errors({"transfer: [n1, n2]"}),
+      ElementsAre(
+          "5:15: leadership can only be transferred to one node; for example, transfer: n2"));
   EXPECT_THAT(step_errors({"transfer: {timeout: 1s, to: followers}"}),
               ElementsAre("5:33: leadership can only be transferred to one node"));
   EXPECT_THAT(step_errors({"remove: all"}),
@@ -238,8 +245,9 @@ TEST(ReaderSteps, rejects_incomplete_and_contradictory_conditions) {
   EXPECT_THAT(step_errors({"wait_for: {converged: true, as: l1}"}), SizeIs(1));
   EXPECT_THAT(step_errors({"wait_for: {leader: one, is: follower}"}),
               ElementsAre(HasSubstr("5:33: 'follower' is a random target")));
-  EXPECT_THAT(step_errors({"expect: {leader: one, timeout: 1s}"}),
-              ElementsAre("5:27: unknown key 'timeout' in expect"));
+  EXPECT_THAT(
+      step_errors({"expect: {leader: one, timeout: 1s}"}),
+      ElementsAre("5:27: unknown key 'timeout' in expect; the keys are leader, is, is_not, term"));
   EXPECT_THAT(step_errors({"expect: {leader: one, as: l1}"}), SizeIs(1));
   EXPECT_THAT(step_errors({"expect: {terms: same}"}),
               ElementsAre("5:21: expected equal, found 'same'"));
@@ -311,7 +319,8 @@ TEST(ReaderSteps, rejects_invalid_arguments_of_steps) {
               ElementsAre("5:17: a step has both 'sleep' and 'heal': use one of them"));
   EXPECT_THAT(step_errors({"{name: x}"}),
               ElementsAre(HasSubstr("5:5: a step needs one of wait_for, expect, fault")));
-  EXPECT_THAT(step_errors({"heal"}), ElementsAre("5:5: expected a map for a step, found 'heal'"));
+  EXPECT_THAT(step_errors({"heal"}),
+              ElementsAre("5:5: expected a map for a step, found 'heal'; for example, heal: all"));
 }
 
 TEST(ReaderSteps, reports_each_mistake_once) {

@@ -116,7 +116,7 @@ TEST(Reader, rejects_impossible_first_configurations) {
   EXPECT_THAT(line_errors("cluster: {voters: []}"),
               ElementsAre("3:19: expected a list of nodes, found an empty list"));
   EXPECT_THAT(line_errors("cluster: {voters: n1}"),
-              ElementsAre("3:19: expected a list of nodes, found 'n1'"));
+              ElementsAre("3:19: expected a list of nodes, found 'n1'; write voters: [n1]"));
   EXPECT_THAT(line_errors("cluster: {voters: [n1, n1]}"),
               ElementsAre("3:24: node 'n1' is listed twice"));
   EXPECT_THAT(line_errors("cluster: {voters: [n4]}"),
@@ -224,13 +224,17 @@ TEST(Reader, suggests_a_key_for_an_unknown_one) {
                           "'election_timeout'?"));
   EXPECT_THAT(line_errors("cluster: {servers: 5}"),
               ElementsAre("3:11: unknown key 'servers' in cluster; did you mean 'nodes'?"));
-  EXPECT_THAT(line_errors("qwerty: 1"), ElementsAre("3:1: unknown key 'qwerty' in the scenario"));
-  EXPECT_THAT(line_errors("\"a\\nb\": 1"), ElementsAre("3:1: unknown key 'a b' in the scenario"));
+  EXPECT_THAT(
+      line_errors("qwerty: 1"),
+      ElementsAre(testing::StartsWith("3:1: unknown key 'qwerty' in the scenario; the keys are ")));
+  EXPECT_THAT(
+      line_errors("\"a\\nb\": 1"),
+      ElementsAre(testing::StartsWith("3:1: unknown key 'a b' in the scenario; the keys are ")));
 }
 
 TEST(Reader, reports_missing_keys_unless_they_are_misspelled) {
   EXPECT_THAT(errors_of("name: x\nsteps: [sleep: 1s]\n"),
-              ElementsAre("1:1: the scenario needs 'version'"));
+              ElementsAre("1:1: the scenario needs 'version': add 'version: 1'"));
   EXPECT_THAT(errors_of("version: 1\nnane: x\nstep: [sleep: 1s]\n"),
               ElementsAre("2:1: unknown key 'nane' in the scenario; did you mean 'name'?",
                           "3:1: unknown key 'step' in the scenario; did you mean 'steps'?"));
@@ -243,15 +247,20 @@ TEST(Reader, rejects_values_of_the_wrong_type) {
   EXPECT_THAT(errors_of("hello\n"),
               ElementsAre("1:1: expected a map for the scenario, found 'hello'"));
   EXPECT_THAT(errors_of("---\n"), ElementsAre(HasSubstr("found nothing")));
-  EXPECT_THAT(line_errors("cluster: 5"),
-              ElementsAre("3:10: expected a map for cluster, found '5'"));
-  EXPECT_THAT(line_errors("cluster:"),
-              ElementsAre("3:1: expected a map for cluster, found nothing"));
-  EXPECT_THAT(line_errors("tags: x"), ElementsAre("3:7: expected a list of texts, found 'x'"));
+  EXPECT_THAT(
+      line_errors("cluster: 5"),
+      ElementsAre("3:10: expected a map for cluster, found '5'; for example, cluster: {nodes: 3}"));
+  EXPECT_THAT(
+      line_errors("cluster:"),
+      ElementsAre(
+          "3:1: expected a map for cluster, found nothing; for example, cluster: {nodes: 3}"));
+  EXPECT_THAT(line_errors("tags: x"),
+              ElementsAre("3:7: expected a list of texts, found 'x'; write tags: [x]"));
   EXPECT_THAT(line_errors("tags: []"),
               ElementsAre("3:7: expected a list of texts, found an empty list"));
-  EXPECT_THAT(errors_of("version: 1\nname: x\nsteps: {sleep: 1s}\n"),
-              ElementsAre("3:8: expected a list of steps, found a map"));
+  EXPECT_THAT(
+      errors_of("version: 1\nname: x\nsteps: {sleep: 1s}\n"),
+      ElementsAre("3:8: expected a list of steps, found a map; for example, steps: [{sleep: 1s}]"));
   EXPECT_THAT(errors_of("version: 1\nname: x\nsteps: []\n"),
               ElementsAre("3:8: expected a list of steps, found an empty list"));
   EXPECT_THAT(errors_of("version: 2\nname: x\nsteps: [sleep: 1s]\n"),
@@ -276,8 +285,9 @@ TEST(Reader, rejects_numbers_that_are_not_plain_decimals) {
   EXPECT_EQ(error("0"), expected + "'0'");
   EXPECT_EQ(error("102"), expected + "'102'");
   EXPECT_EQ(error("99999999999999999999999999"), expected + "'99999999999999999999999999'");
-  EXPECT_EQ(error("[5]"), expected + "a list");
-  EXPECT_EQ(error(""), "3:11: expected a number from 1 to 101, found nothing");
+  EXPECT_EQ(error("[5]"), expected + "a list; for example, nodes: 3");
+  EXPECT_EQ(error(""),
+            "3:11: expected a number from 1 to 101, found nothing; for example, nodes: 3");
   EXPECT_THAT(line_errors("seed: 18446744073709551616"), SizeIs(1));
   EXPECT_THAT(line_errors("workload: {rate: 1000001}"), SizeIs(1));
   EXPECT_THAT(line_errors("workload: {rate: .5}"), SizeIs(1));
@@ -385,7 +395,8 @@ TEST(Reader, rejects_unknown_words) {
   EXPECT_THAT(line_errors("checks: [election_safty]"),
               ElementsAre(HasSubstr("found 'election_safty'; did you mean 'election_safety'?")));
   EXPECT_THAT(line_errors("checks: some"),
-              ElementsAre("3:9: expected all, or a list of checks, found 'some'"));
+              ElementsAre("3:9: expected all, or a list of checks, found 'some'; for example, "
+                          "checks: [linearizable]"));
   EXPECT_THAT(line_errors("checks: [no_crash, no_crash]"),
               ElementsAre("3:20: check 'no_crash' is listed twice"));
   EXPECT_THAT(line_errors("checks: []"), SizeIs(1));
@@ -416,7 +427,7 @@ TEST(Reader, rejects_settings_of_unknown_nodes) {
   EXPECT_THAT(line_errors("cluster: {node_settings: {server: {}}}"),
               ElementsAre("3:27: expected a node such as n1, found 'server'"));
   EXPECT_THAT(line_errors("cluster: {node_settings: {n1: {nodes: 1}}}"),
-              ElementsAre("3:32: unknown key 'nodes' in n1"));
+              ElementsAre(testing::StartsWith("3:32: unknown key 'nodes' in n1; the keys are ")));
 }
 
 TEST(Reader, reports_all_errors_by_position) {

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// What to write in place of a key that a map lacks. Each result continues an error message.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace scenario {
+
+// For a key whose purpose the language serves in another way; empty for any other key.
+std::string advice_on_key(std::string_view map, const std::string& key);
+
+// That advice, or else the key that was meant, the place where it belongs, or all `known` keys.
+std::string hint_on_key(std::string_view map, const std::string& key,
+                        const std::vector<std::string_view>& known);
+
+// For a text such as "kill leader" in the place of a step; empty for other maps.
+std::string hint_on_bare_step(std::string_view map, const std::string& text);
+
+}  // namespace scenario
