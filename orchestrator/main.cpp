@@ -17,6 +17,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/options.h"
+#include "orchestrator/commands/unknown_flag.h"
 #include "orchestrator/engine/kind_build.h"
 #include "orchestrator/engine/page.h"
 #include "orchestrator/engine/run_again.h"
@@ -55,8 +56,10 @@ bool is_unknown_command(const CLI::App& app, const std::string& word) {
     return false;
   }
   const std::vector<std::string_view> candidates(names.begin(), names.end());
-  fmt::print(stderr, "squall: no such command: '{}'{}\n", report::printable(word),
-             scenario::did_you_mean(word, candidates));
+  std::string hint = scenario::did_you_mean(word, candidates);
+  if (word == "help" || word == "version") hint = fmt::format("; did you mean --{}?", word);
+  if (word.ends_with(".yaml") || word.ends_with(".yml")) hint = "; put 'run' before it";
+  fmt::print(stderr, "squall: no such command: '{}'{}\n", report::printable(word), hint);
   return true;
 }
 
@@ -85,14 +88,34 @@ commands::CommandHelp help_of(const CLI::App& app) {
   return help;
 }
 
+std::vector<commands::CommandHelp> help_of_commands(const CLI::App& app) {
+  std::vector<commands::CommandHelp> all;
+  for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
+    all.push_back(help_of(*command));
+  return all;
+}
+
+// The errors about the flags that the parser has left over. They explain its own error, because it
+// takes the value of such a flag for a file.
+std::string unknown_flags(const CLI::App& app) {
+  std::string text;
+  if (app.get_subcommands().empty()) return text;
+  const CLI::App& command = *app.get_subcommands().front();
+  if (command.get_allow_extras() || command.get_prefix_command()) return text;
+  for (const std::string& word : app.remaining(true)) {
+    if (word == "--") break;
+    if (word.size() > 1 && word.starts_with('-'))
+      text += commands::unknown_flag_text(word, help_of(command), help_of_commands(app));
+  }
+  return text;
+}
+
 // Packages install the output of --man, --completion-bash and --completion-zsh. Returns whether
 // `option` is one of them.
 bool print_manual(const CLI::App& app, const std::string& option) {
   commands::CommandHelp program = help_of(app);
   program.footer = kExitCodes;
-  std::vector<commands::CommandHelp> subcommands;
-  for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
-    subcommands.push_back(help_of(*command));
+  const std::vector<commands::CommandHelp> subcommands = help_of_commands(app);
   std::string text;
   if (option == "--man") text = commands::man_page(program, subcommands, SQUALL_VERSION);
   if (option == "--completion-bash") text = commands::bash_completion(program, subcommands);
@@ -160,7 +183,8 @@ int parse_and_run(int argc, char** argv) {
     return app.exit(success);
   } catch (const CLI::ParseError& error) {
     std::ostringstream text;  // it may repeat any argument
-    app.exit(error, text, text);
+    text << unknown_flags(app);
+    if (text.str().empty()) app.exit(error, text, text);
     fmt::print(stderr, "{}", report::printable_lines(text.str()));
     return commands::kUsage;
   }
