@@ -7,9 +7,11 @@
 
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/rounds.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/surprises.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 
@@ -47,6 +49,20 @@ int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& optio
   return 0;
 }
 
+// Nobody wrote the scenario in the folder of a run, and a suite is meant to be stretched for
+// --kind.
+void warn_of_surprises(const std::vector<ScenarioFile>& files, const RunOptions& options,
+                       report::ConsoleLog& console) {
+  for (ScenarioFile file : files) {
+    const evidence::RunFolder folder{fs::path(file.path).parent_path()};
+    if (std::error_code none; fs::exists(folder.result(), none)) continue;
+    if (files.size() > 1 && has_other_kind(options)) file.scenario.scaled_by.reset();
+    for (const auto& warning : scenario::surprises_in(file.path, options.overrides, file.scenario))
+      console.warn(warning.text());
+  }
+  report::standard_error().flush();
+}
+
 // Returns the exit code of the command.
 int write_junit(const fs::path& file, const SuiteResult& result,
                 const std::vector<SkippedScenario>& skipped, report::ConsoleLog& console) {
@@ -81,6 +97,7 @@ int run(const RunOptions& options) {
   if (std::error_code none; fs::is_regular_file(options.junit, none))
     std::ignore = write_output(options.junit, "");
   if (const int exit_code = fit_to_time_scales(*files, options, console)) return exit_code;
+  warn_of_surprises(*files, options, console);
   const SuiteResult result = run_rounds(*files, options, style, console);
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();

@@ -9,6 +9,7 @@
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/surprises.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
@@ -19,6 +20,7 @@ namespace {
 struct Validated {
   std::string content{};  // of a valid file: "3 steps, 5 nodes"
   scenario::Errors errors{};
+  scenario::Errors warnings{};
 };
 
 Validated validated_kind(const std::filesystem::path& file) {
@@ -41,7 +43,9 @@ Validated validated(const std::filesystem::path& file, const scenario::Overrides
   const auto* valid = std::get_if<scenario::Scenario>(&result);
   if (valid == nullptr) return {.errors = std::get<scenario::Errors>(result)};
   return {fmt::format("{}, {}", evidence::count(valid->steps.size(), "step"),
-                      evidence::count(valid->cluster.nodes, "node"))};
+                      evidence::count(valid->cluster.nodes, "node")),
+          {},
+          scenario::surprises_in(file, overrides, *valid)};
 }
 
 std::string validated_json(const std::string& file, const scenario::Errors& errors) {
@@ -78,6 +82,8 @@ int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostr
   for (const std::filesystem::path& file : files) {
     const Validated result = validated(file, options.overrides);
     if (!result.errors.empty()) exit_code = kUsage;
+    for (const scenario::Error& warning : result.warnings)
+      errors << report::printable(warning.text()) << '\n';
     if (options.json) {
       out << validated_json(file.string(), result.errors);
     } else if (result.errors.empty()) {

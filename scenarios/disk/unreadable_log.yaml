@@ -14,7 +14,7 @@ steps:
   - {fault: disk_error, id: failing, target: old+1, calls: read}
   - {fault: kill, target: failing}
   - restart: failing
-  - heal: [failing, behind]
+  - heal: {nodes: [failing, behind]}
   - restart: all
   - get: {key: x, value: kept}
   - heal: away

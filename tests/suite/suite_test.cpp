@@ -60,7 +60,7 @@ TEST_F(ManyRuns, get_a_line_each_and_the_first_failure_its_account) {
   EXPECT_THAT(out_, ContainsRegex("good +2/2 +20\\.[0-9] ± 0\\.[0-9]"));
   EXPECT_THAT(out_, ContainsRegex("2 of 6 passed\n.* 2  FAIL +expectations +bad\n"));
   EXPECT_THAT(out_, Not(HasSubstr("::error")));
-  EXPECT_EQ(read("errors"), "");
+  EXPECT_THAT(read("errors"), testing::MatchesRegex("vain.yaml:4:5: warning: [^\n]*\n"));
 }
 
 TEST_F(ManyRuns, have_the_same_summary_with_any_number_of_jobs) {
