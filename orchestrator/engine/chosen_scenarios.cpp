@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/installed_kind.h"
 #include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
@@ -60,7 +61,14 @@ std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path
   // A kind that the user asks for must be there.
   const bool has_own_server =
       scenario::kind_of(scenario.cluster.settings).speaks.is_installed && !has_other_kind(options);
-  if (has_own_server) return why_not_here(scenario, options.simulate);
+  if (has_own_server) {
+    if (std::string why = why_not_here(scenario, options.simulate); !why.empty()) return why;
+    const std::string tool = missing_tool(scenario);
+    return tool.empty()
+               ? ""
+               : fmt::format("it needs the program {}, which is not installed, or not in PATH",
+                             tool);
+  }
   if (!scenario::disk_needs_of(scenario).changes) return {};
   return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);
 }

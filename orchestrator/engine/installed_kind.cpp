@@ -148,6 +148,27 @@ std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::
   return files;
 }
 
+std::string missing_tool(const scenario::Scenario& scenario) {
+  const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+  std::vector<scenario::NodeKind::Words> needed = kind.server.setup;
+  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
+    if (const auto* run = std::get_if<scenario::RunStep>(&step->action); run && !run->may_fail) {
+      needed.push_back(run->action.empty() ? run->command
+                                           : kind.server.actions.at(run->action).command);
+    } else if (const auto* recover = std::get_if<scenario::RecoverStep>(&step->action)) {
+      const auto& setup = kind.server.recoveries.at(recover->by).setup;
+      needed.insert(needed.end(), setup.begin(), setup.end());
+    }
+  }
+  // A path may lead to a file that only the run creates.
+  if (kind.server.environment.contains("PATH")) return {};
+  for (const scenario::NodeKind::Words& command : needed) {
+    if (command.empty() || command.front().find_first_of("/{") != std::string::npos) continue;
+    if (program_path(command.front(), kind).empty()) return command.front();
+  }
+  return {};
+}
+
 std::string version_of_kind(const scenario::NodeKind& kind) {
   if (kind.version_command.empty()) return {};
   std::vector<std::string> command;

@@ -8,12 +8,17 @@
 
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
+#include "orchestrator/scenario/scenario.h"
 
 namespace commands {
 
 // The programs of the kind's commands and the files among their arguments, by the word that names
 // them.
 std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::NodeKind& kind);
+
+// The first program that the setup or a step of the scenario runs and that is not installed; empty
+// if there is none.
+std::string missing_tool(const scenario::Scenario& scenario);
 
 // The first number with a dot that `version_command` prints. Empty if the kind has no such command,
 // or if that fails.

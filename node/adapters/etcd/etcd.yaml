@@ -50,6 +50,7 @@ options:
   TLS=peers:
     # The first member makes the certificate that all share.
     setup:
+      - [openssl, version]  # so that squall knows that the script below needs it
       - - flock
         - "{config}/../../peers.lock"
         - sh
