@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <sstream>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -27,6 +28,27 @@ std::string with_replaced(std::string text, std::string_view from, const std::st
   for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
     text.replace(at, from.size(), to);
   return text;
+}
+
+// The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
+// added to `path`, because any change of the environment can change a simulated run.
+std::string path_for_script(const ServerSpec::Command& command, std::string path,
+                            const std::string& users_path) {
+  const auto shell = std::ranges::adjacent_find(command, [](const auto& word, const auto& next) {
+    return word.ends_with("sh") && next == "-c";
+  });
+  if (command.end() - shell < 3) return path;
+  std::string script = shell[2];
+  std::ranges::replace_if(
+      script,
+      [](char c) { return std::string_view(";&|()`'\"").find(c) != std::string_view::npos; }, ' ');
+  std::istringstream words(script);
+  for (std::string word; words >> word;) {
+    if (!find_program(word, path, "/").empty()) continue;
+    const std::filesystem::path found = find_program(word, users_path, "/");
+    if (!found.empty()) path += ':' + found.parent_path().string();
+  }
+  return path;
 }
 
 }  // namespace
@@ -123,8 +145,9 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   const std::string folders =
       environment.contains("PATH") ? environment["PATH"] : search_path_with(spec_.path);
   const bool inherits_path = !inherits_ || matches_variable(*inherits_, "PATH");
+  const std::string fixed = fmt::format("{}:{}", kFixedPath, spec_.path);
   environment.try_emplace("PATH",
-                          inherits_path ? folders : fmt::format("{}:{}", kFixedPath, spec_.path));
+                          inherits_path ? folders : path_for_script(command, fixed, folders));
   const std::string name = plan.command[0];
   plan.command[0] = find_program(name, folders, folder);
   if (!plan.command[0].empty()) return plan;
