@@ -115,19 +115,22 @@ squall::Result<ReadHistory> read_history_at(const std::filesystem::path& path,
   return history;
 }
 
-// Suggests an initial value if the first reads saw one that nobody wrote. The history is judged
-// once more with it, and then as before.
+// Suggests an initial value if the first reads saw one that nobody had written. The history is
+// judged once more with it, and then as before.
 std::string initial_hint(ReadHistory& read, const linearizability::HistoryResult& checked,
                          const linearizability::CheckOptions& options) {
   linearizability::History& history = read.history;
-  const auto value = linearizability::earlier_value(history, checked);
-  if (!value) return {};
-  const linearizability::Value before = std::exchange(history.initial, *value);
+  const auto earlier = linearizability::earlier_value(history, checked);
+  if (!earlier) return {};
+  const linearizability::Value value = earlier->value;
+  const linearizability::Value before = std::exchange(history.initial, value);
   const auto verdict = linearizability::check(history, options).verdict;
   history.initial = before;
-  const std::string text(*value == linearizability::kNil ? "nil" : history.values.at(*value));
+  if (earlier->may_be_written && verdict != linearizability::Verdict::linearizable) return {};
+  const std::string text(value == linearizability::kNil ? "nil" : history.values.at(value));
   return fmt::format(
-      "The first reads returned {}, which no operation wrote. If that was the value before the "
+      "The first reads returned {}, which no earlier write explains. If that was the value before "
+      "the "
       "history began, add --initial {}; the history is then {}.",
       report::brief(text), shell_quoted(text),
       verdict == linearizability::Verdict::linearizable ? "linearizable"

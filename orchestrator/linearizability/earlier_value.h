@@ -10,9 +10,14 @@
 
 namespace linearizability {
 
+struct EarlierValue {
+  Value value = kNil;
+  bool may_be_written = false;  // by a write that overlaps the first read
+};
+
 // The value that keys seem to have had before the history began: in each key that is not
 // linearizable, the operation that returned a value first returned this one, and no operation
-// writes it.
-std::optional<Value> earlier_value(const History& history, const HistoryResult& result);
+// had finished writing it by then.
+std::optional<EarlierValue> earlier_value(const History& history, const HistoryResult& result);
 
 }  // namespace linearizability
