@@ -145,6 +145,7 @@ class Rounds {
     record.broken = rules_broken_in(run.result, run.reason.check);
     record.figures.is_known = run.exit_code == kFail && options_.known.covers(record.broken);
     print_end(run, scenario, record, options_, console);
+    record.caveats = run.caveats;
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));
     const auto check =
@@ -162,12 +163,11 @@ class Rounds {
 void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& result,
                    report::ConsoleLog& console) {
   for (const ScenarioFile& file : files) {
-    const auto is_its_failure = [&file](const RunRecord& run) {
-      return run.path == file.path && run.figures.exit_code == kFail;
-    };
-    const std::string text = caveats_text(file.scenario);
-    if (!text.empty() && std::ranges::any_of(result.runs, is_its_failure))
-      console.prose(report::printable(file.scenario.name) + ":\n" + text);
+    const auto noted = std::ranges::find_if(result.runs, [&file](const RunRecord& run) {
+      return run.path == file.path && !run.caveats.empty();
+    });
+    if (noted != result.runs.end())
+      console.prose(report::printable(file.scenario.name) + ":\n" + noted->caveats);
   }
 }
 

@@ -173,7 +173,7 @@ void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
   });
 }
 
-void find_faults_before_failure(FinishedRun& run) {
+void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun& run) {
   if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
   const auto& all = run.result.checks;
   const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
@@ -181,7 +181,11 @@ void find_faults_before_failure(FinishedRun& run) {
   // The check `set` also cites a final read, which comes after all faults.
   std::vector<evidence::Where> lines = first->lines;
   if (first->name == "set" && !lines.empty()) lines.resize(1);
-  run.faults = faults_before(run.folder, lines);
+  const BegunFaults begun = faults_before(run.folder, lines);
+  run.faults.emplace(begun.names.begin(), begun.names.end());
+  for (const std::string& caveat :
+       scenario::caveats_for(scenario, std::bind_front(&BegunFaults::has, begun)))
+    run.caveats += report::indented(caveat, 2);
 }
 
 std::string failing_rpcs_text(const fs::path& folder) {
@@ -410,7 +414,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
   run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted
-  find_faults_before_failure(run);
+  find_faults_before_failure(scenario, run);
   console.result(run.result, run.folder);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
@@ -433,7 +437,7 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     if (const std::string hint = hint_on_date(run); !hint.empty())
       run.stuck += report::indented(hint, 2);
   }
-  console.prose(run.stuck + (run.exit_code == kFail ? caveats_text(scenario) : ""));
+  console.prose(run.stuck + run.caveats);
   keep_or_delete(run, options, console);
   pack_kept_folder(run, interrupts);
   return run;

@@ -58,8 +58,8 @@ struct WorkerReport {
   std::string errors{};
 
   auto texts() {
-    std::vector<std::string*> all{&run.check,      &run.message, &run.folder,
-                                  &run.documented, &out,         &errors};
+    std::vector<std::string*> all{&run.check,   &run.message, &run.folder, &run.documented,
+                                  &run.caveats, &out,         &errors};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
     return all;

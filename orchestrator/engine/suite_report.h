@@ -31,6 +31,7 @@ struct RunRecord {
   std::string documented{};  // a line for each amount of documented behaviour
   std::string name{};        // of its test case; empty: the scenario and the seed
   BrokenRules broken{};
+  std::string caveats{};  // the kinds' notes on the faults before its failure
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.

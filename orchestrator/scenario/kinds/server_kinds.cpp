@@ -199,13 +199,14 @@ std::string source_with_binary(const NodeKind& kind, const std::string& binary) 
   return source;
 }
 
-std::vector<std::string> caveats_for(const Scenario& scenario) {
+std::vector<std::string> caveats_for(const Scenario& scenario,
+                                     const std::function<bool(const FaultStep&)>& has_begun) {
   std::vector<std::string> found;
   for (const NodeKind* kind : kinds_of(scenario)) {
     for (const auto& [fault, caveat] : kind->caveats) {
-      const auto has_it = [&name = fault](const Step* step) {
+      const auto has_it = [&name = fault, &has_begun](const Step* step) {
         const auto* one = std::get_if<FaultStep>(&step->action);
-        if (one == nullptr) return false;
+        if (one == nullptr || (has_begun && !has_begun(*one))) return false;
         const auto* cut = std::get_if<PartitionFault>(&one->fault);
         const bool is_one_way = cut != nullptr && cut->direction != PartitionFault::Direction::both;
         return name_of_fault(*one) == name || (is_one_way && name == "one_way_partition");

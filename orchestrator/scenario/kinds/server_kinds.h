@@ -30,7 +30,9 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
 std::string source_with_binary(const NodeKind& kind, const std::string& binary);
 
 // The caveats of the scenario's kinds for the faults that it has, a sentence each.
-std::vector<std::string> caveats_for(const Scenario& scenario);
+// With `has_begun`, only those of the faults that it accepts.
+std::vector<std::string> caveats_for(const Scenario& scenario,
+                                     const std::function<bool(const FaultStep&)>& has_begun = {});
 
 // Refuses the key unless the nodes of the scenario that is being read have their own network.
 void check_own_network(Form& f, std::string_view key, std::string_view shown);

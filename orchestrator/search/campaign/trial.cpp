@@ -134,7 +134,7 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   trial.check = reason.check;
   trial.reason = reason.line;
   trial.where = reason.where;
-  trial.account = report::short_account(run.result, run.folder, false) + run.stuck;
+  trial.account = report::short_account(run.result, run.folder, false) + run.stuck + run.caveats;
   trial.broken = rules_broken_in(run.result, trial.check);
   trial.is_known = known.covers(trial.broken);
   std::stable_partition(trial.broken.begin(), trial.broken.end(),
@@ -181,7 +181,6 @@ search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage)
   trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
   trial.workload = workload_of(request.scenario);
   if (trial.verdict == search::TrialVerdict::fail) {
-    trial.account += caveats_text(request.scenario);
     trial.stuck = observers.stuck().waits();
   }
   trial.nodes = request.scenario.cluster.nodes;
