@@ -11,6 +11,7 @@
 #include "orchestrator/engine/run_again.h"
 #include "orchestrator/engine/simulated_date.h"
 #include "orchestrator/report/result.h"
+#include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/values.h"
@@ -75,7 +76,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
     console.prose(record.figures.is_known
                       ? "This failure is known, so it does not change the exit code.\n"
                       : options.known.unlisted_text(record.broken));
-    if (!run.reason.line.empty()) console.prose(run.reason.line + "\n");
+    if (!run.reason.line.empty()) console.prose(report::indented(run.reason.line, 0));
   }
   if (!run.error.empty()) console.warn(run.error);
   std::string line;

@@ -298,7 +298,7 @@ std::string repeated_error_of_servers(const fs::path& folder) try {
   std::string text;
   if (folder.empty()) return text;
   for (const std::string& quote : report::server_errors(folder))
-    text += '\n' + quote;
+    text += ". " + quote;
   return text;
 } catch (const std::exception&) {  // the harness error may have left no readable evidence
   return {};

@@ -24,6 +24,8 @@ using checks::Verdict;
 constexpr std::size_t kNameColumn = 11;   // after "  unknown  "
 constexpr std::size_t kLeastExcerpt = 4;  // lines
 constexpr std::size_t kMostConsequences = 3;
+constexpr std::size_t kMostInapplicable = 3;              // more are only counted
+constexpr std::size_t kLongestSentence = 8 * kPageWidth;  // it may quote any output of a node
 
 std::vector<const CheckResult*> with_verdict(const checks::Result& result, Verdict verdict) {
   std::vector<const CheckResult*> found;
@@ -98,22 +100,48 @@ std::string capped(const std::string& text, std::size_t most) {
   return text.substr(0, end) + std::string(kNameColumn, ' ') + "...\n";
 }
 
-// A message begins with the name of its rule and ends with the node's deed, so a long one loses its
-// middle.
-std::string abridged(const std::string& message, std::size_t most) {
+// The offsets at which a sentence or a line of the message ends. A quotation stays whole.
+std::vector<std::size_t> sentence_ends(std::string_view message) {
+  std::vector<std::size_t> ends;
+  bool is_quoted = false;
+  for (std::size_t at = 0; at < message.size(); ++at) {
+    const std::string_view before = message.substr(0, at);
+    const bool follows_stop =
+        (before.ends_with('.') && !before.ends_with("..")) || before.ends_with(".\"");
+    if (message[at] == '"') is_quoted = !is_quoted;
+    if (message[at] == '\n' || (message[at] == ' ' && follows_stop && !is_quoted))
+      ends.push_back(at);
+  }
+  ends.push_back(message.size());
+  return ends;
+}
+
+// A message begins with its rule and ends with the node's deed, so a long one loses the sentences
+// in between. The first and the last one may take `spare` lines more.
+std::string abridged(const std::string& message, std::size_t most, std::size_t spare) {
   std::string text = indented(message, kNameColumn);
-  if (lines_in(text) <= most) return text;
-  std::size_t end = 0;
-  for (std::size_t left = lines_in(text); left + 2 > most; --left)
-    end = text.find('\n', end) + 1;
-  return capped(text, 2) + text.substr(end);
+  const std::vector<std::size_t> ends = sentence_ends(message);
+  for (std::size_t i = 1; i + 1 < ends.size() && lines_in(text) > most; ++i) {
+    if (message.size() - ends[i] > most * kPageWidth && i + 2 < ends.size()) continue;
+    text = indented(message.substr(0, ends[0]) + " [...]" + message.substr(ends[i]), kNameColumn);
+  }
+  return capped(text, most + spare);
+}
+
+// The first line of the message if it is short, or else its first sentence.
+std::string gist_of(std::string message) {
+  message.erase(std::min(message.find('\n'), message.size()));
+  if (message.size() > 2 * kPageWidth) message.erase(sentence_ends(message).front());
+  return shortened(printable(message), kLongestSentence);
 }
 
 // The wrong lines, and their neighbours if there is room for them.
 std::string excerpt_in(std::size_t room, const CheckResult& check,
                        const std::filesystem::path& folder) {
-  std::string text = Excerpts(folder, {.before = 2, .after = 1}).text_for(check);
-  if (lines_in(text) <= room) return text;
+  for (const Context context : {Context{.before = 2, .after = 1}, {.before = 1, .after = 1}}) {
+    std::string text = Excerpts(folder, context).text_for(check);
+    if (lines_in(text) <= room) return text;
+  }
   return capped(Excerpts(folder, {.before = 0, .after = 0}).text_for(check), room);
 }
 
@@ -121,6 +149,15 @@ std::string names_of(const std::vector<const CheckResult*>& checks) {
   std::string text;
   for (const CheckResult* check : checks)
     text += (text.empty() ? "" : ", ") + check->name;
+  return text;
+}
+
+std::string names_on_one_line(std::vector<const CheckResult*> checks) {
+  std::string text = names_of(checks);
+  for (std::size_t more = 1; text.size() > kPageWidth - kNameColumn; ++more) {
+    checks.pop_back();
+    text = fmt::format("{} and {} more", names_of(checks), more);
+  }
   return text;
 }
 
@@ -151,7 +188,11 @@ std::string account_of_pass(const checks::Result& result, bool colour) {
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
   std::string out = row(Verdict::pass, names_of(with_verdict(result, Verdict::pass)), colour);
   if (!not_applicable.empty())
-    out += row(Verdict::not_applicable, names_of(not_applicable), colour);
+    out += row(Verdict::not_applicable,
+               not_applicable.size() > kMostInapplicable
+                   ? evidence::count(not_applicable.size(), "check")
+                   : names_of(not_applicable),
+               colour);
   return out + documented_rows(documented_in(result));
 }
 
@@ -166,16 +207,13 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
       unknown.push_back(&check);
     } else if (++failures <= kMostConsequences) {
       if (failures == 1) out += "  Later, perhaps as a consequence:\n";
-      out += row(Verdict::fail, shortened(found[i].heading(), kPageWidth - kNameColumn), colour);
+      out += row(Verdict::fail, found[i].heading(), colour);
     }
   }
   if (failures > kMostConsequences) {
     out += indented(fmt::format("and {} more", failures - kMostConsequences), kNameColumn);
   }
-  return unknown.empty()
-             ? out
-             : out + row(Verdict::unknown, shortened(names_of(unknown), kPageWidth - kNameColumn),
-                         colour);
+  return unknown.empty() ? out : out + row(Verdict::unknown, names_on_one_line(unknown), colour);
 }
 
 }  // namespace
@@ -191,18 +229,23 @@ std::string short_account(const checks::Result& result, const std::filesystem::p
   if (passed > 0) rest += row(Verdict::pass, evidence::count(passed, "check"), colour);
   rest += numbers_text(result.numbers);
   const auto room = [&] { return std::max(most, kLeastAccount) - lines_in(out) - lines_in(rest); };
-  out += abridged(first.message, room() - kLeastExcerpt);
-  if (!folder.empty()) out += excerpt_in(room(), first, folder);
+  out += abridged(first.message, room() - kLeastExcerpt, kLeastExcerpt);
+  if (!folder.empty() && room() > 1) out += excerpt_in(room(), first, folder);
   return out + rest;
 }
 
 std::string full_account(const checks::Result& result, const std::filesystem::path& folder,
                          bool colour) {
+  const std::size_t inapplicable = with_verdict(result, Verdict::not_applicable).size();
+  const auto is_listed = [inapplicable](const CheckResult& check) {
+    return check.verdict != Verdict::not_applicable || inapplicable <= kMostInapplicable;
+  };
   std::size_t width = 0;
   for (const CheckResult& check : result.checks)
-    width = std::max(width, check.name.size());
+    width = std::max(width, is_listed(check) ? check.name.size() : 0);
   std::string out;
   for (const CheckResult& check : result.checks) {
+    if (!is_listed(check)) continue;
     out += fmt::format("  {}  {}", verdict_text(check.verdict, 7, colour), check.name);
     if (!check.saw.empty()) {
       out.append(width + 2 - check.name.size(), ' ');
@@ -210,6 +253,9 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
     }
     out += '\n';
   }
+  if (inapplicable > kMostInapplicable)
+    out += row(Verdict::not_applicable, fmt::format("{} checks; --json names them", inapplicable),
+               colour);
   out += documented_rows(documented_in(result));
   std::optional<Excerpts> excerpts;
   if (!folder.empty()) excerpts.emplace(folder, Context{});
@@ -234,11 +280,7 @@ Reason reason_for(const checks::Result& result, const std::filesystem::path& fol
   if (line.starts_with("The scenario could not go on")) {  // one line has room only for the reason
     line.replace(0, line.find(kObserved) + kObserved.size(), "impossible step");
   }
-  std::replace(line.begin(), line.end(), '\n', ' ');
-  line = fmt::format("{}: {}", first.name, printable(line));
-  const std::vector<std::string> lines = wrapped_lines(line, kPageWidth - 4);
-  return {first.name, lines.size() == 1 ? lines.front() : lines.front() + " ...",
-          found.front().where()};
+  return {first.name, fmt::format("{}: {}", first.name, gist_of(line)), found.front().where()};
 }
 
 }  // namespace report

@@ -26,7 +26,7 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
 // Why a run did not pass. Empty after a pass.
 struct Reason {
   std::string check;  // that decided the verdict
-  std::string line;   // its name and rule on one line of 80 columns
+  std::string line;   // its name and the first sentences of its message, not wrapped
   std::string where;  // the first wrong line, "nodes/n2.jsonl:15"; empty if there is none
 };
 Reason reason_for(const checks::Result& result, const std::filesystem::path& folder);

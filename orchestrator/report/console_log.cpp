@@ -37,12 +37,13 @@ double seconds(raft::Duration duration) {
 // The lines of a terminal that the caller's end fills. A command is never broken, so that it can be
 // copied, but the terminal wraps it.
 std::size_t lines_of_end(const checks::Result& result, const std::filesystem::path& folder) {
-  constexpr std::size_t kShortLines = 4;  // two empty ones, the commit and the rule
+  constexpr std::size_t kShortLines = 3;  // two empty ones and the commit
   constexpr std::size_t kLabel = 30;      // "all checks: ./squall check "
   constexpr std::size_t kPlace = 30;      // " --around nodes/n1.jsonl:12345"
   const auto lines = [](std::size_t columns) { return (kLabel + columns) / kPageWidth + 1; };
   const std::size_t path = columns_of(folder.string());
-  return kShortLines + lines(columns_of(result.scenario) + path) +
+  return kShortLines + lines_in(indented(reason_for(result, folder).line, 0)) +
+         lines(columns_of(result.scenario) + path) +
          (result.cluster == "simulated" ? 3 : 2) * lines(path) + lines(path + kPlace) +
          lines(columns_of(result.run_again));
 }

@@ -53,7 +53,7 @@ class Traces(Case):
 
     def test_a_healthy_trace_with_a_restart_passes(self):
         trace = self.trace("Commit 2 Leader 2 2 4 4", '{"msg":"another line of the log"}\n')
-        self.squall(PASS, "check", "--as", "etcd", trace, says="2 leaders.* n/a log_matching")
+        self.squall(PASS, "check", "--as", "etcd", trace, says="2 leaders.* n/a [0-9]+ checks")
 
     def test_each_violation_names_its_line(self):
         for last, words in [("BecomeLeader 1 Leader 2 1 0 2", "so does node 2"),

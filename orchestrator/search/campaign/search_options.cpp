@@ -23,6 +23,11 @@ void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& cons
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (*kind == scenario::default_kind() || kind->library == "builtin") continue;
     std::string text = fmt::format("The kind {} ", shell_quoted(kind->source));
+    // Its source shows all that the file has changed in a shipped kind.
+    if (kind->folder == scenario::shipped_folder().string() && kind->speaks.is_binary()) {
+      console.prose(text + "executes the commands in " + shell_quoted(kind->file) + '\n');
+      continue;
+    }
     text += kind->library.empty() ? "executes:" : "loads: " + shell_quoted(kind->library);
     text += quoted_words(kind->command);
     for (const auto* commands : {&kind->server.setup, &kind->server.setup_of_first}) {

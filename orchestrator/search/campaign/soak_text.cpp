@@ -92,7 +92,13 @@ std::string documented_fact(const search::Documented& sum, std::uint64_t seeds) 
                      evidence::count(seeds, "seed"), sum.most_seed);
 }
 
-// The signature is whole, while the reason has only one line.
+// The reason has only the first sentences of the message.
+std::string finding_of(const search::Group& group) {
+  std::string whole = group.message.substr(0, group.message.find('\n'));
+  if (!whole.empty() && whole.size() <= 6 * report::kPageWidth) return whole;
+  return group.reason.substr(group.reason.find(' ') + 1);
+}
+
 std::string rules_and_faults(const search::Group& group) {
   if (group.verdict != search::TrialVerdict::fail) return {};
   std::string text = report::indented(group.signature, 2);
@@ -151,8 +157,7 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
                                       group.is_known ? "known" : name_of(group.verdict),
                                       group.check, group.count)));
     text += report::hanging(seeds_text(group), 46) + '\n';
-    text += report::indented(group.reason.substr(group.reason.find(' ') + 1), 2) +
-            rules_and_faults(group);
+    text += report::indented(finding_of(group), 2) + rules_and_faults(group);
     if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
     text += "  " + report::printable(group.run_again) + '\n';
   }
