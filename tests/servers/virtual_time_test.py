@@ -213,6 +213,7 @@ class KnownBugs(ClockCase):
              "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
              "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
              "ovsdb/write_twice.yaml": "fail linearizable",
+             "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
              "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found"}
 
     def test_each_shows_in_the_simulator(self):
