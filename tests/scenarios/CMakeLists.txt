@@ -76,6 +76,8 @@ set_tests_properties(soak.commands PROPERTIES LABELS suite TIMEOUT 600
 foreach(class Reports LeftOut Signatures RealTime Workflow)
   squall_script_test(ci ci_test ${class} suite)
 endforeach()
+squall_script_test(guesses guesses_test Hints quick)
+squall_script_test(guesses guesses_test Servers suite)
 squall_script_test(rules rules_test Ids quick)
 foreach(class Crashes Known SlowSeeds Repetition Flags)
   squall_script_test(rules rules_test ${class} suite)
