@@ -2,7 +2,10 @@
 #include "node/process/descendants.h"
 
 #include <csignal>
+#include <fstream>
 #include <map>
+
+#include <fmt/format.h>
 
 namespace node {
 
@@ -19,6 +22,24 @@ ListedProcesses descendants_of(pid_t root) {
   }
   found.erase(found.begin());
   return found;
+}
+
+std::vector<pid_t> children_of(pid_t parent) {
+  static const bool kHasLists = ::access("/proc/thread-self/children", R_OK) == 0;
+  std::vector<pid_t> children;
+  if (!kHasLists) {
+    for (const TaskStat& one : descendants_of(parent)) {
+      if (one.parent == parent) children.push_back(one.pid);
+    }
+    return children;
+  }
+  TaskIds threads = TaskIds::of_threads(parent);
+  while (const auto id = threads.next()) {
+    std::ifstream list(fmt::format("/proc/{}/task/{}/children", parent, *id));
+    for (pid_t child = 0; list >> child;)
+      children.push_back(child);
+  }
+  return children;
 }
 
 // A process in the state D runs no code of its own before it stops. It may stay in that state, as

@@ -14,6 +14,9 @@ using ListedProcesses = std::vector<TaskStat>;
 
 // Parents come before their children.
 ListedProcesses descendants_of(pid_t root);
+// Usually oldest first. Most kernels list them, which spares a scan of all processes, but that list
+// may miss a child while another one ends.
+std::vector<pid_t> children_of(pid_t parent);
 
 // Sends SIGSTOP to each process that is not stopped. Returns true if none of them was running.
 // One that was may have forked meanwhile, so a pause takes new lists and calls until then.

@@ -249,7 +249,9 @@ Result Judge::finish() {
 }
 
 Result judge(const std::filesystem::path& folder, Depth depth) {
-  return Judge(folder, depth).finish();
+  Result result = Judge(folder, depth).finish();
+  result.growth = growth_in(evidence::read_resources(folder));
+  return result;
 }
 
 bool will_fail_to_progress(const std::filesystem::path& folder) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/verdict.h"
 #include "orchestrator/replay/horizon.h"
 
@@ -45,6 +46,7 @@ struct Result {
   std::string run_again;  // the command that repeats the run; empty if the evidence lacks it
   std::string commit;     // the source commit of the squall that ran it; empty if unknown
   std::optional<Confirmation> confirmation{};
+  std::vector<Growth> growth{};  // notes, on which the verdict does not depend
 };
 
 enum class Depth : std::uint8_t {

@@ -107,6 +107,15 @@ class Cluster {
   // could not handle the event as soon as it arrived.
   virtual Time happened() const = 0;
 
+  // The network's counts of each link. Reading them causes no event. A real proxy answers
+  // count_links() a moment later, and link_counts() has its latest answer.
+  struct LinkCounts {
+    Time at{};
+    std::vector<proxy::LinkSum> links{};
+  };
+  virtual void count_links() {}
+  virtual std::optional<LinkCounts> link_counts() const { return std::nullopt; }
+
   virtual bool is_in_virtual_time() const { return false; }
 
   // Later latencies, crash images and decisions of the network come from this seed. Processes

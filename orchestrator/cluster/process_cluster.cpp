@@ -343,6 +343,7 @@ void ProcessCluster::on_proxy_report(const ControlSocket::Received& received) {
     id = done->id;
   } else if (const auto* totals = std::get_if<proxy::Totals>(&report)) {
     id = totals->id;
+    link_counts_ = {now(), totals->sums.links};
   }
   if (id >= kFirstOwnCommand) {
     confirmed_ = id;

@@ -51,6 +51,8 @@ class ProcessCluster final : public Cluster {
   Time happened() const override { return happened_; }
   void flush() override {}  // nodes write each line at once
   void shut_down() override;
+  void count_links() override { send_to_proxy(proxy::AskTotals{}); }
+  std::optional<LinkCounts> link_counts() const override { return link_counts_; }
 
   // The node's process; nullopt while it is down.
   std::optional<pid_t> pid_of(NodeId node) const {
@@ -137,6 +139,7 @@ class ProcessCluster final : public Cluster {
   std::uint64_t own_commands_ = 0;     // the number of commands that this object sent to the proxy
   std::uint64_t confirmed_ = 0;        // the id of the last of them that is in effect
   std::uint64_t client_requests_ = 0;  // that went through the proxy
+  std::optional<LinkCounts> link_counts_;
   bool proxy_ready_ = false;
   bool proxy_stopping_ = false;
   std::deque<std::pair<Time, Event>> events_;  // for next(), with the times of their arrival

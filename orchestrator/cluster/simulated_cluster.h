@@ -52,6 +52,9 @@ class SimulatedCluster : public Cluster {
   void reseed(std::uint64_t seed) override;
   bool is_in_virtual_time() const override { return true; }
   void flush() override;
+  std::optional<LinkCounts> link_counts() const override {
+    return {{now(), network_.sums().links}};
+  }
   void shut_down() override;
 
   // ---- For those who look inside the nodes.

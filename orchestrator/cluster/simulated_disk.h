@@ -29,6 +29,7 @@ class SimulatedDisk {
       : owner_(owner), folder_(std::move(disk)) {}
 
   node::Disk& model() { return folder_.disk(); }
+  const node::MemoryMedium& files() const { return folder_.medium(); }
   // A power loss interrupts the current batch at one of its syncs, chosen by `random`.
   void order(const node::DiskOrder& order, raft::Random& random);
   // The time that faults add to the current batch, or without one to the start of a process.

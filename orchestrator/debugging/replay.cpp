@@ -13,6 +13,7 @@ Replay::Replay(const Recording& recording, const scenario::Scenario& scenario,
     : SimulatedCluster(scenario, folder),
       start_(recording.start),
       logs_(recording.folder, folder.root, scenario.cluster.nodes),
+      resources_(*this, scenario, folder),
       runner_(scenario, *this, folder.root,
               {"simulated", recording.started.run_again, recording.started.commit,
                recording.started.system},
@@ -20,6 +21,7 @@ Replay::Replay(const Recording& recording, const scenario::Scenario& scenario,
 
 void Replay::run(OnPause on_pause) {
   on_pause_ = std::move(on_pause);
+  runner_.measure_with(resources_);
   runner_.run();
 }
 

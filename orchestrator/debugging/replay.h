@@ -7,6 +7,7 @@
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/debugging/divergence.h"
 #include "orchestrator/debugging/stop.h"
+#include "orchestrator/engine/resource_recorder.h"
 #include "orchestrator/run/runner.h"
 
 namespace debug {
@@ -39,6 +40,7 @@ class Replay final : public cluster::SimulatedCluster, private run::RunObserver 
 
   const raft::Time start_;
   LogComparison logs_;
+  engine::ResourceRecorder resources_;  // the thresholds need its samples
   run::Runner runner_;
   OnPause on_pause_;
   raft::Time pause_at_{-1};

@@ -78,6 +78,7 @@ std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
     while (const auto event = merge.next())
       data.add(*event);
     data.quote(report::server_errors(folder));
+    data.plot(evidence::read_resources(folder));
     all.push_back(data.json(merge.damage()));
   }
   return all;

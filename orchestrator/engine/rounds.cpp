@@ -94,6 +94,7 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
   }
   add_rules(json, record.broken, record.figures.is_known);
   report::add_documented(json, report::documented_in(run.result));
+  report::add_growth(json, run.result.growth);
   json.end_line();
   console.json(line);
 }
@@ -149,6 +150,8 @@ class Rounds {
     record.caveats = run.caveats;
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));
+    for (const checks::Growth& growth : run.result.growth)
+      record.documented += growth.text + '\n';
     const auto check =
         std::ranges::find(run.result.checks, record.check, &checks::CheckResult::name);
     record.message = check == run.result.checks.end() ? run.error : check->message;

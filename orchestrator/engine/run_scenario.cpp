@@ -21,6 +21,7 @@
 #include "orchestrator/engine/faults_before.h"
 #include "orchestrator/engine/full_disk.h"
 #include "orchestrator/engine/report_pages.h"
+#include "orchestrator/engine/resource_recorder.h"
 #include "orchestrator/engine/run_provenance.h"
 #include "orchestrator/engine/service_failure_report.h"
 #include "orchestrator/engine/simulated_date.h"
@@ -45,6 +46,7 @@ namespace commands {
 namespace {
 
 namespace fs = std::filesystem;
+using evidence::size_text;
 
 std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenario,
                                                const evidence::RunFolder& folder,
@@ -80,16 +82,6 @@ fs::path nearest_existing(const fs::path& path) {
 // A wrong --out shall show at once, not when the first failure needs its folder.
 bool can_hold_runs(const fs::path& out) {
   return ::access((nearest_existing(out) / ".").c_str(), W_OK) == 0;
-}
-
-// "4.2 GB", in the largest unit that has a digit before the point.
-std::string size_text(std::uint64_t bytes) {
-  for (const auto& [size, unit] :
-       {std::pair(1e9, "GB"), std::pair(1e6, "MB"), std::pair(1e3, "kB")}) {
-    const double amount = static_cast<double>(bytes) / size;
-    if (amount >= 1) return fmt::format("{:.1f} {}", amount, unit);
-  }
-  return evidence::count(bytes, "byte");
 }
 
 // Throws HarnessError if the disk has no room for the run. Returns a sentence about the expected
@@ -135,6 +127,8 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
     watcher.limit_real_time(scaled.time_limit);
   run::Runner runner(scaled, *cluster, run.folder, origin_of(scenario, options), watcher,
                      memory.get());
+  engine::ResourceRecorder resources(*cluster, scaled, folder);
+  runner.measure_with(resources);
   if (options.player) {
     options.player->begin(run.folder);
     runner.hand_over_to(*options.player);
@@ -144,6 +138,7 @@ int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
   run.tally = runner.tally();
   run.unmet_line = watcher.unmet_line();
   run.result = watcher.result();
+  run.result.growth = checks::growth_in(runner.resources());
   return signal;
 }
 

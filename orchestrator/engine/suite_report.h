@@ -28,7 +28,7 @@ struct RunRecord {
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error
   std::string folder{};      // empty if it was deleted
-  std::string documented{};  // a line for each amount of documented behaviour
+  std::string documented{};  // a line for each amount of documented behaviour, and of growth
   std::string name{};        // of its test case; empty: the scenario and the seed
   BrokenRules broken{};
   std::string caveats{};  // the kinds' notes on the faults before its failure

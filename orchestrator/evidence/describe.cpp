@@ -28,6 +28,15 @@ std::string plural(std::uint64_t number, std::string_view noun) {
   return fmt::format("{}{}", noun, number == 1 ? "" : "s");
 }
 
+std::string size_text(std::uint64_t bytes) {
+  for (const auto& [size, unit] :
+       {std::pair(1e9, "GB"), std::pair(1e6, "MB"), std::pair(1e3, "kB")}) {
+    const double amount = static_cast<double>(bytes) / size;
+    if (amount >= 1) return fmt::format("{:.1f} {}", amount, unit);
+  }
+  return count(bytes, "byte");
+}
+
 std::string name_of_node(NodeId node) {
   return node == NodeId{} ? "nobody" : node::node_name(node);
 }

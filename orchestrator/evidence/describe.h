@@ -15,6 +15,8 @@ std::string count(std::uint64_t number, std::string_view noun, std::string_view 
 std::string plural(std::uint64_t number, std::string_view noun);
 // "12,345".
 std::string grouped(std::uint64_t number);
+// "4.2 GB", in the largest unit that has a digit before the point.
+std::string size_text(std::uint64_t bytes);
 // "n2", or "nobody" for NodeId{}.
 std::string name_of_node(NodeId node);
 // "n1 n2 n3".

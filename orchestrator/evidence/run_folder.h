@@ -49,6 +49,7 @@ struct RunFolder {
   // Malformed messages that the orchestrator dropped; missing if there were none.
   std::filesystem::path cluster_log() const { return root / "cluster.jsonl"; }
   std::filesystem::path provenance() const { return root / "provenance.json"; }
+  std::filesystem::path resources() const { return root / "resources.csv"; }
   std::filesystem::path result() const { return root / "result.json"; }
 
   bool has_scenario() const;

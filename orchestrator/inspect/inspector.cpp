@@ -22,18 +22,13 @@ Process process_with(pid_t pid) {
 }
 
 // Each child of a host is the keeper of one program.
-std::vector<pid_t> keepers_of(pid_t host) {
-  std::vector<pid_t> keepers;
-  for (const node::TaskStat& one : node::descendants_of(host)) {
-    if (one.parent == host) keepers.push_back(one.pid);
-  }
-  return keepers;
-}
-
 std::vector<Process> processes_below(pid_t keeper) {
-  std::vector<Process> processes;
-  for (const node::TaskStat& one : node::descendants_of(keeper))
-    processes.push_back({one.pid, std::string(one.name())});
+  std::vector<Process> processes{{keeper}};
+  for (std::size_t at = 0; at < processes.size(); ++at) {
+    for (const pid_t child : node::children_of(processes[at].pid))
+      processes.push_back(process_with(child));
+  }
+  processes.erase(processes.begin());
   return processes;
 }
 
@@ -65,13 +60,21 @@ bool Inspector::is_in_process(raft::NodeId node) const {
   return is_simulated() && !kind_of(node).speaks.has_own_files;
 }
 
+std::int64_t Inspector::simulated_disk_use(raft::NodeId node) const {
+  const node::MemoryMedium& files = simulated_->node_at(node).disk.files();
+  std::int64_t bytes = 0;
+  for (const auto& [name, file] : files.names)
+    bytes += std::ssize(files.contents.at(file));
+  return bytes;
+}
+
 std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const {
   std::vector<Program> programs;
   if (!is_simulated()) {
     const auto host = dynamic_cast<const cluster::ProcessCluster&>(cluster_).pid_of(node);
     if (!host) return {};
     if (!kind_of(node).speaks.has_own_files) return {{process_with(*host)}};
-    for (const pid_t keeper : keepers_of(*host))
+    for (const pid_t keeper : node::children_of(*host))
       programs.push_back(processes_below(keeper));
   } else if (const auto& supervisor = simulated_->node_at(node).supervisor) {
     std::map<int, Program> by_number;
@@ -80,7 +83,7 @@ std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const 
     for (auto& [number, program] : by_number)
       programs.push_back(std::move(program));
   } else {  // the hosts of all programs in lockstep are in this process
-    for (const pid_t keeper : keepers_of(::getpid())) {
+    for (const pid_t keeper : node::children_of(::getpid())) {
       std::error_code missing;
       if (std::filesystem::equivalent(proc_link(keeper, "cwd"),
                                       folder_.node_state(node) / node::kWorkFolder, missing))
@@ -90,13 +93,15 @@ std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const 
   return programs;
 }
 
-std::vector<Process> Inspector::processes_of(raft::NodeId node) const {
+std::vector<Process> Inspector::processes_of(raft::NodeId node, std::size_t programs) const {
   std::vector<Process> processes;
   for (const Program& program : programs_of(node)) {
     // Of the programs of a server's node, only the driver gets requests on stdin.
     const bool is_driver = kind_of(node).speaks.has_driver && !program.empty() &&
                            proc_link(program.front().pid, "fd/0").starts_with("pipe:");
-    if (!is_driver) processes.insert(processes.end(), program.begin(), program.end());
+    if (is_driver || program.empty()) continue;
+    processes.insert(processes.end(), program.begin(), program.end());
+    if (--programs == 0) break;
   }
   return processes;
 }

@@ -33,9 +33,12 @@ class Inspector {
   bool is_simulated() const { return simulated_ != nullptr; }
   // Whether the node is an object in this process: squall's own Raft or a library, simulated.
   bool is_in_process(raft::NodeId node) const;
+  // The size of the files of such a node.
+  std::int64_t simulated_disk_use(raft::NodeId node) const;
 
   // Those of the system under test, without hosts and drivers. Parents come first.
-  std::vector<Process> processes_of(raft::NodeId node) const;
+  // `programs` limits them to the node's oldest programs.
+  std::vector<Process> processes_of(raft::NodeId node, std::size_t programs = SIZE_MAX) const;
   // Call it often while a debugger is attached to one of them.
   void attend_debugger(raft::NodeId node);
   void signal(raft::NodeId node, const Process& process, int number);

@@ -172,6 +172,20 @@ std::string documented_text(const std::vector<checks::Amount>& amounts) {
   return text;
 }
 
+void add_growth(proxy::JsonLine& line, const std::vector<checks::Growth>& growth) {
+  if (growth.empty()) return;
+  line.begin_array("growth");
+  for (const checks::Growth& one : growth) {
+    line.begin_object().field("resource", one.resource).begin_array("nodes");
+    for (const raft::NodeId node : one.nodes)
+      line.element(node::node_name(node));
+    line.end_array().field("node", node::node_name(one.node));
+    line.field("from", one.from).field("to", one.to).field("seconds", one.seconds);
+    line.field("faults", one.faults).field("text", one.text).end_object();
+  }
+  line.end_array();
+}
+
 std::string result_json(const checks::Result& result) {
   std::string out;
   proxy::JsonLine line(out);
@@ -191,6 +205,7 @@ std::string result_json(const checks::Result& result) {
       .field("cluster", result.cluster)
       .field("run_again", result.run_again)
       .field("commit", result.commit);
+  add_growth(line, result.growth);
   if (result.confirmation) {
     line.begin_object("on_processes")
         .field("confirmed", result.confirmation->confirmed)

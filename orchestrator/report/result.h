@@ -26,6 +26,8 @@ std::vector<checks::Amount> documented_in(const checks::Result& result);
 void add_documented(proxy::JsonLine& line, const std::vector<checks::Amount>& amounts);
 // "as documented: 312 of 2,040 acknowledged writes lost, ...\n" for each amount.
 std::string documented_text(const std::vector<checks::Amount>& amounts);
+// Adds the field `growth`, unless there is none.
+void add_growth(proxy::JsonLine& line, const std::vector<checks::Growth>& growth);
 
 // Replaces result.json in the run's folder atomically. Throws std::runtime_error.
 void write_result(const std::filesystem::path& folder, const checks::Result& result);

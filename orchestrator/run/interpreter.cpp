@@ -8,6 +8,7 @@
 
 #include "node/protocol/crash_cause.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/run/steps/forming.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -360,6 +361,8 @@ bool Interpreter::advance_step() {
     context_.latest_step = nullptr;
     // The finish runs even after a missed threshold: it may show a violation of safety.
     for (const StepResult& threshold : judge_thresholds(context_))
+      record_outcome(threshold, context_);
+    for (const StepResult& threshold : judge_resources(scenario_.thresholds, resources_.samples()))
       record_outcome(threshold, context_);
     running_ = begin_finish(context_);
   } else if (phase_ == Phase::finishing) {

@@ -14,6 +14,7 @@
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/run/interpreter_output.h"
 #include "orchestrator/run/polled_roles.h"
+#include "orchestrator/run/resource_sampler.h"
 #include "orchestrator/run/run_context.h"
 #include "orchestrator/run/steps/running_step.h"
 
@@ -52,6 +53,8 @@ class Interpreter {
   Counts counts();
   std::vector<std::uint64_t> random_offsets() { return context_.random_offsets(); }
   void reseed(std::uint64_t seed) { context_.reseed(seed); }
+  // The runner feeds it, and the thresholds judge its samples.
+  ResourceSampler& resources() { return resources_; }
 
  private:
   // A run with the step `while_starting` is `striking` first.
@@ -81,6 +84,7 @@ class Interpreter {
   const scenario::Scenario& scenario_;
   Origin origin_;
   RunContext context_;
+  ResourceSampler resources_;
   std::optional<PolledRoles> polled_roles_;  // of servers
   raft::Time started_at_{};
   raft::Duration ready_timeout_;

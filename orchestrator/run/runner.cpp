@@ -93,6 +93,7 @@ void Runner::handle_next_event() {
   const raft::Duration late = now - std::max(deadline, std::exchange(last_turn_, now));
   if (const auto stall = stalls_.on_wake(now, late)) record({*stall}, now);
   note_signal(event);
+  if (meter_) interpreter_.resources().look(view(), now - began_, *meter_);
   if (now >= wanted || !std::holds_alternative<cluster::DeadlineReached>(event)) {
     checks_.on_event(now);
     perform(interpreter_.on_event(event, now), now);
@@ -166,6 +167,7 @@ void Runner::perform(Output output, raft::Time now) {
   if (!output.history.empty()) observer_.on_history(output.history.size());
   record(events, now);
   journal_.record(output.history, now);
+  interpreter_.resources().on_history(output.history);
   for (Action& action : output.actions)
     std::visit([&](auto& detail) { act(detail); }, action);
 }
@@ -175,8 +177,10 @@ void Runner::record(const std::vector<RunEvent>& events, raft::Time now) {
   for (const RunEvent& event : events)
     if (const auto* one = std::get_if<Recorded>(&event)) recorded.push_back(*one);
   journal_.record(recorded, now);
-  for (const RunEvent& event : events)
+  for (const RunEvent& event : events) {
+    interpreter_.resources().on_event(event, now - began_);
     observer_.on_event(event, now - began_, journal_.wall_offset(), now);
+  }
 }
 
 void Runner::act(const StartNode& start) {

@@ -14,6 +14,7 @@
 #include "orchestrator/run/check_schedule.h"
 #include "orchestrator/run/interpreter.h"
 #include "orchestrator/run/player.h"
+#include "orchestrator/run/resource_sampler.h"
 #include "orchestrator/run/stall_meter.h"
 #include "orchestrator/scenario/scenario.h"
 
@@ -70,6 +71,9 @@ class Runner {
 
   // Call it before run(). `player` must outlive the runner.
   void hand_over_to(Player& player);
+  // The same for `meter`. A run without one has no samples.
+  void measure_with(ResourceMeter& meter) { meter_ = &meter; }
+  const evidence::ResourceSamples& resources() { return interpreter_.resources().samples(); }
 
   // Returns the signal that interrupted the run, or 0. Throws evidence::HarnessError; the evidence
   // so far is in the files even then.
@@ -106,6 +110,7 @@ class Runner {
   std::optional<cluster::OwnClerks> clerks_;        // if the kind has them
   Interpreter interpreter_;
   Player* player_ = nullptr;
+  ResourceMeter* meter_ = nullptr;
   raft::Time next_turn_ = raft::Time::max();
   raft::Time began_{};
   CheckSchedule checks_;

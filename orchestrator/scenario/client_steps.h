@@ -64,12 +64,31 @@ struct Threshold {
 };
 std::string threshold_text(const Threshold& threshold);
 
+// An upper limit on what each node uses: "max < 200MB", "growth <= 10".
+struct ResourceLimit {
+  bool is_of_growth = false;
+  bool is_inclusive = false;
+  bool is_in_bytes = false;
+  std::int64_t amount = 0;
+  friend bool operator==(const ResourceLimit&, const ResourceLimit&) = default;
+};
+std::string threshold_text(const ResourceLimit& limit);
+
 // Judged after the last step, on the time from the first step on.
 struct Thresholds {
   std::vector<Threshold> election_duration{};
   std::vector<Threshold> latency{};
   std::vector<Threshold> throughput{};
   std::vector<Threshold> availability_gap{};
+  std::vector<ResourceLimit> memory{};
+  std::vector<ResourceLimit> descriptors{};
+  std::vector<ResourceLimit> threads{};
+  std::vector<ResourceLimit> disk{};
+  std::vector<ResourceLimit> traffic{};
+  bool judge_times() const {
+    return !election_duration.empty() || !latency.empty() || !throughput.empty() ||
+           !availability_gap.empty();
+  }
   friend bool operator==(const Thresholds&, const Thresholds&) = default;
 };
 

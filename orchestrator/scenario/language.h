@@ -35,6 +35,7 @@ std::vector<Alternative> operator_actions(Step& field);
 void known_clerk_field(Form& f, std::string& field);
 void set_fields(Form& f, SetStep& field);
 Value thresholds_value(Thresholds& field);
+Value resource_limits(std::vector<ResourceLimit>& field, bool in_bytes);
 
 inline constexpr std::size_t kLongestKey = 1'000;  // of the store, in characters
 

@@ -95,6 +95,11 @@ Value thresholds_value(Thresholds& field) {
     f.optional("latency", threshold_list(field.latency, /*of_times=*/true));
     f.optional("throughput", threshold_list(field.throughput, /*of_times=*/false));
     f.optional("availability_gap", threshold_list(field.availability_gap, /*of_times=*/true));
+    f.optional("memory", resource_limits(field.memory, /*in_bytes=*/true));
+    f.optional("descriptors", resource_limits(field.descriptors, /*in_bytes=*/false));
+    f.optional("threads", resource_limits(field.threads, /*in_bytes=*/false));
+    f.optional("disk", resource_limits(field.disk, /*in_bytes=*/true));
+    f.optional("traffic", resource_limits(field.traffic, /*in_bytes=*/true));
   });
   value.write = [&field, write = value.write] {
     return field == Thresholds{} ? std::nullopt : write();

@@ -138,6 +138,9 @@ await pageTest("a passing soak: the packed columns equal the plain ones", async 
   await t.picture("soak");
   assert.deepEqual(await t.texts(".title .badge"), ["pass"]);
   assert.ok(await t.panel(({run}) => run.data.events.at.zlib));
+  await t.page.getByText("Resources of each node").click();
+  await t.page.waitForSelector(".curves canvas");
+  assert.deepEqual(await t.texts(".curves b"), ["Disk", "Traffic to peers"]);
   const plain = JSON.parse(execute(program, ["report", "--json"]));
   for (const table of ["events", "messages", "operations"]) {
     const {count, ...columns} = plain[table];

@@ -323,6 +323,12 @@ std::string PageData::json(const std::vector<std::string>& damage) const {
   write_events(line, packed);
   messages_.write(line, packed);
   write_operations(line, packed);
+  TableWriter resources(line, "resources", resources_.size(), /*packed=*/false);
+  for (const evidence::ResourceColumn& column : evidence::kResourceColumns) {
+    resources.numbers(column.name, TableWriter::Delta::none,
+                      [&](std::size_t i) { return resources_[i].*column.value; });
+  }
+  resources.end();
   const replay::Incidents& incidents = workload_.record().incidents;
   write_picture(line, "workload", picture_of(workload_.record()), incidents.start(),
                 options_.plain);

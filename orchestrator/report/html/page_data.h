@@ -18,6 +18,7 @@
 
 #include "orchestrator/checks/servers/replicas.h"
 #include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/evidence/resources.h"
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
@@ -46,6 +47,7 @@ class PageData {
   void extend_to(raft::Time now);
   // Sentences for the head of the page, see server_errors.h.
   void quote(std::vector<std::string> server_errors) { server_errors_ = std::move(server_errors); }
+  void plot(evidence::ResourceSamples resources) { resources_ = std::move(resources); }
   // `damage` names the logs that could not be read to their ends.
   std::string json(const std::vector<std::string>& damage = {}) const;
 
@@ -114,6 +116,7 @@ class PageData {
   std::map<std::uint32_t, OperationRow> open_;  // by client
   MessageTable messages_;
   std::string marks_;  // JSON objects with commas between them
+  evidence::ResourceSamples resources_;
   NameList kinds_;
   NameList clients_;
   checks::workloads::Recorder workload_;

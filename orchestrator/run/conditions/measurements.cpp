@@ -10,7 +10,7 @@
 namespace run {
 
 Measurements::Measurements(const scenario::Scenario& scenario)
-    : is_needed_(scenario.thresholds != scenario::Thresholds{}) {
+    : is_needed_(scenario.thresholds.judge_times()) {
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
     for (const scenario::Condition* condition : scenario::conditions_of(*step)) {
       is_needed_ = is_needed_ || std::holds_alternative<scenario::LatencyCondition>(*condition) ||

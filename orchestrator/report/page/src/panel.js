@@ -8,6 +8,7 @@ import {Filter} from "./filter.js";
 import {inspector} from "./inspector.js";
 import {same} from "./model.js";
 import {faultEffects, Plots} from "./plots.js";
+import {resourcePlots} from "./resources.js";
 import {lowerBound} from "./table.js";
 import {Timeline} from "./timeline.js";
 import {checksOf, verdictOf} from "./verdict.js";
@@ -29,7 +30,8 @@ export class Panel {
     this.inspector = element("div.card.inspector", {tabindex: -1});
     this.status = element("output.unseen");
     this.box = element("section.run", !live && verdictOf(this), element("div.work",
-      element("div.card", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
+      element("div.card", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector),
+      !live && resourcePlots(run.data), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
     parent.append(this.box);
     this.load(run);
   }

@@ -41,6 +41,7 @@ export function verdictOf(panel) {
   const notes = [result.error, ...data.damage.map((text) => `A log is damaged: ${text}`),
     ...checks.filter(({verdict}) => verdict === "unknown" && !violations.length).map(({name, message}) => `${name}: ${message}`),
     ...data.server_errors ?? [],
+    ...(result.growth ?? []).map(({text}) => text.replace(/^./, (letter) => letter.toUpperCase())),
     ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>
       `As documented: ${grouped(count)} of ${grouped(of)} ${what}${detail && `, ${detail}`}`),
     data.details[1] - data.details[0] < data.duration && `The run is long. The page has messages and entries from ${clock(data.details[0], 1)} s ` +

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the resources that keep growing by more than the clients' data explains. Samples cannot
+// tell a leak from a large cache that fills, so this is a note, and never a verdict.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "orchestrator/evidence/resources.h"
+
+namespace checks {
+
+struct Growth {
+  std::string resource;
+  std::vector<raft::NodeId> nodes;
+  // The rest describes the node on which it grew most.
+  raft::NodeId node;
+  std::int64_t from = 0;
+  std::int64_t to = 0;
+  double seconds = 0;
+  std::int64_t faults = 0;  // that began in this time
+  std::string text;         // for people: "keeps growing: threads of n1 n2, ..."
+};
+
+// At most one for each resource. The samples are in the order of their times.
+std::vector<Growth> growth_in(const evidence::ResourceSamples& samples);
+
+}  // namespace checks

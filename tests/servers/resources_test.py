@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The samples of a server's resources, the note on a leak, and the thresholds."""
+import csv
+import json
+
+from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from processes_test import ONLY_CRASHES, ToyCase
+
+LEAK = """
+def leak():
+    while True:
+        os.dup(1), wait(0.25)
+open("data", "w").write("x" * 5000)
+threading.Thread(target=leak, daemon=True).start()
+"""
+
+
+@needs_namespaces
+class Resources(ToyCase):
+    def leaking(self, time, threshold):
+        return self.scenario(self.server(LEAK), f"sleep: {time}",
+                             f"{ONLY_CRASHES}\nthresholds: {{{threshold}}}", "nodes: 1")
+
+    def test_only_the_server_counts(self):
+        for flags in [], ["--simulate"]:
+            self.squall(PASS, "run", *flags, self.leaking("1100ms", "threads: [max <= 2]"))
+            row = next(csv.DictReader(self.text_of("resources.csv").splitlines()))
+            self.assertEqual((row["threads"], row["disk"]), ("2", "5000"))
+            self.assertGreater(int(row["memory"]), 1_000_000)
+
+    def test_a_leak_is_noted_and_the_run_replays(self):
+        note = "keeps growing: descriptors of n1"
+        self.squall(PASS, "run", "--simulate", self.leaking("15s", "memory: [max < 1GB]"),
+                    says=note)
+        growth, = json.loads(self.text_of("result.json"))["growth"]
+        self.assertEqual((growth["resource"], growth["nodes"]), ("descriptors", ["n1"]))
+        self.squall(PASS, "check", says=note)
+        self.squall(PASS, "debug", "--", "true")
+
+        rows = self.text_of("resources.csv").splitlines(keepends=True)
+        self.write("runs/latest/resources.csv", "".join([*rows[:4], "<b>,-1\n", *rows[4:]]))
+        self.assertEqual(json.loads(self.lines("report", "--json"))["resources"]["count"], 3)
+
+    def test_thresholds(self):
+        for code, time, threshold, says in [
+                (FAIL, "5s", "descriptors: [growth < 5]", r"it is \d+ on n1"),
+                (UNKNOWN, "10ms", "descriptors: [max < 500]", "too few samples"),
+                (USAGE, "1s", "memory: [max < 500]", "max < 200MB"),
+                (USAGE, "1s", "threads: [max < nan]", "max < 200")]:
+            self.squall(code, "run", "--simulate", self.leaking(time, threshold), says=says)

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// What counts as growth, and the thresholds on resources.
+#include <functional>
+
+#include <gmock/gmock.h>
+
+#include "orchestrator/checks/growth.h"
+#include "orchestrator/run/conditions/resource_limits.h"
+#include "orchestrator/run/resource_sampler.h"
+#include "raft/random.h"
+
+namespace run::resources_test {
+namespace {
+
+using Sample = evidence::ResourceSample;
+using Shape = std::function<void(Sample&, std::int64_t second)>;
+constexpr std::int64_t kMega = 1'000'000;
+
+evidence::ResourceSamples sampled(const Shape& shape, std::int64_t seconds = 100) {
+  evidence::ResourceSamples samples;
+  for (std::int64_t t = 0; t < seconds; ++t)
+    shape(samples.emplace_back(Sample{t * kMega, 1, 1}), t);
+  return samples;
+}
+
+std::string note_on(const Shape& shape, std::int64_t seconds = 100) {
+  const auto found = checks::growth_in(sampled(shape, seconds));
+  return found.empty() ? "" : found.front().text;
+}
+
+TEST(Growth, NamesASteadyLeakEvenUnderGarbage) {
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.threads = t; }),
+            "keeps growing: threads of n1, from 20 to 80 in 60 s");
+  EXPECT_NE(note_on([](Sample& s, auto t) { s.memory = (t + t % 5 * 8) * kMega; }), "");
+  EXPECT_NE(note_on([](Sample& s, auto t) { s.traffic = t * 5000; }), "");
+}
+
+TEST(Growth, NamesALeakThatARestartEnds) {
+  EXPECT_NE(note_on([](Sample& s, auto t) {
+              s.incarnation = 1 + t / 60;
+              s.descriptors = t % 60;
+            }),
+            "");
+}
+
+TEST(Growth, NamesALeakWithEachFaultUnlessItIsGivenBack) {
+  const auto leaks_until = [](std::int64_t end) {
+    return note_on([end](Sample& s, std::int64_t t) {
+      s.faults = std::min<std::int64_t>(t, 20);
+      s.descriptors = t < end ? 2 * s.faults : 0;
+    });
+  };
+  EXPECT_THAT(leaks_until(100), testing::EndsWith("in 12 s and 12 faults"));
+  EXPECT_EQ(leaks_until(50), "");
+}
+
+TEST(Growth, IgnoresWarmUpGarbageAndPreallocation) {
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.memory = 4000 * kMega * t / (t + 5); }), "");
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.disk = (1 + t / 40) * 64 * kMega; }), "");
+  for (std::int64_t period = 2; period < 100; ++period)
+    EXPECT_EQ(note_on([=](Sample& s, auto t) { s.memory = t % period * 50 * kMega; }), "")
+        << period;
+}
+
+TEST(Growth, IgnoresWhatTheLoadExplains) {
+  EXPECT_EQ(note_on([](Sample& s, auto t) {
+              s.operations = t * 10'000;
+              s.disk = s.memory = s.operations * 500;
+            }),
+            "");
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.disk = s.payload = t * 10 * kMega; }), "");
+  EXPECT_EQ(note_on([](Sample& s, auto t) {
+              s.operations = t * t;
+              s.traffic = t * 5000;
+            }),
+            "");
+}
+
+TEST(Growth, IgnoresNoiseAndFewSamples) {
+  raft::Random random(1);
+  for (int run = 0; run < 200; ++run)
+    EXPECT_EQ(
+        note_on([&](Sample& s, auto) { s.threads = static_cast<int>(random.below(100)); }, 40), "");
+  EXPECT_EQ(note_on([](Sample& s, auto t) { s.threads = t * 100; }, 9), "");
+}
+
+TEST(ResourceLimits, JudgeThePeakAndTheGrowth) {
+  const auto outcomes = judge_resources({.threads = {{.amount = 99},
+                                                     {.is_inclusive = true, .amount = 99},
+                                                     {.is_of_growth = true, .amount = 50}}},
+                                        sampled([](Sample& s, auto t) { s.threads = t; }));
+  EXPECT_FALSE(outcomes.at(0).met);
+  EXPECT_TRUE(outcomes.at(1).met);
+  EXPECT_EQ(outcomes.at(2).observed, "it is 90 on n1");
+}
+
+TEST(ResourceLimits, NeverPassWithoutSamples) {
+  const Sample one{.node = 1, .threads = 1};
+  for (const auto& samples :
+       std::vector<evidence::ResourceSamples>{{}, {one}, {one, one, {.node = 2}}}) {
+    const StepResult outcome =
+        judge_resources({.threads = {{.is_of_growth = true, .amount = 9}}}, samples).at(0);
+    EXPECT_FALSE(outcome.met);
+    EXPECT_EQ(outcome.about, Expectation::About::scenario);
+  }
+}
+
+TEST(ResourceSampling, ADayHasFewSamples) {
+  int samples = 0;
+  for (raft::Duration at{}; at < std::chrono::hours(24); at += pause_after_sample(at, {}))
+    ++samples;
+  EXPECT_LT(samples, 2100);
+}
+
+}  // namespace
+}  // namespace run::resources_test
