@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/program/transcript.h"
+#include "node/protocol/log_record.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/settings_text.h"
 
@@ -231,6 +233,34 @@ void Host::report_status() {
   reported_ = status_;
   status_due_ = now_.mono + settings_.status_interval;
   out_.replies.push_back(reported_);
+}
+
+void Host::log_output(Transcript& transcript, std::string_view text, std::size_t prefix) {
+  const auto shown = transcript.admit(text);
+  if (!shown) return;
+  const std::string whole = transcript.admit_whole(text);
+  const LogRecord record =
+      read_log_record(std::string_view(whole.empty() ? *shown : whole).substr(prefix));
+  const std::string_view level =
+      kLogLevels.at(static_cast<std::size_t>(record.level.value_or(LogLevel::info)));
+  const std::string message = record.message ? shown->substr(0, prefix) + *record.message : *shown;
+  log_applied();
+  auto out = evidence_.line(kPrinted, message, status_.term, status_.role, level);
+  out.field("text", *shown);
+  if (!whole.empty()) out.field("full_text", whole);
+  if (record.level || !record.fields.empty()) {
+    out.begin_object("log");
+    if (record.level) out.field("level", level);
+    if (record.message) out.field("message", *record.message);
+    if (!record.fields.empty()) out.raw("fields", record.fields);
+    out.end_object();
+  }
+  out.end_line();
+}
+
+void Host::log_remark(std::string_view text) {
+  log_applied();
+  evidence_.line(kPrinted, text, status_.term, status_.role).field("text", text).end_line();
 }
 
 void Host::add_cause_of_step(proxy::JsonLine& text) {

@@ -10,6 +10,8 @@
 
 namespace node {
 
+class Transcript;
+
 class Host : public Node {
  public:
   Output& start(Instant now) final;
@@ -75,6 +77,10 @@ class Host : public Node {
     log_applied();
     return evidence_.line(event, evidence_.sentence(sentence...), status_.term, status_.role);
   }
+  // Logs a line of a program's output. Its first `prefix` bytes are squall's name for the program.
+  void log_output(Transcript& transcript, std::string_view text, std::size_t prefix = 0);
+  // Logs a remark of the host among that output.
+  void log_remark(std::string_view text);
   void add_cause_of_step(proxy::JsonLine& text);
   void end_with_cause(proxy::JsonLine& text);
   static void add_position(proxy::JsonLine& text, const Position& position);

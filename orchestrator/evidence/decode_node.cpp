@@ -255,7 +255,7 @@ Stalled stalled(Fields& f) {
   return {f.integer("late_us")};
 }
 Printed printed(Fields& f) {
-  return {f.text("text")};
+  return {f.text("text"), f.has("full_text") ? f.text("full_text") : ""};
 }
 MessageSent message_sent(Fields& f) {
   return {f.text("to"), f.number("number"), f.text("type"), f.text("body")};

@@ -141,6 +141,7 @@ struct Discarded {  // bytes from the network that are no message
 };
 struct Printed {  // a line of a program's stderr
   std::string text;
+  std::string full_text{};  // if `text` is cut
 };
 struct MessageSent {         // by a program
   std::string to;            // a node or a client

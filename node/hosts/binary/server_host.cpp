@@ -14,6 +14,7 @@
 #include "node/hosts/binary/shared_memory.h"
 #include "node/hosts/host.h"
 #include "node/protocol/reset_report.h"
+#include "proxy/wire/utf8.h"
 
 namespace node {
 namespace {
@@ -177,9 +178,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_reset(const ResetConnections& reset) override {
     const std::size_t count = pump_.reset(reset.port, now_);
-    line("printed", "prints a line")
-        .field("text", fmt::format("{}{}", kConnectionsReset, count))
-        .end_line();
+    log_remark(fmt::format("{}{}", kConnectionsReset, count));
   }
 
   void on_join(const Join& join) override {
@@ -234,7 +233,13 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // From the server's lifecycle
 
   void on_server_printed(std::string_view text) override {
-    log_printed(text);
+    std::size_t prefix = 0;
+    for (const ServerProcess& process : spec_.processes) {
+      if (!process.name.empty() && text.starts_with(process.name + ": "))
+        prefix = process.name.size() + 2;
+    }
+    log_output(transcript_, text, prefix);
+    text = squall::first_bytes(text, prefix + Transcript::kShownBytes);
     if (reports_output_ && !transcript_.is_full())
       on_answer(Logged{std::string(kPrinted), std::string(text)});
   }
@@ -296,10 +301,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   // From both
 
-  void log_printed(std::string_view text) override {
-    if (const auto shown = transcript_.admit(text))
-      line("printed", "prints a line").field("text", *shown).end_line();
-  }
+  void log_printed(std::string_view text) override { log_output(transcript_, text); }
 
   const ServerSpec spec_;
   Pump pump_;

@@ -284,10 +284,8 @@ class ProgramHost final : public ReportingHost {
   }
 
   void log_printed(std::string_view bytes) {
-    for (const std::string& text : transcript_.lines_in(bytes)) {
-      if (const auto shown = transcript_.admit(text))
-        line("printed", "prints a line").field("text", *shown).end_line();
-    }
+    for (const std::string& text : transcript_.lines_in(bytes))
+      log_output(transcript_, text);
   }
 
   // Under the scheduler a program runs only between the steps of its host.
@@ -445,9 +443,7 @@ class ProgramHost final : public ReportingHost {
     const std::string found = rpcs_.on_request(status_.node, message, body, shown);
     if (found.empty()) return;
     is_in_livelock_ = true;
-    line("printed", "prints a line")
-        .field("text", fmt::format("{}{}", kLivelock, found))
-        .end_line();
+    log_remark(fmt::format("{}{}", kLivelock, found));
   }
 
   void on_reply(const std::string& client, const std::string& type, const Json& body) {

@@ -42,9 +42,7 @@ void ReportingHost::on_report(const std::string& type, const nlohmann::json& bod
   if (type == "stuck") return on_stuck_report(body.at("text").get<std::string>());
   if (type == "note") {
     const auto text = body.at("text").get<std::string>();
-    line("printed", "prints a line")
-        .field("text", fmt::format("{}{}", kNote, squall::first_bytes(text, kMaxStuckTextBytes)))
-        .end_line();
+    log_remark(fmt::format("{}{}", kNote, squall::first_bytes(text, kMaxStuckTextBytes)));
     return;
   }
   if (type != "sizes")
@@ -103,7 +101,7 @@ void ReportingHost::on_stuck_report(std::string_view text) {
   const std::string shown =
       text.empty() ? std::string(kNoLongerStuck)
                    : fmt::format("{}{}", kStuck, squall::first_bytes(text, kMaxStuckTextBytes));
-  line("printed", "prints a line").field("text", shown).end_line();
+  log_remark(shown);
 }
 
 }  // namespace node

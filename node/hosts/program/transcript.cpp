@@ -9,8 +9,12 @@
 namespace node {
 namespace {
 
-constexpr std::size_t kMaxTranscriptLineBytes = 500;
+constexpr std::size_t kMaxTranscriptLineBytes = 64 << 10;
 constexpr std::size_t kBytesOfFields = 200;  // that each line of the log has besides the text
+
+std::string cut_with_dots(std::string_view text, std::size_t most) {
+  return std::string(squall::first_bytes(text, most)) + (text.size() > most ? "..." : "");
+}
 
 }  // namespace
 
@@ -28,11 +32,16 @@ std::vector<std::string> Transcript::lines_in(std::string_view bytes) {
 
 std::optional<std::string> Transcript::admit(std::string_view text) {
   if (is_full()) return std::nullopt;
-  std::string shown(squall::first_bytes(text, kMaxTranscriptLineBytes));
-  if (shown.size() < text.size()) shown += "...";
+  std::string shown = cut_with_dots(text, kShownBytes);
   bytes_ += shown.size() + kBytesOfFields;
   if (is_full()) shown += kTranscriptEnds;
   return shown;
+}
+
+std::string Transcript::admit_whole(std::string_view text) {
+  if (text.size() <= kShownBytes || is_full() || bytes_of_long_lines_ >= kMaxBytes) return {};
+  bytes_of_long_lines_ += text.size();
+  return cut_with_dots(text, kMaxTranscriptLineBytes);
 }
 
 }  // namespace node

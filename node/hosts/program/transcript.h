@@ -13,10 +13,15 @@ namespace node {
 
 class Transcript {
  public:
+  static constexpr std::size_t kShownBytes = 500;  // of a line
+
   // The lines of stderr that these bytes complete, without the blank ones.
   std::vector<std::string> lines_in(std::string_view bytes);
   // The text, cut to a length that people read. Nullopt once the transcript is full.
   std::optional<std::string> admit(std::string_view text);
+  // The whole of a line that admit() cuts, and else nothing. Long lines have a budget of their own,
+  // so that they do not end the transcript early.
+  std::string admit_whole(std::string_view text);
   // A program that floods must not fill the disk twice, or starve the judge.
   bool is_full() const { return bytes_ >= kMaxBytes; }
 
@@ -25,6 +30,7 @@ class Transcript {
 
   std::string unfinished_;
   std::size_t bytes_ = 0;
+  std::size_t bytes_of_long_lines_ = 0;
 };
 
 }  // namespace node
