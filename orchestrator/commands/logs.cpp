@@ -15,6 +15,7 @@
 #include "orchestrator/report/logs/export.h"
 #include "orchestrator/report/logs/layout.h"
 #include "orchestrator/report/logs/merge.h"
+#include "orchestrator/report/logs/tail.h"
 #include "orchestrator/report/logs/timeline.h"
 #include "orchestrator/report/logs/why.h"
 #include "orchestrator/text/printable.h"
@@ -80,7 +81,7 @@ bool has_result(const evidence::RunFolder& run) {
 
 // Prints the events of a running cluster as they happen, and returns when the run has its result.
 void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::Merge& merge,
-            Page& page) {
+            report::Tail& tail, Page& page) {
   bool goes_on = true;
   bool ended = false;
   while (goes_on && !ended) {
@@ -88,6 +89,7 @@ void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::
     merge.look_again();
     goes_on =
         timeline.print_until(ended ? raft::Time::max() : proxy::monotonic_now() - kLatestWrite);
+    tail.release();
     page.flush();
     pollfd reader{STDOUT_FILENO, 0, 0};  // reports only that the reader has gone
     if (goes_on && !ended && ::poll(&reader, 1, kLookEvery) > 0) return;
@@ -141,12 +143,14 @@ int logs(const LogsOptions& options) {
     return report_damage(merge);
   }
   if (!options.json) page.print(layout.heading());
+  report::Tail tail(options.tail, print);
   report::Timeline timeline({options.context, options.json}, *std::move(request), merge, layout,
-                            print);
+                            [&tail](std::string_view text) { return tail.print(text); });
   if (options.follow) {
-    follow(run, timeline, merge, page);
+    follow(run, timeline, merge, tail, page);
   } else {
     timeline.print_until(raft::Time::max());
+    tail.release();
   }
   if (!timeline.has_printed()) fmt::print(stderr, "squall logs: no event matches\n");
   return report_damage(merge);

@@ -20,7 +20,8 @@ struct LogsOptions {
   std::string format{};         // of another tool (report/logs/export.h); empty: text
   bool json = false;            // print each event as a JSON object
   bool no_color = false;
-  bool color = false;  // even if stdout is no terminal, for `less -R`
+  bool color = false;                   // even if stdout is no terminal, for `less -R`
+  std::optional<std::uint64_t> tail{};  // only so many events, the last ones
 };
 
 // Returns 0, or 4 if there is no such run, node, event or topic.

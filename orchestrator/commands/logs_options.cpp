@@ -7,12 +7,9 @@
 #include "orchestrator/commands/options.h"
 
 namespace command_line {
+namespace {
 
-void add_logs(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::LogsOptions>();
-  report::LogWords& words = options->words;
-  CLI::App* logs = add_command(app, "logs", "print the events of a run as one timeline");
-  logs->add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
+void add_log_filters(CLI::App* logs, report::LogWords& words) {
   const auto add_list = [&](const char* name, std::vector<std::string>& list, const char* type,
                             const std::string& help) {
     logs->add_option(name, list, help)->delimiter(',')->type_name(type)->allow_extra_args(false);
@@ -27,6 +24,22 @@ void add_logs(CLI::App& app, Command& chosen) {
       ->type_name("CLIENT");
   logs->add_option("--grep", words.grep, "only events whose text matches, as in grep -E")
       ->type_name("REGEX");
+  logs->add_option("--level", words.level, "only this level and above: debug, info, warn, error")
+      ->type_name("LEVEL");
+  logs->add_option("--field", words.fields,
+                   "only events with this field, or a server's own: role=leader")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+void add_logs(CLI::App& app, Command& chosen) {
+  auto options = std::make_shared<commands::LogsOptions>();
+  report::LogWords& words = options->words;
+  CLI::App* logs = add_command(app, "logs", "print the events of a run as one timeline");
+  logs->add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
+  add_log_filters(logs, words);
   logs->add_option("--from", words.from, "start at this time: 0.8 (seconds) or 800ms")
       ->type_name("TIME");
   logs->add_option("--to", words.to, "stop at this time")->type_name("TIME");
@@ -59,12 +72,23 @@ void add_logs(CLI::App& app, Command& chosen) {
       ->excludes(columns)
       ->excludes(follow)
       ->excludes(json);
+  logs->add_option("--tail", options->tail, "only the last N of the chosen events")
+      ->type_name("N")
+      ->check(whole_number(0, 1'000'000'000))
+      ->excludes("--around", "--why", "--format");
   logs->add_flag("--color", options->color, "use colours even if stdout is not a terminal");
   add_no_color(*logs, options->no_color);
   logs->footer(
       "Exit codes: 0, or 4 if there is no such run, node, event or topic, or if\n"
       "nothing of the run can be read.");
-  logs->callback([options, &chosen] { chosen = [options] { return commands::logs(*options); }; });
+  logs->callback([options, logs, &chosen] {
+    const CLI::Option* own = logs->get_option_no_throw("--log-level");
+    if (own && own->count() > 0 && options->words.level.empty())
+      fmt::print(
+          stderr,
+          "squall logs: --log-level is for squall's own diagnostics; --level filters the events\n");
+    chosen = [options] { return commands::logs(*options); };
+  });
 }
 
 }  // namespace command_line

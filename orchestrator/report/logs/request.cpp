@@ -149,6 +149,9 @@ squall::Result<LogRequest> read_request(const LogWords& words,
     }
     request.pattern = *std::move(pattern);
   }
+  auto fields = FieldFilter::read(words.level, words.fields);
+  if (!fields) return squall::Error{fields.error()};
+  request.fields = *std::move(fields);
   LogFilter& filter = request.filter;
   if (words.term) filter.term = raft::Term{*words.term};
   filter.client = words.client;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/report/logs/field_filter.h"
 #include "orchestrator/report/logs/filter.h"
 #include "orchestrator/report/logs/pattern.h"
 #include "proxy/wire/result.h"
@@ -26,10 +27,13 @@ struct LogWords {
   std::string around{};  // an event, a time, or "nodes/n2.jsonl:723"
   std::string grep{};    // an extended regular expression
   bool messages = false;
+  std::string level{};
+  std::vector<std::string> fields{};  // "role=leader"
 };
 
 struct LogRequest {
   LogFilter filter;
+  FieldFilter fields;
   std::optional<Pattern> pattern;  // of the texts to show
   raft::Duration from{};           // since the start of the run
   raft::Duration to = raft::Duration::max();

@@ -13,6 +13,16 @@ using Choice = LogFilter::Choice;
 
 constexpr std::size_t kContextFaults = 3;  // shown before the first chosen event
 
+// The narrator cuts a long line of a server, as summaries and the page need it.
+LogLine in_full(const LogEvent& event, const Narrator& narrator) {
+  const auto* node = std::get_if<const evidence::NodeEvent*>(&event);
+  const auto* printed = node ? std::get_if<evidence::Printed>(&(*node)->detail) : nullptr;
+  if (!printed || printed->full_text.empty()) return narrator.describe(event);
+  evidence::NodeEvent whole = **node;
+  whole.detail = evidence::Printed{printed->full_text};
+  return narrator.describe(&whole);
+}
+
 }  // namespace
 
 Timeline::Timeline(Options options, LogRequest request, Merge& merge, const Layout& layout,
@@ -30,6 +40,7 @@ bool Timeline::print_until(raft::Time until) {
     if (at > request_.to) return false;
     const bool centre = is_centre(*event, at);
     Choice choice = at < request_.from ? Choice::no : request_.filter.choose(*event, narrator_);
+    if (choice != Choice::no && !request_.fields.allows(*event, merge_.line())) choice = Choice::no;
     if (centre) choice = Choice::yes;
     if (choice != Choice::no && !print(*event, choice, centre)) return false;
     if ((request_.line || request_.moment) && window_.is_complete()) return false;
@@ -49,7 +60,7 @@ bool Timeline::is_centre(const LogEvent& event, raft::Duration at) {
 }
 
 bool Timeline::print(const LogEvent& event, Choice choice, bool centre) {
-  const LogLine line = narrator_.describe(event);
+  const LogLine line = in_full(event, narrator_);
   if (request_.pattern && !request_.pattern->matches(line.who + ' ' + line.text)) return true;
   std::string text =
       options_.json ? json_line(event, line, merge_.line()) : layout_.text_of(event, line);
@@ -74,7 +85,8 @@ void write_export(Export& format, const LogRequest& request, Merge& merge, const
     const auto* network = std::get_if<const evidence::NetworkEvent*>(&event);
     const auto* capped = network ? std::get_if<evidence::Capped>(&(*network)->detail) : nullptr;
     if (capped != nullptr) on_capped(*capped);
-    return request.filter.choose(event, narrator) != Choice::no;
+    return request.filter.choose(event, narrator) != Choice::no &&
+           request.fields.allows(event, merge.line());
   };
   auto event = merge.next();
   for (; event && narrator.since_start(*event) < request.from; event = merge.next()) {
@@ -87,7 +99,7 @@ void write_export(Export& format, const LogRequest& request, Merge& merge, const
   for (; event && narrator.since_start(*event) <= request.to; event = merge.next()) {
     last = narrator.since_start(*event);
     if (is_chosen(*event)) {
-      format.add(*event, narrator.describe(*event), out);
+      format.add(*event, in_full(*event, narrator), out);
       if (!print(out)) return;
       out.clear();
     }
