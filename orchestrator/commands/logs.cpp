@@ -115,7 +115,8 @@ int logs(const LogsOptions& options) {
   if (!request) return usage_error(request.error());
 
   Page page(options.no_color, options.color);
-  report::Layout::Options how{.colour = page.colour(), .width = page.width()};
+  report::Layout::Options how{
+      .colour = page.colour(), .width = page.width(), .wraps = page.has_width()};
   if (options.columns) {
     for (const raft::NodeId node : all) {
       if (request->filter.nodes.empty() || request->filter.nodes.contains(node)) {

@@ -19,7 +19,6 @@
 namespace commands {
 namespace {
 
-constexpr unsigned kUnknownWidth = 80;
 constexpr std::size_t kBuffer = std::size_t{1} << 16;  // bytes
 
 unsigned width_of_stdout() {
@@ -29,7 +28,7 @@ unsigned width_of_stdout() {
   const std::string_view text = variable ? variable : "";
   unsigned columns = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), columns);
-  return error == std::errc() && columns > 0 ? columns : kUnknownWidth;
+  return error == std::errc() ? columns : 0;
 }
 
 }  // namespace

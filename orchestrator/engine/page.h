@@ -19,7 +19,9 @@ class Page {
 
   bool colour() const { return colour_; }
   // The terminal's width, else that in COLUMNS, else 80.
-  unsigned width() const { return width_; }
+  unsigned width() const { return has_width() ? width_ : 80; }
+  // False for a pipe or a file, unless COLUMNS is set.
+  bool has_width() const { return width_ > 0; }
 
   // Returns false once the reader has closed stdout.
   bool print(std::string_view text);
@@ -28,7 +30,7 @@ class Page {
 
  private:
   bool colour_ = false;
-  unsigned width_ = 80;
+  unsigned width_ = 0;
   std::string buffer_;
 };
 

@@ -36,3 +36,8 @@ class StructuredLogs(ToyCase):
         self.assertEqual(self.chosen("--field=tyre", "--field=tank.id"), [])
         self.squall(USAGE, "logs", "--level", "loud", says="debug, info, warn, error")
         self.squall(PASS, "logs", "--log-level", "error", says="--level filters")
+
+        with unittest.mock.patch.dict(os.environ, COLUMNS=""):
+            piped = self.lines("logs")
+        self.assertIn(LINES[0], piped)
+        self.assertEqual(piped.count("\n"), self.lines("logs", "--json").count("\n"))

@@ -50,12 +50,16 @@ std::string Layout::coloured(std::string_view text, Topic topic) const {
                          : std::string(text);
 }
 
+std::vector<std::string> Layout::lines_of(const LogLine& line, std::size_t width) const {
+  return options_.wraps ? wrapped_lines(line.text, width) : std::vector{line.text};
+}
+
 std::string Layout::in_row(const LogLine& line) const {
   const std::size_t width = std::max(options_.width, kIndent + kNarrowestText) - kIndent;
   std::string head = time_text(line.at) + "  " + padded(line.who, kWho - 1) + ' ';
   std::string topic = padded(name_of(line.topic), kTopic);
   std::string out;
-  for (const std::string& part : wrapped_lines(line.text, width)) {
+  for (const std::string& part : lines_of(line, width)) {
     out.append(head).append(coloured(topic + part, line.topic)) += '\n';
     head.assign(kIndent - kTopic, ' ');
     topic.assign(kTopic, ' ');
@@ -85,7 +89,7 @@ std::string Layout::in_column(const LogEvent& event, const LogLine& line) const 
 std::string Layout::across(const LogLine& line) const {
   const std::size_t room = std::max(options_.width, kGutter + kNarrowestText) - kGutter;
   std::string out;
-  for (const std::string& part : wrapped_lines(line.text, room - 6)) {
+  for (const std::string& part : lines_of(line, room - 6)) {
     std::string rule = out.empty() ? "---- " + part + ' ' : "     " + part;
     const std::size_t columns = columns_of(rule);
     if (out.empty() && columns < room) rule.append(room - columns, '-');

@@ -21,6 +21,7 @@ class Layout {
     std::vector<raft::NodeId> columns{};  // one column for each of these nodes; empty: no columns
     bool colour = false;
     std::size_t width = 80;
+    bool wraps = true;  // false: an event is one line, however long
   };
   explicit Layout(const Options& options);
 
@@ -30,6 +31,7 @@ class Layout {
   std::string text_of(const LogEvent& event, const LogLine& line) const;
 
  private:
+  std::vector<std::string> lines_of(const LogLine& line, std::size_t width) const;
   std::string in_row(const LogLine& line) const;
   std::string in_column(const LogEvent& event, const LogLine& line) const;
   std::string across(const LogLine& line) const;

@@ -19,7 +19,7 @@ squall() { "$program" "$@"; }
 lnav() { HOME=$folder XDG_CONFIG_HOME='' command lnav "$@"; }
 ln -s "$program" "$root"/{docs,orchestrator,raft,scenarios,tests} .
 export SQUALL_BUILD=${program%/bin/squall}
-unset COLUMNS
+export COLUMNS=80  # the pages show a terminal
 [[ ! $scenario ]] || squall run --simulate "$scenario" >run.txt || { cat run.txt; exit 1; }
 
 without_time_and_commit() {
