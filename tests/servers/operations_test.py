@@ -45,6 +45,8 @@ class Replicas(Operations):
         self.assertRegex(json.dumps(self.check("state_machine_safety")), r"\d\d comparisons")
         self.assertIn("election_safety", self.checks("pass"))
         self.assertNotIn("last reported", self.check("state_machine_safety")["saw"])
+        term = re.search(r"leader of term (\d+)", self.lines("logs"))[1]
+        self.squall(PASS, "logs", "--why", f"term={term}", says=f"that it leads term {term}")
 
     def test_a_replica_that_never_catches_up_is_named(self):
         self.simulate(PASS, toy("replica_stuck"), "sleep: 1s")

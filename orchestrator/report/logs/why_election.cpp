@@ -125,12 +125,31 @@ class Election {
     const auto* denied = std::get_if<evidence::VoteDenied>(&event.detail);
     if (granted) return granted->candidate_term == term_;
     if (denied) return denied->candidate_term == term_;
+    if (const auto* named = std::get_if<evidence::NamedLeader>(&event.detail))
+      return named->term == term_;
+    if (is_polled() && std::holds_alternative<evidence::TermAdvanced>(event.detail))
+      return !winner_;
     return !winner_ && (std::holds_alternative<evidence::TimedOut>(event.detail) ||
                         std::holds_alternative<evidence::Transfer>(event.detail) ||
                         std::holds_alternative<evidence::RoleChanged>(event.detail));
   }
 
+  bool is_polled() const { return (narrator_.offers() & evidence::offer::kRoles) == 0; }
+
+  // squall sees the role of a server only when it asks, so it may miss a leader.
+  std::string summary_of_polls() const {
+    std::string text =
+        winner_ ? fmt::format("{} reported at {} that it leads term {}.", node::node_name(*winner_),
+                              clock_text(won_at_), term_.value)
+                : fmt::format("No node reported that it leads term {}.", term_.value);
+    text += " The kind does not report votes.";
+    if (!before_) return text;
+    return text + fmt::format(" Before, {} was seen to lead term {}.",
+                              node::node_name(before_->node), before_->term.value);
+  }
+
   std::string summary() const {
+    if (is_polled()) return summary_of_polls();
     std::string text;
     if (winner_) {
       text = fmt::format(
@@ -172,15 +191,17 @@ class Election {
 
 squall::Result<std::string> election_of(const std::filesystem::path& run, const WhyTerm& question,
                                         const Layout& layout) {
-  if (!run_offers(run, evidence::offer::kRoles))
-    return squall::Error{"the kind does not report terms and roles"};
+  const bool has_roles = run_offers(run, evidence::offer::kRoles);
+  if (!has_roles && !run_offers(run, evidence::offer::kTerms))
+    return squall::Error{"the kind does not report terms together with their leaders"};
   Election election(question.term, run_offers(run, evidence::offer::kStore), layout);
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes(), .history = false});
   while (const auto event = merge.next())
     election.on_event(*event);
   if (!election.found()) {
-    return squall::Error{fmt::format("no node reached term {}: the last one is {}",
-                                     question.term.value, election.last_term().value)};
+    return squall::Error{fmt::format("no node {} term {}: the last one is {}",
+                                     has_roles ? "reached" : "reported", question.term.value,
+                                     election.last_term().value)};
   }
   std::string warnings;
   for (const std::string& damage : merge.damage())
