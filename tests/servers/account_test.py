@@ -35,7 +35,7 @@ class Account(Case):
 
     def test_an_operation_names_its_node_whatever_its_outcome(self):
         steps = ("wait_for: {leader: stable}, {fault: kill, target: n1}, "
-                 "put: {key: x, at: n2, retry: false, may_fail: true, timeout: 1s}, restart: n1")
+                 "put: {key: x, at: n2, retry: false, may_fail: true, timeout: 1s}")
         self.squall(PASS, "run", self.scenario("toy.yaml", steps, "", cluster="nodes: 2"))
         invoked, ended, *others = self.events("history.jsonl")
         self.assertEqual((invoked["node"], ended["event"], ended["node"]), ("n2", "fail", "n2"))
