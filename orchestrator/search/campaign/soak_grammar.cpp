@@ -101,6 +101,10 @@ const search::Grammar& grammar_for(const search::Limits& limits) {
 
 search::Grammar soak_grammar(const std::string& file, const search::Limits& limits) {
   const bool built_in = file.empty();
+  if (std::error_code none; !built_in && !std::filesystem::exists(file, none) &&
+                            std::holds_alternative<scenario::NodeKind>(scenario::find_kind(file)))
+    throw search::GrammarError({},
+                               fmt::format("that is a kind, not a grammar; write --kind {}", file));
   search::Grammar grammar =
       built_in ? grammar_for(limits) : search::read_grammar(scenario::parse_yaml_file(file));
   if (!built_in) search::check_grammar(grammar, 4);

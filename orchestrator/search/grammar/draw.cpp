@@ -68,14 +68,20 @@ std::size_t Drawer::pick(const std::vector<std::uint64_t>& weights) {
 }
 
 void Drawer::draw_entries(const Tree& pattern, Tree& map) {
+  // The pattern's keys differ, so they can only replace one that came from elsewhere.
+  auto foreign = std::ssize(map.children);
   for (const Tree& child : pattern.children) {
     Tree value = draw(child);
     value.key_at = child.key_at;
     if (child.key == "with") {
       merge_into(map, value);
-    } else {
-      put(map, child.key, std::move(value));
+      foreign = std::ssize(map.children);
+      continue;
     }
+    value.key = child.key;
+    const auto end = map.children.begin() + foreign;
+    const auto old = std::ranges::find(map.children.begin(), end, child.key, &Tree::key);
+    (old == end ? map.children.emplace_back() : *old) = std::move(value);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/machine_faults.h"
+#include "orchestrator/scenario/guesses.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/writer.h"
 
@@ -15,11 +16,13 @@ namespace {
 
 void require_keys_among(const Tree& map, std::string_view name,
                         const std::vector<std::string_view>& keys) {
-  if (!is_map(map)) throw GrammarError(map.at, fmt::format("{} must be a map", name));
+  if (!is_map(map))
+    throw GrammarError(
+        map.at, fmt::format("{} must be a map with keys such as {}", name, fmt::join(keys, ", ")));
   for (const Tree& child : map.children) {
     if (std::find(keys.begin(), keys.end(), child.key) != keys.end()) continue;
     throw GrammarError(child.key_at, fmt::format("unknown key '{}' in {}{}", child.key, name,
-                                                 scenario::did_you_mean(child.key, keys)));
+                                                 scenario::hint_on_key(name, child.key, keys)));
   }
 }
 
@@ -30,14 +33,20 @@ Tree optional_part(const Tree& map, std::string_view key) {
 
 Tree optional_map(const Tree& map, std::string_view key) {
   const Tree* part = map.find(key);
-  if (part && !is_map(*part)) throw GrammarError(part->at, fmt::format("{} must be a map", key));
+  if (part && !is_map(*part))
+    throw GrammarError(part->at,
+                       fmt::format("{0} must be a map, as in `{0}: {{NAME: VALUE}}`", key));
   return part ? *part : Tree{.kind = Tree::Kind::map};
 }
 
 // Maps are merged key by key. Choices, rules and all other values are replaced.
 void lay_over(Tree& base, const Tree& changes) {
+  // The keys of `changes` differ, so each is looked up only among the few that `base` had before.
+  const auto inherited = std::ssize(base.children);
   for (const Tree& change : changes.children) {
-    Tree& old = entry(base, change.key);
+    const auto end = base.children.begin() + inherited;
+    const auto found = std::ranges::find(base.children.begin(), end, change.key, &Tree::key);
+    Tree& old = found == end ? base.children.emplace_back() : *found;
     const bool merges = is_map(old) && is_map(change) && !old.children.empty() &&
                         !old.find("one_of") && !change.find("one_of") && base.key != "rules";
     if (merges) {
