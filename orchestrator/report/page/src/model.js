@@ -171,7 +171,7 @@ export class Run {
       }
       const life = this.lives[node[row]].findLast(({from}) => from <= at[row]);
       if (life?.to < at[row]) continue;  // a process may log until its signal arrives
-      this.roles[node[row]].push({from: at[row], to: life?.to ?? Infinity, role: role[row], term: term[row]});
+      this.roles[node[row]].push({from: at[row], to: Math.min(life?.to ?? Infinity, this.data.events_until ?? Infinity), role: role[row], term: term[row]});
     }
   }
 

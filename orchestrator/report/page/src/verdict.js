@@ -44,7 +44,7 @@ export function verdictOf(panel) {
     ...(result.growth ?? []).map(({text}) => text.replace(/^./, (letter) => letter.toUpperCase())),
     ...checks.flatMap(({documented = []}) => documented).map(({count, of, what, detail}) =>
       `As documented: ${grouped(count)} of ${grouped(of)} ${what}${detail && `, ${detail}`}`),
-    data.details[1] - data.details[0] < data.duration && `The run is long. The page has messages and entries from ${clock(data.details[0], 1)} s ` +
+    data.details[1] - data.details[0] < data.duration && `The run is long. The page has ${data.events_until ? "roles, " : ""}messages and entries from ${clock(data.details[0], 1)} s ` +
       `to ${clock(data.details[1], 1)} s; squall report --around TIME chooses another span.`,
     capped && `The proxy stopped logging deliveries at ${clock(capped.at, 1)} s. Later messages appear if a fault or their receiver logged them.`];
   return [element("div",
