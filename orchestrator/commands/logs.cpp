@@ -74,6 +74,32 @@ raft::Time first_needed_time(const fs::path& folder, const report::LogRequest& r
   return first < kWorthSeeking ? raft::Time{} : evidence::start_of(folder) + first - kLookBack;
 }
 
+// If the last minute of a long run has enough lines for --tail, the hours before are not read.
+raft::Duration start_of_tail(const evidence::RunFolder& run, const LogsOptions& options,
+                             const report::Layout& layout) {
+  if (!options.tail || !options.words.around.empty()) return {};
+  report::LogRequest request = *report::read_request(options.words, run.logged_nodes());
+  const raft::Duration length = evidence::end_of(run.root) - evidence::start_of(run.root);
+  const raft::Duration start = std::min(request.to, length) - std::chrono::minutes(1);
+  request.from = start;
+  const raft::Time from = first_needed_time(run.root, request, true);
+  if (from == raft::Time{}) return {};
+  report::Merge merge(run.root, {.nodes = run.logged_nodes(), .from = from});
+  // The first lines may be earlier faults, of which the timeline shows only a few.
+  constexpr std::size_t kSpareLines = 4;
+  std::size_t lines = 0;
+  const auto needs_more = [&] {
+    return lines < kSpareLines || lines - kSpareLines < *options.tail;
+  };
+  report::Timeline({options.context, false}, std::move(request), merge, layout,
+                   [&](std::string_view) {
+                     ++lines;
+                     return needs_more();
+                   })
+      .print_until(raft::Time::max());
+  return needs_more() ? raft::Duration{} : start;
+}
+
 bool has_result(const evidence::RunFolder& run) {
   std::error_code none;
   return fs::exists(run.result(), none);
@@ -125,7 +151,9 @@ int logs(const LogsOptions& options) {
     }
   }
   const report::Layout layout(how);
-  const bool is_filtered = request->pattern || request->filter.is_sparse();
+  const bool is_filtered = request->pattern || request->filter.is_sparse() ||
+                           !options.words.level.empty() || !options.words.fields.empty();
+  request->from = std::max(request->from, start_of_tail(run, options, layout));
   // An export has the spans that began before its first event.
   const raft::Time from = report::export_from(options.format)
                               ? raft::Time{}

@@ -24,6 +24,9 @@ class LongSoak(Case):
             self.assertGreater(len(part), 5)
             self.assertTrue("\n".join(part) in whole, part)
 
+        self.assertEqual(self.lines("logs", "--node", "n2", "--tail", "9").splitlines(),
+                         whole.splitlines()[-9:])
+
         self.squall(PASS, "report", "--around", "6m", "--out", "page.html")
         page = (self.folder / "page.html").read_text()
         self.assertTrue('"details":[240000000,420000000]' in page)
@@ -75,8 +78,7 @@ for number, line in enumerate(sys.stdin):
             kind = self.kind(speaks="maelstrom", time_scale=1,
                              command=["/usr/bin/python3", store, mode])
             self.squall(verdict, "run", "--simulate", self.scenario(
-                kind, "sleep: 60s", "time_limit: 5m\nworkload: {type: register, keys: 1, rate: 300}",
-                "nodes: 1"))
+                kind, "sleep: 60s", "workload: {type: register, keys: 1, rate: 300}", "nodes: 1"))
         self.assertEqual(self.checks("fail").keys(), {"no_stale_read", "linearizable"})
         self.assertRegex(self.checks("fail")["no_stale_read"], r"the older value of c\d/\d\b")
 
