@@ -285,8 +285,12 @@ class Soak {
     plan_to_shrink(*scenario, trial);
   }
 
+  bool is_too_long_to_shrink() const {
+    return search::is_long(options_.limits.length) && !options_.shrink_for;
+  }
+
   bool may_shrink(const std::string& folder) const {
-    return !options_.no_shrink && !folder.empty();
+    return !options_.no_shrink && !is_too_long_to_shrink() && !folder.empty();
   }
 
   void plan_to_shrink(const scenario::Scenario& scenario, const search::Trial& trial) {
@@ -515,6 +519,9 @@ class Soak {
                                   run_again(lineage), options_.commit));
     if (!options_.no_shrink && options_.keep == Keep::never)
       console_.prose("With --keep never, squall does not shrink.\n");
+    if (!options_.no_shrink && is_too_long_to_shrink())
+      console_.prose(
+          "squall shrinks a long run only with --shrink-for: each attempt takes as long.\n");
   }
 
   void on_new_group(search::Group& group, const search::Lineage& lineage,
