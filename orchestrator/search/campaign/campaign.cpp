@@ -56,6 +56,8 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   if (!trial.workload.empty()) ++workloads[trial.workload];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
+  for (const auto& [resource, text] : trial.growth)
+    growth.try_emplace(resource, text + " (seed " + std::to_string(lineage.back()) + ')');
   const std::size_t known = coverage.size();
   for (const std::string& point : trial.points) {
     if (coverage.size() < kMostPoints || !is_open_ended(point) || coverage.contains(point))
@@ -91,6 +93,7 @@ void Campaign::merge(const Campaign& other) {
     workloads[workload] += number;
   for (const Documented& amount : other.documented)
     add_to_documented(documented, amount);
+  growth.insert(other.growth.begin(), other.growth.end());
   for (const Group& group : other.groups)
     add_to_groups(groups, group);
 }

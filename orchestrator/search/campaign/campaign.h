@@ -62,6 +62,7 @@ struct Trial {
   std::vector<std::string> faults;  // that began before a failure
   std::vector<Documented> documented;
   double wall_seconds = 0;
+  std::map<std::string, std::string> growth{};  // by resource: the text of its checks::Growth
   std::vector<std::uint64_t> random_offsets{};  // of a failure, see run::RunContext
 
   bool fails_with(const checks::BrokenRule& rule) const;
@@ -114,6 +115,7 @@ struct Campaign {
   std::map<std::uint64_t, Lineage> corpus;  // scenarios that reached a new point, by their place
   std::map<std::string, std::uint64_t> workloads;  // how many seeds each had
   std::vector<Documented> documented;              // sorted
+  std::map<std::string, std::string> growth;  // by resource: its text in the first seed with one
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);

@@ -34,7 +34,7 @@ void list_fields(Io& io, Trial& t) {
   io("message", t.message)("workload", t.workload)("faults", t.faults);
   io("documented", t.documented)("wall_seconds", t.wall_seconds);
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
-  io("random_offsets", t.random_offsets);
+  io("random_offsets", t.random_offsets)("growth", t.growth);
 }
 
 template <class Io>
@@ -51,6 +51,7 @@ void list_fields(Io& io, Campaign& c) {
   io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
   io.optional("workloads", c.workloads).optional("documented", c.documented);
+  io.optional("growth", c.growth);
 }
 
 struct FieldWriter {

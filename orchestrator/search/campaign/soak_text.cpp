@@ -36,9 +36,9 @@ std::string per_minute(std::uint64_t number, double seconds) {
 }
 
 // Empty without operations, and for the campaigns of releases that did not measure it.
-std::string outage_clause(search::Activity activity) {
+std::string outage_clause(std::string_view before, search::Activity activity) {
   if (activity["operations"] == 0 || !activity.contains(search::kLongestOutage)) return {};
-  return fmt::format(", longest outage {:.1f} s",
+  return fmt::format("{}longest outage {:.1f} s", before,
                      static_cast<double>(activity[search::kLongestOutage]) / 1000);
 }
 
@@ -57,8 +57,7 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
     reported += ", ";
   }
   if (activity["commits"] > 0) reported += of("commit") + ", ";
-  return {fmt::format("{}, {}, {}, {}{}", of("fault"), of("kill"), of("restart"), of("partition"),
-                      outage_clause(activity)),
+  return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
           fmt::format("{}{} checked", reported, of("operation"))};
 }
 
@@ -233,7 +232,7 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
                       left ? ", " + stopwatch(*left) + " left" : "", evidence::count(done, "seed"),
                       per_minute(done, elapsed)),
           "  " + counts[0], "  " + counts[1],
-          fmt::format("  last violation: {}{}{}", last_violation,
+          fmt::format("  last violation: {}{}{}{}", last_violation, outage_clause("; ", activity),
                       faults.empty() ? "" : "; in force: ", fmt::join(faults, ", "))};
 }
 
@@ -243,14 +242,16 @@ std::string one_run_status(const TrialProgress& running, raft::Duration length) 
       "{} of {}, {}, {}{}", stopwatch(std::chrono::duration<double>(running.elapsed).count()),
       stopwatch(std::chrono::duration<double>(length).count()),
       evidence::count(activity["restarts"], "restart"),
-      evidence::count(activity["operations"], "operation"), outage_clause(running.activity));
+      evidence::count(activity["operations"], "operation"), outage_clause(", ", running.activity));
 }
 
 std::string interrupted_text(std::uint64_t seed, const search::Trial& trial) {
-  std::string text =
-      fmt::format("\nseed {} was interrupted after {}\n", seed, stopwatch(trial.seconds));
+  std::string text = fmt::format("\nseed {} was interrupted after {}{}\n", seed,
+                                 stopwatch(trial.seconds), outage_clause(", ", trial.activity));
   for (const std::string& line : activity_lines(trial.activity))
     text += report::indented(line, 2);
+  for (const auto& [resource, growth] : trial.growth)
+    text += report::indented(growth, 2);
   return text + trial.account + reading_text(trial.folder);
 }
 
@@ -289,6 +290,9 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
       .begin_array("faults_before");
   for (const std::string& fault : trial.faults)
     line.element(fault);
+  line.end_array().begin_array("growing");
+  for (const auto& [resource, growth] : trial.growth)
+    line.element(resource);
   line.end_array();
   search::write_documented(line, trial.documented);
   line.end_line();
@@ -330,9 +334,13 @@ std::vector<std::string> facts_of(const search::Campaign& campaign) {
   const std::array<std::string, 2> activity = activity_lines(campaign.activity);
   std::vector<std::string> facts = under_faults_facts(campaign.activity);
   facts.insert(facts.begin(), activity.begin(), activity.end());
+  if (std::string outage = outage_clause("", campaign.activity); !outage.empty())
+    facts.push_back(std::move(outage));
   if (!campaign.workloads.empty()) facts.push_back(workloads_fact(campaign));
   for (const search::Documented& sum : campaign.documented)
     facts.push_back(documented_fact(sum, campaign.seeds));
+  for (const auto& [resource, growth] : campaign.growth)
+    facts.push_back(growth);
   return facts;
 }
 

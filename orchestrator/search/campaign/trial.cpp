@@ -115,6 +115,8 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   search::Trial trial;
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
+  for (const checks::Growth& growth : run.result.growth)
+    trial.growth[growth.resource] = growth.text;
   const bool is_cut_short =
       run.exit_code >= kSignalled && run.result.verdict != checks::Verdict::fail;
   if (is_cut_short || !run.error.empty()) {
