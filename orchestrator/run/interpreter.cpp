@@ -252,6 +252,7 @@ void Interpreter::advance() {
   context_.with_clients([&](ClientOutput& out) {
     if (context_.workload()) context_.workload()->on_wake(context_.now(), out);
     context_.clerks().on_wake(context_.now(), out);
+    context_.submissions().give_up_old(context_.now(), out);
   });
   check_invariants();
   if (context_.now() < next_steps_at_) return;

@@ -31,6 +31,17 @@ class LongSoak(Case):
         page = (self.folder / "page.html").read_text()
         self.assertTrue('"details":[240000000,420000000]' in page)
 
+    def test_no_request_stays_open_for_the_whole_run(self):
+        """The checks could forget nothing after it."""
+        steps = ("wait_for: {leader: stable, as: old}, {fault: partition, isolate: old}, "
+                 "start: {target: old}, {fault: kill, target: old}, sleep: 100s")
+        self.squall(PASS, "run", "--simulate",
+                    self.scenario("squall-node", steps, "workload: {rate: 1}"))
+        history = (self.folder / "runs/latest/history.jsonl").read_text().splitlines()
+        invoked, ended = (json.loads(line) for line in history if '"client":"start.1"' in line)
+        self.assertEqual(ended["event"], "info")
+        self.assertAlmostEqual((ended["mono_us"] - invoked["mono_us"]) / 1e6, 65, delta=5)
+
     def test_more_than_a_day_is_refused(self):
         self.squall(USAGE, "soak", "--length", "25h", says="24h")
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/run/clients/submissions.h"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 namespace run {
@@ -40,6 +42,7 @@ std::string Submissions::put(const std::string& prefix, raft::NodeId to, raft::T
   command.to = to;
   command.key = prefix;
   submissions_.emplace(client, std::move(command));
+  recent_.emplace_back(now, client);
   return client;
 }
 
@@ -66,14 +69,25 @@ void Submissions::on_reply(raft::NodeId from, const node::ClientReply& reply, ra
     end.log_index = reply.log_index;
     end.term = reply.term;
   }
-  out.history.push_back(std::move(end));
+  if (!command.is_given_up) out.history.push_back(std::move(end));
+}
+
+void Submissions::give_up(const std::string& client, raft::Time now, ClientOutput& out) {
+  Submission& command = submissions_.at(client);
+  if (command.is_open() && !std::exchange(command.is_given_up, true))
+    out.history.emplace_back(event(client, command.key, Phase::info, now)).node = command.to;
+}
+
+void Submissions::give_up_old(raft::Time now, ClientOutput& out) {
+  constexpr raft::Duration kMaxOpen = std::chrono::minutes(1);
+  for (; !recent_.empty() && recent_.front().first + kMaxOpen <= now; recent_.pop_front())
+    give_up(recent_.front().second, now, out);
 }
 
 void Submissions::give_up(raft::Time now, ClientOutput& out) {
-  for (auto& [client, command] : submissions_) {
-    if (command.is_open())
-      out.history.emplace_back(event(client, command.key, Phase::info, now)).node = command.to;
-  }
+  for (const auto& [client, command] : submissions_)
+    give_up(client, now, out);
+  recent_.clear();
   submissions_.clear();
 }
 

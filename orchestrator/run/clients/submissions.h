@@ -3,6 +3,7 @@
 // from a client with no other operation, so neither retries nor sessions affect it.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <string>
 
@@ -16,6 +17,7 @@ struct Submission {
   std::optional<node::Accepted> accepted;  // a leader appended it to its log
   std::optional<raft::Index> applied_at;   // the log index at which it was applied
   std::optional<node::ClientError> error;
+  bool is_given_up = false;  // the history has its outcome as unknown; steps still see a late reply
 
   bool is_open() const { return !applied_at && !error; }
   bool is_answered() const { return accepted || !is_open(); }
@@ -33,11 +35,17 @@ class Submissions {
   void on_accepted(const node::Accepted& accepted);
   void on_reply(raft::NodeId from, const node::ClientReply& reply, raft::Time now,
                 ClientOutput& out);
+  // Ends as `info` the commands that have been open for a minute. A killed node never answers, and
+  // the checks of a long run can forget nothing that came after an open request.
+  void give_up_old(raft::Time now, ClientOutput& out);
   // Ends every open command as `info`, and forgets all.
   void give_up(raft::Time now, ClientOutput& out);
 
  private:
-  std::map<std::string, Submission> submissions_;  // by client
+  void give_up(const std::string& client, raft::Time now, ClientOutput& out);
+
+  std::deque<std::pair<raft::Time, std::string>> recent_;  // clients, by the time of their command
+  std::map<std::string, Submission> submissions_;          // by client
   unsigned last_ = 0;
   raft::Index known_;  // the highest log index in any reply
 };
