@@ -264,8 +264,9 @@ void PageData::write_operations(proxy::JsonLine& json, bool packed) const {
   std::vector<const OperationRow*> rows;
   for (const OperationRow& row : operations_)
     rows.push_back(&row);
+  const bool has_unread_answers = limit_ < now_;
   for (const auto& [client, row] : open_)
-    rows.push_back(&row);
+    if (!has_unread_answers) rows.push_back(&row);
   std::sort(rows.begin(), rows.end(), [](auto* a, auto* b) { return a->line < b->line; });
   const auto of = [&rows](auto member) {
     return [&rows, member](std::size_t i) { return static_cast<std::int64_t>(rows[i]->*member); };

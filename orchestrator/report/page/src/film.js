@@ -27,7 +27,9 @@ function cell(state, index) {
     {title: `entry ${index}${committed ? ", committed" : ""}`}, term ?? "·");
 }
 
-export function filmStrip(run, time, width) {
+export function filmStrip(run, wanted, width) {
+  // The page of a long run knows the nodes only within its span.
+  const time = run.data.events_until ? Math.min(Math.max(wanted, run.data.details[0]), run.data.events_until) : wanted;
   const states = run.nodes.map((node) => run.stateOf(node, time));
   const digits = Math.max(3, ...states.map(({last}) => String(last).length));
   const indexes = !run.hasEntries ? [] : indexesOf(states, Math.max(6, Math.floor((width - 330) / (digits * 7 + 8))));
