@@ -9,7 +9,9 @@ add_test(NAME golden.logs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
 add_test(NAME golden.commands COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
   $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/reference/commands.md
   ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.yaml)
-set_tests_properties(golden.logs golden.commands PROPERTIES LABELS quick TIMEOUT 60)
+add_test(NAME golden.readme COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
+  $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/README.md)
+set_tests_properties(golden.logs golden.commands golden.readme PROPERTIES LABELS quick TIMEOUT 60)
 
 squall_script_test(golden claims_test Claims quick)
 
