@@ -18,13 +18,13 @@ class LongSoak(Case):
                     "--nodes", 3, says=r"1 seed in .*\d\d\d restarts.* longest outage \d.*its logs")
         self.assertAlmostEqual(result_in(self.folder)["numbers"]["seconds"], 675, delta=15)
 
-        whole = self.lines("logs", "--node", "n2")
+        whole = self.lines("logs", "--messages")
         for flags in (["--from", "400", "--to", "430"], ["--around", "600"]):
-            part = self.lines("logs", "--node", "n2", *flags).splitlines()[4:]
+            part = self.lines("logs", "--messages", *flags).splitlines()[4:]
             self.assertGreater(len(part), 5)
             self.assertTrue("\n".join(part) in whole, part)
 
-        self.assertEqual(self.lines("logs", "--node", "n2", "--tail", "9").splitlines(),
+        self.assertEqual(self.lines("logs", "--messages", "--tail", "9").splitlines(),
                          whole.splitlines()[-9:])
 
         self.squall(PASS, "report", "--around", "6m", "--out", "page.html")
