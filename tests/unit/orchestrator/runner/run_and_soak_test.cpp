@@ -91,11 +91,11 @@ TEST_F(CommandsTest, a_failure_prints_the_command_that_repeats_it) {
   EXPECT_EQ(errors_, "");
 }
 
-TEST_F(CommandsTest, the_last_line_of_a_failure_names_the_check_and_its_rule) {
+TEST_F(CommandsTest, a_failure_ends_with_its_check_and_whole_sentences) {
   go(options({write("a.yaml", kFailing)}));
-  const std::string last = prose_.substr(prose_.rfind('\n', prose_.size() - 2) + 1);
+  const std::string last = prose_.substr(prose_.rfind("\nexpectations: "));
   EXPECT_THAT(last, HasSubstr("expectations: Expected: at least 3 nodes have applied index 99"));
-  EXPECT_LE(last.size(), 81u);
+  EXPECT_THAT(last, testing::EndsWith("\nObserved: 0 nodes applied it\n"));
 }
 
 // A long name, many events, and several checks that fail.
