@@ -163,7 +163,10 @@ export class Run {
   #findRoles() {
     const {node, role, term, at} = this.events;
     this.roles = this.byNode.map(() => []);
-    for (const row of this.notable) {
+    // The page of a long run may begin after the last election.
+    const first = !this.data.events_until ? [] : this.byNode.map((rows) => rows[0])
+      .filter((row) => row !== undefined && term[row] > 0);
+    for (const row of [...first, ...this.notable]) {
       const last = this.roles[node[row]].at(-1);
       if (last?.to > at[row]) {
         if (last.role === role[row] && last.term === term[row]) continue;
