@@ -180,7 +180,7 @@ bool Interrupts::has_come() {
   return shared.has_come;
 }
 
-void Interrupts::extend_patience(std::chrono::milliseconds patience) {
+void Interrupts::set_patience(std::chrono::milliseconds patience) {
   shared.patience = patience;
 }
 

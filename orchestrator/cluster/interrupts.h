@@ -31,7 +31,7 @@ class Interrupts {
   // Whether this process has got a signal. It stays true when the last object has gone.
   static bool has_come();
   // Replaces kPatience until the last object has gone, also in the workers that start from now on.
-  static void extend_patience(std::chrono::milliseconds patience);
+  static void set_patience(std::chrono::milliseconds patience);
   static std::chrono::milliseconds patience();
 };
 

@@ -166,12 +166,14 @@ class Soak {
       preview(first + place, trial);
     };
     if (options_.limits.length) {
-      cluster::Interrupts::extend_patience(kTimeToJudge);
+      cluster::Interrupts::set_patience(kTimeToJudge);
       series.report_interrupted = [&](std::uint64_t place, const search::Trial& trial) {
         on_interrupted(seeds_.at(first + place).lineage.back(), trial);
       };
     }
-    return run_trials(series);
+    const int signal = run_trials(series);
+    cluster::Interrupts::set_patience(cluster::Interrupts::kPatience);
+    return signal;
   }
 
   bool is_one_run() const { return options_.limits.length && options_.seeds == 1; }
