@@ -178,6 +178,7 @@ class Linearizable final : public Check {
     std::vector<linearizability::Timestamp> cuts = find_cuts(history_, before);
     for (const auto& [attempt, copy] : copies_)
       cuts[find(attempt)->key] = linearizability::kNoCut;
+    if (!is_strict()) withdraw_cuts_outside_epochs(cuts);
     const std::vector<std::size_t> in_whole = prove(operations, cuts);
     const std::vector<std::size_t> in_rest = prove(from_cuts(operations, cuts), cuts);
     for (std::size_t key = 0; key < cuts.size(); ++key)
@@ -189,6 +190,20 @@ class Linearizable final : public Check {
     drop_unused_moments();
     // If a key cannot be cut, the attempts become rarer, so that their total time stays linear.
     next_cut_at_ = operations.size() * 5 / 4;
+  }
+
+  // A write that a deposed leader accepted belongs to no epoch, so it does not separate the
+  // operations around it.
+  void withdraw_cuts_outside_epochs(std::vector<linearizability::Timestamp>& cuts) const {
+    const std::vector<Epoch> epochs = epochs_of(run().incidents());
+    for (const linearizability::Operation& cut : history_.operations) {
+      if (cut.call != cuts[cut.key]) continue;
+      const Write write{moment(cut.call).began, moment(cut.ret).node};
+      const auto leaves_it_out = [&write](const Epoch& epoch) {
+        return epoch.from < write.began && write.began < epoch.until && !epoch.has(write);
+      };
+      if (std::ranges::any_of(epochs, leaves_it_out)) cuts[cut.key] = linearizability::kNoCut;
+    }
   }
 
   // Withdraws the cut of each key that is not proven. Returns the number of judged operations by
