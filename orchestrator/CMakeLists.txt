@@ -66,7 +66,7 @@ set_source_files_properties(${built_in} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
 # A compiler cache does not see the embedded pages of the reference, but it sees their hashes.
 set(docs ${CMAKE_SOURCE_DIR}/docs/reference)
 set(hashes "")
-foreach(name scenario-keys steps conditions faults checks kinds rules)
+foreach(name scenario-keys steps conditions faults checks kinds)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/${name}.md)
   file(SHA1 ${docs}/${name}.md hash)
   string(APPEND hashes ${hash})

@@ -24,6 +24,11 @@
 namespace checks {
 namespace {
 
+const Rule kEarlyAck{"acknowledged_when_durable.early_ack", Rule::safety, "Figure 2",
+                     "a leader counts only durable replicas."};
+const Rule kNotApplied{"acknowledged_when_durable.not_applied", Rule::safety, "Figure 2",
+                       "a node answers a client only after it has applied the entry."};
+
 constexpr const char* kDurable =
     "Persistent state (Figure 2, section 5.3): the log is updated on stable storage before "
     "responding to RPCs.";
@@ -220,8 +225,7 @@ class AcknowledgedWhenDurable final : public Check {
       message += fmt::format(" {} had acknowledged the entry falsely, in its message {}.{}.{}.",
                              holder, holder, copy.incarnation, copy.message);
     }
-    violated({"acknowledged_when_durable.early_ack"}, std::move(message), {copy.where},
-             {{copy.node, copy.at}});
+    violated({kEarlyAck}, std::move(message), {copy.where}, {{copy.node, copy.at}});
   }
 
   void was_applied(const Answer& answer) {
@@ -234,7 +238,7 @@ class AcknowledgedWhenDurable final : public Check {
     if (reached != applied.end() && reached->at <= answer.at) return;
     std::vector<evidence::Where> lines{answer.where};
     if (reached != applied.end()) lines.push_back(reached->where);
-    violated({"acknowledged_when_durable.not_applied"},
+    violated({kNotApplied},
              fmt::format("{} {} answered {} with index {}, but had not applied this entry yet.",
                          kApplied, node::node_name(answer.node),
                          evidence::request_name(answer.client, answer.request), answer.index.value),

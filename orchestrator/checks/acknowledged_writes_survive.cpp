@@ -18,6 +18,11 @@
 namespace checks {
 namespace {
 
+const Rule kAckNotInLog{"acknowledged_writes_survive.not_in_log", Rule::safety, "Section 5.3",
+                        "the log has each operation where a node acknowledged it."};
+const Rule kMissingAtEnd{"acknowledged_writes_survive.missing_at_end", Rule::safety, "Section 5.3",
+                         "in the end every node has every acknowledged operation."};
+
 constexpr const char* kRule =
     "Acknowledged writes survive (section 5.3): Raft guarantees that committed entries are durable "
     "and will eventually be executed by all of the available state machines.";
@@ -28,7 +33,7 @@ class AcknowledgedWritesSurvive final : public Check {
     if (operation.phase != evidence::Operation::Phase::ok || !operation.log_index) return;
     Acknowledgement ack{operation.client, operation.request, operation.node, operation.where};
     if (*operation.log_index == raft::Index{}) {
-      return violated({"acknowledged_writes_survive.not_in_log"},
+      return violated({kAckNotInLog},
                       fmt::format("{} {} acknowledged {} at index 0, which has no entry.", kRule,
                                   evidence::name_of_node(ack.node),
                                   evidence::request_name(ack.client, ack.request)),
@@ -138,7 +143,7 @@ class AcknowledgedWritesSurvive final : public Check {
       if (served_.erase(read) == 0) unserved_.emplace(read, ack);
       return;
     }
-    violated({"acknowledged_writes_survive.not_in_log"},
+    violated({kAckNotInLog},
              fmt::format("{} {} acknowledged {} at index {}, but {} applied {} there.", kRule,
                          evidence::name_of_node(ack.node),
                          evidence::request_name(ack.client, ack.request), index.value,
@@ -158,7 +163,7 @@ class AcknowledgedWritesSurvive final : public Check {
     const auto& [read, ack] = *first;
     const replay::CommittedSequence::Entry* entry = run().committed().find(read.index);
     violated(
-        {"acknowledged_writes_survive.not_in_log"},
+        {kAckNotInLog},
         fmt::format("{} {} acknowledged the read {} at index {}, but the entry there is another "
                     "one, and no node served the read from the state after it.",
                     kRule, evidence::name_of_node(ack.node),
@@ -169,7 +174,7 @@ class AcknowledgedWritesSurvive final : public Check {
   void check_all_applied() {
     const auto ack = acknowledged_.upper_bound(run().committed().last_index());
     if (ack == acknowledged_.end()) return;
-    violated({"acknowledged_writes_survive.not_in_log"},
+    violated({kAckNotInLog},
              fmt::format("{} {} acknowledged {} at index {}, but no node ever applied that entry. "
                          "The last entry that any node applied is {}.",
                          kRule, evidence::name_of_node(ack->second.node),
@@ -184,7 +189,7 @@ class AcknowledgedWritesSurvive final : public Check {
       const Server& server = servers_[node];
       const auto ack = acknowledged_.upper_bound(server.applied);
       if (ack != acknowledged_.end()) {
-        violated({"acknowledged_writes_survive.missing_at_end"},
+        violated({kMissingAtEnd},
                  fmt::format("{} {} acknowledged {} at index {}, but at the end of the run {} has "
                              "applied only the entries up to {}.",
                              kRule, evidence::name_of_node(ack->second.node),
@@ -195,7 +200,7 @@ class AcknowledgedWritesSurvive final : public Check {
       }
       const replay::CommittedSequence::Entry* entry = run().committed().find(server.applied);
       if (!entry || entry->digest == server.digest) continue;
-      violated({"acknowledged_writes_survive.missing_at_end"},
+      violated({kMissingAtEnd},
                fmt::format("{} At the end of the run {} and {} have applied different entries up "
                            "to {}, so one of them lacks an acknowledged operation.",
                            kRule, node::node_name(node), evidence::name_of_node(entry->node),

@@ -103,12 +103,13 @@ CheckResult Check::finish(std::string name, const Ending& ending) {
 }
 
 void Check::report(Violation violation) {
+  RAFT_ASSERT(!violation.account.empty());
   std::erase_if(violation.lines, [](evidence::Where where) { return where.line == 0; });
   failed_ = failed_ || ends_the_run(violation, run());
   violations_.push_back(std::move(violation));
 }
 
-void Check::violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
+void Check::violated(Offence rule, std::string message, std::vector<evidence::Where> lines,
                      std::vector<Involved> involved) {
   if (failed_) return;
   report({std::move(rule), std::move(message), std::move(lines), run().now(), std::move(involved)});

@@ -14,7 +14,7 @@
 
 #include "orchestrator/checks/policy/model.h"
 #include "orchestrator/checks/policy/policy.h"
-#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/replay/replay.h"
@@ -52,7 +52,7 @@ class Check : public evidence::Observer {
   // prove it; an element with line number 0 is ignored. `involved` names other nodes whose logs the
   // report shows around that time. For example, if n1 counted a vote that n3 never gave, no line of
   // n3 proves it, but n3's log helps the reader.
-  void violated(BrokenRule rule, std::string message, std::vector<evidence::Where> lines,
+  void violated(Offence rule, std::string message, std::vector<evidence::Where> lines,
                 std::vector<Involved> involved = {});
 
   // The result if there was no violation. conclude() may still report one.

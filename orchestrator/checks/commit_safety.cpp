@@ -13,6 +13,11 @@
 namespace checks {
 namespace {
 
+const Rule kNoCommitQuorum{"commit_safety.no_quorum", Rule::safety, "Section 5.3",
+                           "a leader commits only entries that a quorum has."};
+const Rule kBeyondLeader{"commit_safety.beyond_leader", Rule::safety, "Figure 2",
+                         "a follower commits no more than its leader allows."};
+
 constexpr const char* kQuorum =
     "Leaders (Figure 2, section 5.3, 5.4): if there exists an N such that N > commitIndex, a "
     "majority of matchIndex[i] >= N, and log[N].term == currentTerm: set commitIndex = N.";
@@ -49,7 +54,7 @@ class CommitSafety final : public Check {
                  const replay::Placed* used) {
     if (advanced.log_term != event.term) {
       violated(
-          {"commit_safety.old_term"},
+          {kOldTermCommit},
           fmt::format("{} {}, the leader of term {}, committed entry {} of term {} by counting "
                       "its replicas.",
                       kOwnTerm, node::node_name(event.node), event.term.value,
@@ -68,7 +73,7 @@ class CommitSafety final : public Check {
     }
     if (evidence::is_quorum(used->configuration, have)) return;
     violated(
-        {"commit_safety.no_quorum"},
+        {kNoCommitQuorum},
         fmt::format("{} {}, the leader of term {}, committed entry {}, but {} to have it. "
                     "That is no quorum of {}.",
                     kQuorum, node::node_name(event.node), event.term.value,
@@ -82,7 +87,7 @@ class CommitSafety final : public Check {
 
   void by_follower(const evidence::NodeEvent& event, const evidence::CommitAdvanced& advanced) {
     if (advanced.leader_limit && advanced.commit_index <= *advanced.leader_limit) return;
-    violated({"commit_safety.beyond_leader"},
+    violated({kBeyondLeader},
              fmt::format(
                  "{} {}, a follower in term {}, committed entry {}, but {}.", kFollowers,
                  node::node_name(event.node), event.term.value, advanced.commit_index.value,

@@ -21,6 +21,13 @@
 namespace checks {
 namespace {
 
+const Rule kNotLatest{"configuration_changes.not_latest", Rule::safety, "Section 6",
+                      "a node uses the latest configuration in its log."};
+const Rule kNotJoint{"configuration_changes.not_joint", Rule::safety, "Section 6",
+                     "the voters change only by joint consensus."};
+const Rule kTooEarly{"configuration_changes.too_early", Rule::safety, "Section 6",
+                     "a leader first commits the previous change, and an entry of its term."};
+
 constexpr const char* kJoint =
     "Joint consensus (section 6): the cluster first switches to the joint configuration C_old,new, "
     "and once that has been committed, to the new one.";
@@ -144,7 +151,7 @@ class ConfigurationChanges final : public Check {
       const Placed* placed = server.configuration.in_force_at(entry.entry.index);
       if (!placed || placed->index == entry.entry.index) continue;
       violated(
-          {"configuration_changes.not_latest"},
+          {kNotLatest},
           fmt::format(
               "{} {} applied the configuration at {}, but has no config_changed line for it. "
               "It still used the configuration at {}.",
@@ -164,7 +171,7 @@ class ConfigurationChanges final : public Check {
     const char* why = server.pending == Pending::truncation
                           ? "deleted its latest configuration when it truncated its log from entry"
                           : "replaced its log by a snapshot up to entry";
-    violated({"configuration_changes.not_latest"},
+    violated({kNotLatest},
              fmt::format("{} {} {} {}, but has no config_changed line for it.", kLatest,
                          node::node_name(event.node), why, server.cut.value),
              {event.where, server.pending_at});
@@ -181,7 +188,7 @@ class ConfigurationChanges final : public Check {
     for (const evidence::LogEntry& e : server.appended)
       if (e.index == changed.log_index) entry = &e;
     if (!entry || changed.log_index <= latest.index) {
-      violated({"configuration_changes.not_latest"},
+      violated({kNotLatest},
                fmt::format("{} {} switched to a configuration at {}, but has appended no new entry "
                            "there. The previous configuration is at {}.",
                            kLatest, node::node_name(event.node), changed.log_index.value,
@@ -191,7 +198,7 @@ class ConfigurationChanges final : public Check {
     }
     const auto follows = check_successor(latest.configuration, changed.configuration);
     if (!follows) {
-      violated({"configuration_changes.not_joint"},
+      violated({kNotJoint},
                fmt::format("{} In the log of {}, {} at {} is followed by {} at {}: {}.", kJoint,
                            node::node_name(event.node), text_of(latest.configuration),
                            latest.index.value, text_of(changed.configuration),
@@ -210,7 +217,7 @@ class ConfigurationChanges final : public Check {
       why = "no entry of its term is committed";
     }
     if (why.empty()) return;
-    violated({"configuration_changes.too_early"},
+    violated({kTooEarly},
              fmt::format("{} {}, the leader of term {}, appended a configuration at {}, but {}.",
                          kLeader, node::node_name(event.node), event.term.value,
                          changed.log_index.value, why),
@@ -227,7 +234,7 @@ class ConfigurationChanges final : public Check {
         changed.log_index == before->index ||
         (changed.log_index == server.recovered && before->index < server.recovered);
     if (same_index && changed.configuration == before->configuration) return;
-    violated({"configuration_changes.not_latest"},
+    violated({kNotLatest},
              fmt::format("{} {} deleted the entries from {} on and went back to {} at {}, but the "
                          "latest configuration left in its log is {} at {}.",
                          kLatest, node::node_name(event.node), server.cut.value,
@@ -243,7 +250,7 @@ class ConfigurationChanges final : public Check {
         entries_.try_emplace(digest, Used{changed.configuration, event.where});
     const Used& other = place->second;
     if (first || other.configuration == changed.configuration) return;
-    violated({"configuration_changes.not_latest"},
+    violated({kNotLatest},
              fmt::format("{} The entry at {} is the configuration {} on {}, but {} on {}.", kLatest,
                          changed.log_index.value, text_of(changed.configuration),
                          node::node_name(event.node), text_of(other.configuration),
@@ -258,7 +265,7 @@ class ConfigurationChanges final : public Check {
       const auto& [index, in_force] = *std::prev(after);
       if (in_force.configuration == snapshot.used.configuration) continue;
       violated(
-          {"configuration_changes.not_latest"},
+          {kNotLatest},
           fmt::format(
               "{} The snapshot up to {} that {} installed has the configuration {}, but the "
               "log has {} there, committed at {}.",

@@ -42,11 +42,12 @@ class Conformance final : public Check {
     if (const auto* received = std::get_if<evidence::MessageCause>(&event.cause)) {
       sender.push_back({received->src, event.at});
     }
-    violated({breach->rule.id},
-             fmt::format("{} {} ({}) took the step {} in term {}{}: {}.", breach->rule.text,
-                         node::node_name(event.node), text_of(node.state()), event.name,
-                         event.term.value, cause_of(event.cause), breach->detail),
-             {event.where}, std::move(sender));
+    violated(
+        {*breach->rule},
+        fmt::format("{} {} ({}) took the step {} in term {}{}: {}.", breach->rule->with_source(),
+                    node::node_name(event.node), text_of(node.state()), event.name,
+                    event.term.value, cause_of(event.cause), breach->detail),
+        {event.where}, std::move(sender));
   }
 
   void settle(const replay::Horizon&) override { reliances_.thin_out(run()); }

@@ -19,6 +19,15 @@
 namespace checks {
 namespace {
 
+const Rule kNodeBehind{"convergence.node_behind", Rule::safety, "Section 2",
+                       "in the end every node has applied all committed entries."};
+const Rule kNodesDiffer{"convergence.nodes_differ", Rule::safety, "Section 2",
+                        "in the end all nodes have the same log and state."};
+const Rule kNoFinalLeader{"convergence.no_leader", Rule::timing, "Section 2",
+                          "the nodes elect a leader after the faults have ended."};
+const Rule kTimedOut{"convergence.timed_out", Rule::timing, "Section 2",
+                     "the nodes agree in time after the faults have ended."};
+
 constexpr const char* kConvergenceRule =
     "Convergence (section 5.3): the leader retries AppendEntries indefinitely until all followers "
     "eventually store all log entries.";
@@ -107,7 +116,7 @@ class Convergence final : public Check {
           "{} But the election timeouts of the nodes hardly differ, so votes can split for ever.",
           message));
     }
-    report({.broken = {leaderless.holds() ? "convergence.no_leader" : "convergence.timed_out"},
+    report({.broken = {leaderless.holds() ? kNoFinalLeader : kTimedOut},
             .account = std::move(message),
             .lines = std::move(lines),
             .seen = end,
@@ -146,7 +155,7 @@ class Convergence final : public Check {
                      const evidence::Converged& converged) {
     if (server.stopped->applied_index < required || server.applied() < required) {
       violated(
-          {"convergence.node_behind"},
+          {kNodeBehind},
           fmt::format("{} {} stopped after applying entry {}, but entry {} was committed (the "
                       "probe is entry {}).",
                       kConvergenceRule, node::node_name(node), server.stopped->applied_index.value,
@@ -158,7 +167,7 @@ class Convergence final : public Check {
     if (!server.digests.has(index)) return;  // a later snapshot covers the entry
     const std::uint64_t digest = server.digests.at(index);
     if (digest != converged.digest) {
-      violated({"convergence.nodes_differ"},
+      violated({kNodesDiffer},
                fmt::format("{} {} logged the digest {} for its entries up to {}, but all nodes had "
                            "reported {} to the orchestrator.",
                            kConvergenceRule, node::node_name(node), node::digest_text(digest),
@@ -182,7 +191,7 @@ class Convergence final : public Check {
           other.stopped->state_digest == server.stopped->state_digest) {
         continue;
       }
-      violated({"convergence.nodes_differ"},
+      violated({kNodesDiffer},
                fmt::format("{} {} and {} both stopped after entry {}, but with different {}.",
                            kConvergenceRule, node::node_name(place->second), node::node_name(node),
                            place->first.value,

@@ -20,6 +20,11 @@
 namespace checks {
 namespace {
 
+const Rule kWrongEntry{"digests_recomputed.wrong_entry", Rule::safety, "Section 2",
+                       "an applied entry's digest matches its command."};
+const Rule kWrongState{"digests_recomputed.wrong_state", Rule::safety, "Section 2",
+                       "a node's state is the result of executing its log."};
+
 constexpr const char* kLog =
     "Replicated log (section 2): the state machines process the commands that the consensus module "
     "received from clients, each as it was sent.";
@@ -187,7 +192,7 @@ class DigestsRecomputed final : public Check {
       detail = evidence::request_name(entry.client, entry.request);
       lines.push_back(entry.sent->invoked);
     }
-    violated({"digests_recomputed.wrong_entry"},
+    violated({kWrongEntry},
              fmt::format(
                  "{} {} applied {} at index {} with digest {}, but this is not the digest of {}.",
                  kLog, evidence::name_of_node(entry.node), detail, index.value,
@@ -224,7 +229,7 @@ class DigestsRecomputed final : public Check {
     const replay::CommittedSequence::Entry& entry = run().committed().at(index);
     const evidence::Effect effect = replayed.state.apply(index, link.request->command, link.since);
     if (effect == entry.effect) return;
-    violated({"digests_recomputed.wrong_state"},
+    violated({kWrongState},
              fmt::format("{} {} applied {} at index {} {}, but executing the log applies it {}.",
                          kState, evidence::name_of_node(entry.node),
                          evidence::request_name(entry.client, entry.request), index.value,
@@ -249,7 +254,7 @@ class DigestsRecomputed final : public Check {
   void compare(const Logged& logged, raft::Index index, std::uint64_t digest) {
     if (logged.digest == digest) return;
     violated(
-        {"digests_recomputed.wrong_state"},
+        {kWrongState},
         fmt::format("{} {} logged the digest {} for its state after entry {}, but executing the "
                     "clients' commands gives {}.",
                     kState, node::node_name(logged.node), node::digest_text(logged.digest),

@@ -19,6 +19,11 @@
 namespace checks {
 namespace {
 
+const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safety, "Figure 2",
+                           "a term and a vote are durable before they are used."};
+const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Section 5.2",
+                         "a leader has a quorum of votes."};
+
 constexpr const char* kOneLeader =
     "Election Safety (Figure 3, section 5.2): at most one leader can be elected in a given term.";
 constexpr const char* kOneVote =
@@ -41,7 +46,7 @@ class ElectionSafety final : public Check {
     const replay::NodeHardState& hard_state = run().node(event.node).hard_state;
     if (!hard_state.problem()) return;
     violated(
-        {"election_safety.vote_not_durable"},
+        {kVoteNotDurable},
         fmt::format("{} {} {}.", kDurableVote, node::node_name(event.node), *hard_state.problem()),
         {event.where, hard_state.durable_before()});
   }
@@ -122,7 +127,7 @@ class ElectionSafety final : public Check {
 
   void check_term(Server& server, const evidence::NodeEvent& event) {
     if (event.term < server.term) {
-      violated({"election_safety.term_fell"},
+      violated({kTermFell},
                fmt::format("{} {} went from term {} back to term {}.", kTerms,
                            node::node_name(event.node), server.term.value, event.term.value),
                {event.where, server.term_at});
@@ -139,7 +144,7 @@ class ElectionSafety final : public Check {
     if (unexplained && place->second.node == event.node) return;
     if (!first) {
       const Leader& other = place->second;
-      violated({"election_safety.two_leaders"},
+      violated({kTwoLeaders},
                fmt::format("{} In term {} both {} (incarnation {}) and {} (incarnation {}) became "
                            "leader.",
                            kOneLeader, event.term.value, node::node_name(other.node),
@@ -158,7 +163,7 @@ class ElectionSafety final : public Check {
     }
     if (!used || evidence::is_quorum(used->configuration, changed.votes)) return;
     violated(
-        {"election_safety.no_quorum"},
+        {kNoVoteQuorum},
         fmt::format("{} {} became leader of term {} by the votes of {}, which are no quorum of "
                     "{}.",
                     kMajority, node::node_name(event.node), event.term.value,
@@ -176,7 +181,7 @@ class ElectionSafety final : public Check {
     if (const std::uint32_t disk = new_disks_[event.node]; earlier->incarnation < disk)
       earlier = &standing(later_votes_.try_emplace({event.term, event.node, disk}, vote), vote);
     if (earlier->candidate == candidate) return;
-    violated({"election_safety.two_votes"},
+    violated({kTwoVotes},
              fmt::format("{} In term {}, {} voted for {} (incarnation {}) and for {} "
                          "(incarnation {}).",
                          kOneVote, event.term.value, node::node_name(event.node),
@@ -211,7 +216,7 @@ class ElectionSafety final : public Check {
                 : fmt::format("voted for {}", vote == votes_.end()
                                                   ? "nobody"
                                                   : evidence::name_of_node(vote->second.candidate));
-    violated({granted ? "election_safety.vote_not_durable" : "election_safety.no_quorum"},
+    violated({granted ? kVoteNotDurable : kNoVoteQuorum},
              fmt::format("{} {} became leader of term {} counting a vote of {}, which {}.",
                          granted ? kDurableVote : kMajority, node::node_name(leader.node),
                          counted.term.value, node::node_name(counted.voter), instead),

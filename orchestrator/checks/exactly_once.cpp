@@ -23,6 +23,19 @@
 namespace checks {
 namespace {
 
+const Rule kAppliedTwice{"exactly_once.applied_twice", Rule::safety, "Section 8",
+                         "an operation takes effect at most once."};
+const Rule kWrongResult{"exactly_once.wrong_result", Rule::safety, "Section 8",
+                        "a response is the result of executing the log."};
+const Rule kAppliedLate{"exactly_once.applied_late", Rule::safety, "Section 8",
+                        "no operation takes effect after its successor, or its session's expiry."};
+const Rule kSkipped{"exactly_once.skipped", Rule::safety, "Section 8",
+                    "a node skips no operation that it must execute."};
+const Rule kFailedButApplied{"exactly_once.failed_but_applied", Rule::safety, "Section 8",
+                             "an operation that has failed for certain has no effect."};
+const Rule kNeverInvoked{"exactly_once.never_invoked", Rule::safety, "Section 8",
+                         "a node applies only operations that a client invoked."};
+
 constexpr const char* kExactlyOnceRule =
     "Exactly once (section 8): each operation executes exactly once, at some point between its "
     "invocation and its response.";
@@ -147,7 +160,7 @@ class ExactlyOnce final : public Check {
     const auto repeated = values_.repeated(operation.key, operation.value);
     if (!repeated) return;
     violated(
-        {"exactly_once.applied_twice"},
+        {kAppliedTwice},
         fmt::format("{} {} read {} from {}. This contains {} twice, but it was written once.",
                     kExactlyOnceRule, evidence::request_name(operation.client, operation.request),
                     evidence::in_quotes(operation.value), operation.key,
@@ -182,7 +195,7 @@ class ExactlyOnce final : public Check {
     const replay::ValueDigest expected = model_.value_at(read.request->sent->command.key, index);
     if (expected == read.request->answer->value) return;
     violated(
-        {"exactly_once.wrong_result"},
+        {kWrongResult},
         fmt::format(
             "{} {} (get of {}) returned {} from the state after entry {}. Executing the log "
             "up to there gives another value of {}.",
@@ -217,7 +230,7 @@ class ExactlyOnce final : public Check {
     ++commands_;
     ++(entry.effect == evidence::Effect::expired ? expired_ : repeats_);
     if (entry.effect != evidence::Effect::effective) return;
-    violated({"exactly_once.applied_late"},
+    violated({kAppliedLate},
              fmt::format("{} {} took effect at index {} on {}, long after its client had got the "
                          "answer or sent a later request.",
                          kExactlyOnceRule, evidence::request_name(entry.client, entry.request),
@@ -249,13 +262,13 @@ class ExactlyOnce final : public Check {
     const std::string name = evidence::request_name(entry.client, entry.request);
     const raft::Index index = replayed_.next();
     if (entry.effect == evidence::Effect::expired) {
-      violated({"exactly_once.skipped"},
+      violated({kSkipped},
                fmt::format("{} {} refused {} at index {} as expired, but the client's session "
                            "can't have been forgotten.",
                            kExactlyOnceRule, evidence::name_of_node(entry.node), name, index.value),
                {entry.where, request.sent->invoked});
     } else if (entry.effect != evidence::Effect::effective) {
-      violated({"exactly_once.skipped"},
+      violated({kSkipped},
                fmt::format("{} {} skipped {} at index {} as already executed, but {}.",
                            kExactlyOnceRule, evidence::name_of_node(entry.node), name, index.value,
                            effect == evidence::Effect::effective
@@ -263,20 +276,20 @@ class ExactlyOnce final : public Check {
                                : "for the wrong reason (duplicate, stale or expired)"),
                {entry.where, request.sent->invoked});
     } else if (request.effective != raft::Index{}) {
-      violated({"exactly_once.applied_twice"},
+      violated({kAppliedTwice},
                fmt::format("{} {} took effect at index {} and again at index {} on {}.",
                            kExactlyOnceRule, name, request.effective.value, index.value,
                            evidence::name_of_node(entry.node)),
                {entry.where, line_of(request.effective)});
     } else if (effect == evidence::Effect::expired) {
       violated(
-          {"exactly_once.applied_late"},
+          {kAppliedLate},
           fmt::format("{} {} took effect at index {} on {}, although its session may have been "
                       "forgotten since the client sent it.",
                       kExactlyOnceRule, name, index.value, evidence::name_of_node(entry.node)),
           {entry.where, request.sent->invoked});
     } else {
-      violated({"exactly_once.applied_late"},
+      violated({kAppliedLate},
                fmt::format("{} {} took effect at index {} on {}, after a later request of the same "
                            "client.",
                            kExactlyOnceRule, name, index.value, evidence::name_of_node(entry.node)),
@@ -293,7 +306,7 @@ class ExactlyOnce final : public Check {
         request.answer->value == request.expected->value &&
         (op != node::OpKind::cas || request.answer->swapped == request.expected->swapped);
     if (same) return;
-    violated({"exactly_once.wrong_result"},
+    violated({kWrongResult},
              fmt::format("{} {} ({} of {}) took effect at index {} and returned {}. Executing the "
                          "log up to there gives {}.",
                          kExactlyOnceRule, evidence::request_name(client, number),
@@ -309,7 +322,7 @@ class ExactlyOnce final : public Check {
 
   void check_failed(const std::string& client, std::uint64_t number, const Request& request) {
     if (request.failed.line == 0 || request.effective == raft::Index{}) return;
-    violated({"exactly_once.failed_but_applied"},
+    violated({kFailedButApplied},
              fmt::format("{} The client learned that {} failed, but it took effect at index {}.",
                          kExactlyOnceRule, evidence::request_name(client, number),
                          request.effective.value),
@@ -318,7 +331,7 @@ class ExactlyOnce final : public Check {
 
   void not_invoked(const replay::CommittedSequence::Entry& entry) {
     violated(
-        {"exactly_once.never_invoked"},
+        {kNeverInvoked},
         fmt::format("{} {} applied {} at index {}, but no client invoked it.", kExactlyOnceRule,
                     evidence::name_of_node(entry.node),
                     evidence::request_name(entry.client, entry.request), replayed_.next().value),
@@ -338,7 +351,7 @@ class ExactlyOnce final : public Check {
     });
     if (lost.empty()) return;
     const auto& [name, where] = lost.begin()->second;
-    violated({"exactly_once.skipped"},
+    violated({kSkipped},
              fmt::format("{} {} was acknowledged but never took effect.", kExactlyOnceRule, name),
              {where});
   }

@@ -12,10 +12,10 @@
 namespace checks {
 namespace {
 
-BrokenRule rule_of(const evidence::Expectation& unmet) {
+Offence rule_of(const evidence::Expectation& unmet) {
   if (unmet.text == node::kClerksWork)
-    return {"expectations.clerks_failed", node::identity_of_crash(unmet.observed, 1, 0)};
-  return {"expectations.unmet", node::without_values(unmet.text)};
+    return {kClerksFailed, node::identity_of_crash(unmet.observed, 1, 0)};
+  return {kUnmet, node::without_values(unmet.text)};
 }
 
 class Expectations final : public Check {

@@ -22,7 +22,7 @@ void ForeignTrace::judge_election(const TracedState& before, const TracedState& 
   constexpr const char* kCheck = "election_safety";
   if (now.term < before.term) {
     violated(
-        kCheck, "election_safety.term_fell",
+        kTermFell,
         fmt::format("was in term {} before, but currentTerm increases monotonically (Figure 2)",
                     before.term),
         now, before);
@@ -30,7 +30,7 @@ void ForeignTrace::judge_election(const TracedState& before, const TracedState& 
   if (now.term == before.term && !before.voted_for.value_or("").empty() &&
       now.voted_for != before.voted_for) {
     violated(
-        kCheck, "election_safety.two_votes",
+        kTwoVotes,
         fmt::format("takes back its vote for {}, but a server has one vote in a term (section 5.2)",
                     *before.voted_for),
         now, before);
@@ -40,7 +40,7 @@ void ForeignTrace::judge_election(const TracedState& before, const TracedState& 
   const TracedState& first = leaders_.try_emplace(now.term, now).first->second;
   judged_[kCheck] = leaders_.size();
   if (first.node != now.node) {
-    violated(kCheck, "election_safety.two_leaders",
+    violated(kTwoLeaders,
              fmt::format("leads, and so does node {}, but at most one leader can be elected in a "
                          "given term (Figure 3)",
                          first.node),
@@ -56,20 +56,20 @@ void ForeignTrace::judge_commit(const TracedState& before, const TracedState& no
   if (now.leads && !before.leads)
     inherited_[now.term] = std::min(before.last_index.value_or(0), now.last_index.value_or(0));
   if (index < before.commit_index) {
-    violated(kCheck, "commit_safety.commit_fell",
+    violated(kCommitFell,
              fmt::format("lowers its commit index from {} to {} (Figure 2)", *before.commit_index,
                          index),
              now, before);
   }
   if (now.last_index && index > *now.last_index) {
     violated(
-        kCheck, "commit_safety.beyond_log",
+        kBeyondLog,
         fmt::format("commits entry {}, but its log ends at {} (Figure 2)", index, *now.last_index),
         now, before);
   }
   if (advances && before.leads && now.leads && now.term == before.term &&
       index <= inherited_[now.term]) {
-    violated(kCheck, "commit_safety.old_term",
+    violated(kOldTermCommit,
              fmt::format("commits entry {} of an earlier term by counting its replicas (section "
                          "5.4.2, Figure 8)",
                          index),
@@ -89,18 +89,19 @@ void ForeignTrace::judge_completeness() {
       if (earlier->second.commit_index > highest.commit_index) highest = earlier->second;
     if (leader.last_index >= highest.commit_index) continue;
     violated(
-        kCheck, "leader_completeness.missing_entry",
+        kMissingEntry,
         fmt::format("leads without entry {}, which node {} had committed in term {} (Figure 3)",
                     *highest.commit_index, highest.node, highest.term),
         leader, highest);
   }
 }
 
-void ForeignTrace::violated(const char* check, const char* rule, const std::string& text,
-                            const TracedState& now, const TracedState& other) {
-  violations_.try_emplace(
-      check, Violation{rule, fmt::format("Line {}: in term {}, node {} {}. Compare line {}.",
-                                         now.line, now.term, now.node, text, other.line)});
+void ForeignTrace::violated(const Rule& rule, const std::string& text, const TracedState& now,
+                            const TracedState& other) {
+  violations_.try_emplace(std::string(rule.check()),
+                          Violation{std::string(rule.id),
+                                    fmt::format("Line {}: in term {}, node {} {}. Compare line {}.",
+                                                now.line, now.term, now.node, text, other.line)});
 }
 
 Result ForeignTrace::finish(const std::string& doubt) {

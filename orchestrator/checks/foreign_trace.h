@@ -8,6 +8,7 @@
 #include <set>
 
 #include "orchestrator/checks/judge.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 
 namespace checks {
 
@@ -40,8 +41,8 @@ class ForeignTrace {
   void judge_election(const TracedState& before, const TracedState& now);
   void judge_commit(const TracedState& before, const TracedState& now);
   void judge_completeness();
-  void violated(const char* check, const char* rule, const std::string& text,
-                const TracedState& now, const TracedState& other);
+  void violated(const Rule& rule, const std::string& text, const TracedState& now,
+                const TracedState& other);
 
   std::set<std::string> nodes_;
   std::map<std::string, TracedState> latest_;         // by node

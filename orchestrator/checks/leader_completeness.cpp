@@ -207,7 +207,7 @@ class LeaderCompleteness final : public Check {
     const std::string there =
         instead ? fmt::format("has an entry of term {} there", instead->term.value)
                 : fmt::format("has a log that ends at {}", leader.log.last_index().value);
-    violated({"leader_completeness.missing_entry"},
+    violated({kMissingEntry},
              fmt::format("{} Entry {} of term {} was committed in term {} or before, but {}, "
                          "which became leader of term {}, {}.",
                          kLeaderCompletenessRule, index.value, committed.term.value,
@@ -218,7 +218,7 @@ class LeaderCompleteness final : public Check {
 
   void two_logs_committed(const evidence::NodeEvent& event, raft::Index index) {
     const Committed& other = committed_.at(index);
-    violated({"leader_completeness.missing_entry"},
+    violated({kMissingEntry},
              fmt::format(
                  "{} Two logs are committed up to {}, and they differ: {} logged one in term {}, "
                  "and {} the other in term {}. So the leader of the later term lacked a "

@@ -13,7 +13,6 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/checks.h"
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/weaker_registers.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/linearizability/check.h"
@@ -24,6 +23,11 @@
 
 namespace checks {
 namespace {
+
+const Rule kNotLinearizable{"linearizable.no_order", Rule::safety, "Section 8",
+                            "some order of the operations on a register explains their responses."};
+const Rule kWrongLogOrder{"linearizable.log_order", Rule::safety, "Section 8",
+                          "the order of the log explains the responses."};
 
 using linearizability::HistoryResult;
 using linearizability::KeyResult;
@@ -440,11 +444,11 @@ class Linearizable final : public Check {
   }
 
   // The last answer comes first: without it the other operations are linearizable.
-  void report_order(std::string_view rule, const std::string& account,
+  void report_order(const Rule& rule, const std::string& account,
                     const std::vector<OpIndex>& operations) {
     if (is_cut()) ask_for_whole_run();
     Violation violation{
-        .broken = {std::string(rule)},
+        .broken = {rule},
         .account = fmt::format("{} {}.\n\n{}", kLinearizableRule, account,
                                linearizability::draw(history_, operations, kPictureColumns)),
         .seen = run().now(),
@@ -470,14 +474,14 @@ class Linearizable final : public Check {
   }
 
   void not_linearizable(const KeyResult& key) {
-    report_order(rules::kNotLinearizable,
+    report_order(kNotLinearizable,
                  fmt::format("The operations on {} violate this: {}",
                              evidence::in_quotes(history_.keys[key.key]), key.rule),
                  key.counterexample);
   }
 
   void no_witness(const KeyResult& key) {
-    report_order(rules::kWrongLogOrder,
+    report_order(kWrongLogOrder,
                  fmt::format("The clients' answers for {} are linearizable, but the log has the "
                              "operations in an order that is not: {}",
                              evidence::in_quotes(history_.keys[key.key]), key.log_order_flaw->rule),

@@ -47,6 +47,23 @@
 namespace checks {
 namespace {
 
+const Rule kLeaderStays{"liveness.leader_stays", Rule::timing, "Dissertation, 6.2",
+                        "a leader that no quorum can answer steps down."};
+const Rule kNoElection{"liveness.no_election", Rule::timing, "Figure 2",
+                       "a node that hears from no leader starts an election."};
+const Rule kLeaderResigns{"liveness.leader_resigns", Rule::timing, "Section 5.6",
+                          "a leader stays while a quorum is connected to it."};
+const Rule kSlowRecovery{"liveness.slow_recovery", Rule::timing, "Section 2",
+                         "throughput recovers after the faults have ended."};
+const Rule kLeaderBlocked{"liveness.leader_blocked", Rule::timing, "Figure 2",
+                          "a leader applies an entry that the others have committed."};
+const Rule kNoLeader{"liveness.no_leader", Rule::timing, "Section 5.6",
+                     "a connected quorum elects a leader."};
+const Rule kNoAnswer{"liveness.no_answer", Rule::timing, "Section 2",
+                     "a client gets a response while all nodes are connected."};
+const Rule kNoCommit{"liveness.no_commit", Rule::timing, "Section 2",
+                     "a leader with a connected quorum commits its entries."};
+
 constexpr const char* kTimeoutRule =
     "Followers (Figure 2, section 5.2): if election timeout elapses without receiving "
     "AppendEntries RPC from current leader or granting vote to candidate: convert to candidate; "
@@ -214,7 +231,7 @@ class Liveness final : public Check {
       const raft::Time alone = std::max(server.answered, steady);
       if (!settings_.check_quorum || at - alone < patience + settings_.heartbeat_interval) return;
       judged_ = true;
-      return found({"liveness.leader_stays"}, at, {node},
+      return found({kLeaderStays}, at, {node},
                    fmt::format("{} {} led term {} for {} in which no quorum could answer it.",
                                kCheckQuorumRule, node::node_name(node), server.term.value,
                                seconds(at - alone)),
@@ -226,7 +243,7 @@ class Liveness final : public Check {
     judged_ = true;
     const raft::Time silent = std::max(alone, server.timer_reset);
     if (at - silent < patience) return;
-    found({"liveness.no_election"}, at, {node},
+    found({kNoElection}, at, {node},
           fmt::format("{} {} could hear no leader for {}, but started no election in this time.",
                       kTimeoutRule, node::node_name(node), seconds(at - silent)),
           {server.where});
@@ -249,7 +266,7 @@ class Liveness final : public Check {
         friction_.occurs_between(since, change.at))
       return;
     judged_ = true;
-    found({"liveness.leader_resigns"}, change.at, {role->node},
+    found({kLeaderResigns}, change.at, {role->node},
           fmt::format("{} {} stepped down in term {}, although {} were a quorum, and had been "
                       "connected to it for an election timeout.",
                       kCheckQuorumRule, node::node_name(role->node), role->term.value,
@@ -263,7 +280,7 @@ class Liveness final : public Check {
     if (!slow || friction_.occurs_between(slow->from, slow->to)) return;
     if (!waits_.behind(slow->from, slow->to).empty()) return;
     judged_ = true;
-    found({"liveness.slow_recovery"}, slow->to, {},
+    found({kSlowRecovery}, slow->to, {},
           fmt::format("Availability (section 2): a cluster recovers from its faults. All nodes had "
                       "been connected for {}, under one leader. Then clients waited {} in all, and "
                       "got {} done. Earlier, a write took {:.1f} ms.",
@@ -276,7 +293,7 @@ class Liveness final : public Check {
     const auto block = blocked_.longer_than(patience_);
     if (!block) return;
     judged_ = true;
-    found({"liveness.leader_blocked"}, block->from + patience_, {block->leader},
+    found({kLeaderBlocked}, block->from + patience_, {block->leader},
           fmt::format("Availability (section 2): a cluster works as long as a majority of its "
                       "servers does. For {}, {} went on leading but did not apply entry {}, which "
                       "the others had committed.",
@@ -292,7 +309,7 @@ class Liveness final : public Check {
     without_a_leader.leader_stickiness = false;
     const Nodes quorum = obliged_quorum(*now_, without_a_leader, since);
     if (quorum.empty()) return;
-    found({"liveness.no_leader"}, at, quorum,
+    found({kNoLeader}, at, quorum,
           fmt::format("{} For {}, there was no leader, although {} were connected and a quorum.{}",
                       kSteadyLeaderRule, seconds(at - leaderless_.since()),
                       evidence::names_of_nodes(quorum), leaderless_.why(quorum)),
@@ -312,13 +329,13 @@ class Liveness final : public Check {
       // An earlier fault may have swallowed the request, and not every client sends it again.
       if (quorum.empty() || all_connected_since() > std::min(wait.from, at - patience_)) return;
       return found(
-          {"liveness.no_answer"}, at, quorum,
+          {kNoAnswer}, at, quorum,
           fmt::format("{} For {}, {} got no answer, although all nodes were connected.",
                       kSteadyLeaderRule, time, evidence::request_name(wait.client, wait.request)),
           {wait.where});
     }
     if (std::find(quorum.begin(), quorum.end(), wait.leader) == quorum.end()) return;
-    found({"liveness.no_commit"}, at, quorum,
+    found({kNoCommit}, at, quorum,
           fmt::format("{} For {}, the leader {} had entry {} in its log and did not commit it, "
                       "although {} were connected and a quorum.",
                       kSteadyLeaderRule, time, node::node_name(wait.leader), wait.index.value,
@@ -345,7 +362,7 @@ class Liveness final : public Check {
                                 [&](const Life& life) { return life.from <= at && at <= life.to; });
   }
 
-  void found(BrokenRule rule, raft::Time at, const Nodes& nodes, std::string message,
+  void found(Offence rule, raft::Time at, const Nodes& nodes, std::string message,
              std::vector<evidence::Where> lines) {
     const bool alive = std::all_of(nodes.begin(), nodes.end(),
                                    [&](raft::NodeId node) { return wrote_after(node, at); });

@@ -21,6 +21,13 @@
 namespace checks {
 namespace {
 
+const Rule kBrokenLog{"log_matching.broken_log", Rule::safety, "Section 5.3",
+                      "a log has no gap and no decreasing term, and is what its node has stored."};
+const Rule kLogsDiffer{"log_matching.logs_differ", Rule::safety, "Figure 3",
+                       "logs that share an index and its term are identical up to that entry."};
+const Rule kNotInLog{"log_matching.not_in_log", Rule::safety, "Section 5.3",
+                     "a node uses only entries that its own log has."};
+
 constexpr const char* kLogMatchingRule =
     "Log Matching (Figure 3, section 5.3): if two logs contain an entry with the same index and "
     "term, then the logs are identical in all entries up through the given index.";
@@ -37,7 +44,7 @@ class LogMatching final : public Check {
     std::visit([&](const auto& detail) { on_event(server, event, detail); }, event.detail);
     if (!node.problem() || !server.followed) return;
     server.followed = false;
-    violated({"log_matching.broken_log"},
+    violated({kBrokenLog},
              fmt::format("{} The log of {} breaks this: {}.", kOwnLog, node::node_name(event.node),
                          *node.problem()),
              {event.where, server.changed_at});
@@ -138,7 +145,7 @@ class LogMatching final : public Check {
   void differs(const evidence::NodeEvent& event, const evidence::LogEntry& entry,
                const Seen& other) {
     violated(
-        {"log_matching.logs_differ"},
+        {kLogsDiffer},
         fmt::format("{} At index {}, term {}, the log of {} has digest {}, but that of {} has {}.",
                     kLogMatchingRule, entry.index.value, entry.term.value,
                     node::node_name(event.node), node::digest_text(entry.digest),
@@ -155,14 +162,14 @@ class LogMatching final : public Check {
     has_one_digest(server, event, entry);
     if (!known) return;
     if (!there) {
-      violated({"log_matching.not_in_log"},
+      violated({kNotInLog},
                fmt::format("{} {} {} entry {}, but its log ends at {}.", kOwnLog,
                            node::node_name(event.node), did, entry.index.value,
                            server.log.last_index().value),
                {event.where, server.changed_at});
       return;
     }
-    violated({"log_matching.not_in_log"},
+    violated({kNotInLog},
              fmt::format("{} {} {} entry {} of term {} with digest {}, but its log has an entry of "
                          "term {} with digest {} there.",
                          kOwnLog, node::node_name(event.node), did, entry.index.value,

@@ -17,6 +17,13 @@
 namespace checks {
 namespace {
 
+const Rule kNotLeader{"messages_as_sent.not_leader", Rule::safety, "Figure 2",
+                      "only the leader of a term sends a leader's requests in it."};
+const Rule kFalseCommit{"messages_as_sent.false_commit", Rule::safety, "Figure 2",
+                        "a leader sends only a commit index that it has."};
+const Rule kFalseCandidate{"messages_as_sent.false_candidate", Rule::safety, "Figure 2",
+                           "a vote request has the true log and role of its sender."};
+
 constexpr const char* kLeaderRule =
     "AppendEntries RPC and InstallSnapshot RPC (Figures 2 and 13): invoked by the leader of the "
     "term.";
@@ -148,14 +155,14 @@ class MessagesAsSent final : public Check {
       const std::string name = evidence::name_of_node(leader.node);
       if (!leaders_.contains(leader)) {
         violated(
-            {"messages_as_sent.not_leader"},
+            {kNotLeader},
             fmt::format("{} {} sent {} a leader's request of term {} ({}), but {} did not lead "
                         "this term.",
                         kLeaderRule, name, node::node_name(sent.first.by), leader.term.value,
                         text_of(sent.first, name), name),
             {sent.first.where}, {{leader.node, sent.first.at}});
       } else if (const raft::Index had = commit_index_by(leader); sent.commit > had) {
-        violated({"messages_as_sent.false_commit"},
+        violated({kFalseCommit},
                  fmt::format("{} In term {}, {} sent {} the commit index {} ({}), but its own was "
                              "{}.",
                              kCommit, leader.term.value, name, node::node_name(sent.highest.by),
@@ -170,7 +177,7 @@ class MessagesAsSent final : public Check {
       if (candidacies_.contains(asked)) continue;
       const std::string name = evidence::name_of_node(asked.candidate.node);
       violated(
-          {"messages_as_sent.false_candidate"},
+          {kFalseCandidate},
           fmt::format("{} {} asked {} for its {} ({}), with a log that ends at entry {} of term "
                       "{}. But {} was no {} with this log in term {}.",
                       kCandidate, name, node::node_name(received.by),

@@ -13,6 +13,9 @@
 namespace checks {
 namespace {
 
+const Rule kWentBack{"monotonic_sessions.went_back", Rule::safety, "Section 8",
+                     "a client's operations take effect in their order."};
+
 constexpr const char* kMonotonicRule =
     "Sessions (section 8; Terry et al., 1994): a client reads its own writes, and what it reads or "
     "writes comes after all that it has read or written before.";
@@ -28,7 +31,7 @@ class MonotonicSessions final : public Check {
     // Two reads that bypass the log may see the same state, and so have the same index.
     if (last.request != 0 && (reads ? index < last.index : index <= last.index)) {
       violated(
-          {"monotonic_sessions.went_back"},
+          {kWentBack},
           fmt::format("{} {} ({} of {}) got index {} from {}, although the client's earlier "
                       "operation {} had got index {}.",
                       kMonotonicRule, evidence::request_name(operation.client, operation.request),
@@ -38,7 +41,7 @@ class MonotonicSessions final : public Check {
           {operation.where, last.where});
     }
     if (operation.request <= last.request) {
-      violated({"monotonic_sessions.went_back"},
+      violated({kWentBack},
                fmt::format("{} {} was acknowledged after the later operation {}.", kMonotonicRule,
                            evidence::request_name(operation.client, operation.request),
                            evidence::request_name(operation.client, last.request)),

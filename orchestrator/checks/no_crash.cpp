@@ -16,6 +16,9 @@
 namespace checks {
 namespace {
 
+const Rule kHung{"no_crash.hung", Rule::timing, "Robustness", "a node stops when it is asked to.",
+                 by::kWipe | by::kDiskFault};
+
 class NoCrash final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
@@ -61,19 +64,18 @@ class NoCrash final : public Check {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
       return;
     }
-    Violation violation{
-        .broken = {"no_crash.crashed",
-                   node::identity_of_crash(exited.reason, exited.exit_code, exited.signal)},
-        .account =
-            fmt::format("No crash: {} ended {} with {}.", name,
-                        exited.expected ? "while it was being stopped," : "unexpectedly,", how),
-        .lines = {event.where},
-        .seen = event.at,
-        .nodes = {{exited.node, event.at}},
-        .stopped_by = exited.disk,
-        .server_said = exited.reason};
+    Violation violation{.broken = {kCrashed, node::identity_of_crash(
+                                                 exited.reason, exited.exit_code, exited.signal)},
+                        .account = fmt::format(
+                            "No crash: {} ended {} with {}.", name,
+                            exited.expected ? "while it was being stopped," : "unexpectedly,", how),
+                        .lines = {event.where},
+                        .seen = event.at,
+                        .nodes = {{exited.node, event.at}},
+                        .stopped_by = exited.disk,
+                        .server_said = exited.reason};
     if (exited.hung) {
-      violation.broken = {"no_crash.hung"};
+      violation.broken = {kHung};
       violation.account =
           fmt::format("No crash: {} did not stop when asked to, and was killed.", name);
     }

@@ -12,6 +12,9 @@
 namespace checks {
 namespace {
 
+const Rule kImpossibleMessage{"no_impossible_message.refused", Rule::safety, "Figure 2",
+                              "no node gets a message that no correct node sends."};
+
 class NoImpossibleMessage final : public Check {
  public:
   void on_node(const evidence::NodeEvent& event) override {
@@ -24,7 +27,7 @@ class NoImpossibleMessage final : public Check {
     ++refused_;
     const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
     if (received == nullptr) {
-      return violated({"no_impossible_message.refused"},
+      return violated({kImpossibleMessage},
                       fmt::format("No impossible message: {} refused a message that no correct "
                                   "node sends: {}.",
                                   node::node_name(event.node), refused->reason),
@@ -35,7 +38,7 @@ class NoImpossibleMessage final : public Check {
       return;
     }
     const std::string sender = evidence::name_of_node(received->src);
-    violated({"no_impossible_message.refused"},
+    violated({kImpossibleMessage},
              fmt::format("No impossible message: {} sent a message that no correct node sends, and "
                          "{} refused it: {}. It was {}.",
                          sender, node::node_name(event.node), refused->reason, describe(*received)),

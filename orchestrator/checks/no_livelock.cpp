@@ -10,12 +10,15 @@
 namespace checks {
 namespace {
 
+const Rule kEndlessRequests{"no_livelock.endless_requests", Rule::resource, "Robustness",
+                            "a program does not repeat a request endlessly."};
+
 class NoLivelock final : public Check {
  public:
   void on_node(const evidence::NodeEvent& event) override {
     const auto* printed = std::get_if<evidence::Printed>(&event.detail);
     if (printed == nullptr || !printed->text.starts_with(node::kLivelock)) return;
-    violated({"no_livelock.endless_requests"},
+    violated({kEndlessRequests},
              fmt::format("Livelock: {}", printed->text.substr(node::kLivelock.size())),
              {event.where});
   }

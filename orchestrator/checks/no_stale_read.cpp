@@ -15,6 +15,9 @@
 namespace checks {
 namespace {
 
+const Rule kOldState{"no_stale_read.old_state", Rule::safety, "Section 8",
+                     "an operation sees every one that was acknowledged before it began."};
+
 constexpr const char* kReads =
     "Read-only operations (section 8): reads must not return stale data, so a read sees all "
     "operations that were acknowledged before it was invoked.";
@@ -49,7 +52,7 @@ class NoStaleRead final : public Check {
     if (read) ++reads_;
     if (in_order) return;
     const std::string name = evidence::request_name(operation.client, operation.request);
-    violated({"no_stale_read.old_state"},
+    violated({kOldState},
              fmt::format("{} {} was answered by {} {} {}, but {} at index {} had been acknowledged "
                          "before {} was invoked.",
                          read ? kReads : kMutations, name, evidence::name_of_node(operation.node),

@@ -9,6 +9,7 @@
 
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/checks/policy/causes.h"
+#include "raft/assert.h"
 
 namespace checks {
 namespace {
@@ -23,7 +24,7 @@ struct Cases {
 
   bool fails() const { return !excuse; }
   bool is_doubtful() const { return excuse && !excuse->is_documented(); }
-  bool has_statement() const { return tally != nullptr && !tally->rule.statement.empty(); }
+  bool has_statement() const { return tally != nullptr && !tally->metric.title.empty(); }
 };
 
 // By the severity of their rule, and then by time. Those that are not counted follow in their
@@ -33,7 +34,7 @@ std::vector<std::pair<const Violation*, const Tally*>> in_order_of_severity(
   std::vector<std::pair<const Violation*, const Tally*>> all;
   for (const Violation& violation : findings.violations) {
     const auto tally = std::ranges::find(findings.tallies, violation.counted,
-                                         [](const Tally& one) { return one.rule.counted; });
+                                         [](const Tally& one) { return one.metric.counted; });
     all.emplace_back(&violation, tally == findings.tallies.end() ? nullptr : &*tally);
   }
   std::ranges::stable_sort(all, {}, [&findings](const auto& one) {
@@ -46,11 +47,12 @@ std::vector<std::pair<const Violation*, const Tally*>> in_order_of_severity(
 
 void note_excuse(std::vector<Excused>& all, const Violation& violation, const Excuse& excuse) {
   auto same = std::ranges::find_if(all, [&](const Excused& one) {
-    return one.rule == violation.broken.rule && one.excuse == excuse.id && one.line == excuse.where;
+    return one.rule == violation.broken.rule->id && one.excuse == excuse.id &&
+           one.line == excuse.where;
   });
   if (same == all.end()) {
-    same = all.insert(same,
-                      {violation.broken.rule, std::string(excuse.id), excuse.fault, excuse.where});
+    same = all.insert(same, {std::string(violation.broken.rule->id), std::string(excuse.id),
+                             excuse.fault, excuse.where});
   }
   ++same->count;
 }
@@ -66,7 +68,7 @@ std::vector<Cases> sort_into_cases(const Findings& findings, const Policy& polic
     if (excuse) note_excuse(excused, *violation, *excuse);
     const std::string_view reason = !excuse ? "" : excuse->is_loss ? "loss" : excuse->id;
     const auto [place, is_new] = places.try_emplace(
-        {tally, violation->broken.rule, violation->broken.detail, reason}, all.size());
+        {tally, violation->broken.rule->id, violation->broken.detail, reason}, all.size());
     if (is_new) all.push_back({tally, std::move(excuse), {}});
     all[place->second].violations.push_back(violation);
   }
@@ -74,6 +76,7 @@ std::vector<Cases> sort_into_cases(const Findings& findings, const Policy& polic
 }
 
 Amount amount_of(const Cases& cases, const replay::Incidents& incidents) {
+  RAFT_ASSERT(cases.tally != nullptr && !cases.violations.empty());
   const Tally& tally = *cases.tally;
   const std::string first = incidents.clock(cases.violations.front()->subject_at);
   const std::string last = incidents.clock(cases.violations.back()->subject_at);
@@ -81,7 +84,7 @@ Amount amount_of(const Cases& cases, const replay::Incidents& incidents) {
       first == last ? "at " + first : fmt::format("between {} and {}", first, last);
   if (cases.excuse && cases.excuse->is_documented() && !cases.excuse->fault.empty())
     detail += ", after " + cases.excuse->fault;
-  return {std::string(tally.rule.counted), cases.violations.size(), tally.of, std::move(detail)};
+  return {std::string(tally.metric.counted), cases.violations.size(), tally.of, std::move(detail)};
 }
 
 std::vector<Amount> documented_amounts(const Findings& findings, const std::vector<Cases>& all,
@@ -90,8 +93,8 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
   for (const Tally& tally : findings.tallies) {
     const bool is_unbroken = std::ranges::count(all, &tally, &Cases::tally) == 0;
     if (is_unbroken && tally.shows_zero && tally.of > 0 &&
-        may_be_documented(tally.rule.id, incidents.promises())) {
-      amounts.push_back({std::string(tally.rule.counted), 0, tally.of});
+        may_be_documented(*tally.metric.rule, incidents.promises())) {
+      amounts.push_back({std::string(tally.metric.counted), 0, tally.of});
     }
     for (const Cases& cases : all) {
       if (cases.tally == &tally && cases.excuse && cases.excuse->is_documented())
@@ -105,8 +108,11 @@ std::vector<Amount> documented_amounts(const Findings& findings, const std::vect
 std::string message_of(const Cases& cases, const replay::Incidents& incidents) {
   const Violation& first = *cases.violations.front();
   if (!cases.has_statement()) return first.account;
-  std::string text = fmt::format("{} {}. {}.", cases.tally->rule.statement,
-                                 text_of(amount_of(cases, incidents)), first.account);
+  const Metric& metric = cases.tally->metric;
+  std::string text =
+      fmt::format("{}: {} {}. {}.", metric.title,
+                  metric.special_case.empty() ? metric.rule->statement : metric.special_case,
+                  text_of(amount_of(cases, incidents)), first.account);
   text += text_of_faults("Faults at that time", first, incidents);
   if (cases.violations.size() > 1)
     text += fmt::format(" The last case: {}.", cases.violations.back()->account);
@@ -133,7 +139,8 @@ void describe_failure(CheckResult& result, const std::vector<Cases>& all,
   result.involved = first.nodes;
   for (const Cases& cases : all) {
     if (!cases.fails()) continue;
-    const BrokenRule& broken = cases.violations.front()->broken;
+    const Offence& offence = cases.violations.front()->broken;
+    const BrokenRule broken{std::string(offence.rule->id), offence.detail};
     if (std::ranges::count(result.broken, broken) == 0) result.broken.push_back(broken);
     if (&cases == &gravest) continue;
     result.message += !cases.has_statement()
@@ -167,6 +174,8 @@ CheckResult rule_on(std::string check, const Findings& findings, const replay::R
     result.verdict = Verdict::unknown;
     result.message = findings.unknown.empty() ? "saw nothing to judge" : findings.unknown;
   }
+  RAFT_ASSERT((result.verdict == Verdict::fail) == !result.broken.empty());
+  RAFT_ASSERT(result.verdict != Verdict::pass || !result.saw.empty());
   return result;
 }
 

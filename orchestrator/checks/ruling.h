@@ -6,7 +6,7 @@
 #include <string>
 
 #include "orchestrator/checks/policy/policy.h"
-#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/policy/violation.h"
 
 namespace checks {
 

@@ -20,6 +20,19 @@
 namespace checks {
 namespace {
 
+const Rule kCommitUndone{"state_machine_safety.commit_undone", Rule::safety, "Figure 2",
+                         "a node never lowers its commit index or drops a committed entry."};
+const Rule kOutOfTurn{"state_machine_safety.out_of_order", Rule::safety, "Figure 2",
+                      "a node applies each entry once, in order, and reports how far it is."};
+const Rule kBadRestore{"state_machine_safety.bad_restore", Rule::safety, "Figure 13",
+                       "a node restores its state from its snapshot."};
+const Rule kBadRead{"state_machine_safety.bad_read", Rule::safety, "Section 8",
+                    "a node serves a read from the state that it has applied."};
+const Rule kEntriesDiffer{"state_machine_safety.entries_differ", Rule::safety, "Figure 3",
+                          "all nodes apply the same entry at an index."};
+const Rule kStatesDiffer{"state_machine_safety.states_differ", Rule::safety, "Section 2",
+                         "nodes have the same state after the same entries."};
+
 constexpr const char* kStateMachineRule =
     "State Machine Safety (Figure 3, section 5.4.3): if a server has applied a log entry at a "
     "given index, no other server will ever apply a different log entry for the same index.";
@@ -86,7 +99,7 @@ class StateMachineSafety final : public Check {
                 const evidence::CommitAdvanced& advanced) {
     if (advanced.from_commit_index != server.commit || advanced.commit_index <= server.commit) {
       violated(
-          {"state_machine_safety.commit_undone"},
+          {kCommitUndone},
           fmt::format("{} {} changed its commitIndex from {} to {}, but it was {} before.",
                       kCommitRule, node::node_name(event.node), advanced.from_commit_index.value,
                       advanced.commit_index.value, server.commit.value),
@@ -98,7 +111,7 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::LogTruncated& truncated) {
     if (truncated.first > server.commit) return;
-    violated({"state_machine_safety.commit_undone"},
+    violated({kCommitUndone},
              fmt::format("{} {} deleted entries {} to {}, but had committed all entries up to "
                          "{}.",
                          kCommitRule, node::node_name(event.node), truncated.first.value,
@@ -109,7 +122,7 @@ class StateMachineSafety final : public Check {
                 const evidence::SnapshotTaken& taken) {
     if (taken.last.index > server.applied) {
       violated(
-          {"state_machine_safety.out_of_order"},
+          {kOutOfTurn},
           fmt::format("{} {} took a snapshot of its state after entry {}, but had applied only "
                       "the entries up to {}.",
                       kOrder, node::node_name(event.node), taken.last.index.value,
@@ -121,7 +134,7 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::SnapshotInstalled& installed) {
     if (installed.last.index <= server.commit) {
-      violated({"state_machine_safety.commit_undone"},
+      violated({kCommitUndone},
                fmt::format("{} {} replaced its log by a snapshot up to {}, but had committed all "
                            "entries up to {}.",
                            kCommitRule, node::node_name(event.node), installed.last.index.value,
@@ -142,7 +155,7 @@ class StateMachineSafety final : public Check {
       server.commit = std::max(server.commit, restored.log_index);
       if (is_known) check_same_digest(event, restored);
     } else if (!is_installed) {
-      violated({"state_machine_safety.bad_restore"},
+      violated({kBadRestore},
                fmt::format(
                    "{} {} restored the state of a snapshot up to {} with digest {}, but {}.",
                    kSnapshotRule, node::node_name(event.node), restored.log_index.value,
@@ -164,7 +177,7 @@ class StateMachineSafety final : public Check {
                 const evidence::ReadServed& read) {
     if (read.log_index < read.read_index) {
       violated(
-          {"state_machine_safety.bad_read"},
+          {kBadRead},
           fmt::format("{} {} answered {} from the state after entry {}, but the read index is {}.",
                       kRead, node::node_name(event.node),
                       evidence::request_name(read.client, read.request), read.log_index.value,
@@ -172,7 +185,7 @@ class StateMachineSafety final : public Check {
           {event.where, server.applied_at});
     }
     if (read.log_index == server.applied && read.digest == server.digest) return;
-    violated({"state_machine_safety.bad_read"},
+    violated({kBadRead},
              fmt::format("{} {} answered {} from the state after entry {} with digest {}, but had "
                          "applied the entries up to {}, with digest {}.",
                          kRead, node::node_name(event.node),
@@ -184,7 +197,7 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Applied& applied) {
     if (server.installed) {
-      violated({"state_machine_safety.bad_restore"},
+      violated({kBadRestore},
                fmt::format(
                    "{} {} applied entry {} before it restored the state of the snapshot up to {} "
                    "that had replaced its log.",
@@ -198,7 +211,7 @@ class StateMachineSafety final : public Check {
     }
     if (server.applied > server.commit || server.commit != applied.commit_index) {
       violated(
-          {"state_machine_safety.out_of_order"},
+          {kOutOfTurn},
           fmt::format("{} {} applied the entries up to {} with commitIndex {}, but had advanced "
                       "its commitIndex to {}.",
                       kOrder, node::node_name(event.node), server.applied.value,
@@ -211,7 +224,7 @@ class StateMachineSafety final : public Check {
   void on_event(Server& server, const evidence::NodeEvent& event,
                 const evidence::Stopped& stopped) {
     if (stopped.applied_index != server.applied || stopped.commit_index != server.commit) {
-      violated({"state_machine_safety.out_of_order"},
+      violated({kOutOfTurn},
                fmt::format("{} {} logged at its stop that it had applied the entries up to {} and "
                            "committed those up to {}, but its earlier lines say {} and {}.",
                            kOrder, node::node_name(event.node), stopped.applied_index.value,
@@ -227,7 +240,7 @@ class StateMachineSafety final : public Check {
                    const evidence::AppliedEntry& entry) {
     const raft::Index index = entry.entry.index;
     if (index != server.applied.next()) {
-      violated({"state_machine_safety.out_of_order"},
+      violated({kOutOfTurn},
                fmt::format("{} {} applied entry {} right after entry {} in its incarnation {}.",
                            kOrder, node::node_name(event.node), index.value, server.applied.value,
                            event.incarnation),
@@ -250,7 +263,7 @@ class StateMachineSafety final : public Check {
                                        first->effect,
                                        first->kind};
     violated(
-        {"state_machine_safety.entries_differ"},
+        {kEntriesDiffer},
         fmt::format("{} The first entry that differs is {}: {} applied {}, {} (incarnation "
                     "{}) {}.",
                     kStateMachineRule, entry.entry.index.value, node::node_name(first->node),
@@ -261,7 +274,7 @@ class StateMachineSafety final : public Check {
   void check_same_digest(const evidence::NodeEvent& event, const evidence::Restored& restored) {
     const replay::CommittedSequence::Entry* first = run().committed().find(restored.log_index);
     if (!first || first->digest == restored.digest) return;
-    violated({"state_machine_safety.entries_differ"},
+    violated({kEntriesDiffer},
              fmt::format("{} {} restored a snapshot up to {} of other entries than {} had applied.",
                          kStateMachineRule, node::node_name(event.node), restored.log_index.value,
                          node::node_name(first->node)),
@@ -289,7 +302,7 @@ class StateMachineSafety final : public Check {
     if (!other.compared) ++compared_;
     other.compared = true;
     if (other.digest == state.digest) return;
-    violated({"state_machine_safety.states_differ"},
+    violated({kStatesDiffer},
              fmt::format("{} After entry {}, the state of {} has digest {}, but that of {} "
                          "(incarnation {}) has {}.",
                          kStateRule, state.log_index.value, node::node_name(other.node),

@@ -26,6 +26,15 @@
 namespace checks {
 namespace {
 
+const Rule kSettingIgnored{"within_limits.setting_ignored", Rule::resource, "The scenario",
+                           "a node respects its settings."};
+const Rule kNoSnapshot{"within_limits.no_snapshot", Rule::resource, "Section 7",
+                       "a snapshot limits the growth of the log."};
+const Rule kFewHeartbeats{"within_limits.few_heartbeats", Rule::timing, "Figure 2",
+                          "leaders send heartbeats at their interval."};
+const Rule kTooManyMessages{"within_limits.too_many_messages", Rule::resource, "Section 9.3",
+                            "the nodes send no more requests and replies than they need."};
+
 constexpr const char* kMessages =
     "Traffic (sections 5.1, 5.2, 7): servers send no more RPCs than they need, and answer each "
     "once.";
@@ -82,7 +91,7 @@ class WithinLimits final : public Check {
   Conclusion conclude(const Ending& ending) override {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
     if (const auto breach = settings_.breach())
-      violated({"within_limits.setting_ignored"}, breach->message, breach->lines);
+      violated({kSettingIgnored}, breach->message, breach->lines);
     Conclusion conclusion;
     conclusion.applies = !totals_.empty() && interval_ > raft::Time{};
     if (!conclusion.applies) return conclusion;
@@ -180,7 +189,7 @@ class WithinLimits final : public Check {
                 const evidence::Applied& applied) {
     if (server.snapshot_due) {
       violated(
-          {"within_limits.no_snapshot"},
+          {kNoSnapshot},
           fmt::format("{} {} has applied entry {}, but its last snapshot covers only the entries "
                       "up to {}. It should take a snapshot every {} entries.",
                       kLogRule, node::node_name(event.node), server.applied.value,
@@ -242,7 +251,7 @@ class WithinLimits final : public Check {
     const std::uint64_t owed = settings_.heartbeats_owed();
     if (2 * sent + kAllowance >= owed) return;
     violated(
-        {"within_limits.few_heartbeats"},
+        {kFewHeartbeats},
         fmt::format(
             "Leaders (Figure 2, section 5.2): repeat heartbeats during idle periods to prevent "
             "election timeouts. The leaders sent {}, but their heartbeat_interval needs {}.",
@@ -276,7 +285,7 @@ class WithinLimits final : public Check {
                evidence::Where where) {
     if (sent <= most) return;
     violated(
-        {"within_limits.too_many_messages"},
+        {kTooManyMessages},
         fmt::format(
             "{} The nodes sent {} {} of {}. {}, {}, {}, {}, {} and {} of a snapshot explain "
             "at most {}.",
@@ -292,7 +301,7 @@ class WithinLimits final : public Check {
     sent_ += totals.replies.messages;
     if (totals.replies.messages > totals.requests.delivered) {
       violated(
-          {"within_limits.too_many_messages"},
+          {kTooManyMessages},
           fmt::format("{} The nodes sent {} replies to {}, but only {} requests were delivered.",
                       kMessages, evidence::grouped(totals.replies.messages), type,
                       evidence::grouped(totals.requests.delivered)),

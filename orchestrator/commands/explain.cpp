@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/policy/rule.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/rules.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"
@@ -175,11 +175,12 @@ Articles kind_keys_explained() {
 // A rule is explained under its id, and listed under its check and under "rules".
 Articles rules_explained() {
   Articles articles;
-  for (const RuleRow& row : rule_rows()) {
-    const std::string check = row.id.substr(0, row.id.find('.'));
-    const std::string meaning = report::indented(scenario::plain_text(row.meaning), 6);
-    const std::string entry = fmt::format("  {}\n{}", row.id, meaning);
-    articles.push_back({row.id, fmt::format("a rule of the check {}\n\n{}", check, entry)});
+  for (const checks::Rule* rule : checks::all_rules()) {
+    const std::string check(rule->check());
+    const std::string entry =
+        fmt::format("  {}\n{}", rule->id, report::indented(rule->with_source(), 6));
+    articles.push_back(
+        {std::string(rule->id), fmt::format("a rule of the check {}\n\n{}", check, entry)});
     articles.push_back({check, entry});
     articles.push_back({"rules", entry});
   }

@@ -9,9 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/crash_identity.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/encodings.h"
-#include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/text/printable.h"
 
@@ -20,20 +20,8 @@ namespace {
 
 constexpr std::string_view kPanicLine = "panic:";
 
-std::vector<RuleRow> rows_of_rules_page() {
-  std::vector<RuleRow> rows;
-  std::istringstream lines{std::string(scenario::built_in_rules_page())};
-  for (std::string line; std::getline(lines, line);) {
-    const std::size_t id_end = line.find("` | ");
-    if (!line.starts_with("| `") || id_end == std::string::npos) continue;
-    line.erase(line.find_last_not_of(" |") + 1);
-    rows.push_back({line.substr(3, id_end - 3), line.substr(std::min(id_end + 4, line.size()))});
-  }
-  return rows;
-}
-
 bool has_panic_as_detail(const checks::BrokenRule& broken) {
-  return broken.rule == "no_crash.crashed" || broken.rule == "expectations.clerks_failed";
+  return broken.rule == checks::kCrashed.id || broken.rule == checks::kClerksFailed.id;
 }
 
 bool is_digit_at(std::string_view text, std::size_t at) {
@@ -41,11 +29,6 @@ bool is_digit_at(std::string_view text, std::size_t at) {
 }
 
 }  // namespace
-
-const std::vector<RuleRow>& rule_rows() {
-  static const std::vector<RuleRow> rows = rows_of_rules_page();
-  return rows;
-}
 
 BrokenRules rules_broken_in(const checks::Result& result, std::string_view first_check) {
   BrokenRules all;
@@ -70,15 +53,15 @@ void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) 
 }
 
 squall::Result<void> KnownFailures::add_rule(std::string_view id) {
-  if (std::ranges::count(rule_rows(), id, &RuleRow::id) > 0) {
+  if (checks::find_rule(id) != nullptr) {
     entries_.push_back({std::string(id), false});
     return {};
   }
   std::vector<std::string_view> ids;
   std::vector<std::string_view> of_check;
-  for (const RuleRow& row : rule_rows()) {
-    ids.push_back(row.id);
-    if (row.id.starts_with(fmt::format("{}.", id))) of_check.push_back(row.id);
+  for (const checks::Rule* rule : checks::all_rules()) {
+    ids.push_back(rule->id);
+    if (rule->check() == id) of_check.push_back(rule->id);
   }
   if (!of_check.empty()) {
     return squall::Error{

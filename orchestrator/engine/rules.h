@@ -14,13 +14,6 @@ namespace commands {
 
 using BrokenRules = std::vector<checks::BrokenRule>;
 
-// A row of docs/reference/rules.md.
-struct RuleRow {
-  std::string id;
-  std::string meaning;  // Markdown
-};
-const std::vector<RuleRow>& rule_rows();
-
 // The rules that the failed checks have broken, those of `first_check` first.
 BrokenRules rules_broken_in(const checks::Result& result, std::string_view first_check);
 

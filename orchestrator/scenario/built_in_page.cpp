@@ -13,14 +13,12 @@ SQUALL_EMBED("squall_conditions_page", "conditions.md");
 SQUALL_EMBED("squall_faults_page", "faults.md");
 SQUALL_EMBED("squall_checks_page", "checks.md");
 SQUALL_EMBED("squall_kinds_page", "kinds.md");
-SQUALL_EMBED("squall_rules_page", "rules.md");
 extern "C" const char squall_keys_page[];
 extern "C" const char squall_steps_page[];
 extern "C" const char squall_conditions_page[];
 extern "C" const char squall_faults_page[];
 extern "C" const char squall_checks_page[];
 extern "C" const char squall_kinds_page[];
-extern "C" const char squall_rules_page[];
 
 namespace scenario {
 namespace {
@@ -52,10 +50,6 @@ std::string_view built_in_checks_page() {
 
 std::string_view built_in_kinds_page() {
   return squall_kinds_page;
-}
-
-std::string_view built_in_rules_page() {
-  return squall_rules_page;
 }
 
 }  // namespace scenario

@@ -30,7 +30,6 @@ using Reference = std::vector<Section>;
 std::string_view built_in_page();  // of scenarios
 std::string_view built_in_checks_page();
 std::string_view built_in_kinds_page();
-std::string_view built_in_rules_page();
 
 // The sections with the keys, values and defaults that the page itself states.
 Reference as_written(std::string_view page);

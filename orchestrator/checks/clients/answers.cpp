@@ -12,11 +12,13 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/from_clients.h"
 
 namespace checks::from_clients {
 namespace {
+
+const Rule kUnavailable{"liveness.unavailable", Rule::timing, "Section 2",
+                        "the cluster serves clients while no fault is in force."};
 
 class AnswersCome final : public Check {
  public:
@@ -131,7 +133,7 @@ class AnswersCome final : public Check {
         "Availability (section 2): a cluster works as long as a majority of its servers can "
         "communicate. For {:.1f} s no operation succeeded, although all nodes ran without a fault.",
         std::chrono::duration<double>(waited).count());
-    report({.broken = {std::string(rules::kUnavailable)},
+    report({.broken = {kUnavailable},
             .account = message,
             .lines = {line},
             .seen = end,

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/clients/node_exits.h"
 #include "orchestrator/checks/clients/written_values.h"
@@ -15,6 +14,26 @@
 
 namespace checks::from_clients {
 namespace {
+
+const Rule kLostRegisterWrite{"acknowledged_writes_survive.lost_write", Rule::safety, "Section 5.3",
+                              "every acknowledged write can be read after the faults have ended.",
+                              by::kAnyLoss};
+const Rule kStaleRead{"no_stale_read.stale_read", Rule::safety, "Section 8",
+                      "a read sees every write that was acknowledged before it began.",
+                      by::kAnyLoss | by::kStaleReads};
+const Rule kExtraEffect{"exactly_once.extra_effect", Rule::safety, "Section 8",
+                        "with sessions, no value reflects a duplicated or failed write.",
+                        by::kWipe | by::kRepeatedWrites};
+const Rule kUnwrittenValue{"only_written_values.never_written", Rule::safety, "Registers",
+                           "a read returns only what clients have written.", by::kNothing};
+const Rule kRepeatedWrite{"only_written_values.repeated_write", Rule::safety, "Registers",
+                          "no value reflects a duplicated or failed write.",
+                          by::kWipe | by::kRepeatedWrites};
+const Rule kAnswersDiffer{"convergence.answers_differ", Rule::safety, "Section 2",
+                          "in the end all nodes return the same value for a register.",
+                          by::kLossOnNode};
+const Rule kNoService{"convergence.no_service", Rule::timing, "Section 2",
+                      "the cluster serves clients after the faults have ended."};
 
 // The client that reads every key after the last step.
 constexpr std::string_view kFinalReader = "final";
@@ -103,27 +122,27 @@ class ByValues : public Check {
                        evidence::in_quotes(read.key),
                        read.value.empty() ? "no value" : evidence::in_quotes(read.value));
   }
-  static Violation wrong_answer(const Rule& rule, const evidence::Operation& read,
+  static Violation wrong_answer(const Metric& metric, const evidence::Operation& read,
                                 std::string account, std::vector<evidence::Where> more = {}) {
     more.insert(more.begin(), read.where);
-    return {.broken = {std::string(rule.id)},
+    return {.broken = {*metric.rule},
             .account = std::move(account),
             .lines = std::move(more),
             .seen = read.at,
             .nodes = {{read.node, read.at}},
-            .counted = rule.counted,
+            .counted = metric.counted,
             .subject_at = read.at};
   }
 
   // Reports each write once that the value has twice, or although it had failed.
-  void judge_extra_effects(const Rule& rule, std::string_view statement,
+  void judge_extra_effects(const Metric& metric, std::string_view statement,
                            const evidence::Operation& read, const Parts& parts) {
     std::set<const ValueWrite*> seen;
     for (const ValueWrite* write : parts.writes) {
       if ((seen.insert(write).second && !write->failed) || !repeated_.insert(write).second)
         continue;
       report(
-          wrong_answer(rule, read,
+          wrong_answer(metric, read,
                        fmt::format("{} {}, which has the write {}{}.", statement, answer_of(read),
                                    write->name, write->failed ? " that had failed" : " twice"),
                        {write->where}));
@@ -173,9 +192,10 @@ class NothingMissed final : public ByValues {
   }
 
  private:
-  static constexpr Rule kLost{rules::kLostWrite, {}, "final reads missed an acknowledged write"};
-  static constexpr Rule kStale{rules::kStaleRead, {}, "reads were stale"};
-  static constexpr Rule kMissed{rules::kStaleRead, {}, "reads missed an acknowledged write"};
+  static constexpr Metric kLost{
+      &kLostRegisterWrite, {}, "final reads missed an acknowledged write"};
+  static constexpr Metric kStale{&kStaleRead, {}, "reads were stale"};
+  static constexpr Metric kMissed{&kStaleRead, {}, "reads missed an acknowledged write"};
   static constexpr const char* kLostWrite =
       "Lost write (section 5.3): an acknowledged write is never lost.";
   static constexpr const char* kStaleOrLost =
@@ -193,7 +213,7 @@ class NothingMissed final : public ByValues {
     std::optional<Violation> miss{};  // of the last one
   };
 
-  const Rule& rule() const {
+  const Metric& metric() const {
     if (at_the_end_) return kLost;
     return model().fresh_reads ? kMissed : kStale;
   }
@@ -234,7 +254,7 @@ class NothingMissed final : public ByValues {
     if (follows_loss && model().fresh_reads && model().keeps_writes && !is_repeated(read))
       missing_.insert(newest.name);
     Violation miss =
-        wrong_answer(rule(), read,
+        wrong_answer(metric(), read,
                      fmt::format("{} {} acknowledged the write {} of {} to {}. Later {}{}.",
                                  at_the_end_ || follows_loss ? kLostWrite : kStaleOrLost,
                                  node::node_name(newest.node), newest.name, newest.shown,
@@ -267,7 +287,7 @@ class NothingMissed final : public ByValues {
     // With another workload, the only register is the probe.
     const bool shows_zero =
         has_registers_ && (may_be_stale || !epochs_of(run().incidents()).back().is_whole_run());
-    conclusion.tallies = {{rule(), reads_, shows_zero}};
+    conclusion.tallies = {{metric(), reads_, shows_zero}};
     if (at_the_end_ && !missing_.empty()) {
       conclusion.unknown = fmt::format(
           "a read missed the write {} after most disks were hit by a fault, and no later read "
@@ -289,7 +309,7 @@ class OnceInValues final : public ByValues {
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
     if (!parts.writes.empty()) ++reads_;
     judge_extra_effects(
-        {rules::kExtraEffect, {}, {}},
+        {&kExtraEffect, {}, {}},
         "Exactly once (section 8): a command takes effect at most once, and a failed one never.",
         read, parts);
   }
@@ -299,14 +319,14 @@ class OnceInValues final : public ByValues {
 // Under a weaker model, the check `linearizable` leaves out some reads. No model allows a value
 // that nobody wrote.
 class OnlyWrittenValues final : public ByValues {
-  static constexpr Rule kRepeated{
-      rules::kRepeatedWrite, {}, "writes took effect twice, or although they had failed"};
+  static constexpr Metric kRepeated{
+      &kRepeatedWrite, {}, "writes took effect twice, or although they had failed"};
 
   void on_read(const evidence::Operation& read, const Parts& parts, const ValueWrite*) override {
     if (parts.is_garbage || !parts.writes.empty()) ++reads_;
     if (parts.is_garbage) {
       Violation garbage =
-          wrong_answer({rules::kUnwrittenValue, {}, {}}, read,
+          wrong_answer({&kUnwrittenValue, {}, {}}, read,
                        fmt::format("Unwritten value: {}, which no client wrote.", answer_of(read)));
       garbage.needs_whole_evidence = true;
       return report(std::move(garbage));
@@ -331,7 +351,7 @@ class SameEverywhere final : public ByValues {
   static constexpr const char* kRule =
       "Convergence: after the faults, the cluster takes writes and all nodes give the same "
       "answers.";
-  static constexpr Rule kDiffer{rules::kAnswersDiffer, {}, "final reads differed between nodes"};
+  static constexpr Metric kDiffer{&kAnswersDiffer, {}, "final reads differed between nodes"};
 
   struct Answer {
     evidence::Operation read;
@@ -409,7 +429,7 @@ class SameEverywhere final : public ByValues {
     const std::string message = fmt::format("{} But {}.", kRule, outcome.observed);
     if (outcome.catching_up)
       return message + " The nodes did answer late: `finish: {timeout: ...}` gives them more time.";
-    report({.broken = {std::string(rules::kNoService)},
+    report({.broken = {kNoService},
             .account = message,
             .lines = {end.where()},
             .seen = end.at(),

@@ -9,50 +9,41 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kMonotonic{
-    "conformance.commit_fell",
-    "commitIndex (Figure 2): \"index of highest log entry known to be committed "
-    "(initialized to 0, increases monotonically)\"."};
-constexpr Rule kQuorum{
-    "conformance.commit_quorum",
-    "Leaders (Figure 2, section 5.3, 5.4): \"If there exists an N such that N > "
-    "commitIndex, a majority of matchIndex[i] >= N, and log[N].term == currentTerm: set "
-    "commitIndex = N\"."};
-constexpr Rule kOwnTerm{
-    "conformance.commit_own_term",
-    "Committing entries from previous terms (section 5.4.2): \"Only log entries from the "
-    "leader's current term are committed by counting replicas\"."};
-constexpr Rule kMatch{
-    "conformance.commit_match",
-    "matchIndex (Figure 2): \"index of highest log entry known to be replicated on server\"; "
-    "only a positive acknowledgement advances it (students' guide). The leader's own is its last "
-    "durable index (dissertation, 10.2.1)."};
-constexpr Rule kLeaderCommit{
-    "conformance.leader_commit",
-    "AppendEntries (Figure 2): \"If leaderCommit > commitIndex, set commitIndex = "
-    "min(leaderCommit, index of last new entry)\"."};
-constexpr Rule kApply{
-    "conformance.apply",
-    "All servers (Figure 2, section 5.3): \"If commitIndex > lastApplied: increment "
-    "lastApplied, apply log[lastApplied] to state machine\"."};
-constexpr Rule kLatest{
-    "conformance.commit_members",
-    "Membership (section 6): \"Once a given server adds the new configuration entry to its "
-    "log, it uses that configuration for all future decisions\"."};
-constexpr Rule kRead{
-    "conformance.read_index",
-    "ReadIndex (dissertation, 6.4, paraphrased): the leader issues a round of heartbeats and "
-    "waits for a majority to acknowledge them; then the read waits for the state machine to "
-    "advance at least as far as the readIndex."};
-constexpr Rule kLease{
-    "conformance.lease_transfer",
-    "Leases (dissertation, 6.4.1, paraphrased): a leader that asks another server to start an "
-    "election must not rely on its lease, because followers grant this server their votes at "
-    "once."};
-constexpr Rule kReadOwnTerm{
-    "conformance.read_own_term",
-    "ReadIndex (dissertation, 6.4): \"If the leader has not yet marked an entry from its "
-    "current term committed, it waits until it has done so.\""};
+const Rule kMonotonic{"conformance.commit_fell", Rule::safety, "commitIndex (Figure 2)",
+                      "\"index of highest log entry known to be committed (initialized to 0, "
+                      "increases monotonically)\"."};
+const Rule kQuorum{"conformance.commit_quorum", Rule::safety,
+                   "Leaders (Figure 2, section 5.3, 5.4)",
+                   "\"If there exists an N such that N > commitIndex, a majority of matchIndex[i] "
+                   ">= N, and log[N].term == currentTerm: set commitIndex = N\"."};
+const Rule kOwnTerm{
+    "conformance.commit_own_term", Rule::safety,
+    "Committing entries from previous terms (section 5.4.2)",
+    "\"Only log entries from the leader's current term are committed by counting replicas\"."};
+const Rule kMatch{"conformance.commit_match", Rule::safety, "matchIndex (Figure 2)",
+                  "\"index of highest log entry known to be replicated on server\"; only a "
+                  "positive acknowledgement advances it (students' guide). The leader's own is its "
+                  "last durable index (dissertation, 10.2.1)."};
+const Rule kLeaderCommit{"conformance.leader_commit", Rule::safety, "AppendEntries (Figure 2)",
+                         "\"If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, "
+                         "index of last new entry)\"."};
+const Rule kApply{"conformance.apply", Rule::safety, "All servers (Figure 2, section 5.3)",
+                  "\"If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] "
+                  "to state machine\"."};
+const Rule kLatest{"conformance.commit_members", Rule::safety, "Membership (section 6)",
+                   "\"Once a given server adds the new configuration entry to its log, it uses "
+                   "that configuration for all future decisions\"."};
+const Rule kRead{
+    "conformance.read_index", Rule::safety, "ReadIndex (dissertation, 6.4, paraphrased)",
+    "the leader issues a round of heartbeats and waits for a majority to acknowledge them; then "
+    "the read waits for the state machine to advance at least as far as the readIndex."};
+const Rule kLease{"conformance.lease_transfer", Rule::safety,
+                  "Leases (dissertation, 6.4.1, paraphrased)",
+                  "a leader that asks another server to start an election must not rely on its "
+                  "lease, because followers grant this server their votes at once."};
+const Rule kReadOwnTerm{"conformance.read_own_term", Rule::safety, "ReadIndex (dissertation, 6.4)",
+                        "\"If the leader has not yet marked an entry from its current term "
+                        "committed, it waits until it has done so.\""};
 
 // The highest index that a majority of these voters has, without the copy on `excluded`.
 raft::Index on_majority(const std::vector<raft::NodeId>& voters,

@@ -8,62 +8,44 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kTimeout{
-    "conformance.election_timeout",
-    "Followers (Figure 2, section 5.2): \"If election timeout elapses without receiving "
-    "AppendEntries RPC from current leader or granting vote to candidate: convert to "
-    "candidate\"; candidates: \"If election timeout elapses: start new election\"."};
-constexpr Rule kTermsAscend{
-    "conformance.term_fell",
-    "currentTerm (Figure 2): \"latest term server has seen (initialized to 0 on first "
-    "boot, increases monotonically)\"."};
-constexpr Rule kTermOfElection{
-    "conformance.election_term",
-    "Candidates (Figure 2, section 5.2): \"On conversion to candidate, start election: "
-    "Increment currentTerm\"."};
-constexpr Rule kNewerTerm{
-    "conformance.newer_term",
-    "All servers (Figure 2, section 5.1): \"If RPC request or response contains term T > "
-    "currentTerm: set currentTerm = T, convert to follower\"."};
-constexpr Rule kPreVote{
-    "conformance.pre_vote",
-    "PreVote (dissertation, 9.6): \"a candidate only increments its term if it first "
-    "learns from a majority of the cluster that they would be willing to grant the "
-    "candidate their votes (if the candidate's log is sufficiently up-to-date, and the "
-    "voters have not received heartbeats from a valid leader for at least a baseline "
-    "election timeout)\"."};
-constexpr Rule kStickyElection{
-    "conformance.sticky_leader",
-    "Leader stickiness (dissertation, 4.2.3): \"if a server receives a RequestVote request "
-    "within the minimum election timeout of hearing from a current leader, it does not "
-    "update its term or grant its vote\"."};
-constexpr Rule kVotes{
-    "conformance.majority_of_votes",
-    "Candidates (Figure 2, section 5.2): \"If votes received from majority of servers: become "
-    "leader\"; a majority of the voters in its configuration (section 6)."};
-constexpr Rule kDurable{
-    "conformance.durable_vote",
-    "Persistent state (Figure 2): \"Updated on stable storage before responding to RPCs\"; a "
-    "candidate's own vote must be durable, too, before it counts."};
-constexpr Rule kStepDown{
-    "conformance.step_down",
-    "Stepping down (section 5.1, 5.2, paraphrased): leaders and candidates become followers when "
-    "they see a newer term; a candidate also does when it hears from the leader of its own term."};
-constexpr Rule kCheckQuorum{
-    "conformance.check_quorum",
-    "CheckQuorum (dissertation, 6.2): \"a leader in Raft steps down if an election timeout "
-    "elapses without a successful round of heartbeats to a majority of its cluster\"."};
-constexpr Rule kRemoved{
-    "conformance.removed_leader",
-    "Membership (section 6): \"the leader steps down (returns to follower state) once it has "
-    "committed the C_new log entry\"; this applies if C_new does not include the leader."};
-constexpr Rule kTransferElection{
-    "conformance.timeout_now",
-    "Leadership transfer (dissertation, 3.10, paraphrased): the target starts an election when "
-    "it receives TimeoutNow from the leader of its term."};
-constexpr Rule kElectionState{
-    "conformance.continuity",
-    "State (Figure 2, paraphrased): each step starts from the state that the previous step left."};
+const Rule kTimeout{"conformance.election_timeout", Rule::safety,
+                    "Followers (Figure 2, section 5.2)",
+                    "\"If election timeout elapses without receiving AppendEntries RPC from "
+                    "current leader or granting vote to candidate: convert to candidate\"; "
+                    "candidates: \"If election timeout elapses: start new election\"."};
+const Rule kTermsAscend{
+    "conformance.term_fell", Rule::safety, "currentTerm (Figure 2)",
+    "\"latest term server has seen (initialized to 0 on first boot, increases monotonically)\"."};
+const Rule kTermOfElection{
+    "conformance.election_term", Rule::safety, "Candidates (Figure 2, section 5.2)",
+    "\"On conversion to candidate, start election: Increment currentTerm\"."};
+const Rule kPreVote{
+    "conformance.pre_vote", Rule::safety, "PreVote (dissertation, 9.6)",
+    "\"a candidate only increments its term if it first learns from a majority of the cluster that "
+    "they would be willing to grant the candidate their votes (if the candidate's log is "
+    "sufficiently up-to-date, and the voters have not received heartbeats from a valid leader for "
+    "at least a baseline election timeout)\"."};
+const Rule kVotes{"conformance.majority_of_votes", Rule::safety,
+                  "Candidates (Figure 2, section 5.2)",
+                  "\"If votes received from majority of servers: become leader\"; a majority of "
+                  "the voters in its configuration (section 6)."};
+const Rule kDurable{"conformance.durable_vote", Rule::safety, "Persistent state (Figure 2)",
+                    "\"Updated on stable storage before responding to RPCs\"; a candidate's own "
+                    "vote must be durable, too, before it counts."};
+const Rule kStepDown{"conformance.step_down", Rule::safety,
+                     "Stepping down (section 5.1, 5.2, paraphrased)",
+                     "leaders and candidates become followers when they see a newer term; a "
+                     "candidate also does when it hears from the leader of its own term."};
+const Rule kCheckQuorum{"conformance.check_quorum", Rule::safety, "CheckQuorum (dissertation, 6.2)",
+                        "\"a leader in Raft steps down if an election timeout elapses without a "
+                        "successful round of heartbeats to a majority of its cluster\"."};
+const Rule kRemoved{"conformance.removed_leader", Rule::safety, "Membership (section 6)",
+                    "\"the leader steps down (returns to follower state) once it has committed the "
+                    "C_new log entry\"; this applies if C_new does not include the leader."};
+const Rule kTransferElection{
+    "conformance.timeout_now", Rule::safety,
+    "Leadership transfer (dissertation, 3.10, paraphrased)",
+    "the target starts an election when it receives TimeoutNow from the leader of its term."};
 
 raft::NodeId sender(const evidence::NodeEvent& event) {
   const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
@@ -194,17 +176,17 @@ void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
                 "a pre-vote names a term that has not begun (dissertation, 9.6)");
   const bool hears_leader =
       s.protocol->leader_stickiness && !vote->transfer && hears_a_leader(s, event, sender(event));
-  rules.require(!hears_leader, kStickyElection,
+  rules.require(!hears_leader, kSticky,
                 "it heard from a leader recently but adopts a candidate's term");
 }
 
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::RoleChanged& e) {
-  rules.require(e.from_role == s.role, kElectionState, "the old role is not the node's role");
+  rules.require(e.from_role == s.role, kStepState, "the old role is not the node's role");
   const raft::Index last = s.log.last_index();
   rules.require(
       e.log_index == last && e.log_term == s.log.term_at(last) && e.digest == s.log.digest_at(last),
-      kElectionState, "the last log entry is not the one in the node's log");
+      kStepState, "the last log entry is not the one in the node's log");
   switch (event.role) {
     case raft::Role::follower:
       return guard_follower(rules, s, event, e);

@@ -13,18 +13,25 @@
 #include <string>
 
 #include "orchestrator/checks/conformance/state.h"
+#include "orchestrator/checks/policy/rule.h"
 
 namespace checks::spec {
 
-struct Rule {
-  const char* id = nullptr;  // has a row in docs/reference/rules.md
-  // The rule and its section. Text in quotation marks is quoted from the paper or the
-  // dissertation; the rest is a paraphrase.
-  const char* text = nullptr;
-};
+// These have guards in more than one file.
+inline const Rule kStepState{"conformance.continuity", Rule::safety,
+                             "State (Figure 2, paraphrased)",
+                             "each step starts from the state that the previous step left."};
+inline const Rule kSticky{
+    "conformance.sticky_leader", Rule::safety, "Leader stickiness (dissertation, 4.2.3)",
+    "\"if a server receives a RequestVote request within the minimum election timeout of hearing "
+    "from a current leader, it does not update its term or grant its vote\"."};
+inline const Rule kNewerTerm{"conformance.newer_term", Rule::safety,
+                             "All servers (Figure 2, section 5.1)",
+                             "\"If RPC request or response contains term T > currentTerm: set "
+                             "currentTerm = T, convert to follower\"."};
 
 struct Breach {
-  Rule rule;
+  const Rule* rule = nullptr;
   std::string detail;  // how the node broke it
 };
 
@@ -40,7 +47,7 @@ enum class Reliance : std::uint8_t {
 class Rules {
  public:
   void require(bool holds, const Rule& rule, const char* detail) {
-    if (!holds && !breach_) breach_ = Breach{rule, detail};
+    if (!holds && !breach_) breach_ = Breach{&rule, detail};
   }
   const std::optional<Breach>& breach() const { return breach_; }
 

@@ -8,23 +8,22 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kLatestConfiguration{
-    "conformance.latest_members",
-    "Membership (section 6): \"a server always uses the latest configuration in its log, "
-    "regardless of whether the entry is committed\"."};
-constexpr Rule kJoint{
-    "conformance.joint_consensus",
-    "Joint consensus (section 6, paraphrased): the voters change only through C_old,new and, "
-    "once that is committed, C_new."};
-constexpr Rule kOneByOne{
-    "conformance.one_change",
-    "Membership (dissertation, 4.1, paraphrased, with the erratum on raft-dev, 2015-07-10): a "
-    "leader starts a change only after it has committed the previous change and an entry of its "
+const Rule kLatestConfiguration{"conformance.latest_members", Rule::safety,
+                                "Membership (section 6)",
+                                "\"a server always uses the latest configuration in its log, "
+                                "regardless of whether the entry is committed\"."};
+const Rule kJoint{"conformance.joint_consensus", Rule::safety,
+                  "Joint consensus (section 6, paraphrased)",
+                  "the voters change only through C_old,new and, once that is committed, C_new."};
+const Rule kOneByOne{
+    "conformance.one_change", Rule::safety,
+    "Membership (dissertation, 4.1, paraphrased, with the erratum on raft-dev, 2015-07-10)",
+    "a leader starts a change only after it has committed the previous change and an entry of its "
     "own term."};
-constexpr Rule kTransferTarget{
-    "conformance.transfer_target",
-    "Leadership transfer (dissertation, 3.10, paraphrased): the leader brings the target, a "
-    "voter, up to date and then sends it TimeoutNow. It gives up after about an election timeout."};
+const Rule kTransferTarget{"conformance.transfer_target", Rule::safety,
+                           "Leadership transfer (dissertation, 3.10, paraphrased)",
+                           "the leader brings the target, a voter, up to date and then sends it "
+                           "TimeoutNow. It gives up after about an election timeout."};
 
 using Placed = replay::Placed;
 

@@ -11,15 +11,14 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kDenial{
-    "conformance.no_leader_heard",
-    "Leader stickiness (dissertation, 4.2.3): \"if a server receives a RequestVote request within "
-    "the minimum election timeout of hearing from a current leader, it does not update its term or "
-    "grant its vote\"; otherwise it votes."};
-constexpr Rule kLeaseLimit{
-    "conformance.lease_expired",
-    "Leases (dissertation, 6.4.1, paraphrased): a leader trusts the answers of a quorum for no "
-    "longer than the election timeout, because another leader may exist after that."};
+const Rule kDenial{
+    "conformance.no_leader_heard", Rule::timing, "Leader stickiness (dissertation, 4.2.3)",
+    "\"if a server receives a RequestVote request within the minimum election timeout of hearing "
+    "from a current leader, it does not update its term or grant its vote\"; otherwise it votes."};
+const Rule kLeaseLimit{"conformance.lease_expired", Rule::safety,
+                       "Leases (dissertation, 6.4.1, paraphrased)",
+                       "a leader trusts the answers of a quorum for no longer than the election "
+                       "timeout, because another leader may exist after that."};
 // A message may wait so long at a node before the node handles it.
 constexpr raft::Duration kHandling{100'000};
 // Of the reads that a leader serves by its lease within this time, one is enough.
@@ -80,10 +79,10 @@ void Reliances::judge(const replay::Replay& run, const std::function<void(Violat
     if (step.reliance == Reliance::lease) {
       const raft::Time answered = std::max(now.answered_until(step.node), clock);
       if (step.at < answered + step.limit + kHandling) continue;
-      on_wrong({{kLeaseLimit.id},
+      on_wrong({{kLeaseLimit},
                 fmt::format("{} {} served a read by its lease {} ms after a quorum could answer it "
                             "for the last time. The minimum election timeout is {} ms.",
-                            kLeaseLimit.text, node, (step.at - answered).count() / 1000,
+                            kLeaseLimit.with_source(), node, (step.at - answered).count() / 1000,
                             step.limit.count() / 1000),
                 {step.where},
                 step.at});
@@ -96,11 +95,11 @@ void Reliances::judge(const replay::Replay& run, const std::function<void(Violat
         steady);
     if (step.at < heard + step.limit + kHandling) continue;
     // A stall may have delayed a message of the leader.
-    on_wrong({.broken = {kDenial.id},
+    on_wrong({.broken = {kDenial},
               .account = fmt::format(
                   "{} {} denied its vote to {} because it had heard from a leader, but no "
                   "leader could reach it for {} ms. The minimum election timeout is {} ms.",
-                  kDenial.text, node, node::node_name(step.candidate),
+                  kDenial.with_source(), node, node::node_name(step.candidate),
                   (step.at - heard).count() / 1000, step.limit.count() / 1000),
               .lines = {step.where},
               .seen = step.at,

@@ -8,47 +8,42 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kAppendOnly{
-    "conformance.leader_appends",
-    "Leaders (Figure 2, section 5.3): \"If command received from client: append entry to local "
-    "log\"; the entry has the leader's term."};
-constexpr Rule kTransferring{
-    "conformance.append_in_transfer",
-    "Leadership transfer (dissertation, 3.10): \"The prior leader stops accepting new "
-    "client requests.\""};
-constexpr Rule kAppend{
-    "conformance.follower_appends",
-    "AppendEntries (Figure 2): \"Append any new entries not already in the log\"."};
-constexpr Rule kPrev{
-    "conformance.previous_entry",
-    "AppendEntries (Figure 2, section 5.3): \"Reply false if log doesn't contain an entry "
-    "at prevLogIndex whose term matches prevLogTerm\"."};
-constexpr Rule kConflict{
-    "conformance.conflict",
-    "AppendEntries (Figure 2, section 5.3): \"If an existing entry conflicts with a new one "
-    "(same index but different terms), delete the existing entry and all that follow it\"; "
-    "without a conflict, nothing is deleted (students' guide)."};
-constexpr Rule kCommitted{
-    "conformance.commit_deleted",
-    "Leader Completeness (Figure 3, section 5.4, paraphrased): a server never deletes entries "
-    "that it knows to be committed."};
-constexpr Rule kTrueRejection{
-    "conformance.false_rejection",
-    "The reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected)."};
-constexpr Rule kFollowerMatch{
-    "conformance.match_index",
-    "matchIndex (Figure 2): \"index of highest log entry known to be replicated on server "
-    "(initialized to 0, increases monotonically)\"; only a positive acknowledgement advances it, "
-    "and only a rejection moves nextIndex back (students' guide)."};
-constexpr Rule kBacktrack{
-    "conformance.next_index",
-    "nextIndex (section 5.3 and students' guide, paraphrased): after a rejection, it moves to "
-    "the entry after the leader's last entry of the conflicting term. If the leader has no entry "
-    "of that term, it moves to the conflict index that the follower reports."};
-constexpr Rule kSnapshot{
-    "conformance.snapshot_sent",
-    "InstallSnapshot (section 7): a leader sends a snapshot \"when the leader has already "
-    "discarded the next log entry that it needs to send to a follower\"."};
+const Rule kAppendOnly{"conformance.leader_appends", Rule::safety,
+                       "Leaders (Figure 2, section 5.3)",
+                       "\"If command received from client: append entry to local log\"; the entry "
+                       "has the leader's term."};
+const Rule kTransferring{"conformance.append_in_transfer", Rule::safety,
+                         "Leadership transfer (dissertation, 3.10)",
+                         "\"The prior leader stops accepting new client requests.\""};
+const Rule kAppend{"conformance.follower_appends", Rule::safety, "AppendEntries (Figure 2)",
+                   "\"Append any new entries not already in the log\"."};
+const Rule kPrev{"conformance.previous_entry", Rule::safety,
+                 "AppendEntries (Figure 2, section 5.3)",
+                 "\"Reply false if log doesn't contain an entry at prevLogIndex whose term matches "
+                 "prevLogTerm\"."};
+const Rule kConflict{"conformance.conflict", Rule::safety, "AppendEntries (Figure 2, section 5.3)",
+                     "\"If an existing entry conflicts with a new one (same index but different "
+                     "terms), delete the existing entry and all that follow it\"; without a "
+                     "conflict, nothing is deleted (students' guide)."};
+const Rule kCommitted{"conformance.commit_deleted", Rule::safety,
+                      "Leader Completeness (Figure 3, section 5.4, paraphrased)",
+                      "a server never deletes entries that it knows to be committed."};
+const Rule kTrueRejection{
+    "conformance.false_rejection", Rule::safety, "Evidence",
+    "the reason for rejecting entries must be true (docs/reference/evidence.md, append_rejected)."};
+const Rule kFollowerMatch{
+    "conformance.match_index", Rule::safety, "matchIndex (Figure 2)",
+    "\"index of highest log entry known to be replicated on server (initialized to 0, increases "
+    "monotonically)\"; only a positive acknowledgement advances it, and only a rejection moves "
+    "nextIndex back (students' guide)."};
+const Rule kBacktrack{"conformance.next_index", Rule::safety,
+                      "nextIndex (section 5.3 and students' guide, paraphrased)",
+                      "after a rejection, it moves to the entry after the leader's last entry of "
+                      "the conflicting term. If the leader has no entry of that term, it moves to "
+                      "the conflict index that the follower reports."};
+const Rule kSnapshot{"conformance.snapshot_sent", Rule::safety, "InstallSnapshot (section 7)",
+                     "a leader sends a snapshot \"when the leader has already discarded the next "
+                     "log entry that it needs to send to a follower\"."};
 
 const evidence::AppendEntries* of_this_term(const State& s, const evidence::NodeEvent& event) {
   const auto* request = message_of<evidence::AppendEntries>(event.cause);

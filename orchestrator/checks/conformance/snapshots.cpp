@@ -5,18 +5,16 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kCompact{
-    "conformance.snapshot_taken",
-    "Log compaction (section 7): \"Each server takes snapshots independently, covering "
-    "just the committed entries in its log.\""};
-constexpr Rule kInstall{
-    "conformance.snapshot_installed",
-    "InstallSnapshot (Figure 13, paraphrased): when all chunks have arrived, save the snapshot, "
-    "discard the entire log, reset the state machine using snapshot contents."};
-constexpr Rule kRetain{
-    "conformance.log_retained",
-    "InstallSnapshot (Figure 13): \"If existing log entry has same index and term as "
-    "snapshot's last included entry, retain log entries following it and reply\"."};
+const Rule kCompact{"conformance.snapshot_taken", Rule::safety, "Log compaction (section 7)",
+                    "\"Each server takes snapshots independently, covering just the committed "
+                    "entries in its log.\""};
+const Rule kInstall{"conformance.snapshot_installed", Rule::safety,
+                    "InstallSnapshot (Figure 13, paraphrased)",
+                    "when all chunks have arrived, save the snapshot, discard the entire log, "
+                    "reset the state machine using snapshot contents."};
+const Rule kRetain{"conformance.log_retained", Rule::safety, "InstallSnapshot (Figure 13)",
+                   "\"If existing log entry has same index and term as snapshot's last included "
+                   "entry, retain log entries following it and reply\"."};
 
 }  // namespace
 

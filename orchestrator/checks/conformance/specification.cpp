@@ -4,12 +4,12 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kCause{"conformance.no_cause",
-                      "Each transition names its cause (docs/reference/evidence.md)."};
-constexpr Rule kLog{
-    "conformance.persistent_state",
-    "Persistent state (Figure 2 and section 5.3, paraphrased): log indexes are consecutive, "
-    "terms never decrease, and durable state survives a crash."};
+const Rule kCause{"conformance.no_cause", Rule::safety, "Evidence",
+                  "each transition names its cause (docs/reference/evidence.md)."};
+const Rule kLog{
+    "conformance.persistent_state", Rule::safety,
+    "Persistent state (Figure 2 and section 5.3, paraphrased)",
+    "log indexes are consecutive, terms never decrease, and durable state survives a crash."};
 
 // False for events that the Raft algorithm does not define as transitions.
 bool is_transition(const evidence::NodeEvent& event) {

@@ -6,29 +6,19 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kTermRule{
-    "conformance.newer_term",
-    "All servers (Figure 2, section 5.1): \"If RPC request or response contains term T > "
-    "currentTerm: set currentTerm = T, convert to follower\"."};
-constexpr Rule kStaleRequest{
-    "conformance.stale_request",
-    "Terms (section 5.1): \"If a server receives a request with a stale term number, it "
-    "rejects the request.\""};
-constexpr Rule kReply{
-    "conformance.stale_reply",
-    "Term confusion (students' guide, paraphrased): a reply counts only if it comes from a "
-    "member, and if the server still has the term and role in which it sent the request."};
-constexpr Rule kCurrentLeader{
-    "conformance.current_leader",
-    "Candidates (Figure 2, section 5.2): \"If AppendEntries RPC received from new leader: "
-    "convert to follower\"."};
-constexpr Rule kComplete{
-    "conformance.incomplete_step",
-    "Rules for servers (Figure 2, paraphrased): a server completes all actions that a rule "
-    "requires in the same step."};
-constexpr Rule kStepState{
-    "conformance.continuity",
-    "State (Figure 2, paraphrased): each step starts from the state that the previous step left."};
+const Rule kStaleRequest{
+    "conformance.stale_request", Rule::safety, "Terms (section 5.1)",
+    "\"If a server receives a request with a stale term number, it rejects the request.\""};
+const Rule kReply{"conformance.stale_reply", Rule::safety,
+                  "Term confusion (students' guide, paraphrased)",
+                  "a reply counts only if it comes from a member, and if the server still has the "
+                  "term and role in which it sent the request."};
+const Rule kCurrentLeader{
+    "conformance.current_leader", Rule::safety, "Candidates (Figure 2, section 5.2)",
+    "\"If AppendEntries RPC received from new leader: convert to follower\"."};
+const Rule kComplete{"conformance.incomplete_step", Rule::safety,
+                     "Rules for servers (Figure 2, paraphrased)",
+                     "a server completes all actions that a rule requires in the same step."};
 
 template <class Event>
 bool is(const evidence::NodeEvent& event) {
@@ -106,8 +96,8 @@ void guard_term_of_message(Rules& rules, const evidence::NodeEvent& event, raft:
   const bool stuck_to_leader =
       is<evidence::VoteDenied>(event) &&
       std::get<evidence::VoteDenied>(event.detail).reason == "leader_alive";
-  rules.require(*term <= event.term || asks_for_pre_vote(event.cause) || stuck_to_leader, kTermRule,
-                "it did not adopt the newer term of the message");
+  rules.require(*term <= event.term || asks_for_pre_vote(event.cause) || stuck_to_leader,
+                kNewerTerm, "it did not adopt the newer term of the message");
   const bool rejects = is<evidence::AppendRejected>(event) || is<evidence::VoteDenied>(event);
   const auto* vote = message_of<evidence::RequestVoteReply>(event.cause);
   const bool pre_vote = vote && vote->pre_vote;  // it carries the voter's term, which may be older

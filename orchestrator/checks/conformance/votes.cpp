@@ -8,30 +8,22 @@
 namespace checks::spec {
 namespace {
 
-constexpr Rule kOneVote{
-    "conformance.one_vote",
-    "RequestVote (Figure 2, section 5.2, 5.4): \"If votedFor is null or candidateId, and "
-    "candidate's log is at least as up-to-date as receiver's log, grant vote\"."};
-constexpr Rule kUpToDate{
-    "conformance.up_to_date",
-    "Up-to-date (section 5.4.1): \"If the logs have last entries with different terms, "
-    "then the log with the later term is more up-to-date. If the logs end with the same "
-    "term, then whichever log is longer is more up-to-date.\""};
-constexpr Rule kOldTerm{
-    "conformance.old_candidate",
-    "RequestVote (Figure 2, section 5.1): \"Reply false if term < currentTerm\"."};
-constexpr Rule kOwnVote{
-    "conformance.own_vote",
-    "Candidates (Figure 2, section 5.2): \"On conversion to candidate, start election: "
-    "[...] Vote for self\"."};
-constexpr Rule kSticky{
-    "conformance.sticky_leader",
-    "Leader stickiness (dissertation, 4.2.3): \"if a server receives a RequestVote request "
-    "within the minimum election timeout of hearing from a current leader, it does not "
-    "update its term or grant its vote\"."};
-constexpr Rule kTrueReason{
-    "conformance.false_denial",
-    "The reason for denying a vote must be true (docs/reference/evidence.md, vote_denied)."};
+const Rule kOneVote{"conformance.one_vote", Rule::safety,
+                    "RequestVote (Figure 2, section 5.2, 5.4)",
+                    "\"If votedFor is null or candidateId, and candidate's log is at least as "
+                    "up-to-date as receiver's log, grant vote\"."};
+const Rule kUpToDate{"conformance.up_to_date", Rule::safety, "Up-to-date (section 5.4.1)",
+                     "\"If the logs have last entries with different terms, then the log with the "
+                     "later term is more up-to-date. If the logs end with the same term, then "
+                     "whichever log is longer is more up-to-date.\""};
+const Rule kOldTerm{"conformance.old_candidate", Rule::safety,
+                    "RequestVote (Figure 2, section 5.1)",
+                    "\"Reply false if term < currentTerm\"."};
+const Rule kOwnVote{"conformance.own_vote", Rule::safety, "Candidates (Figure 2, section 5.2)",
+                    "\"On conversion to candidate, start election: [...] Vote for self\"."};
+const Rule kTrueReason{
+    "conformance.false_denial", Rule::safety, "Evidence",
+    "the reason for denying a vote must be true (docs/reference/evidence.md, vote_denied)."};
 
 bool free_to_vote(const State& s, const evidence::RequestVote& request, raft::NodeId candidate) {
   const bool later = request.pre_vote && request.term > s.term;

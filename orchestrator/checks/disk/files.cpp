@@ -25,6 +25,13 @@
 namespace checks {
 namespace {
 
+const Rule kInvalidFiles{"files.invalid", Rule::safety, "Figure 2",
+                         "a node's files can be read as a log and a snapshot."};
+const Rule kUnsafeRestart{"files.unsafe_restart", Rule::safety, "Figure 2",
+                          "restarting from a node's files violates no rule."};
+const Rule kWrongFiles{"files.wrong_state", Rule::safety, "Figure 2",
+                       "a node's files yield the state that it reported."};
+
 constexpr const char* kFiles =
     "Persistent state (Figure 2, section 7): a node's files must match its log.";
 
@@ -88,7 +95,7 @@ class Files final : public Check {
   };
 
   struct Violation {
-    BrokenRule rule;
+    Offence rule;
     std::string message;
     std::vector<evidence::Where> lines;
   };
@@ -133,7 +140,7 @@ class Files final : public Check {
 
   std::string invalid(raft::NodeId node, const Server& server, const std::string& error) {
     violated(
-        {"files.invalid"},
+        {kInvalidFiles},
         fmt::format("{} The files of {} are invalid: {}.", kFiles, node::node_name(node), error),
         {server.last_line.where});
     return {};
@@ -184,7 +191,7 @@ class Files final : public Check {
       if (!rule->check->failed()) continue;
       const CheckResult result = rule->check->finish(rule->name, {false});
       return Violation{
-          {"files.unsafe_restart", result.broken.empty() ? "" : result.broken.front().rule},
+          {kUnsafeRestart, result.broken.empty() ? "" : result.broken.front().rule},
           fmt::format("{} If {} started from its files, it would violate this rule: {}", kFiles,
                       node::node_name(line.node), result.message),
           result.lines};
@@ -197,7 +204,7 @@ class Files final : public Check {
     const evidence::Stopped& stopped = *server.stopped;
     if (stopped.applied_index < stored.base || stopped.applied_index > stored.last_index()) {
       return Violation{
-          {"files.wrong_state"},
+          {kWrongFiles},
           fmt::format("{} {} reported entry {} as its last applied one, but its files have entries "
                       "{} to {}.",
                       kFiles, node::node_name(node), stopped.applied_index.value,
@@ -214,7 +221,7 @@ class Files final : public Check {
     const std::uint64_t digest = found.state.digest();
     if (digest == stopped.state_digest) return std::nullopt;
     return Violation{
-        {"files.wrong_state"},
+        {kWrongFiles},
         fmt::format("{} {} reported the state digest {} after entry {}, but the commands in its "
                     "files result in {}.",
                     kFiles, node::node_name(node), node::digest_text(stopped.state_digest),

@@ -9,74 +9,32 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
-
 namespace checks {
 namespace {
 
 using node::Promises;
 using replay::Incidents;
-using RuleIds = std::span<const std::string_view>;
-
-// ---- The rules that each excuse can explain ----
-
-constexpr std::array kByStaleReads{rules::kStaleRead};
-constexpr std::array kByStaleSetReads{rules::kStaleSetRead};
-constexpr std::array kByRepeatedWrites{rules::kRepeatedWrite,       rules::kExtraEffect,
-                                       rules::kDuplicatedElement,   rules::kFailedAddTookEffect,
-                                       rules::kDuplicatedAppend,    rules::kEventOfFailedWrite,
-                                       rules::kEventOfRepeatedWrite};
-constexpr std::array kByRepeatedEvents{rules::kRepeatedEvent};
-constexpr std::array kByMergedEvents{rules::kMissingEvent};
-// Each also needs Violation::missing. No forgotten write produces garbage, duplicates or aborted
-// reads.
-constexpr std::array kByLostWrites{
-    rules::kLostWrite,          rules::kStaleRead,         rules::kAnswersDiffer,
-    rules::kLostElement,        rules::kElementLostOnNode, rules::kResurrectedElement,
-    rules::kStaleSetRead,       rules::kLostAppend,        rules::kAppendLostOnNode,
-    rules::kIncompatibleOrders, rules::kRealTimeCycle,     rules::kTokenGoesBack,
-    rules::kOutdatedToken,      rules::kLeaseEndsEarly,    rules::kReleaseIgnored,
-    rules::kWatchersDisagree,   rules::kEventOutOfOrder,   rules::kEventOfRepeatedWrite,
-    rules::kSilentWatch,        rules::kMissingEvent,      rules::kRevisionGoesBack,
-    rules::kReplicasDiffer,     rules::kTwoNamedLeaders};
-// A recovery loses a write on all nodes alike.
-constexpr std::array kBetweenNodes{rules::kAnswersDiffer, rules::kElementLostOnNode,
-                                   rules::kAppendLostOnNode, rules::kReplicasDiffer,
-                                   rules::kTwoNamedLeaders};
-// No node has the write in the end, so it does not matter which one showed that first.
-constexpr std::array kLostEverywhere{rules::kLostElement, rules::kLostAppend};
-// A refused acquire that took effect holds the lock, unknown to all clients.
-constexpr std::array kPerhapsByRepeatedWrites{rules::kLeaseNeverEnds};
-// A wiped node forgets. It invents nothing.
-constexpr std::array kNeverByWipe{
-    rules::kUnwrittenValue,     rules::kUnwrittenElement, rules::kUnwrittenAppend,
-    rules::kUnwrittenEvent,     rules::kAbortedRead,      rules::kFailedAddTookEffect,
-    rules::kEventOfFailedWrite, rules::kIntermediateRead, rules::kInternalInconsistency};
-
-bool is_among(std::string_view rule, RuleIds ids) {
-  return std::ranges::find(ids, rule) != ids.end();
-}
 
 // The weaknesses that need no fault.
 struct Relaxation {
   std::string_view id;
   bool (*is_declared)(const Promises&);
-  RuleIds explains;
+  unsigned permission;
 };
 constexpr std::array<Relaxation, 5> kRelaxations{{
-    {"stale_reads", [](const Promises& p) { return !p.fresh_reads; }, kByStaleReads},
-    {"stale_reads", [](const Promises& p) { return !p.fresh_set_reads; }, kByStaleSetReads},
-    {"writes_at_least_once", [](const Promises& p) { return !p.writes_once; }, kByRepeatedWrites},
+    {"stale_reads", [](const Promises& p) { return !p.fresh_reads; }, by::kStaleReads},
+    {"stale_reads", [](const Promises& p) { return !p.fresh_set_reads; }, by::kStaleSetReads},
+    {"writes_at_least_once", [](const Promises& p) { return !p.writes_once; }, by::kRepeatedWrites},
     {"events_at_least_once",
      [](const Promises& p) { return p.events == node::Delivery::at_least_once; },
-     kByRepeatedEvents},
+     by::kRepeatedEvents},
     {"events_at_most_once",
-     [](const Promises& p) { return p.events == node::Delivery::at_most_once; }, kByMergedEvents},
+     [](const Promises& p) { return p.events == node::Delivery::at_most_once; }, by::kMergedEvents},
 }};
 
-const Relaxation* relaxation_for(std::string_view rule, const Promises& promises) {
+const Relaxation* relaxation_for(const Rule& rule, const Promises& promises) {
   const auto* const found = std::ranges::find_if(kRelaxations, [&](const Relaxation& relaxation) {
-    return relaxation.is_declared(promises) && is_among(rule, relaxation.explains);
+    return relaxation.is_declared(promises) && rule.permits(relaxation.permission);
   });
   return found == kRelaxations.end() ? nullptr : &*found;
 }
@@ -94,13 +52,13 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
 
 }  // namespace
 
-bool may_be_documented(std::string_view rule, const Promises& promises) {
+bool may_be_documented(const Rule& rule, const Promises& promises) {
   const bool may_lose = !promises.keeps_writes();
-  return relaxation_for(rule, promises) != nullptr || (may_lose && is_among(rule, kByLostWrites));
+  return relaxation_for(rule, promises) != nullptr || (may_lose && rule.permits(by::kLostWrite));
 }
 
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
-  return !may_be_documented(violation.broken.rule, run.incidents().promises()) &&
+  return !may_be_documented(*violation.broken.rule, run.incidents().promises()) &&
          violation.explained_by.empty() && violation.stopped_by == node::DiskExcuse::none &&
          !stall_for(violation, run.lateness());
 }
@@ -111,7 +69,7 @@ Weaknesses::Weaknesses(const Incidents& incidents)
     : incidents_(incidents), losses_(permitted_losses(incidents)) {}
 
 std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
-  if (const Relaxation* relaxation = relaxation_for(violation.broken.rule, incidents_.promises()))
+  if (const Relaxation* relaxation = relaxation_for(*violation.broken.rule, incidents_.promises()))
     return Excuse{relaxation->id};
   if (auto excuse = fast_clock(violation)) return excuse;
   if (auto excuse = explaining_fault(violation)) return excuse;
@@ -119,16 +77,14 @@ std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
 }
 
 std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) const {
-  if (!violation.missing || !is_among(violation.broken.rule, kByLostWrites)) return std::nullopt;
-  const bool is_of_one_node =
-      !violation.nodes.empty() && !is_among(violation.broken.rule, kLostEverywhere);
+  const Rule& rule = *violation.broken.rule;
+  if (!violation.missing || !rule.permits(by::kLostWrite)) return std::nullopt;
+  const bool is_of_one_node = !violation.nodes.empty() && rule.permits(by::kDeposedLeader);
   // The first loss after the write tells the reader most, or else the last one before it.
   const PermittedLoss* cause = nullptr;
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
-    if (loss.cause == PermittedLoss::Cause::recovery &&
-        is_among(violation.broken.rule, kBetweenNodes))
-      continue;
+    if (loss.cause == PermittedLoss::Cause::recovery && !rule.permits(by::kRecovery)) continue;
     if (loss.can_take(*violation.missing) ||
         (is_of_one_node && loss.has_deposed(violation.nodes.front())))
       cause = &loss;
@@ -145,6 +101,7 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
 // that notices the loss may be another one.
 std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) const {
   constexpr std::array<std::string_view, 3> kDestroyData{"power_loss", "corrupt_file", "wipe"};
+  if (!violation.broken.rule->permits(by::kListedFault)) return std::nullopt;
   std::optional<Excuse> latest;
   for (const Incidents::Fault& fault : incidents_.faults()) {
     if (violation.nodes.empty() || fault.from - Incidents::kLogDelay > violation.seen) break;
@@ -159,7 +116,7 @@ std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) c
 // No server can measure a lease with a wrong monotonic clock, so the lease is shorter by the time
 // that the clock gains. A jump of the wall clock gains nothing.
 std::optional<Excuse> Weaknesses::fast_clock(const Violation& violation) const {
-  if (!violation.early) return std::nullopt;
+  if (!violation.early || !violation.broken.rule->permits(by::kFastClock)) return std::nullopt;
   const auto gain = [](squall::Rate rate, raft::Duration time) {
     const double excess = static_cast<double>(rate.ppm) / squall::Rate{}.ppm - 1;
     return std::chrono::ceil<raft::Duration>(std::max(time, raft::Duration{}) *
@@ -203,7 +160,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = lost_storage(violation)) return excuse;
   if (auto excuse = harness_problem(violation)) return excuse;
   if (!run_.incidents().promises().writes_once &&
-      is_among(violation.broken.rule, kPerhapsByRepeatedWrites)) {
+      violation.broken.rule->permits(by::kUnseenWrite)) {
     return Excuse{.id = "writes_at_least_once",
                   .doubt = "The kind allows that a refused acquire takes effect"};
   }
@@ -212,7 +169,7 @@ std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
 
 // A node may stop on an injected disk error, and may refuse damaged files.
 std::optional<Excuse> Policy::stop_on_disk_fault(const Violation& violation) const {
-  if (violation.stopped_by == node::DiskExcuse::none || violation.nodes.empty())
+  if (!violation.broken.rule->permits(by::kDiskFault) || violation.nodes.empty())
     return std::nullopt;
   const auto cause = run_.disks().reason_to_stop(violation.nodes.front().node, violation.stopped_by,
                                                  violation.seen);
@@ -241,7 +198,7 @@ std::optional<replay::Wipe> Policy::wipe_before(raft::Time seen) const {
 // Raft assumes stable storage (replay/amnesia.h).
 std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
   const std::optional<replay::Wipe> wipe = wipe_before(violation.seen);
-  if (wipe && !is_among(violation.broken.rule, kNeverByWipe)) {
+  if (wipe && violation.broken.rule->permits(by::kWipe)) {
     const std::string name = node::node_name(wipe->node);
     return Excuse{"wipe", "the wipe of " + name, wipe->where,
                   fmt::format("The scenario wiped {} while the cluster counted on its disk, and "

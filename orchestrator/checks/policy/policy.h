@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "orchestrator/checks/policy/losses.h"
-#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/replay/amnesia.h"
 #include "orchestrator/replay/replay.h"
 
@@ -53,7 +53,7 @@ class Weaknesses {
 };
 
 // Whether the promises excuse some violations of the rule, given the right faults.
-bool may_be_documented(std::string_view rule, const node::Promises& promises);
+bool may_be_documented(const Rule& rule, const node::Promises& promises);
 
 // Whether the run may be stopped for the violation: no later evidence can let it pass, and no stall
 // has invalidated it so far.

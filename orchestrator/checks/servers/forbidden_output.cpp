@@ -3,14 +3,20 @@
 // decides whether a fault explains it.
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_servers {
 namespace {
 
-constexpr Rule kNoForbiddenText{rules::kForbiddenText, {}, "forbidden lines explained"};
+const Rule kForbiddenText{"forbidden_output.printed", Rule::safety, "The kind",
+                          "a server prints no sanitizer report, and no line that its kind forbids.",
+                          by::kWipe | by::kListedFault};
+const Rule kFailedAssertion{"forbidden_output.assertion", Rule::safety, "The kind",
+                            "a server fails no Antithesis assertion.",
+                            by::kWipe | by::kListedFault};
+
+constexpr Metric kNoForbiddenText{&kForbiddenText, {}, "forbidden lines explained"};
 
 class NoForbiddenOutput final : public Check {
  public:
@@ -19,9 +25,7 @@ class NoForbiddenOutput final : public Check {
     if (found == nullptr) return;
     ++seen_;
     const std::string name = node::node_name(event.node);
-    report({.broken = {std::string(found->is_assertion ? rules::kFailedAssertion
-                                                       : rules::kForbiddenText),
-                       found->name},
+    report({.broken = {found->is_assertion ? kFailedAssertion : kForbiddenText, found->name},
             .account =
                 found->is_assertion
                     ? fmt::format("{} failed its assertion '{}', at {}", name, found->name,

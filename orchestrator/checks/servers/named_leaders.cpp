@@ -8,14 +8,13 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::from_servers {
 namespace {
 
-constexpr Rule kOneNamedLeader{rules::kTwoNamedLeaders, {}, "terms with two leaders"};
+constexpr Metric kOneNamedLeader{&kTwoLeaders, {}, "terms with two leaders"};
 
 class NamedLeaders final : public Check {
  public:
@@ -60,7 +59,7 @@ class NamedLeaders final : public Check {
                          run().incidents().clock(one.at, 3));
     };
     return {
-        .broken = {std::string(kOneNamedLeader.id)},
+        .broken = {*kOneNamedLeader.rule},
         .account = fmt::format("Election Safety (Figure 3, section 5.2): at most one leader can "
                                "be elected in a given term. As the leader of term {}, {}, and {}.",
                                later.term.value, said(earlier), said(later)),

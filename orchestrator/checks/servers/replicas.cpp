@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/policy/causes.h"
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
@@ -15,11 +14,14 @@
 namespace checks::from_servers {
 namespace {
 
+const Rule kReplicasDiffer{"state_machine_safety.replicas_differ", Rule::safety, "Figure 3",
+                           "replicas at the same position have the same content.", by::kLossOnNode};
+
 using Sample = ReplicaRecord::Sample;
 using workloads::Tone;
 using NodeSet = std::set<raft::NodeId>;
 
-constexpr Rule kEqualContent{rules::kReplicasDiffer, {}, "replica comparisons differ"};
+constexpr Metric kEqualContent{&kReplicasDiffer, {}, "replica comparisons differ"};
 
 // The samples at one position: the first one of each node with each content, in the order of time.
 struct Level {
@@ -123,7 +125,7 @@ class HistoryComparison {
     const auto agreed = agreed_.find(first.node);
     const Sample* before = agreed == agreed_.end() ? nullptr : agreed->second;
     const raft::Time since = before != nullptr ? std::min(before->at, first.at) : began_;
-    Violation violation{.broken = {std::string(kEqualContent.id)},
+    Violation violation{.broken = {*kEqualContent.rule},
                         .account = describe(level, first, other, reference != nullptr, before),
                         .lines = {first.where, other.where},
                         .seen = std::max(first.at, other.at),

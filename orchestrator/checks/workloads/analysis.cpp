@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "orchestrator/checks/policy/policy.h"
+#include "raft/assert.h"
 
 namespace checks::workloads {
 namespace {
@@ -18,13 +19,14 @@ Decision decision_on(std::string_view workload) {
 
 }  // namespace
 
-Violation& Analysis::add(const Rule& rule, std::string account,
+Violation& Analysis::add(const Metric& metric, std::string account,
                          std::initializer_list<const Call*> proof) {
+  RAFT_ASSERT(proof.size() > 0 && *proof.begin() != nullptr);
   const Call& wrong = **proof.begin();
-  Violation violation{.broken = {std::string(rule.id)},
+  Violation violation{.broken = {*metric.rule},
                       .account = std::move(account),
                       .seen = wrong.ended.at,
-                      .counted = rule.counted,
+                      .counted = metric.counted,
                       .subject_at = wrong.ended.at,
                       // A missing line may be a write, or the release of a lock.
                       .needs_whole_evidence = true};

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "orchestrator/checks/policy/model.h"
-#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/checks/workloads/picture.h"
 #include "orchestrator/checks/workloads/record.h"
 
@@ -19,7 +19,8 @@ struct Analysis {
 
   // The first of `proof` is the wrong answer; null ones are ignored. The reference is valid until
   // the next call.
-  Violation& add(const Rule& rule, std::string account, std::initializer_list<const Call*> proof);
+  Violation& add(const Metric& metric, std::string account,
+                 std::initializer_list<const Call*> proof);
   // The index of the latest violation, for Picture::Shape::violations.
   std::size_t latest() const { return findings.violations.size() - 1; }
 };

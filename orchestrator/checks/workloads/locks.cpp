@@ -12,32 +12,36 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::workloads {
 namespace {
 
-constexpr Rule kTokenGoesBack{
-    rules::kTokenGoesBack,
-    "Token goes back: each grant of a lock has a higher token than all before it.",
-    "grants with an old or repeated token"};
-constexpr Rule kOutdatedToken{
-    rules::kOutdatedToken,
-    "Outdated token: a write is refused once its lock has been granted to another owner.",
-    "fenced writes accepted with an outdated token"};
-constexpr Rule kEndsEarly{
-    rules::kLeaseEndsEarly,
-    "Lease ends early: a lock has one holder until it is released or its time is over.",
-    "leases ended early"};
-constexpr Rule kNeverEnds{
-    rules::kLeaseNeverEnds,
-    "Lease never ends: a lock that nobody renews becomes free when its time is over.",
-    "locks held long after their lease"};
-constexpr Rule kReleaseIgnored{rules::kReleaseIgnored,
-                               "Release ignored: a lock is free once its holder has released it.",
-                               "releases without an effect"};
+const Rule kTokenGoesBack{"locks.token_goes_back", Rule::safety, "Fencing",
+                          "each grant of a lock has a higher token than all before it.",
+                          by::kAnyLoss};
+const Rule kOutdatedToken{"locks.outdated_token", Rule::safety, "Fencing",
+                          "a write is refused once its lock has been granted to another owner.",
+                          by::kAnyLoss};
+const Rule kLeaseEndsEarly{"locks.lease_ends_early", Rule::safety, "Leases",
+                           "a lock has one holder until it is released or its time is over.",
+                           by::kAnyLoss | by::kFastClock};
+const Rule kLeaseNeverEnds{"locks.lease_never_ends", Rule::timing, "Leases",
+                           "a lock that nobody renews becomes free when its time is over.",
+                           by::kWipe | by::kUnseenWrite};
+const Rule kReleaseIgnored{"locks.release_ignored", Rule::timing, "Leases",
+                           "a lock is free once its holder has released it.", by::kAnyLoss};
+
+constexpr Metric kOldTokens{&kTokenGoesBack, "Token goes back",
+                            "grants with an old or repeated token"};
+constexpr Metric kOutdatedWrites{&kOutdatedToken, "Outdated token",
+                                 "fenced writes accepted with an outdated token"};
+constexpr Metric kEndsEarly{&kLeaseEndsEarly, "Lease ends early", "leases ended early"};
+constexpr Metric kNeverEnds{&kLeaseNeverEnds, "Lease never ends",
+                            "locks held long after their lease"};
+constexpr Metric kIgnoredReleases{&kReleaseIgnored, "Release ignored",
+                                  "releases without an effect"};
 
 // A server may poll for expired leases on a timer. etcd's fires twice a second.
 constexpr raft::Duration kExpiryTimer = std::chrono::milliseconds(500);
@@ -88,11 +92,11 @@ class LockDecision {
       draw_holders(key, lock);
       draw_uses(key, lock);
     }
-    findings_.tallies = {{kTokenGoesBack, grants_},
-                         {kOutdatedToken, fenced_writes_},
+    findings_.tallies = {{kOldTokens, grants_},
+                         {kOutdatedWrites, fenced_writes_},
                          {kEndsEarly, grants_},
                          {kNeverEnds, locks_.size()},
-                         {kReleaseIgnored, releases_}};
+                         {kIgnoredReleases, releases_}};
     conclude();
     return std::move(analysis_);
   }
@@ -152,9 +156,9 @@ class LockDecision {
   }
 
   // The first of `proof` is the wrong answer.
-  Violation& add_violation(const Rule& rule, std::string account,
+  Violation& add_violation(const Metric& metric, std::string account,
                            std::initializer_list<const Call*> proof) {
-    Violation& violation = analysis_.add(rule, std::move(account), proof);
+    Violation& violation = analysis_.add(metric, std::move(account), proof);
     for (const Call* call : proof)
       violation.subject_at = std::min(violation.subject_at, call->ended.at);
     wrong_calls_[*proof.begin()].push_back(analysis_.latest());
@@ -181,9 +185,9 @@ class LockDecision {
       if (lower != peaks.begin() && (earlier == nullptr || earlier < *(lower - 1)))
         earlier = *(lower - 1);
       if (earlier != nullptr) {
-        Violation& violation = add_violation(
-            kTokenGoesBack, fmt::format("{}, and then {}", shown(*earlier), shown(grant)),
-            {grant.acquire, earlier->acquire});
+        Violation& violation =
+            add_violation(kOldTokens, fmt::format("{}, and then {}", shown(*earlier), shown(grant)),
+                          {grant.acquire, earlier->acquire});
         violation.seen = std::max(violation.seen, earlier->acquire->ended.at);
         violation.missing = earlier->acquire->as_write();
       }
@@ -216,7 +220,7 @@ class LockDecision {
                       record_.clock(write->began.at));
       // A server that has forgotten the old grant may give its token to a new owner.
       const Grant& forgotten = later.token() <= grant.token() ? grant : later;
-      add_violation(kOutdatedToken, account, {write, later.acquire, grant.acquire}).missing =
+      add_violation(kOutdatedWrites, account, {write, later.acquire, grant.acquire}).missing =
           forgotten.acquire->as_write();
     }
   }
@@ -362,7 +366,7 @@ class LockDecision {
         continue;
       }
       Violation& violation = add_violation(
-          kReleaseIgnored,
+          kIgnoredReleases,
           fmt::format(
               "{}, and confirmed its release {} at {}. But the lock was still refused to {} "
               "at {}, and nobody else can have held it",

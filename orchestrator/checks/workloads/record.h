@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/protocol/requests.h"
-#include "orchestrator/checks/violation.h"
+#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/history/models/transactions.h"
 #include "orchestrator/replay/incidents.h"

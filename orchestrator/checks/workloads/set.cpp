@@ -8,13 +8,30 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/set_fates.h"
 
 namespace checks::workloads {
 namespace {
+
+const Rule kLostElement{"set.lost_write", Rule::safety, "Sets",
+                        "an acknowledged write is never lost.", by::kLossEverywhere};
+const Rule kElementLostOnNode{"set.lost_on_node", Rule::safety, "Sets",
+                              "in the end every node has every acknowledged write.",
+                              by::kLossOnNode};
+const Rule kUnwrittenElement{"set.never_written", Rule::safety, "Sets",
+                             "a read returns only elements that a client has added.", by::kNothing};
+const Rule kDuplicatedElement{"set.duplicated", Rule::safety, "Sets",
+                              "an add takes effect at most once.", by::kWipe | by::kRepeatedWrites};
+const Rule kFailedAddTookEffect{"set.failed_add", Rule::safety, "Sets",
+                                "an add that has failed for certain has no effect.",
+                                by::kRepeatedWrites};
+const Rule kResurrectedElement{"set.resurrected", Rule::safety, "Sets",
+                               "an element does not leave the set and come back.", by::kAnyLoss};
+const Rule kStaleSetRead{"set.stale_read", Rule::safety, "Sets",
+                         "a read sees every write that was acknowledged before it.",
+                         by::kAnyLoss | by::kStaleSetReads};
 
 using linearizability::ElementFate;
 using linearizability::SetOperation;
@@ -33,40 +50,24 @@ enum SetHarm : std::uint8_t {
   kSetHarms,
 };
 struct SetRule {
-  Rule rule;
+  Metric metric;
   const char* lane = nullptr;
 };
 constexpr std::array<SetRule, kSetHarms> kSetRules = {{
-    {{rules::kLostElement, "Lost write: an acknowledged write is never lost.",
-      "acknowledged writes lost"},
-     "lost"},
-    {{rules::kLostElement, "Lost write: an element that a read has returned stays in the set.",
-      "unacknowledged elements read and then lost"},
+    {{&kLostElement, "Lost write", "acknowledged writes lost"}, "lost"},
+    {{&kLostElement, "Lost write", "unacknowledged elements read and then lost",
+      "an element that a read has returned stays in the set."},
      "read, then lost"},
-    {{rules::kElementLostOnNode, "Lost write: in the end every node has every acknowledged write.",
-      "elements lost on some nodes"},
-     "lost on some nodes"},
-    {{rules::kUnwrittenElement,
-      "Never written: a read returns only elements that a client has added.",
-      "elements never written"},
-     "never written"},
-    {{rules::kDuplicatedElement, "Duplicated element: an add takes effect at most once.",
-      "elements duplicated"},
-     "duplicated"},
-    {{rules::kFailedAddTookEffect,
-      "Resurrected element: an add that has failed for certain has no effect.",
-      "failed adds took effect"},
-     "failed, but read"},
-    {{rules::kResurrectedElement,
-      "Resurrected element: an element does not leave the set and come back.",
-      "elements resurrected"},
-     "resurrected"},
-    {{rules::kStaleSetRead, "Stale read or lost write: a read sees every acknowledged write.",
-      "elements missing from the last reads, without a final read"},
+    {{&kElementLostOnNode, "Lost write", "elements lost on some nodes"}, "lost on some nodes"},
+    {{&kUnwrittenElement, "Never written", "elements never written"}, "never written"},
+    {{&kDuplicatedElement, "Duplicated element", "elements duplicated"}, "duplicated"},
+    {{&kFailedAddTookEffect, "Resurrected element", "failed adds took effect"}, "failed, but read"},
+    {{&kResurrectedElement, "Resurrected element", "elements resurrected"}, "resurrected"},
+    {{&kStaleSetRead, "Stale read or lost write",
+      "elements missing from the last reads, without a final read",
+      "a read sees every acknowledged write."},
      "missing at last"},
-    {{rules::kStaleSetRead, "Stale read: a read sees every write that was acknowledged before it.",
-      "elements missed by a stale read"},
-     "stale"},
+    {{&kStaleSetRead, "Stale read", "elements missed by a stale read"}, "stale"},
 }};
 
 class SetDecision {
@@ -85,7 +86,7 @@ class SetDecision {
                                : harm == kLostUnacknowledged ? seen_unacknowledged_
                                : harm == kOfFailedAdd        ? failed_
                                                              : known_;
-      findings_.tallies.push_back({kSetRules[harm].rule, of, harm == kLost});
+      findings_.tallies.push_back({kSetRules[harm].metric, of, harm == kLost});
     }
     conclude();
     return std::move(analysis_);
@@ -162,7 +163,7 @@ class SetDecision {
                            const std::array<const SetOperation*, 4>& proof) {
     const auto call = [&](std::size_t i) { return proof.at(i) ? &call_of(proof.at(i)) : nullptr; };
     const bool is_acknowledged = fate.add != nullptr && fate.add->completed;
-    Violation& violation = analysis_.add(kSetRules[harm].rule, std::move(account),
+    Violation& violation = analysis_.add(kSetRules[harm].metric, std::move(account),
                                          {call(0), call(1), call(2), call(3)});
     violation.subject_at = call_of(is_acknowledged ? fate.add : fate.first_with).ended.at;
     harmed_[harm].emplace_back(&fate, analysis_.latest());

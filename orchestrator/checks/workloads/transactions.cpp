@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/checks/workloads/lists.h"
 #include "orchestrator/evidence/describe.h"
@@ -18,47 +17,63 @@
 namespace checks::workloads {
 namespace {
 
+const Rule kLostAppend{"transactions.lost_append", Rule::safety, "Durability",
+                       "a committed transaction is never lost.", by::kLossEverywhere};
+const Rule kAppendLostOnNode{"transactions.lost_on_node", Rule::safety, "Durability",
+                             "in the end every node has every committed transaction.",
+                             by::kLossOnNode};
+const Rule kUnwrittenAppend{"transactions.never_written", Rule::safety, "Lists",
+                            "a read returns only elements that some transaction has appended.",
+                            by::kNothing};
+const Rule kAbortedRead{"transactions.aborted_read", Rule::safety, "Isolation (G1a)",
+                        "no transaction ever sees the appends of one that failed.", by::kNothing};
+const Rule kDuplicatedAppend{"transactions.duplicated_append", Rule::safety, "Lists",
+                             "each append of a transaction takes effect at most once.",
+                             by::kWipe | by::kRepeatedWrites};
+const Rule kIntermediateRead{"transactions.intermediate_read", Rule::safety, "Isolation (G1b)",
+                             "a transaction sees all appends of another one, or none.",
+                             by::kNothing};
+const Rule kIncompatibleOrders{"transactions.incompatible_orders", Rule::safety, "Lists",
+                               "all reads of a list agree on the order of its appends.",
+                               by::kAnyLoss};
+const Rule kInternalInconsistency{"transactions.internal_inconsistency", Rule::safety, "Isolation",
+                                  "a transaction sees its own earlier steps, in order.",
+                                  by::kNothing};
+const Rule kReorderedAppends{"transactions.reordered_appends", Rule::safety, "Lists",
+                             "the appends of a transaction keep their order in the list."};
+const Rule kCycle{"transactions.cycle", Rule::safety, "Isolation",
+                  "transactions never depend on each other in a circle that their level forbids."};
+const Rule kRealTimeCycle{"transactions.real_time_cycle", Rule::safety, "Strict serializability",
+                          "the order of transactions agrees with real time.", by::kAnyLoss};
+
 using linearizability::Consistency;
 using linearizability::TransactionFindings;
 
-constexpr Rule kLostAppend{rules::kLostAppend,
-                           "Lost append: a committed transaction is never lost.",
-                           "committed appends lost"};
-constexpr Rule kAppendLostOnNode{
-    rules::kAppendLostOnNode, "Lost append: in the end every node has every committed transaction.",
-    "committed appends lost on some nodes"};
-constexpr Rule kRepeatedTransaction{
-    rules::kDuplicatedAppend,
-    "Duplicated append: a transaction takes effect at most once, and a failed one never.",
-    "transactions took effect again, or despite a refusal"};
-constexpr std::string_view kOneOrder =
-    "Incompatible orders: all reads of a list agree on the order of its appends.";
-constexpr Rule kForkedRead{rules::kIncompatibleOrders, kOneOrder,
-                           "transactions read a list that the final reads contradict"};
+constexpr Metric kLostAppends{&kLostAppend, "Lost append", "committed appends lost"};
+constexpr Metric kAppendsLostOnNodes{&kAppendLostOnNode, "Lost append",
+                                     "committed appends lost on some nodes"};
+constexpr Metric kRepeatedTransaction{
+    &kDuplicatedAppend, "Duplicated append", "transactions took effect again, or despite a refusal",
+    "a transaction takes effect at most once, and a failed one never."};
+constexpr Metric kForkedRead{&kIncompatibleOrders, "Incompatible orders",
+                             "transactions read a list that the final reads contradict"};
 
 struct AnomalyRule {
   std::string_view name;  // the beginning of the model's name for it
-  std::string_view id;
-  std::string_view statement;
+  const Rule* broken = nullptr;
+  std::string_view title;
   bool is_in_one_read = true;  // else it takes the order of appends, which any read may give
 };
 // The most severe first. The last one is for all cycles.
 constexpr AnomalyRule kAnomalyRules[] = {
-    {"unexpected element", rules::kUnwrittenAppend,
-     "Never written: a read returns only elements that some transaction has appended."},
-    {"G1a", rules::kAbortedRead,
-     "Aborted read: no transaction ever sees the appends of one that failed."},
-    {"duplicate", rules::kDuplicatedAppend,
-     "Duplicated append: each append of a transaction takes effect at most once."},
-    {"G1b", rules::kIntermediateRead,
-     "Intermediate read: a transaction sees all appends of another one, or none."},
-    {"incompatible", rules::kIncompatibleOrders, kOneOrder, false},
-    {"internal", rules::kInternalInconsistency,
-     "Internal inconsistency: a transaction sees its own earlier steps, in order."},
-    {"reordered", rules::kReorderedAppends,
-     "Reordered appends: the appends of a transaction keep their order in the list.", false},
-    {"", rules::kCycle,
-     "Cycle: transactions never depend on each other in a circle that their level forbids.", false},
+    {"unexpected element", &kUnwrittenAppend, "Never written"},
+    {"G1a", &kAbortedRead, "Aborted read"},
+    {"duplicate", &kDuplicatedAppend, "Duplicated append"},
+    {"G1b", &kIntermediateRead, "Intermediate read"},
+    {"incompatible", &kIncompatibleOrders, "Incompatible orders", false},
+    {"internal", &kInternalInconsistency, "Internal inconsistency"},
+    {"reordered", &kReorderedAppends, "Reordered appends", false},
+    {"", &kCycle, "Cycle", false},
 };
 
 const AnomalyRule* rule_of(const linearizability::Anomaly& anomaly) {
@@ -121,8 +136,8 @@ class TransactionDecision {
       judge_around_losses();
     }
     draw_clients();
-    findings_.tallies = {{kLostAppend, settled_, true},
-                         {kAppendLostOnNode, settled_},
+    findings_.tallies = {{kLostAppends, settled_, true},
+                         {kAppendsLostOnNodes, settled_},
                          {kRepeatedTransaction, calls_.size()},
                          {kForkedRead, calls_.size()}};
     findings_.saw =
@@ -198,7 +213,7 @@ class TransactionDecision {
     if (with != nullptr && !has_waited) return;
     const Call& read = *without.call;
     Violation& violation = analysis_.add(
-        with == nullptr ? kLostAppend : kAppendLostOnNode,
+        with == nullptr ? kLostAppends : kAppendsLostOnNodes,
         fmt::format(
             "{} appended {} and committed on {} at {}, but the final read {} on {} lacks it",
             writer.name(), shown(append.first, append.second), node::node_name(writer.node),
@@ -351,19 +366,19 @@ class TransactionDecision {
     for (const linearizability::Anomaly& anomaly : examined.found.anomalies) {
       const AnomalyRule& rule = *rule_of(anomaly);
       const bool is_stale =
-          rule.id == rules::kCycle && std::ranges::any_of(examined.found.cycle, by_real_time);
-      const std::string_view id = is_stale ? rules::kRealTimeCycle : rule.id;
-      if (!reported_.insert(id).second) continue;
+          rule.broken == &kCycle && std::ranges::any_of(examined.found.cycle, by_real_time);
+      const Rule* broken = is_stale ? &kRealTimeCycle : rule.broken;
+      if (!reported_.insert(broken->id).second) continue;
       std::vector<const Call*> involved;  // the latest first
       for (const Call* call : examined.calls)
         if (std::ranges::count(anomaly.lines, call->ended.line) > 0) involved.push_back(call);
       const Write earliest = involved.front()->as_write();
       std::ranges::sort(involved, std::greater{}, [](const Call* one) { return one->ended.line; });
-      Violation& violation =
-          analysis_.add({id, {}, {}},
-                        fmt::format("{} The kind promises the level {}. Found {}: {}",
-                                    rule.statement, level(), anomaly.name, anomaly.account),
-                        {involved.front()});
+      Violation& violation = analysis_.add(
+          {broken, {}, {}},
+          fmt::format("{}: {} The kind promises the level {}. Found {}: {}", rule.title,
+                      rule.broken->statement, level(), anomaly.name, anomaly.account),
+          {involved.front()});
       for (const Call* call : std::span(involved).subspan(1))
         violation.lines.push_back(call->ended.where());
       violation.subject_at = involved.back()->ended.at;

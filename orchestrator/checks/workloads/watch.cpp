@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/checks/workloads/silence.h"
 #include "orchestrator/checks/workloads/watch_revisions.h"
@@ -18,6 +17,28 @@
 
 namespace checks::workloads {
 namespace {
+
+const Rule kUnwrittenEvent{"watch.never_written", Rule::safety, "Watches",
+                           "an event has a value that a client wrote to its key.", by::kNothing};
+const Rule kFailedWriteHasEvent{"watch.failed_write", Rule::safety, "Watches",
+                                "a write that has failed for certain has no effect.",
+                                by::kRepeatedWrites};
+const Rule kWatchersDisagree{"watch.disagreement", Rule::safety, "Watches",
+                             "a revision of a key has the same value for all watchers.",
+                             by::kAnyLoss};
+const Rule kEventOutOfOrder{"watch.out_of_order", Rule::safety, "Watches",
+                            "a watcher gets the events in the order of the writes.", by::kAnyLoss};
+const Rule kEventIsRepeated{"watch.repeated_event", Rule::safety, "Watches",
+                            "a watcher gets each event once, also after a reconnection.",
+                            by::kWipe | by::kRepeatedEvents};
+const Rule kEventOfRepeatedWrite{"watch.repeated_write", Rule::safety, "Watches",
+                                 "a write takes effect at most once, so it has one event.",
+                                 by::kAnyLoss | by::kRepeatedWrites};
+const Rule kSilentWatch{"watch.silent", Rule::timing, "Watches",
+                        "an open watch fires when its key changes.", by::kAnyLoss};
+const Rule kEventIsMissing{"watch.missing_event", Rule::safety, "Watches",
+                           "a watcher gets every event, also across a reconnection.",
+                           by::kAnyLoss | by::kMergedEvents};
 
 // The most severe first.
 enum WatchHarm : std::uint8_t {
@@ -31,28 +52,15 @@ enum WatchHarm : std::uint8_t {
   kMissingEvent,
   kWatchHarms,
 };
-constexpr std::array<Rule, kWatchHarms> kWatchRules = {{
-    {rules::kUnwrittenEvent, "Never written: an event has a value that a client wrote to its key.",
-     "events of no write"},
-    {rules::kEventOfFailedWrite,
-     "Event of a failed write: a write that has failed for certain has no effect.",
-     "events of failed writes"},
-    {rules::kWatchersDisagree,
-     "Watchers disagree: a revision of a key has the same value for all watchers.",
-     "events on which watchers disagree"},
-    {rules::kEventOutOfOrder,
-     "Event out of order: a watcher gets the events in the order of the writes.",
-     "events out of order"},
-    {rules::kRepeatedEvent,
-     "Repeated event: a watcher gets each event once, also after a reconnection.",
-     "events repeated"},
-    {rules::kEventOfRepeatedWrite,
-     "Repeated event: a write takes effect at most once, so it has one event.",
-     "events of writes that took effect again"},
-    {rules::kSilentWatch, "Missing event: an open watch fires when its key changes.",
-     "writes that did not wake an open watch"},
-    {rules::kMissingEvent, "Missing event: a watcher gets every event, also across a reconnection.",
-     "events missing"},
+constexpr std::array<Metric, kWatchHarms> kWatchRules = {{
+    {&kUnwrittenEvent, "Never written", "events of no write"},
+    {&kFailedWriteHasEvent, "Event of a failed write", "events of failed writes"},
+    {&kWatchersDisagree, "Watchers disagree", "events on which watchers disagree"},
+    {&kEventOutOfOrder, "Event out of order", "events out of order"},
+    {&kEventIsRepeated, "Repeated event", "events repeated"},
+    {&kEventOfRepeatedWrite, "Repeated event", "events of writes that took effect again"},
+    {&kSilentWatch, "Missing event", "writes that did not wake an open watch"},
+    {&kEventIsMissing, "Missing event", "events missing"},
 }};
 
 // An event as a watcher got it.

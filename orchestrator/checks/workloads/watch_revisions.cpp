@@ -7,18 +7,19 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/client_rules.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks::workloads {
 namespace {
 
-constexpr Rule kProgressIsEarly{
-    rules::kEarlyProgress,
-    "Early progress: a progress notification comes after all events up to its revision.",
-    "progress notifications overtook an event"};
-constexpr Rule kRevisionFalls{rules::kRevisionGoesBack, "A revision never goes back.",
-                              "revisions went back"};
+const Rule kEarlyProgress{"watch.early_progress", Rule::safety, "Watches",
+                          "a progress notification comes after all events up to its revision."};
+const Rule kRevisionGoesBack{"watch.revision_goes_back", Rule::safety, "Watches",
+                             "a revision never goes back.", by::kAnyLoss};
+
+constexpr Metric kProgressIsEarly{&kEarlyProgress, "Early progress",
+                                  "progress notifications overtook an event"};
+constexpr Metric kRevisionFalls{&kRevisionGoesBack, "Falling revision", "revisions went back"};
 
 // A revision, and the answer that showed it.
 struct Shown {

@@ -9,6 +9,7 @@
 
 #include "node/hosts/binary/packet.h"
 #include "node/hosts/binary/placeholders.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/output_file.h"
 #include "orchestrator/engine/run_again.h"
@@ -16,54 +17,22 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
-#include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/search/campaign/markdown.h"
 #include "orchestrator/search/shrink/tracker/decisive_lines.h"
 #include "orchestrator/search/shrink/tracker/plain_steps.h"
+#include "raft/assert.h"
 
 namespace commands {
 namespace {
 
 constexpr std::size_t kMaxBlockBytes = 20'000;
 
-std::string expected_by(const std::string& check) {
-  static const std::map<std::string, std::string> kExpected = {
-      {"no_crash", "No node crashes, hangs or exits by itself."},
-      {"acknowledged_writes_survive",
-       "Every acknowledged write can be read after the faults have ended."},
-      {"no_stale_read", "A read sees every write that was acknowledged before it began."},
-      {"linearizable", "The operations on each key are linearizable."},
-      {"exactly_once", "Each write takes effect at most once."},
-      {"only_written_values",
-       "A read returns only what clients have written, and each write once."},
-      {"convergence",
-       "After the faults have ended, the cluster serves clients, and all nodes give the same "
-       "answers."},
-      {"liveness", "The cluster serves clients while no fault is in force."},
-      {"set", "Reads return each acknowledged element once, and nothing that was not added."},
-      {"transactions", "Committed transactions last, and keep to the documented isolation level."},
-      {"locks",
-       "A lock has one holder at a time, lasts as long as its lease, and has increasing fencing "
-       "tokens."},
-      {"watch",
-       "A watcher gets each event once and in order, and a progress notification only after the "
-       "events that it covers."},
-      {"state_machine_safety",
-       "Replicas that have applied the same entries have the same content."},
-      {"election_safety", "Each term has at most one leader."},
-      {"expectations",
-       "Each step succeeds. Check that: with steps removed, a correct system may fail too."},
-      {"forbidden_output", "The server reports no violation of its own invariants."}};
-  const auto found = kExpected.find(check);
-  return found != kExpected.end() ? found->second : "None of the following.";
-}
-
-std::string meaning_of(const std::string& rule) {
-  const auto row = std::ranges::find(rule_rows(), rule, &RuleRow::id);
-  if (row == rule_rows().end()) return rule;
-  const std::string meaning = scenario::plain_text(row->meaning);
-  return meaning.substr(0, meaning.find(". "));
+std::string expected_by(const checks::Rule& rule) {
+  std::string sentence(rule.statement);
+  sentence.front() = static_cast<char>(std::toupper(sentence.front()));
+  if (&rule != &checks::kUnmet) return sentence;
+  return sentence + " Check that: with steps removed, a correct system may fail too.";
 }
 
 std::string command_line(const node::Placeholders& values,
@@ -183,13 +152,16 @@ void TrackerReport::add_real_time(const search::Rate& rate) {
 std::string TrackerReport::text() const {
   const scenario::Scenario& scenario = shrunk_.best();
   const checks::BrokenRule& broken = inquiry_.failure().broken.at(0);
+  const checks::Rule* rule = checks::find_rule(broken.rule);
+  RAFT_ASSERT(rule != nullptr);
   const std::string title =
       fmt::format("{}: {}", system_of(scenario),
-                  broken.detail.empty() ? meaning_of(broken.rule) : broken.detail);
+                  broken.detail.empty() ? fmt::format("it is not true that {}", rule->statement)
+                                        : broken.detail);
   return fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
                      without_markup(title, 160), setup_section(scenario),
-                     search::plain_steps(scenario, shrunk_.tree()), expected_by(inquiry_.check()),
-                     results(), how_to_repeat());
+                     search::plain_steps(scenario, shrunk_.tree()), expected_by(*rule), results(),
+                     how_to_repeat());
 }
 
 // Without a run of the shrunk scenario, the original one is all the evidence there is.

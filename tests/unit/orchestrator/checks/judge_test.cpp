@@ -64,7 +64,7 @@ TEST(Judge, accuses_nobody_of_a_violation_that_lost_lines_could_explain) {
     MissesALine() { attach(nothing); }
     replay::Replay nothing;
     Conclusion conclude(const Ending&) override {
-      violated({"votes.none"}, "n1 never voted", {});
+      violated({kTwoVotes}, "n1 never voted", {});
       return having_seen("1 vote");
     }
   };

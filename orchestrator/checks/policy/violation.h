@@ -9,16 +9,26 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/checks/verdict.h"
 
 namespace checks {
 
-// A rule whose violations are counted.
-struct Rule {
-  std::string_view id;
-  // "Lost write: an acknowledged write is never lost." Empty if each account states the rule.
-  std::string_view statement;
-  std::string_view counted;  // completes "312 of 2,040 ..."; unique within its check
+// One way to count the violations of a rule.
+struct Metric {
+  const Rule* rule = nullptr;
+  std::string_view title;           // "Lost write"; empty if each account states the rule
+  std::string_view counted;         // completes "312 of 2,040 ..."; unique within its check
+  std::string_view special_case{};  // replaces the rule's statement in a message
+};
+
+// A BrokenRule that names its rule by the constant, so that a misspelt one does not compile.
+struct Offence {
+  Offence(const Rule& broken, std::string its_detail = {})
+      : rule(&broken), detail(std::move(its_detail)) {}
+
+  const Rule* rule;
+  std::string detail;
 };
 
 // A write, a grant or a transaction that took effect.
@@ -36,13 +46,13 @@ struct Timing {
 };
 
 struct Violation {
-  BrokenRule broken;
+  Offence broken;
   std::string account;                   // the nodes, operations and values, in words
   std::vector<evidence::Where> lines{};  // that prove it, the first wrong one first
   raft::Time seen{};                     // when the proof was complete
   std::vector<Involved> nodes{};         // that gave the wrong answer, or whose logs help
 
-  std::string_view counted{};  // of its Rule; empty if it is not counted
+  std::string_view counted{};  // of its Metric; empty if it is not counted
   raft::Time subject_at{};     // of the affected write, grant or event
   // The violation would follow if the system had forgotten this write, and perhaps earlier ones.
   std::optional<Write> missing{};
@@ -56,7 +66,7 @@ struct Violation {
 
 // How often a rule could have been broken.
 struct Tally {
-  Rule rule;
+  Metric metric;
   std::uint64_t of = 0;
   bool shows_zero = false;  // if the kind's promises allow violations, and there were none
 };
