@@ -9,15 +9,13 @@
 #include "node/encoding/digest.h"
 #include "node/protocol/command.h"
 #include "node/protocol/json_nodes.h"
+#include "node/protocol/requests.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/json.h"
 
 namespace node {
 namespace {
 
-constexpr std::array kOpKinds{"get",          "put",    "append",  "cas",   "add",
-                              "read_set",     "txn",    "acquire", "renew", "release",
-                              "fenced_write", "delete", "watch"};
 constexpr std::array kClientErrors{"not_leader", "transferring", "overloaded", "unconfirmed",
                                    "stale",      "expired",      "malformed",  "mismatch",
                                    "indefinite", "truncated"};
@@ -294,7 +292,7 @@ ClientRequest read_request(Reader& in) {
   request.request = in.number("request");
   if (in.has("since")) request.since = in.index("since");
   Operation& operation = request.operation;
-  operation.kind = in.one_of("op", OpKind::watch);
+  operation.kind = in.one_of("op", kLastOpKind);
   operation.key = in.text("key");
   if (operation.kind != OpKind::get) operation.value = in.text("value");
   if (operation.kind == OpKind::cas) operation.expected = in.text("expected");
@@ -489,7 +487,7 @@ bool is_certain(ClientError error) {
 }
 
 const char* name_of(OpKind kind) {
-  return kOpKinds.at(static_cast<std::size_t>(kind));
+  return shape_of(kind).name;
 }
 
 const char* name_of(ProcessState state) {
@@ -507,7 +505,7 @@ const char* name_of(ClientError error) {
 }
 
 std::optional<OpKind> op_kind_from(std::string_view name) {
-  return named(name, OpKind::watch);
+  return named(name, kLastOpKind);
 }
 
 const std::vector<std::string_view>& logged_events() {

@@ -114,23 +114,19 @@ std::vector<TxnStep> steps_field(const FieldsJson& object) {
   return steps;
 }
 
-bool names_a_grant(OpKind kind) {
-  return kind == OpKind::renew || kind == OpKind::release || kind == OpKind::fenced_write;
-}
-
 RequestFields request_in(OpKind kind, const FieldsJson& object) {
   RequestFields request;
-  if (kind == OpKind::add) request.element = text_field(object, "element");
-  if (kind == OpKind::txn) request.txn = steps_field(object);
-  if (kind == OpKind::acquire || names_a_grant(kind)) request.owner = text_field(object, "owner");
-  if (kind == OpKind::acquire || kind == OpKind::renew)
+  if (shape_of(kind).has(sends::kElement)) request.element = text_field(object, "element");
+  if (shape_of(kind).has(sends::kSteps)) request.txn = steps_field(object);
+  if (shape_of(kind).has(sends::kOwner)) request.owner = text_field(object, "owner");
+  if (shape_of(kind).has(sends::kTtl))
     request.ttl_ms = number_field(object, "ttl_ms", 1, kMaxTtlMs);
-  if (names_a_grant(kind)) {
+  if (shape_of(kind).has(sends::kGrant)) {
     request.token = number_field(object, "token");
     request.lease = text_field(object, "lease");
   }
-  if (kind == OpKind::fenced_write) request.value = text_field(object, "value");
-  if (kind == OpKind::watch) {
+  if (shape_of(kind).has(sends::kValue)) request.value = text_field(object, "value");
+  if (shape_of(kind).has(sends::kStream)) {
     request.stream = number_field(object, "stream");
     request.after = number_field(object, "after");
     request.wait_ms = number_field(object, "wait_ms");
@@ -143,22 +139,22 @@ RequestFields request_in(OpKind kind, const FieldsJson& object) {
 
 ReplyFields reply_in(OpKind kind, const FieldsJson& object) {
   ReplyFields reply;
-  if (kind == OpKind::read_set) {
+  if (shape_of(kind).reply == Returns::elements) {
     const FieldsJson& elements = field_or_null(object, "elements");
     if (!is_list_of_texts(elements)) throw BadField("elements", "a list of strings");
     reply.elements = elements.get<std::vector<std::string>>();
-  } else if (kind == OpKind::txn) {
+  } else if (shape_of(kind).reply == Returns::steps) {
     reply.txn = steps_field(object);
-  } else if (kind == OpKind::acquire) {
+  } else if (shape_of(kind).reply == Returns::grant) {
     reply.token = number_field(object, "token");
     if (!field_or_null(object, "lease").is_null()) reply.lease = text_field(object, "lease");
     if (!field_or_null(object, "ttl_ms").is_null())
       reply.ttl_ms = number_field(object, "ttl_ms", 1, kMaxTtlMs);
-  } else if (kind == OpKind::watch) {
+  } else if (shape_of(kind).reply == Returns::events) {
     for (const FieldsJson& event : list_field(object, "events"))
       reply.events.push_back(event_in(event));
     reply.compacted = optional_number_field(object, "compacted");
-  } else if (kind == OpKind::remove) {
+  } else if (shape_of(kind).reply == Returns::revision) {
     reply.revision = optional_number_field(object, "revision");
   }
   return reply;
@@ -189,16 +185,16 @@ std::string dump_fields(const FieldsJson& object) {
 std::string text_of(OpKind kind, const RequestFields& request) {
   RAFT_ASSERT(!is_of_register(kind));
   FieldsJson object = FieldsJson::object();
-  if (kind == OpKind::add) object["element"] = request.element;
-  if (kind == OpKind::txn) object["txn"] = json_of_steps(request.txn, false);
-  if (kind == OpKind::acquire || names_a_grant(kind)) object["owner"] = request.owner;
-  if (kind == OpKind::acquire || kind == OpKind::renew) object["ttl_ms"] = request.ttl_ms;
-  if (names_a_grant(kind)) {
+  if (shape_of(kind).has(sends::kElement)) object["element"] = request.element;
+  if (shape_of(kind).has(sends::kSteps)) object["txn"] = json_of_steps(request.txn, false);
+  if (shape_of(kind).has(sends::kOwner)) object["owner"] = request.owner;
+  if (shape_of(kind).has(sends::kTtl)) object["ttl_ms"] = request.ttl_ms;
+  if (shape_of(kind).has(sends::kGrant)) {
     object["token"] = request.token;
     object["lease"] = request.lease;
   }
-  if (kind == OpKind::fenced_write) object["value"] = request.value;
-  if (kind == OpKind::watch) {
+  if (shape_of(kind).has(sends::kValue)) object["value"] = request.value;
+  if (shape_of(kind).has(sends::kStream)) {
     object["stream"] = request.stream;
     object["after"] = request.after;
     object["wait_ms"] = request.wait_ms;
@@ -212,20 +208,21 @@ std::string text_of(OpKind kind, const RequestFields& request) {
 std::string text_of(OpKind kind, const ReplyFields& reply) {
   RAFT_ASSERT(!is_of_register(kind));
   FieldsJson object = FieldsJson::object();
-  if (kind == OpKind::read_set) object["elements"] = reply.elements;
-  if (kind == OpKind::txn) object["txn"] = json_of_steps(reply.txn, true);
-  if (kind == OpKind::acquire) {
+  if (shape_of(kind).reply == Returns::elements) object["elements"] = reply.elements;
+  if (shape_of(kind).reply == Returns::steps) object["txn"] = json_of_steps(reply.txn, true);
+  if (shape_of(kind).reply == Returns::grant) {
     object["token"] = reply.token;
     if (!reply.lease.empty()) object["lease"] = reply.lease;
     if (reply.ttl_ms) object["ttl_ms"] = *reply.ttl_ms;
   }
-  if (kind == OpKind::watch) {
+  if (shape_of(kind).reply == Returns::events) {
     FieldsJson& events = object["events"] = FieldsJson::array();
     for (const WatchEvent& event : reply.events)
       events.push_back(json_of_event(event));
     if (reply.compacted != 0) object["compacted"] = reply.compacted;
   }
-  if (kind == OpKind::remove && reply.revision != 0) object["revision"] = reply.revision;
+  if (shape_of(kind).reply == Returns::revision && reply.revision != 0)
+    object["revision"] = reply.revision;
   return dump_fields(object);
 }
 
@@ -238,9 +235,9 @@ squall::Result<ReplyFields> reply_fields(OpKind kind, std::string_view text) {
 }
 
 bool only_reads(const Operation& operation) {
-  if (operation.kind != OpKind::txn) {
-    return operation.kind == OpKind::get || operation.kind == OpKind::read_set ||
-           operation.kind == OpKind::watch;
+  if (shape_of(operation.kind).reply != Returns::steps) {
+    return operation.kind == OpKind::get || shape_of(operation.kind).reply == Returns::elements ||
+           shape_of(operation.kind).reply == Returns::events;
   }
   const auto request = request_fields(operation.kind, operation.value);
   return request && std::none_of(request->txn.begin(), request->txn.end(),

@@ -4,6 +4,7 @@
 // same text. docs/reference/protocols.md lists them.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -14,6 +15,51 @@
 #include "proxy/wire/result.h"
 
 namespace node {
+
+// The groups of RequestFields, as bits.
+namespace sends {
+inline constexpr unsigned kElement = 1, kSteps = 2, kOwner = 4, kTtl = 8, kGrant = 16, kValue = 32,
+                          kStream = 64;
+}  // namespace sends
+
+// The groups of ReplyFields.
+enum class Returns : std::uint8_t { nothing, elements, steps, grant, events, revision };
+
+// Code outside a workload treats an operation by its shape, and never by its name.
+struct OpShape {
+  const char* name = nullptr;
+  unsigned request = 0;
+  Returns reply = Returns::nothing;
+  const char* refusal = "refused";  // what the error `mismatch` means
+
+  constexpr bool has(unsigned fields) const { return (request & fields) != 0; }
+  constexpr bool has_key() const { return !has(sends::kSteps); }
+  constexpr bool is_of_collection() const {
+    return has(sends::kElement | sends::kSteps) || reply == Returns::elements;
+  }
+};
+
+// In the order of OpKind.
+inline constexpr auto kOpShapes = std::to_array<OpShape>({
+    {"get"},
+    {"put"},
+    {"append"},
+    {"cas"},
+    {"add", sends::kElement},
+    {"read_set", 0, Returns::elements},
+    {"txn", sends::kSteps, Returns::steps, "aborted"},
+    {"acquire", sends::kOwner | sends::kTtl, Returns::grant, "the lock is held"},
+    {"renew", sends::kOwner | sends::kTtl | sends::kGrant},
+    {"release", sends::kOwner | sends::kGrant},
+    {"fenced_write", sends::kOwner | sends::kGrant | sends::kValue},
+    {"delete", 0, Returns::revision},
+    {"watch", sends::kStream, Returns::events},
+});
+inline constexpr auto kLastOpKind = static_cast<OpKind>(kOpShapes.size() - 1);
+
+constexpr const OpShape& shape_of(OpKind kind) {
+  return kOpShapes.at(static_cast<std::size_t>(kind));
+}
 
 struct TxnStep {
   bool appends = false;

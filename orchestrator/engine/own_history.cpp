@@ -26,7 +26,7 @@ struct HistorySize final : evidence::Observer {
     if (event.phase != Phase::invoke) return;
     ++invoked;
     clients.insert(event.client);
-    if (event.op != node::OpKind::txn) {
+    if (shape_of(event.op).has_key()) {
       keys.insert(event.key);
     } else if (const auto request = node::request_fields(event.op, event.value)) {
       for (const node::TxnStep& step : request->txn)
@@ -60,7 +60,7 @@ linearizability::Anomaly anomaly_of(const checks::CheckResult& check) {
 }
 
 bool has_model(node::OpKind op) {
-  return op == node::OpKind::add || op == node::OpKind::read_set || op == node::OpKind::txn;
+  return shape_of(op).is_of_collection();
 }
 
 // The `value` of Jepsen's event, from the fields of a request or of a successful reply.
@@ -70,12 +70,12 @@ squall::Result<nlohmann::json> jepsen_value(node::OpKind op, bool is_reply,
   if (is_reply) {
     const auto reply = node::reply_fields(op, fields);
     if (!reply) return squall::Error{"the reply " + reply.error()};
-    if (op == node::OpKind::read_set) return nlohmann::json(reply->elements);
+    if (shape_of(op).reply == node::Returns::elements) return nlohmann::json(reply->elements);
     steps = reply->txn;
   } else {
     const auto request = node::request_fields(op, fields);
     if (!request) return squall::Error{"the request " + request.error()};
-    if (op == node::OpKind::add) return nlohmann::json(request->element);
+    if (shape_of(op).has(node::sends::kElement)) return nlohmann::json(request->element);
     steps = request->txn;
   }
   nlohmann::json value;
@@ -104,8 +104,8 @@ squall::Result<std::string> jepsen_line(std::string_view text, std::set<std::str
   const std::string phase = field("event");
   nlohmann::json event{{"process", field("client")},
                        {"type", phase},
-                       {"f", op == node::OpKind::read_set ? "read" : field("op")}};
-  if (op != node::OpKind::txn) event["key"] = field("key");
+                       {"f", shape_of(op).reply == node::Returns::elements ? "read" : field("op")}};
+  if (shape_of(op).has_key()) event["key"] = field("key");
   if (phase == "invoke" || phase == "ok") {
     const auto value = jepsen_value(*op, phase == "ok", field("value"));
     if (!value) return squall::Error{value.error()};

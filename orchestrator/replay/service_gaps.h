@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/evidence/events.h"
 
 namespace replay {
@@ -15,7 +16,7 @@ class ServiceGaps {
   void on_operation(const evidence::Operation& operation) {
     using Phase = evidence::Operation::Phase;
     // A driver answers the poll of a watch by itself, even if its server serves nobody.
-    if (operation.op == node::OpKind::watch) return;
+    if (shape_of(operation.op).reply == node::Returns::events) return;
     if (!since_ && operation.phase == Phase::invoke) since_ = operation.at;
     if (since_) longest_ = std::max(longest_, operation.at - *since_);
     if (operation.phase == Phase::ok || operation.error == node::ClientError::mismatch)

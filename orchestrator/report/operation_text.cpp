@@ -45,26 +45,24 @@ std::string steps_text(const std::vector<node::TxnStep>& steps, bool is_reply) {
 }
 
 std::string request_words(node::OpKind op, const node::RequestFields& request) {
-  using node::OpKind;
-  if (op == OpKind::add) return evidence::in_quotes(request.element);
-  if (op == OpKind::txn) return steps_text(request.txn, false);
-  if (op == OpKind::acquire) return fmt::format("for {} ms", request.ttl_ms);
-  if (op == OpKind::watch) {
-    return fmt::format("stream {} after revision {}{}", request.stream, request.after,
-                       request.progress ? ", asks for progress" : "");
-  }
-  return op == OpKind::read_set || op == OpKind::remove ? ""
-                                                        : fmt::format("token {}", request.token);
+  const node::OpShape& shape = shape_of(op);
+  if (shape.has(node::sends::kElement)) return evidence::in_quotes(request.element);
+  if (shape.has(node::sends::kSteps)) return steps_text(request.txn, false);
+  if (shape.has(node::sends::kGrant)) return fmt::format("token {}", request.token);
+  if (shape.has(node::sends::kTtl)) return fmt::format("for {} ms", request.ttl_ms);
+  if (!shape.has(node::sends::kStream)) return {};
+  return fmt::format("stream {} after revision {}{}", request.stream, request.after,
+                     request.progress ? ", asks for progress" : "");
 }
 
 std::string reply_words(node::OpKind op, const node::ReplyFields& reply) {
-  using node::OpKind;
-  if (op == OpKind::read_set) return evidence::count(reply.elements.size(), "element");
-  if (op == OpKind::txn) return steps_text(reply.txn, true);
-  if (op == OpKind::acquire) return fmt::format("token {}", reply.token);
-  if (op == OpKind::remove)
+  if (shape_of(op).reply == node::Returns::elements)
+    return evidence::count(reply.elements.size(), "element");
+  if (shape_of(op).reply == node::Returns::steps) return steps_text(reply.txn, true);
+  if (shape_of(op).reply == node::Returns::grant) return fmt::format("token {}", reply.token);
+  if (shape_of(op).reply == node::Returns::revision)
     return reply.revision == 0 ? "no such key" : fmt::format("revision {}", reply.revision);
-  if (op != OpKind::watch) return {};
+  if (shape_of(op).reply != node::Returns::events) return {};
   const std::string end =
       reply.compacted == 0 ? "" : fmt::format(", compacted up to revision {}", reply.compacted);
   if (reply.events.empty()) return "no event" + end;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/fault_text.h"
 #include "orchestrator/report/operation_text.h"
@@ -226,11 +227,6 @@ std::string values_text(const evidence::Operation& event) {
   return event.op == OpKind::get ? found : "";
 }
 
-const char* refusal_of(node::OpKind op) {
-  if (op == node::OpKind::txn) return "aborted";
-  return op == node::OpKind::acquire ? "the lock is held" : "refused";
-}
-
 struct FaultSentence {
   std::string operator()(const evidence::RunStarted& e) const {
     const bool has_roles = (e.offers() & evidence::offer::kRoles) != 0;
@@ -313,7 +309,7 @@ std::string sentence(const evidence::FaultEvent& event) {
 std::string error_text(const evidence::Operation& event, unsigned offers) {
   const node::ClientError error = event.error.value();
   if (!node::is_of_register(event.op) && event.phase == evidence::Operation::Phase::fail) {
-    if (error == node::ClientError::mismatch) return refusal_of(event.op);
+    if (error == node::ClientError::mismatch) return shape_of(event.op).refusal;
     if (error == node::ClientError::malformed) return "not supported";
     if (error == node::ClientError::not_leader) return "no effect";
   }
@@ -331,7 +327,7 @@ std::string sentence(const evidence::Operation& event, unsigned offers) {
   using Phase = evidence::Operation::Phase;
   std::string text = node::name_of(event.op);
   // The steps of a transaction name its keys.
-  if (event.op != node::OpKind::txn) text += " of " + evidence::in_quotes(event.key);
+  if (shape_of(event.op).has_key()) text += " of " + evidence::in_quotes(event.key);
   if (event.node != raft::NodeId{}) text += " on " + node::node_name(event.node);
   switch (event.phase) {
     case Phase::invoke:

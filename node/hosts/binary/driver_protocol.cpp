@@ -54,7 +54,7 @@ bool is_answer_to(const TxnStep& answered, const TxnStep& asked) {
 std::string checked_fields(OpKind op, std::string_view asked, const DriverJson& body) {
   const auto reply = reply_fields(op, body.dump());
   if (!reply) throw BadReply(fmt::format("answers {}, but {}", name_of(op), reply.error()));
-  if (op == OpKind::txn) {
+  if (shape_of(op).reply == Returns::steps) {
     const auto request = request_fields(op, asked);
     if (!request || !std::ranges::equal(reply->txn, request->txn, is_answer_to))
       throw BadReply("answers txn with other steps than those of the request");
@@ -64,8 +64,9 @@ std::string checked_fields(OpKind op, std::string_view asked, const DriverJson& 
 
 // An aborted transaction ends, so that a read that sees its appends shows.
 std::variant<OpResult, ClientError> outcome_of_driver_error(int code, OpKind op) {
-  if (op == OpKind::txn && code == kTransactionConflict) return ClientError::mismatch;
-  if (op == OpKind::read_set && code == kKeyDoesNotExist)
+  if (shape_of(op).reply == Returns::steps && code == kTransactionConflict)
+    return ClientError::mismatch;
+  if (shape_of(op).reply == Returns::elements && code == kKeyDoesNotExist)
     return OpResult{text_of(op, ReplyFields{})};
   return outcome_of_error(code, op);
 }
@@ -107,7 +108,7 @@ std::string DriverProtocol::request(const ClientRequest& request) {
   const Operation& op = request.operation;
   if (!is_of_register(op.kind)) {
     DriverJson body = DriverJson::parse(op.value);
-    if (op.kind != OpKind::txn) body["key"] = op.key;
+    if (shape_of(op.kind).has_key()) body["key"] = op.key;
     return line_for({name_of(op.kind), request.client, request.request, op.kind, op.key, op.value},
                     std::move(body));
   }

@@ -30,12 +30,12 @@ class ServiceMetFaults final : public Check {
     if (!is_ok && event.error != node::ClientError::mismatch) return;
     note_service(event.at);
     const bool is_cas = event.op == node::OpKind::cas;
-    const bool returns_state =
-        is_cas || event.op == node::OpKind::acquire || (is_ok && event.op == node::OpKind::txn);
+    const bool returns_state = is_cas || shape_of(event.op).reply == node::Returns::grant ||
+                               (is_ok && shape_of(event.op).reply == node::Returns::steps);
     const Answer answer{event.at, is_read || returns_state,
                         is_ok && !is_read && (!is_cas || event.swapped),
                         event.op == node::OpKind::put};
-    if (event.op == node::OpKind::watch) watched_.insert(event.key);
+    if (shape_of(event.op).reply == node::Returns::events) watched_.insert(event.key);
     if (answer.observes) last_observed_ = event.at;
     if (answer.writes && !first_written_) first_written_ = event.at;
     if (!run().offers(evidence::offer::kApplied)) answers_[event.key].push_back(answer);

@@ -63,7 +63,7 @@ void Recorder::invoke(const evidence::Operation& event) {
   } else {
     return note_unreadable(call, "request", asked.error());
   }
-  if (call.op == node::OpKind::add)
+  if (shape_of(call.op).has(node::sends::kElement))
     call.elements = {record_.elements.number_of(call.asked.element)};
   call.steps = numbered(std::exchange(call.asked.txn, {}), false);
   open_calls_[event.client] = record_.calls.size();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "node/protocol/requests.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/json/json_record.h"
 #include "orchestrator/report/html/table.h"
@@ -30,7 +31,7 @@ std::string quoted_end(const std::string& value) {
 
 std::string invocation_text(const evidence::Operation& event) {
   std::string text = node::name_of(event.op);
-  if (event.op != node::OpKind::txn) text += ' ' + printable(evidence::in_quotes(event.key));
+  if (shape_of(event.op).has_key()) text += ' ' + printable(evidence::in_quotes(event.key));
   if (!node::is_of_register(event.op)) {
     const std::string fields = fields_text(event);
     return fields.empty() ? text : text + ' ' + printable(fields);
@@ -174,7 +175,8 @@ void PageData::on(const evidence::Operation& event) {
   const std::string reply = node::is_of_register(event.op) ? "" : printable(fields_text(event));
   // The reply of a transaction repeats its steps.
   if (!reply.empty())
-    row.text = event.op == node::OpKind::txn ? "txn " + reply : row.text + " gets " + reply;
+    row.text = shape_of(event.op).reply == node::Returns::steps ? "txn " + reply
+                                                                : row.text + " gets " + reply;
   if (event.error)
     row.text += " (" + error_text(event, narrator_.offers()) + narrator_.driver_text(event) + ')';
   if (event.log_index) row.log_index = static_cast<std::int64_t>(event.log_index->value);

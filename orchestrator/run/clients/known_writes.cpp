@@ -12,7 +12,7 @@ void KnownWrites::on_history(const evidence::Operation& event) {
   using node::OpKind;
   ++now_;
   if (event.phase == evidence::Operation::Phase::invoke) open_[event.client] = {now_};
-  if (event.op == OpKind::add || event.op == OpKind::read_set || event.op == OpKind::txn) {
+  if (shape_of(event.op).is_of_collection()) {
     on_collection(event);
   } else if (node::is_of_register(event.op) && event.op != OpKind::get) {
     on_register(event);
@@ -41,7 +41,7 @@ void KnownWrites::on_collection(const evidence::Operation& event) {
     const auto add = [&](const std::string& key, const std::string& element) {
       open.elements.push_back(&(collections_[key][element] = {now_}));
     };
-    if (event.op == node::OpKind::add) add(event.key, request->element);
+    if (shape_of(event.op).has(node::sends::kElement)) add(event.key, request->element);
     for (const node::TxnStep& step : request->txn)
       if (step.appends) add(step.key, step.element);
   } else if (event.phase == evidence::Operation::Phase::ok) {
@@ -61,8 +61,9 @@ void KnownWrites::on_collection(const evidence::Operation& event) {
 }
 
 KnownWrites::Lag KnownWrites::lag_of(const evidence::Operation& answer) const {
-  if (answer.op == node::OpKind::read_set) return lag_of(answer.key, reply_of(answer).elements);
-  if (answer.op == node::OpKind::txn) {
+  if (shape_of(answer.op).reply == node::Returns::elements)
+    return lag_of(answer.key, reply_of(answer).elements);
+  if (shape_of(answer.op).reply == node::Returns::steps) {
     Lag worst = Lag::none;
     for (const node::TxnStep& step : reply_of(answer).txn)
       worst = std::max(worst, lag_of(step.key, step.list));

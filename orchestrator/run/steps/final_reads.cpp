@@ -50,8 +50,8 @@ std::vector<node::Operation> final_reads(RunContext& context, bool sees_store, b
 }
 
 bool may_lag(const node::Operation& read, const node::Promises& promises) {
-  if (read.kind == node::OpKind::read_set) return !promises.fresh_set_reads;
-  if (read.kind == node::OpKind::txn)
+  if (shape_of(read.kind).reply == node::Returns::elements) return !promises.fresh_set_reads;
+  if (shape_of(read.kind).reply == node::Returns::steps)
     return promises.isolation != node::Isolation::strict_serializable;
   return !promises.fresh_reads && read.key != "probe";
 }
@@ -68,7 +68,7 @@ bool may_have_lost_writes(const RunContext& context) {
 
 // Equal for equal states. A set has no order.
 std::string state_in(const evidence::Operation& answer) {
-  if (answer.op != node::OpKind::read_set) return answer.value;
+  if (shape_of(answer.op).reply != node::Returns::elements) return answer.value;
   node::ReplyFields reply = reply_of(answer);
   std::ranges::sort(reply.elements);
   return node::text_of(answer.op, reply);
