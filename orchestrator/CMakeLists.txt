@@ -5,7 +5,7 @@
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/(commands/[a-z_]*options|checks/policy/[a-z_]*)\\.cpp$")
   squall_library(${name} FOLDERS orchestrator/${name} ${arg_HEADERS} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE} PCH ${arg_PCH})
 endfunction()
@@ -14,8 +14,13 @@ squall_part(text PUBLIC proxy_wire)
 squall_part(json PRIVATE simdjson::simdjson)
 squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(history PUBLIC linearizability PRIVATE text)
-squall_part(scenario PUBLIC node_protocol proxy PRIVATE yaml-cpp::yaml-cpp)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
+squall_part(replay PUBLIC evidence)
+file(GLOB policy_sources CONFIGURE_DEPENDS checks/policy/*.cpp)
+squall_library(policy FOLDERS orchestrator/checks/policy orchestrator/checks/verdict.h
+  SOURCES ${policy_sources} PUBLIC replay)
+squall_part(workloads PUBLIC policy history)
+squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
   PRIVATE node_process raft_assert PkgConfig::SECCOMP Threads::Threads)
 
@@ -28,8 +33,7 @@ squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(inspect PCH model_pch PUBLIC cluster supervisor)
 squall_part(run PCH model_pch PUBLIC cluster)
-squall_part(replay PUBLIC evidence)
-squall_part(checks PCH model_pch PUBLIC replay history PRIVATE scenario node_server)
+squall_part(checks PCH model_pch PUBLIC workloads PRIVATE scenario node_server)
 squall_part(traces PCH model_pch PUBLIC checks json scenario PRIVATE text)
 squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 

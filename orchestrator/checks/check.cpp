@@ -11,8 +11,9 @@
 #include "orchestrator/checks/disk/faults_of_disks.h"
 #include "orchestrator/checks/ruling.h"
 #include "orchestrator/checks/servers/from_servers.h"
-#include "orchestrator/checks/workloads/workloads.h"
 #include "orchestrator/scenario/check_names.h"
+#include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
 
 namespace checks {
@@ -73,11 +74,24 @@ constexpr bool has_known_name(const Maker& maker) {
 static_assert(std::ranges::all_of(scenario::kCheckNames, has_maker), "a check has no row here");
 static_assert(std::ranges::all_of(kChecks, has_known_name), "scenarios cannot name a check");
 
-constexpr Maker kOfWorkloads[] = {
-    {"set", workloads::set},
-    {"transactions", workloads::transactions},
-    {"locks", workloads::locks},
-    {"watch", workloads::watch},
+// It never stops a run, since only the whole run tells how much was lost.
+class OfWorkload final : public Check {
+ public:
+  explicit OfWorkload(const workloads::Descriptor& workload) : workload_(workload) {}
+
+  void on_operation(const evidence::Operation& event) override { recorder_.on_operation(event); }
+  void on_fault(const evidence::FaultEvent& event) override { recorder_.on_fault(event); }
+  void on_node(const evidence::NodeEvent& event) override { recorder_.on_node(event); }
+
+ private:
+  Conclusion conclude(const Ending&) override {
+    const workloads::Record& record = recorder_.record();
+    if (!record.unreadable.empty()) return cannot_tell(record.unreadable);
+    return workload_.check(record, model()).findings;
+  }
+
+  const workloads::Descriptor& workload_;
+  workloads::Recorder recorder_;
 };
 
 constexpr Maker kMandatory[] = {
@@ -136,13 +150,11 @@ squall::Result<std::vector<NamedCheck>> make_checks(const std::vector<std::strin
 
 std::optional<NamedCheck> make_workload_check(std::string_view workload,
                                               const replay::Replay& run) {
-  for (const Maker& maker : kOfWorkloads) {
-    if (maker.name != workload) continue;
-    NamedCheck named{maker.name, maker.make()};
-    named.check->attach(run);
-    return named;
-  }
-  return std::nullopt;
+  const workloads::Descriptor* described = workloads::named(workload);
+  if (described == nullptr) return std::nullopt;
+  NamedCheck named{std::string(workload), std::make_unique<OfWorkload>(*described)};
+  named.check->attach(run);
+  return named;
 }
 
 std::vector<NamedCheck> make_mandatory_checks(const replay::Replay& run) {

@@ -16,6 +16,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
+#include "orchestrator/workloads/workload.h"
 #include "proxy/edge/log_file.h"
 #include "proxy/wire/log_line.h"
 
@@ -90,7 +91,8 @@ squall::Result<ReadHistory> read_history_at(const std::filesystem::path& path,
   // With these options the user asks about a model, whatever the kind promises.
   if (const auto run = workload_run_at(path);
       run && !options.read.model && !options.read.initial &&
-      !(options.read.consistency && run->workload == "transactions")) {
+      !(options.read.consistency && workloads::named(run->workload) != nullptr &&
+        workloads::named(run->workload)->has_isolation_levels)) {
     return judged_by_its_check(*run);
   }
   std::error_code none;

@@ -40,6 +40,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
+#include "orchestrator/workloads/workload.h"
 #include "proxy/wire/json.h"
 
 namespace commands {
@@ -173,9 +174,9 @@ void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun&
   const auto& all = run.result.checks;
   const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
   if (first == all.end()) return;
-  // The check `set` also cites a final read, which comes after all faults.
+  const workloads::Descriptor* workload = workloads::named(first->name);
   std::vector<evidence::Where> lines = first->lines;
-  if (first->name == "set" && !lines.empty()) lines.resize(1);
+  if (workload != nullptr && workload->cites_final_reads && !lines.empty()) lines.resize(1);
   const BegunFaults begun = faults_before(run.folder, lines);
   run.faults.emplace(begun.names.begin(), begun.names.end());
   for (const std::string& caveat :

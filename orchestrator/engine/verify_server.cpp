@@ -15,6 +15,7 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace commands {
 namespace {
@@ -105,16 +106,16 @@ constexpr VerifyStep kVerifySteps[] = {
     {"replicas at the same position report the same digest", "replicas", "- sleep: 1s",
      "Check the driver's answer to `replica`. It must read the local copy, and its position and "
      "digest must belong to one moment."},
-    {"a set has each element that was added", "set", "- sleep: 1s",
-     "Check the driver's answers to `add` and `read_set`. An absent key has no elements."},
-    {"transactions keep their isolation", "transactions", "- sleep: 1s",
-     "Check the driver's answer to `txn`, and `isolation` among the kind's `promises`."},
-    {"a lock has one holder, and its lease ends", "locks", "- sleep: 2s",
-     "A lock that is held is the error 22. Does the client library renew leases by itself?"},
-    {"watchers see each write in order", "watch", "- sleep: 1s",
-     "A new `stream` begins after the revision `after`. Check `events` among the kind's "
-     "`promises`."},
 };
+
+std::vector<VerifyStep> verify_steps() {
+  std::vector steps(std::begin(kVerifySteps), std::end(kVerifySteps));
+  for (const workloads::Descriptor* workload : workloads::all()) {
+    const auto& own = workload->verification;
+    steps.push_back({own.title, workload->name, own.steps, own.advice});
+  }
+  return steps;
+}
 
 // Keeps the end of what the clients and the drivers were told in one run.
 class Witness final : public evidence::Observer {
@@ -190,10 +191,8 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
   if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
-  using Type = scenario::WorkloadSpec::Type;
-  for (const Type type : {Type::set, Type::transactions, Type::locks, Type::watch}) {
-    if (name_of(type) == verify_step.word) scenario.workload.value().type = type;
-  }
+  if (workloads::named(verify_step.word) != nullptr)
+    scenario.workload.value().type = workloads::type_named(verify_step.word);
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
 }
 
@@ -251,7 +250,7 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page) {
   VerifiedServer verified;
   std::map<unsigned, unsigned> failed;
   unsigned number = 0;
-  for (const VerifyStep& verify_step : kVerifySteps) {
+  for (const VerifyStep& verify_step : verify_steps()) {
     if (!applies(verify_step, kind)) continue;
     const auto announce = [&](std::string_view outcome) {
       page.print(fmt::format("  {:6} step {}: {}\n", outcome, ++number, verify_step.title));

@@ -57,7 +57,7 @@ Output Interpreter::start(raft::Time now) {
   }
   if (!scenario_.checks.empty()) started.checks = scenario_.checks;
   if (scenario_.workload && !scenario_.workload->is_of_registers())
-    started.workload = name_of(scenario_.workload->type);
+    started.workload = scenario::name_of(scenario_.workload->type);
   started.promises = scenario::promises_of(scenario_);
   started.system = origin_.system;
   context_.record(std::move(started));

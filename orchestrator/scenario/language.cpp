@@ -12,6 +12,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {
@@ -34,16 +35,24 @@ bool any_node_reads_through_log(const ClusterSpec& c) {
   return false;
 }
 
-constexpr std::string_view kWorkloadTypes[] = {
-    "mixed",      "register",    "append", "cas",          "counter", "bank",
-    "unique_ids", "list_append", "set",    "transactions", "locks",   "watch"};
+const std::vector<std::string_view>& workload_types() {
+  static const std::vector<std::string_view> types = [] {
+    std::vector<std::string_view> all{"mixed",   "register", "append",     "cas",
+                                      "counter", "bank",     "unique_ids", "list_append"};
+    for (const std::string_view name : workloads::names())
+      all.push_back(name);
+    return all;
+  }();
+  return types;
+}
+
 constexpr std::string_view kHeldTo[] = {"kind", "all"};
 
 Mix mix_of(WorkloadSpec::Type type) {
   using Type = WorkloadSpec::Type;
   if (type == Type::mixed) return {};
-  if (type == Type::set) return {10, 90, 0, 0};  // a read returns many elements
-  if (type == Type::registers || type > Type::set) return {50, 50, 0, 0};
+  if (const workloads::Descriptor* described = workloads::of_type(type)) return described->mix;
+  if (type == Type::registers) return {50, 50, 0, 0};
   if (type == Type::append || type == Type::list_append) return {50, 0, 50, 0};
   return type == Type::unique_ids ? Mix{0, 0, 0, 100} : Mix{50, 0, 0, 50};
 }
@@ -56,28 +65,40 @@ bool mix_fits_type(const WorkloadSpec& w) {
 }
 
 void fields_beyond_registers(Form& f, WorkloadSpec& w) {
-  const bool has_locks = w.type == WorkloadSpec::Type::locks;
-  if (has_locks || !f.writing()) f.optional("ttl", duration(w.ttl, milliseconds(10), hours(1)));
-  f.check(has_locks || w.ttl == WorkloadSpec{}.ttl, {"ttl"}, "only `type: locks` has a ttl");
-  const auto of_watches = [&](std::string_view key, double& share) {
-    if (share != 0 || !f.writing()) f.optional(key, percent(share));
-    f.check(w.type == WorkloadSpec::Type::watch || share == 0, {key},
-            fmt::format("only `type: watch` has {}", key));
+  const workloads::Descriptor* own = workloads::of_type(w.type);
+  const auto accepts = [](const workloads::Descriptor* type, std::string_view key) {
+    return type != nullptr && std::ranges::count(type->own_keys, key) > 0;
   };
-  of_watches("deletes", w.deletes);
-  of_watches("jumps", w.jumps);
-  of_watches("progress_requests", w.progress_requests);
-  of_watches("slow_reads", w.slow_reads);
+  const auto refuse_if_foreign = [&](std::string_view key, std::string_view shown) {
+    for (const workloads::Descriptor* other : workloads::all())
+      f.check(accepts(own, key) || !accepts(other, key), {key},
+              fmt::format("only `type: {}` has {}", other->name, shown));
+  };
+  if (accepts(own, "ttl") || !f.writing())
+    f.optional("ttl", duration(w.ttl, milliseconds(10), hours(1)));
+  if (w.ttl != WorkloadSpec{}.ttl) refuse_if_foreign("ttl", "a ttl");
+  const auto share_field = [&](std::string_view key, double& share) {
+    if (share != 0 || !f.writing()) f.optional(key, percent(share));
+    if (share != 0) refuse_if_foreign(key, key);
+  };
+  share_field("deletes", w.deletes);
+  share_field("jumps", w.jumps);
+  share_field("progress_requests", w.progress_requests);
+  share_field("slow_reads", w.slow_reads);
   f.check(w.is_of_registers() || (!w.private_keys && w.value_bytes == 0),
           {"private_keys", "value_size"},
           fmt::format("`type: {}` has no private_keys and no value_size", name_of(w.type)));
-  f.check(w.type != WorkloadSpec::Type::watch || w.clients >= 2, {"clients"},
-          "`type: watch` needs two clients at least: one watches, and one writes");
+  if (own == nullptr || own->why_two_clients.empty()) return;
+  f.check(
+      w.clients >= 2, {"clients"},
+      fmt::format("`type: {}` needs two clients at least: {}", own->name, own->why_two_clients));
 }
 
 Value workload_value(WorkloadSpec& w, const ClusterSpec& c) {
   return map("workload", [&w, &c](Form& f) {
-    f.optional("type", enumerator(w.type, kWorkloadTypes));
+    f.optional("type", word(
+                           workload_types(), [&w] { return static_cast<std::size_t>(w.type); },
+                           [&w](std::size_t i) { w.type = static_cast<WorkloadSpec::Type>(i); }));
     f.optional("clients", as_pressure(number(w.clients, 1, 1'000)));
     f.optional("rate", as_pressure(decimal(w.rate, 0, 1'000'000)));
     f.optional("operations", nonzero_number(w.operations, 1, kMostNumber));
@@ -224,7 +245,7 @@ Value scenario_value(Scenario& s) {
 }
 
 std::string_view name_of(WorkloadSpec::Type type) {
-  return kWorkloadTypes[static_cast<std::size_t>(type)];
+  return workload_types()[static_cast<std::size_t>(type)];
 }
 
 Scenario in_real_time(const Scenario& scenario) {

@@ -18,6 +18,7 @@
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/operator_steps.h"
 #include "orchestrator/scenario/target.h"
+#include "orchestrator/workloads/spec.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"
 #include "proxy/wire/envelope.h"
@@ -61,59 +62,8 @@ struct ClusterSpec {
 const NodeSettings& settings_of(const ClusterSpec& cluster, raft::NodeId node);
 raft::Configuration first_configuration(const ClusterSpec& cluster);
 
-struct Mix {  // relative weights
-  unsigned read = 50;
-  unsigned put = 0;
-  unsigned append = 40;
-  unsigned cas = 10;
-  friend bool operator==(const Mix&, const Mix&) = default;
-};
-
-// Clients that work from the first step until the last one is over. Each has at most one open
-// operation.
-struct WorkloadSpec {
-  unsigned clients = 4;
-  // Operations per second of all clients together, as a Poisson process; 0: as fast as possible.
-  double rate = 100;
-  unsigned keys = 8;
-  Mix mix{};
-  // The receiver of a read: the leader that the client knows, or a random node.
-  enum class ReadsFrom : std::uint8_t { leader, any };
-  ReadsFrom reads_from = ReadsFrom::leader;
-  unsigned value_bytes = 0;           // values are padded to this size; 0: no padding
-  Duration request_timeout{500'000};  // then the client sends the request to another node
-  Duration give_up_after{5'000'000};  // then the operation ends as `info`
-  // Requests and answers pass the network, where faults can lose, delay and repeat them. Otherwise
-  // clients and nodes are connected directly.
-  bool through_proxy = false;
-  // The first four differ in their mix only; run/workload_model.h describes the others.
-  enum class Type : std::uint8_t {
-    mixed,
-    registers,
-    append,
-    cas,
-    counter,
-    bank,
-    unique_ids,
-    list_append,
-    // These have requests of their own, which only the driver of a server answers.
-    set,
-    transactions,
-    locks,
-    watch,
-  };
-  Type type = Type::mixed;
-  bool is_of_registers() const { return type < Type::set; }
-  Duration ttl{1'000'000};  // of a lock
-  // Of watches, in percent:
-  double deletes = 0;            // of the writes
-  double jumps = 0;              // of the answers with events: the watcher begins anew elsewhere
-  double progress_requests = 0;  // of the polls
-  double slow_reads = 0;         // of the streams
-  bool private_keys = false;     // client cN uses the key kN alone; `keys` equals `clients`
-  std::uint64_t operations = 0;  // of each client; 0: no limit
-  friend bool operator==(const WorkloadSpec&, const WorkloadSpec&) = default;
-};
+using workloads::Mix;
+using workloads::WorkloadSpec;
 
 // The links from all nodes of one target to all nodes of another.
 struct TargetLink {

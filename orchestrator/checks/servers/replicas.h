@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/workloads/analysis.h"
 
 namespace checks::from_servers {
 

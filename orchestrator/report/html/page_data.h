@@ -17,11 +17,11 @@
 #include <vector>
 
 #include "orchestrator/checks/servers/replicas.h"
-#include "orchestrator/checks/workloads/record.h"
 #include "orchestrator/evidence/resources.h"
 #include "orchestrator/report/html/message_table.h"
 #include "orchestrator/report/html/node_picture.h"
 #include "orchestrator/report/logs/narrator.h"
+#include "orchestrator/workloads/record.h"
 
 namespace report {
 
@@ -119,7 +119,7 @@ class PageData {
   evidence::ResourceSamples resources_;
   NameList kinds_;
   NameList clients_;
-  checks::workloads::Recorder workload_;
+  workloads::Recorder workload_;
   checks::from_servers::ReplicaRecord replicas_;
   bool has_replicas_ = false;
 };

@@ -12,8 +12,8 @@ namespace {
 constexpr std::size_t kMaxPlainShapes = 10'000;
 constexpr std::size_t kLabelColumns = 100;
 
-void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& picture,
-                  raft::Time start, bool packed) {
+void write_shapes(proxy::JsonLine& json, const workloads::Picture& picture, raft::Time start,
+                  bool packed) {
   using Delta = TableWriter::Delta;
   const auto& shapes = picture.shapes;
   const auto since = [](raft::Time from, raft::Time to) {
@@ -37,8 +37,8 @@ void write_shapes(proxy::JsonLine& json, const checks::workloads::Picture& pictu
 
 }  // namespace
 
-void write_picture(proxy::JsonLine& json, std::string_view field,
-                   const checks::workloads::Picture& picture, raft::Time start, bool plain) {
+void write_picture(proxy::JsonLine& json, std::string_view field, const workloads::Picture& picture,
+                   raft::Time start, bool plain) {
   if (picture.shapes.empty()) return;
   json.begin_object(field).field("title", picture.title).begin_object("legend");
   for (const auto& [tone, meaning] : picture.legend)
@@ -47,7 +47,7 @@ void write_picture(proxy::JsonLine& json, std::string_view field,
   for (const std::string& lane : picture.lanes)
     json.element(brief(lane, kLabelColumns));
   json.end_array().begin_array("arrows");
-  for (const checks::workloads::Picture::Arrow& arrow : picture.arrows) {
+  for (const workloads::Picture::Arrow& arrow : picture.arrows) {
     json.begin_object().field("from", arrow.from).field("to", arrow.to);
     json.field("label", arrow.label).end_object();
   }

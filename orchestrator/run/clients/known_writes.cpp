@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "orchestrator/run/clients/generators/operation_generator.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace run {
 
@@ -53,7 +53,7 @@ void KnownWrites::on_collection(const evidence::Operation& event) {
         if (const auto one = collection.find(text); one != collection.end())
           one->second.is_known = true;
     };
-    const node::ReplyFields reply = reply_of(event);
+    const node::ReplyFields reply = workloads::reply_of(event);
     see(event.key, reply.elements);
     for (const node::TxnStep& step : reply.txn)
       see(step.key, step.list);
@@ -62,10 +62,10 @@ void KnownWrites::on_collection(const evidence::Operation& event) {
 
 KnownWrites::Lag KnownWrites::lag_of(const evidence::Operation& answer) const {
   if (shape_of(answer.op).reply == node::Returns::elements)
-    return lag_of(answer.key, reply_of(answer).elements);
+    return lag_of(answer.key, workloads::reply_of(answer).elements);
   if (shape_of(answer.op).reply == node::Returns::steps) {
     Lag worst = Lag::none;
-    for (const node::TxnStep& step : reply_of(answer).txn)
+    for (const node::TxnStep& step : workloads::reply_of(answer).txn)
       worst = std::max(worst, lag_of(step.key, step.list));
     return worst;
   }

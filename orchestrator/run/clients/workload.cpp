@@ -22,7 +22,9 @@ std::string padded(std::string id, std::size_t size) {
 
 Workload::Workload(const scenario::WorkloadSpec& spec, unsigned nodes, std::uint64_t seed,
                    bool sessions, bool numbers_attempts, bool has_clerks)
-    : spec_(spec), random_(seed), usage_(generator_for(spec, nodes)), appended_(spec.keys) {
+    : spec_(spec), random_(seed), appended_(spec.keys) {
+  if (const auto* described = workloads::of_type(spec.type))
+    usage_ = described->generator(spec, nodes);
   for (std::size_t i = 0; !usage_ && i < spec.keys; ++i)
     keys_.push_back(fmt::format("k{}", i + 1));
   clients_.reserve(spec.clients);
@@ -168,8 +170,12 @@ void Workload::begin(ClientState& state, raft::Time now, ClientOutput& out) {
   state.next_start = now + draw_interarrival();
   const std::string id = fmt::format("{}.{}", state.client.name(), state.client.request() + 1);
   if (!usage_) return state.client.invoke(draw_operation(state, id), now, out);
-  OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
-  state.client.invoke(std::move(call.operation), now, out, std::move(call.conduct));
+  workloads::OperationGenerator::Call call = usage_->next(position_of(state), id, random_);
+  Conduct conduct;
+  if (call.pinned_to != raft::NodeId{})
+    conduct = {
+        .only = {call.pinned_to}, .retry = false, .give_up_after = 2 * spec_.request_timeout};
+  state.client.invoke(std::move(call.operation), now, out, std::move(conduct));
 }
 
 node::Operation Workload::draw_operation(ClientState& state, const std::string& id) {

@@ -6,7 +6,7 @@
 // Every write carries a unique value: "c3.17" is the 17th operation of client c3. An append ends
 // the value with a space. A compare-and-set expects the value that its client saw last. Once enough
 // bytes were appended to a key, a put takes the place of the next append, so that values stay small
-// in long runs. generators/ chooses the operations of the workloads beyond registers.
+// in long runs. workloads/ chooses the operations of the workloads beyond registers.
 #pragma once
 
 #include <queue>
@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "orchestrator/run/clients/client.h"
-#include "orchestrator/run/clients/generators/operation_generator.h"
 #include "orchestrator/run/clients/workload_model.h"
 #include "orchestrator/scenario/scenario.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace run {
 
@@ -68,7 +68,7 @@ class Workload {
   const Counts& counts() const { return counts_; }
   raft::Duration give_up_after() const { return spec_.give_up_after; }
   // Null if the workload has registers.
-  OperationGenerator* usage() { return usage_.get(); }
+  workloads::OperationGenerator* usage() { return usage_.get(); }
   // Of registers.
   const std::vector<std::string>& keys() const { return keys_; }
   // Those with an acknowledged write.
@@ -116,7 +116,7 @@ class Workload {
   scenario::WorkloadSpec spec_;
   raft::Random random_;
   WorkloadModel model_{spec_.type};
-  std::unique_ptr<OperationGenerator> usage_;
+  std::unique_ptr<workloads::OperationGenerator> usage_;
   bool running_ = false;
   bool finishing_ = false;
   unsigned holds_ = 0;

@@ -69,7 +69,7 @@ bool may_have_lost_writes(const RunContext& context) {
 // Equal for equal states. A set has no order.
 std::string state_in(const evidence::Operation& answer) {
   if (shape_of(answer.op).reply != node::Returns::elements) return answer.value;
-  node::ReplyFields reply = reply_of(answer);
+  node::ReplyFields reply = workloads::reply_of(answer);
   std::ranges::sort(reply.elements);
   return node::text_of(answer.op, reply);
 }

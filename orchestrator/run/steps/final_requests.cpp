@@ -7,12 +7,11 @@ namespace run {
 namespace {
 
 // A new leader may renew each lease, and an acquire without an answer may be granted late.
-raft::Duration time_for_final_requests(const RunContext& context) {
-  const scenario::WorkloadSpec& spec = context.scenario().workload.value();
+raft::Duration time_for_final_requests(RunContext& context) {
   const raft::Duration elections =
       10 * context.scenario().cluster.settings.raft.election_timeout_max;
-  if (spec.type == scenario::WorkloadSpec::Type::locks) return 3 * spec.ttl + elections;
-  return 3 * context.scaled(std::chrono::seconds(1)) + elections;
+  const std::optional<raft::Duration> timer = context.workload()->usage()->final_timer();
+  return 3 * timer.value_or(context.scaled(std::chrono::seconds(1))) + elections;
 }
 
 }  // namespace
@@ -30,7 +29,8 @@ bool FinalRequests::advance(RunContext& context) {
   Workload& workload = *context.workload();
   caller_.wake(context);
   if (open_ && caller_.idle()) {
-    workload.usage()->on_end(OperationGenerator::kFinalClient, *open_, caller_.end().value());
+    workload.usage()->on_end(workloads::OperationGenerator::kFinalClient, *open_,
+                             caller_.end().value());
     open_.reset();
     if (!caller_.ok()) next_at_ = context.now() + pause_;
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/values.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace scenario {
 namespace {
@@ -56,7 +57,7 @@ void fields_of_promises(Form& f, NodeKind& kind) {
 }  // namespace
 
 void promise_fields(Form& f, NodeKind& kind) {
-  f.optional("workloads", any_of_words(kind.workloads, {"set", "transactions", "locks", "watch"}));
+  f.optional("workloads", any_of_words(kind.workloads, workloads::names()));
   f.optional("watches", any_of_words(kind.watches, {"any_revision", "progress", "slow_reads"}));
   f.optional("promises",
              map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));

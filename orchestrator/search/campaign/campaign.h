@@ -58,7 +58,7 @@ struct Trial {
   std::vector<std::string> points;
   std::uint64_t signal = 0;         // that interrupted it
   std::string message;              // of `check`
-  std::string workload;             // of kWorkloads; empty without clients
+  std::string workload;             // of the workloads; empty without clients
   std::vector<std::string> faults;  // that began before a failure
   std::vector<Documented> documented;
   double wall_seconds = 0;

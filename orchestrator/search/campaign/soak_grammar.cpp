@@ -63,12 +63,10 @@ void check_workloads(const search::Grammar& grammar, const search::Limits& limit
   with_any.workloads.clear();
   const scenario::Scenario sample = search::generate(grammar, {1}, with_any);
   for (const std::string& workload : limits.workloads) {
-    if (std::ranges::count(search::kWorkloads, workload) == 0)
-      refuse_unknown("--workload", workload,
-                     {search::kWorkloads.begin(), search::kWorkloads.end()});
+    if (std::ranges::count(workloads::names_with_registers(), workload) == 0)
+      refuse_unknown("--workload", workload, workloads::names_with_registers());
     for (const scenario::NodeKind* kind : scenario::kinds_of(sample)) {
-      if (workload == search::kWorkloads.front() ||
-          std::ranges::count(kind->workloads, workload) > 0)
+      if (workload == workloads::kRegisters || std::ranges::count(kind->workloads, workload) > 0)
         continue;
       throw search::GrammarError(
           {}, fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
@@ -124,7 +122,7 @@ std::string long_run_text(const search::Grammar& grammar, const search::Limits& 
   const scenario::NodeKind& kind = scenario::kind_of(sample.cluster.settings);
   std::vector<std::string> unbounded = is_chosen ? limits.workloads : kind.workloads;
   if (is_chosen && unbounded.empty()) unbounded = {workload_of(sample)};
-  std::erase(unbounded, search::kWorkloads.front());
+  std::erase(unbounded, workloads::kRegisters);
   std::vector<std::string> lines;
   if (!unbounded.empty() && is_chosen) {
     lines.push_back(

@@ -175,7 +175,7 @@ std::string totals_json(const search::Campaign& campaign) {
       .field("unfinished", campaign.unfinished())
       .field("points", campaign.coverage.size())
       .begin_object("workloads");
-  for (const std::string_view workload : search::kWorkloads) {
+  for (const std::string_view workload : workloads::names_with_registers()) {
     if (const auto seeds = campaign.workloads.find(std::string(workload));
         seeds != campaign.workloads.end())
       line.field(workload, seeds->second);

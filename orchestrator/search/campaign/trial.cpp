@@ -195,8 +195,8 @@ search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage)
 std::string workload_of(const scenario::Scenario& scenario) {
   const std::optional<scenario::WorkloadSpec>& workload = scenario.workload;
   if (!workload) return {};
-  return std::string(workload->is_of_registers() ? search::kWorkloads.front()
-                                                 : name_of(workload->type));
+  return std::string(workload->is_of_registers() ? workloads::kRegisters
+                                                 : scenario::name_of(workload->type));
 }
 
 int exit_code_of(search::TrialVerdict verdict) {

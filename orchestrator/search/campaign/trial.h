@@ -16,7 +16,7 @@ struct TrialRequest {
 // Call it in a worker. `coverage` may be null.
 search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage);
 
-// Of search::kWorkloads; empty if the scenario has no clients.
+// Of the workloads; empty if the scenario has no clients.
 std::string workload_of(const scenario::Scenario& scenario);
 
 int exit_code_of(search::TrialVerdict verdict);

@@ -24,7 +24,7 @@ struct Limits {
   std::optional<unsigned> time_scale{};  // of a kind that states none
   bool spares_disks = false;             // the machine allows no disk faults
   std::vector<std::string> without{};    // no step has one of these faults
-  std::vector<std::string> workloads{};  // one of these, named as in kWorkloads
+  std::vector<std::string> workloads{};  // one of these, named as in the workloads
   std::string start_date{};
 };
 

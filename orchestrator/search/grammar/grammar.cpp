@@ -82,7 +82,7 @@ Motif read_motif(const Tree& tree) {
     if (motif.weight > 1000) throw GrammarError(weight->at, "expected a weight from 0 to 1000");
   }
   if (const Tree* condition = tree.find("only_for")) {
-    std::vector<std::string_view> words(kWorkloads.begin(), kWorkloads.end());
+    std::vector<std::string_view> words(workloads::names_with_registers());
     words.insert(words.end(), {"data_files", "processes", "members", "clerks", "clock_jump",
                                "clock_rate", "actions", "through_proxy"});
     if (std::ranges::count(words, condition->text) == 0)
@@ -155,7 +155,7 @@ Grammar read_grammar(const scenario::Document& document) {
   grammar.rules = optional_map(root, "rules");
   grammar.settings = optional_map(root, "scenario");
   grammar.workloads = optional_map(root, "workloads");
-  require_keys_among(grammar.workloads, "workloads", {kWorkloads.begin() + 1, kWorkloads.end()});
+  require_keys_among(grammar.workloads, "workloads", workloads::names());
   for (const Tree& workload : grammar.workloads.children)
     optional_map(grammar.workloads, workload.key);
   grammar.count = root.find("motif_count") ? *root.find("motif_count") : scalar("3..6");

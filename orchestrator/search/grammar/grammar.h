@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "orchestrator/search/grammar/tree.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace search {
 
@@ -26,11 +27,6 @@ class GrammarError : public std::runtime_error {
  private:
   scenario::Position at_;
 };
-
-// The workloads that a soak tells apart. `register` stands for all types that read and write single
-// keys.
-inline constexpr std::array<std::string_view, 5> kWorkloads = {"register", "set", "transactions",
-                                                               "locks", "watch"};
 
 struct Motif {
   std::string name;

@@ -38,8 +38,10 @@ std::string choose_workload(const Grammar& grammar, const Tree& settings, const 
                             const std::vector<std::string>& wanted, std::uint64_t turn) {
   const Tree* workload = settings.find("workload");
   const std::string stated = workload != nullptr ? text_at(*workload, "type") : "";
-  const bool is_beyond_registers = std::ranges::count(kWorkloads, stated) > 0;
-  std::vector<std::string> possible{is_beyond_registers ? stated : std::string(kWorkloads.front())};
+  const bool is_beyond_registers =
+      std::ranges::count(workloads::names_with_registers(), stated) > 0;
+  std::vector<std::string> possible{is_beyond_registers ? stated
+                                                        : std::string(workloads::kRegisters)};
   if (workload != nullptr && stated.empty()) {
     for (const Tree& other : grammar.workloads.children) {
       if (std::ranges::count(kind.workloads, other.key) > 0) possible.push_back(other.key);
@@ -67,7 +69,7 @@ void change_workload(Tree& workload, const std::string& type, const Tree& change
 bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind,
              const std::vector<std::string>& wanted) {
   if (motif.only_for == "clerks")  // they use registers, beside any workload
-    return wanted.empty() || std::ranges::count(wanted, kWorkloads.front()) > 0;
+    return wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0;
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "actions") return !kind.actions.empty();

@@ -25,8 +25,8 @@ struct KindFeatures {
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind, std::uint64_t seed = 0);
 
-// One of kWorkloads that the grammar, the kind and the user all want. `settings` are those of the
-// scenario; if they state a type of workload, it stays. Throws GrammarError if none is left.
+// One of the workloads that the grammar, the kind and the user all want. `settings` are those of
+// the scenario; if they state a type of workload, it stays. Throws GrammarError if none is left.
 std::string choose_workload(const Grammar& grammar, const Tree& settings, const KindFeatures& kind,
                             const std::vector<std::string>& wanted, std::uint64_t turn);
 // Turns a workload of registers into one of this type.

@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/markdown.h"
 #include "orchestrator/search/shrink/tracker/plain_words.h"
+#include "orchestrator/workloads/workload.h"
 
 namespace search {
 namespace {
@@ -24,15 +25,9 @@ const Tree* list_of_steps(const Tree& step) {
 }
 
 std::string clients_sentence(const scenario::WorkloadSpec& workload) {
-  using Type = scenario::WorkloadSpec::Type;
-  static const std::map<Type, std::string_view> kWork = {
-      {Type::set, "add unique elements to sets, and read the sets"},
-      {Type::transactions, "run transactions that read lists and append unique values to them"},
-      {Type::locks, "acquire, renew and release locks with leases"},
-      {Type::watch, "write keys and watch them"}};
   std::string work =
       workload.mix.cas > 0 ? "read, write and compare-and-set keys" : "read and write keys";
-  if (kWork.contains(workload.type)) work = kWork.at(workload.type);
+  if (const auto* described = workloads::of_type(workload.type)) work = described->activity;
   if (workload.deletes > 0) work += ". Some writes are deletes";
   if (workload.jumps > 0) work += ". Some watches start at another revision";
   if (workload.progress_requests > 0) work += ". Watchers ask for progress notifications";

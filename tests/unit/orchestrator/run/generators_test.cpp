@@ -5,18 +5,18 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/run/clients/generators/operation_generator.h"
+#include "orchestrator/workloads/workload.h"
 
-namespace run {
+namespace workloads {
 namespace {
 
 class UsageTest : public testing::Test {
  protected:
-  using Type = scenario::WorkloadSpec::Type;
+  using Type = WorkloadSpec::Type;
   using Phase = evidence::Operation::Phase;
 
   void begin(Type type, unsigned keys) {
-    usage_ = generator_for({.keys = keys, .mix = {50, 50, 0, 0}, .type = type}, 3);
+    usage_ = of_type(type)->generator({.keys = keys, .mix = {50, 50, 0, 0}, .type = type}, 3);
   }
   OperationGenerator::Call next(std::size_t client) {
     return usage_->next(client, "c." + std::to_string(++calls_), random_);
@@ -40,7 +40,7 @@ class UsageTest : public testing::Test {
 };
 
 TEST_F(UsageTest, sets_stay_small_and_all_are_read_at_the_end) {
-  begin(Type::set, 2);
+  begin(type_named("set"), 2);
   std::map<std::string, unsigned> adds;
   for (int i = 0; i < 2000; ++i) {
     const node::Operation operation = next(0).operation;
@@ -54,7 +54,7 @@ TEST_F(UsageTest, sets_stay_small_and_all_are_read_at_the_end) {
 }
 
 TEST_F(UsageTest, transactions_append_unique_elements_and_all_lists_are_read_at_the_end) {
-  begin(Type::transactions, 3);
+  begin(type_named("transactions"), 3);
   std::set<std::string> elements;
   std::set<std::string> unread;
   for (int i = 0; i < 300; ++i) {
@@ -74,7 +74,7 @@ TEST_F(UsageTest, transactions_append_unique_elements_and_all_lists_are_read_at_
 }
 
 TEST_F(UsageTest, holders_walk_away_and_come_back_with_old_tokens) {
-  begin(Type::locks, 1);
+  begin(type_named("locks"), 1);
   std::int64_t token = 0;
   std::set<std::int64_t> released;
   unsigned outdated_writes = 0;
@@ -92,7 +92,7 @@ TEST_F(UsageTest, holders_walk_away_and_come_back_with_old_tokens) {
 }
 
 TEST_F(UsageTest, a_request_that_the_driver_lacks_is_sent_once) {
-  begin(Type::locks, 1);
+  begin(type_named("locks"), 1);
   unsigned renewals = 0;
   for (int i = 0; i < 500; ++i) {
     const node::Operation operation = next(0).operation;
@@ -107,7 +107,7 @@ TEST_F(UsageTest, a_request_that_the_driver_lacks_is_sent_once) {
 }
 
 TEST_F(UsageTest, the_finish_asks_for_a_lock_until_it_is_free) {
-  begin(Type::locks, 1);
+  begin(type_named("locks"), 1);
   next(0);
   const node::Operation refused = usage_->next_final("final.1").value();
   end(OperationGenerator::kFinalClient, refused, Phase::fail, {}, node::ClientError::mismatch);
@@ -122,9 +122,9 @@ TEST_F(UsageTest, the_finish_asks_for_a_lock_until_it_is_free) {
 }
 
 TEST_F(UsageTest, a_watcher_goes_on_after_its_last_event_with_a_new_stream) {
-  begin(Type::watch, 1);
+  begin(type_named("watch"), 1);
   const OperationGenerator::Call first = next(1);
-  EXPECT_FALSE(first.conduct.retry);
+  EXPECT_NE(first.pinned_to, raft::NodeId{});
   end(1, first.operation, Phase::ok, {.events = {{5, "a"}}});
   const OperationGenerator::Call second = next(1);
   end(1, second.operation, Phase::info);
@@ -134,7 +134,7 @@ TEST_F(UsageTest, a_watcher_goes_on_after_its_last_event_with_a_new_stream) {
 }
 
 TEST_F(UsageTest, a_watcher_stays_with_a_silent_stream) {
-  begin(Type::watch, 1);
+  begin(type_named("watch"), 1);
   for (int i = 0; i < 300; ++i) {
     const node::Operation operation = next(1).operation;
     ASSERT_EQ(fields(operation).stream, 1);
@@ -143,7 +143,7 @@ TEST_F(UsageTest, a_watcher_stays_with_a_silent_stream) {
 }
 
 TEST_F(UsageTest, a_watcher_waits_for_the_acknowledged_write_of_the_finish) {
-  begin(Type::watch, 1);
+  begin(type_named("watch"), 1);
   end(OperationGenerator::kFinalClient, usage_->next_final("final.1").value(), Phase::info);
   end(1, next(1).operation, Phase::ok, {.events = {{5, "final.1"}}});
   const node::Operation last = usage_->next_final("final.2").value();
@@ -156,4 +156,4 @@ TEST_F(UsageTest, a_watcher_waits_for_the_acknowledged_write_of_the_finish) {
 }
 
 }  // namespace
-}  // namespace run
+}  // namespace workloads

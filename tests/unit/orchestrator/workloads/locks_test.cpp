@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 // Each client is one owner. A lease lasts a second.
@@ -262,4 +262,4 @@ TEST(LocksCheck, a_permitted_loss_explains_nothing_about_later_grants) {
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

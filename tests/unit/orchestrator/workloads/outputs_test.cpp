@@ -10,7 +10,7 @@
 #include "orchestrator/report/sentence.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 WrittenRun run_that_loses_a_write(const node::Promises& promises) {
@@ -95,4 +95,4 @@ TEST(WorkloadOutputs, the_logs_have_a_sentence_for_each_operation) {
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

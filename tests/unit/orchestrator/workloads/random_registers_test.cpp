@@ -8,7 +8,7 @@
 
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 enum class Flaw : std::uint8_t { none, cas_never_compares, drops_writes, one_old_read };
@@ -208,4 +208,4 @@ INSTANTIATE_TEST_SUITE_P(AllPromises, RandomRegisters,
                          testing::Combine(testing::Bool(), testing::Bool(), testing::Bool()));
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

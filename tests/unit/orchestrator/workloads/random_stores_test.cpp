@@ -10,7 +10,7 @@
 
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 constexpr unsigned kSeedsOfFlaws = 2;
@@ -350,4 +350,4 @@ TEST(RandomStores, of_lists_keep_their_level_and_break_the_next_stronger_one) {
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 struct SetRun : WrittenRun {
@@ -340,4 +340,4 @@ TEST(SetCheck, allows_for_a_failover_that_squall_noticed_late) {
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 using node::Isolation;
@@ -246,4 +246,4 @@ TEST(TransactionsCheck, is_unknown_if_no_read_saw_another_transaction) {
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

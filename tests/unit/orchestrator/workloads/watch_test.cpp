@@ -2,7 +2,7 @@
 #include "orchestrator/checks/clients/from_clients.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 using node::Delivery;
@@ -267,4 +267,4 @@ TEST(WatchCheck, a_repeated_event_points_at_its_node_and_at_no_fault_elsewhere) 
 }
 
 }  // namespace
-}  // namespace checks::workloads
+}  // namespace workloads

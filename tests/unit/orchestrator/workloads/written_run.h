@@ -11,10 +11,11 @@
 
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/checks/check.h"
-#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/workloads/analysis.h"
 
-namespace checks::workloads {
+namespace workloads {
 
+using namespace checks;  // NOLINT(google-build-using-namespace)
 using node::OpKind;
 using testing::AllOf;
 using testing::ElementsAre;
@@ -165,4 +166,4 @@ class WrittenRun {
   std::map<std::string, evidence::Operation> open_;
 };
 
-}  // namespace checks::workloads
+}  // namespace workloads

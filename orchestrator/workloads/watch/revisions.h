@@ -3,11 +3,11 @@
 // after all events up to its revision, and no revision goes back.
 #pragma once
 
-#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/workloads/analysis.h"
 
-namespace checks::workloads {
+namespace workloads {
 
 // Adds their violations and their tallies.
 void judge_revisions(const Record& record, Analysis& analysis);
 
-}  // namespace checks::workloads
+}  // namespace workloads

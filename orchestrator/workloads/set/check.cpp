@@ -8,11 +8,11 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/set_fates.h"
+#include "orchestrator/workloads/analysis.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 const Rule kLostElement{"set.lost_write", Rule::safety, "Sets",
@@ -359,4 +359,4 @@ Analysis decide_set(const Record& record, const Model& model) {
   return SetDecision(record, model).decide();
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

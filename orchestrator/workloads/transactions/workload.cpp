@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transactions that read lists and append unique elements to them. The history names a transaction
 // by the key of its first step.
+#include "orchestrator/workloads/workload.h"
+
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "orchestrator/run/clients/generators/growing_keys.h"
-#include "orchestrator/run/clients/generators/operation_generator.h"
+#include "orchestrator/workloads/growing_keys.h"
 
-namespace run {
+namespace workloads {
 namespace {
 
 constexpr std::size_t kMaxListLength = 32;
@@ -20,7 +21,7 @@ node::Operation transaction_of(const std::vector<node::TxnStep>& steps) {
 
 class TransactionGenerator final : public OperationGenerator {
  public:
-  explicit TransactionGenerator(const scenario::WorkloadSpec& spec)
+  TransactionGenerator(const WorkloadSpec& spec, unsigned /*nodes*/)
       : mix_(spec.mix), keys_('t', spec.keys, kMaxListLength) {}
 
   Call next(std::size_t, const std::string& id, raft::Random& random) override {
@@ -50,14 +51,22 @@ class TransactionGenerator final : public OperationGenerator {
   }
 
  private:
-  scenario::Mix mix_;
+  Mix mix_;
   GrowingKeys keys_;
 };
 
 }  // namespace
 
-std::unique_ptr<OperationGenerator> make_transaction_generator(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<TransactionGenerator>(spec);
-}
+Analysis decide_transactions(const Record& record, const checks::Model& model);
 
-}  // namespace run
+extern const Descriptor kTransactions{
+    .name = "transactions",
+    .activity = "run transactions that read lists and append unique values to them",
+    .generator = make<TransactionGenerator>,
+    .check = decide_transactions,
+    .has_isolation_levels = true,
+    .verification = {
+        "transactions keep their isolation",
+        "Check the driver's answer to `txn`, and `isolation` among the kind's `promises`."}};
+
+}  // namespace workloads

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/workloads/watch_revisions.h"
+#include "orchestrator/workloads/watch/revisions.h"
 
 #include <algorithm>
 #include <map>
@@ -9,7 +9,7 @@
 
 #include "orchestrator/evidence/describe.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 const Rule kEarlyProgress{"watch.early_progress", Rule::safety, "Watches",
@@ -136,4 +136,4 @@ void judge_revisions(const Record& record, Analysis& analysis) {
   RevisionJudge(record, analysis).judge();
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

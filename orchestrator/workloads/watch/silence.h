@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
-#include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/workloads/record.h"
 
-namespace checks::workloads {
+namespace workloads {
 
 struct Silence {
   const Call* first = nullptr;
@@ -45,4 +45,4 @@ class Silences {
   Stretch last_;
 };
 
-}  // namespace checks::workloads
+}  // namespace workloads

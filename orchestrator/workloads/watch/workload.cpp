@@ -3,13 +3,13 @@
 // driver for the events that have arrived on its stream. The events of an answer that came too late
 // are gone from that stream, so after any failure the watcher opens a new one and resumes. It
 // begins a new subscription, without resuming, if it jumps or if its revision is compacted.
+#include "orchestrator/workloads/workload.h"
+
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "orchestrator/run/clients/generators/operation_generator.h"
-
-namespace run {
+namespace workloads {
 namespace {
 
 // A watcher reconnects voluntarily after one in this many answers with events. It never leaves a
@@ -26,7 +26,7 @@ bool draws_percent(double percent, raft::Random& random) {
 class WatchGenerator final : public OperationGenerator {
  public:
   // Watchers can disagree only if a key has two of them.
-  WatchGenerator(const scenario::WorkloadSpec& spec, unsigned nodes)
+  WatchGenerator(const WorkloadSpec& spec, unsigned nodes)
       : spec_(spec),
         nodes_(nodes),
         watchers_(spec.clients / 2),
@@ -144,8 +144,7 @@ class WatchGenerator final : public OperationGenerator {
         .subscription = watcher.subscription,
         .pause_ms = watcher.is_slow ? in_ms(spec_.request_timeout / kPausesPerTimeout) : 0,
         .progress = draws_percent(spec_.progress_requests, random)};
-    return {operation_with(node::OpKind::watch, key_name(key_of(client)), fields),
-            {.only = {watcher.node}, .retry = false, .give_up_after = 2 * spec_.request_timeout}};
+    return {operation_with(node::OpKind::watch, key_name(key_of(client)), fields), watcher.node};
   }
 
   // A past revision, the present one, or a future one.
@@ -168,7 +167,7 @@ class WatchGenerator final : public OperationGenerator {
   }
   std::size_t key_of(std::size_t client) const { return client / 2 % keys_.size(); }
 
-  scenario::WorkloadSpec spec_;
+  WorkloadSpec spec_;
   unsigned nodes_;
   std::vector<Watcher> watchers_;
   std::vector<Key> keys_;
@@ -179,9 +178,16 @@ class WatchGenerator final : public OperationGenerator {
 
 }  // namespace
 
-std::unique_ptr<OperationGenerator> make_watch_generator(const scenario::WorkloadSpec& spec,
-                                                         unsigned nodes) {
-  return std::make_unique<WatchGenerator>(spec, nodes);
-}
+Analysis decide_watch(const Record& record, const checks::Model& model);
 
-}  // namespace run
+extern const Descriptor kWatch{.name = "watch",
+                               .activity = "write keys and watch them",
+                               .own_keys = {"deletes", "jumps", "progress_requests", "slow_reads"},
+                               .why_two_clients = "one watches, and one writes",
+                               .generator = make<WatchGenerator>,
+                               .check = decide_watch,
+                               .verification = {"watchers see each write in order",
+                                                "A new `stream` begins after the revision `after`. "
+                                                "Check `events` among the kind's `promises`."}};
+
+}  // namespace workloads

@@ -10,12 +10,12 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/analysis.h"
-#include "orchestrator/checks/workloads/silence.h"
-#include "orchestrator/checks/workloads/watch_revisions.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/watch/revisions.h"
+#include "orchestrator/workloads/watch/silence.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 const Rule kUnwrittenEvent{"watch.never_written", Rule::safety, "Watches",
@@ -595,4 +595,4 @@ Analysis decide_watch(const Record& record, const Model& model) {
   return WatchDecision(record, model).decide();
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/workloads/lists.h"
+#include "orchestrator/workloads/transactions/lists.h"
 
 #include <algorithm>
 #include <optional>
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 using Elements = std::vector<std::uint32_t>;
@@ -93,4 +93,4 @@ Survivors survivors_of(const Lists& lists, const std::set<const Call*>& aside) {
   return survivors;
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -1,23 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/workloads/analysis.h"
+#include "orchestrator/workloads/analysis.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "orchestrator/checks/policy/policy.h"
+#include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
 
-namespace checks::workloads {
-namespace {
-
-Decision decision_on(std::string_view workload) {
-  if (workload == "set") return decide_set;
-  if (workload == "transactions") return decide_transactions;
-  if (workload == "locks") return decide_locks;
-  return workload == "watch" ? decide_watch : nullptr;
-}
-
-}  // namespace
+namespace workloads {
 
 Violation& Analysis::add(const Metric& metric, std::string account,
                          std::initializer_list<const Call*> proof) {
@@ -39,13 +30,14 @@ Violation& Analysis::add(const Metric& metric, std::string account,
 }
 
 Picture picture_of(const Record& record) {
-  const Decision decide = decision_on(record.workload);
-  if (decide == nullptr || !record.unreadable.empty()) return {};
-  return picture_of(decide(record, model_of(record.incidents.promises())), record.incidents);
+  const Descriptor* workload = named(record.workload);
+  if (workload == nullptr || !record.unreadable.empty()) return {};
+  return picture_of(workload->check(record, checks::model_of(record.incidents.promises())),
+                    record.incidents);
 }
 
 Picture picture_of(Analysis analysis, const replay::Incidents& incidents) {
-  const Weaknesses weaknesses(incidents);
+  const checks::Weaknesses weaknesses(incidents);
   for (Picture::Shape& shape : analysis.picture.shapes) {
     for (const std::size_t place : shape.violations) {
       const bool is_excused =
@@ -56,4 +48,4 @@ Picture picture_of(Analysis analysis, const replay::Incidents& incidents) {
   return std::move(analysis.picture);
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

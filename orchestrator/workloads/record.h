@@ -15,7 +15,9 @@
 #include "orchestrator/history/models/transactions.h"
 #include "orchestrator/replay/incidents.h"
 
-namespace checks::workloads {
+namespace workloads {
+
+using checks::Write;
 
 // A line of the history. The lines give the order of calls; the times give only durations.
 struct Moment {
@@ -106,4 +108,4 @@ class Recorder final : public evidence::Observer {
   std::map<std::string, std::size_t> open_calls_;  // by client
 };
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/workloads/silence.h"
+#include "orchestrator/workloads/watch/silence.h"
 
 #include <algorithm>
 
-namespace checks::workloads {
+namespace workloads {
 
 Silences::Silences(std::span<const Call* const> answers, const replay::Incidents& incidents)
     : answers_(answers),
@@ -57,4 +57,4 @@ std::optional<Silence> Silences::of_open_stream(const Call& write, raft::Time wr
   return std::nullopt;
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

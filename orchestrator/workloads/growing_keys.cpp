@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/clients/generators/growing_keys.h"
+#include "orchestrator/workloads/growing_keys.h"
 
-namespace run {
+namespace workloads {
 
 GrowingKeys::GrowingKeys(char prefix, std::size_t active, std::size_t capacity)
     : prefix_(prefix), capacity_(capacity) {
@@ -30,4 +30,4 @@ std::vector<std::string> GrowingKeys::written() const {
   return keys;
 }
 
-}  // namespace run
+}  // namespace workloads

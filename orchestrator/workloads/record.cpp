@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/workloads/record.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,7 +8,7 @@
 
 #include "orchestrator/evidence/describe.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 bool has_same_request(const linearizability::Transaction::Step& a,
@@ -121,4 +121,4 @@ void Recorder::on_node(const evidence::NodeEvent& event) {
   record_.incidents.on_node(event);
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -13,7 +13,7 @@
 
 #include "raft/types.h"
 
-namespace checks::workloads {
+namespace workloads {
 
 // From the least to the most important.
 enum class Tone : std::uint8_t { plain, good, open, documented, wrong };
@@ -49,4 +49,4 @@ struct Picture {
   }
 };
 
-}  // namespace checks::workloads
+}  // namespace workloads

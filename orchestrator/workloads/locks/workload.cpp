@@ -3,19 +3,19 @@
 // and then it walks away, as a process that crashes or stalls does: its lease must then expire in
 // time. Later it comes back with its old token, which the server must refuse once the lock has
 // another holder. Its late release must not free that holder's lock either.
+#include "orchestrator/workloads/workload.h"
+
 #include <deque>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "orchestrator/run/clients/generators/operation_generator.h"
-
-namespace run {
+namespace workloads {
 namespace {
 
 class LockGenerator final : public OperationGenerator {
  public:
-  explicit LockGenerator(const scenario::WorkloadSpec& spec)
+  LockGenerator(const WorkloadSpec& spec, unsigned /*nodes*/)
       : keys_(spec.keys),
         ttl_ms_(std::chrono::ceil<std::chrono::milliseconds>(spec.ttl).count()),
         clients_(spec.clients) {}
@@ -65,6 +65,10 @@ class LockGenerator final : public OperationGenerator {
       contender.may_renew_former = false;
       contender.has_released = false;
     }
+  }
+
+  std::optional<raft::Duration> final_timer() const override {
+    return std::chrono::milliseconds(ttl_ms_);
   }
 
   // Each lock must become free once all clients have left.
@@ -134,8 +138,17 @@ class LockGenerator final : public OperationGenerator {
 
 }  // namespace
 
-std::unique_ptr<OperationGenerator> make_lock_generator(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<LockGenerator>(spec);
-}
+Analysis decide_locks(const Record& record, const checks::Model& model);
 
-}  // namespace run
+extern const Descriptor kLocks{
+    .name = "locks",
+    .activity = "acquire, renew and release locks with leases",
+    .own_keys = {"ttl"},
+    .generator = make<LockGenerator>,
+    .check = decide_locks,
+    .verification = {
+        "a lock has one holder, and its lease ends",
+        "A lock that is held is the error 22. Does the client library renew leases by itself?",
+        "- sleep: 2s"}};
+
+}  // namespace workloads

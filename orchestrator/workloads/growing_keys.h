@@ -10,7 +10,7 @@
 
 #include "raft/random.h"
 
-namespace run {
+namespace workloads {
 
 class GrowingKeys {
  public:
@@ -36,4 +36,4 @@ class GrowingKeys {
   std::set<std::size_t> written_;
 };
 
-}  // namespace run
+}  // namespace workloads

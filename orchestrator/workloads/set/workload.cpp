@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients add unique elements to sets. Nothing overwrites an element, so each loss stays visible.
-#include "orchestrator/run/clients/generators/growing_keys.h"
-#include "orchestrator/run/clients/generators/operation_generator.h"
+#include "orchestrator/workloads/workload.h"
 
-namespace run {
+#include "orchestrator/workloads/growing_keys.h"
+
+namespace workloads {
 namespace {
 
 constexpr std::size_t kMaxSetSize = 250;
 
 class SetGenerator final : public OperationGenerator {
  public:
-  explicit SetGenerator(const scenario::WorkloadSpec& spec)
+  SetGenerator(const WorkloadSpec& spec, unsigned /*nodes*/)
       : mix_(spec.mix), keys_('s', spec.keys, kMaxSetSize) {}
 
   Call next(std::size_t, const std::string& id, raft::Random& random) override {
@@ -27,14 +28,23 @@ class SetGenerator final : public OperationGenerator {
   }
 
  private:
-  scenario::Mix mix_;
+  Mix mix_;
   GrowingKeys keys_;
 };
 
 }  // namespace
 
-std::unique_ptr<OperationGenerator> make_set_generator(const scenario::WorkloadSpec& spec) {
-  return std::make_unique<SetGenerator>(spec);
-}
+Analysis decide_set(const Record& record, const checks::Model& model);
 
-}  // namespace run
+extern const Descriptor kSet{
+    .name = "set",
+    .activity = "add unique elements to sets, and read the sets",
+    .mix = {10, 90, 0, 0},  // a read returns many elements
+    .generator = make<SetGenerator>,
+    .check = decide_set,
+    .cites_final_reads = true,
+    .verification = {
+        "a set has each element that was added",
+        "Check the driver's answers to `add` and `read_set`. An absent key has no elements."}};
+
+}  // namespace workloads

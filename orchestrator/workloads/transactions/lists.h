@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/workloads/record.h"
 
-namespace checks::workloads {
+namespace workloads {
 
 using ListStep = linearizability::Transaction::Step;
 using ListElement = std::pair<std::uint32_t, std::uint32_t>;  // a key and an element
@@ -60,4 +60,4 @@ struct Survivors {
 // Ignores the transactions in `aside`, and the lists without a final read.
 Survivors survivors_of(const Lists& lists, const std::set<const Call*>& aside);
 
-}  // namespace checks::workloads
+}  // namespace workloads

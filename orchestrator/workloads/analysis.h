@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The decisions on the four workloads, and what they have in common: each finds all violations of
-// its rules, and draws a picture.
+// What the check of a workload returns: all violations of its rules, and a picture.
 #pragma once
 
 #include <initializer_list>
@@ -8,10 +7,14 @@
 
 #include "orchestrator/checks/policy/model.h"
 #include "orchestrator/checks/policy/violation.h"
-#include "orchestrator/checks/workloads/picture.h"
-#include "orchestrator/checks/workloads/record.h"
+#include "orchestrator/workloads/picture.h"
+#include "orchestrator/workloads/record.h"
 
-namespace checks::workloads {
+namespace workloads {
+
+namespace by = checks::by;
+using checks::Epoch, checks::Findings, checks::Metric, checks::Model, checks::Rule, checks::Timing,
+    checks::Violation;
 
 struct Analysis {
   Findings findings;
@@ -25,12 +28,6 @@ struct Analysis {
   std::size_t latest() const { return findings.violations.size() - 1; }
 };
 
-Analysis decide_set(const Record& record, const Model& model);
-Analysis decide_transactions(const Record& record, const Model& model);
-Analysis decide_locks(const Record& record, const Model& model);
-Analysis decide_watch(const Record& record, const Model& model);
-using Decision = Analysis (*)(const Record&, const Model&);
-
 // With the tones that the kind's promises give.
 Picture picture_of(Analysis analysis, const replay::Incidents& incidents);
 // Empty if the workload has no check of its own.
@@ -42,4 +39,4 @@ inline Timing wait_between(const Call& first, const Call& last) {
   return {first.began.at, (last.ended.at - first.began.at) / 2};
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -9,12 +9,12 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/analysis.h"
-#include "orchestrator/checks/workloads/lists.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/list_append.h"
+#include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/transactions/lists.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 const Rule kLostAppend{"transactions.lost_append", Rule::safety, "Durability",
@@ -319,7 +319,7 @@ class TransactionDecision {
       return !rule_of(one)->is_in_one_read;
     });
     report_anomalies(all);
-    for (const Epoch& epoch : epochs_of(record_.incidents))
+    for (const Epoch& epoch : checks::epochs_of(record_.incidents))
       report_anomalies(examine(epoch));
     set_undone_aside();
     const Examined spared = examine({});
@@ -483,4 +483,4 @@ Analysis decide_transactions(const Record& record, const Model& model) {
   return TransactionDecision(record, model).decide();
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads

@@ -12,10 +12,10 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/workloads/analysis.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/workloads/analysis.h"
 
-namespace checks::workloads {
+namespace workloads {
 namespace {
 
 const Rule kTokenGoesBack{"locks.token_goes_back", Rule::safety, "Fencing",
@@ -497,4 +497,4 @@ Analysis decide_locks(const Record& record, const Model& model) {
   return LockDecision(record, model).decide();
 }
 
-}  // namespace checks::workloads
+}  // namespace workloads
