@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <string_view>
 
@@ -37,6 +38,12 @@ struct Promises {
   // False: the scenario has a `recover` step that may lose writes. No kind file says this.
   bool survives_recovery = true;
 
+  // The defaults of these two suit Redis Sentinel and etcd, and released kind files rely on them.
+  // Without `survives_failover`, a deposed leader may accept writes for this long.
+  std::chrono::microseconds deposed_within = std::chrono::seconds(20);
+  // The period of the timer that finds expired leases.
+  std::chrono::microseconds expiry_timer = std::chrono::milliseconds(500);
+
   bool keeps_writes() const {
     return survives_power_loss && survives_failover && survives_recovery;
   }
@@ -46,5 +53,9 @@ struct Promises {
   }
   friend bool operator==(const Promises&, const Promises&) = default;
 };
+
+// The promises that are times, by their keys. A longer time is a weaker promise.
+inline constexpr std::array kPromisedTimes{std::pair{"deposed_within", &Promises::deposed_within},
+                                           std::pair{"expiry_timer", &Promises::expiry_timer}};
 
 }  // namespace node

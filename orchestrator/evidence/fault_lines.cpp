@@ -106,6 +106,10 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
              words_of(promises.isolation).at(static_cast<std::size_t>(promises.isolation)))
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
   if (!promises.survives_recovery) line.field("survives_recovery", false);
+  for (const auto& [key, time] : node::kPromisedTimes) {
+    if (promises.*time != node::Promises{}.*time)
+      line.field(std::string(key) + "_us", (promises.*time).count());
+  }
   line.end_object();
 }
 template <class Level>
@@ -117,14 +121,20 @@ Level read_level(Fields& f, std::string_view name) {
   return {};
 }
 node::Promises read_promises(Fields&& f) {
-  return {.fresh_reads = f.flag("fresh_reads"),
-          .fresh_set_reads = f.flag("fresh_set_reads"),
-          .survives_power_loss = f.flag("survives_power_loss"),
-          .survives_failover = f.flag("survives_failover"),
-          .writes_once = f.flag("writes_once"),
-          .isolation = read_level<node::Isolation>(f, "isolation"),
-          .events = read_level<node::Delivery>(f, "events"),
-          .survives_recovery = !f.has("survives_recovery") || f.flag("survives_recovery")};
+  node::Promises promises{
+      .fresh_reads = f.flag("fresh_reads"),
+      .fresh_set_reads = f.flag("fresh_set_reads"),
+      .survives_power_loss = f.flag("survives_power_loss"),
+      .survives_failover = f.flag("survives_failover"),
+      .writes_once = f.flag("writes_once"),
+      .isolation = read_level<node::Isolation>(f, "isolation"),
+      .events = read_level<node::Delivery>(f, "events"),
+      .survives_recovery = !f.has("survives_recovery") || f.flag("survives_recovery")};
+  for (const auto& [key, time] : node::kPromisedTimes) {
+    if (const std::string name = std::string(key) + "_us"; f.has(name))
+      promises.*time = f.time(name);
+  }
+  return promises;
 }
 
 void write(JsonLine& line, const RunStarted& e) {

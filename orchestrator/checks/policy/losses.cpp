@@ -12,9 +12,6 @@ using replay::Interval;
 
 // squall learns of a failover only when it next polls for the leader.
 constexpr raft::Duration kFailoverDetectionDelay = std::chrono::seconds(2);
-// A deposed leader of a system with asynchronous replication accepts writes until a monitor detects
-// it. Redis Sentinel needs up to this time.
-constexpr raft::Duration kDeposedLeaderTime = std::chrono::seconds(20);
 // In election timeouts. A node that has forgotten its vote or the end of its log can lose new
 // writes until it has heard from the leader.
 constexpr int kTimeToRejoin = 2;
@@ -95,7 +92,7 @@ class LossFinder {
       PermittedLoss& loss = add(Cause::failover, "the failover to " + node::node_name(leader),
                                 election.where, start_of_failover(election.at), election.at);
       loss.deposed = before == leader ? raft::NodeId{} : before;
-      loss.deposed_until = saturated_sum(loss.until, kDeposedLeaderTime);
+      loss.deposed_until = saturated_sum(loss.until, incidents_.promises().deposed_within);
     }
   }
 
@@ -121,8 +118,9 @@ class LossFinder {
     const bool is_alone = incidents_.nodes() == 1;
     const raft::Time until = is_alone ? at : settled_after(at, settling);
     const bool may_depose = fails_over && !is_alone && !incidents_.reports_leader();
-    losses_.push_back({cause, std::move(fault), where, from, until, raft::NodeId{},
-                       may_depose ? saturated_sum(until, kDeposedLeaderTime) : until});
+    losses_.push_back(
+        {cause, std::move(fault), where, from, until, raft::NodeId{},
+         may_depose ? saturated_sum(until, incidents_.promises().deposed_within) : until});
     return losses_.back();
   }
 

@@ -377,9 +377,15 @@ node::Promises promises_of(const Scenario& scenario) {
     const auto* recovery = std::get_if<RecoverStep>(&step->action);
     if (recovery != nullptr && recovery->may_lose) weakest.survives_recovery = false;
   }
+  const std::vector<const NodeKind*> kinds = kinds_of(scenario);
+  for (const auto& [key, time] : node::kPromisedTimes) {
+    weakest.*time = {};
+    for (const NodeKind* kind : kinds)
+      weakest.*time = std::max(weakest.*time, kind->promises.*time);
+  }
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
-  for (const NodeKind* kind : kinds_of(scenario)) {
+  for (const NodeKind* kind : kinds) {
     if (!kind->promises_by_default && has_registers && !scenario.promises) continue;
     const node::Promises& own = kind->promises;
     weakest.fresh_reads &= own.fresh_reads;

@@ -51,6 +51,8 @@ void fields_of_promises(Form& f, NodeKind& kind) {
   f.optional("isolation", promised_level(promises.isolation));
   f.optional("events", promised_level(promises.events));
   f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
+  for (const auto& [key, time] : node::kPromisedTimes)
+    f.optional(key, duration(promises.*time, Duration{}, std::chrono::hours(1)));
   f.optional("by_default", flag(kind.promises_by_default));
 }
 
@@ -78,6 +80,8 @@ squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
         &Promises::survives_failover, &Promises::writes_once}) {
     kind.promises.*flag = combined([flag](const NodeKind& one) { return one.promises.*flag; });
   }
+  for (const auto& [key, time] : node::kPromisedTimes)
+    kind.promises.*time = combined([of = time](const NodeKind& one) { return one.promises.*of; });
   kind.promises.isolation = combined([](const NodeKind& one) { return one.promises.isolation; });
   kind.promises_by_default = combined([](const NodeKind& one) { return one.promises_by_default; });
   kind.tolerated_clocks.clear();

@@ -43,8 +43,6 @@ constexpr Metric kNeverEnds{&kLeaseNeverEnds, "Lease never ends",
 constexpr Metric kIgnoredReleases{&kReleaseIgnored, "Release ignored",
                                   "releases without an effect"};
 
-// A server may poll for expired leases on a timer. etcd's fires twice a second.
-constexpr raft::Duration kExpiryTimer = std::chrono::milliseconds(500);
 // Servers round times, so a lease may end early by this fraction of its TTL.
 constexpr int kRoundingParts = 10;
 
@@ -291,7 +289,8 @@ class LockDecision {
   // A new leader may reset each lease to its full TTL, so only an undisturbed time counts. The
   // limit allows for one election that nobody noticed.
   raft::Duration limit_of(const OneLock& lock) const {
-    return 2 * lock.longest_ttl + 4 * record_.incidents.election_timeout() + kExpiryTimer;
+    return 2 * lock.longest_ttl + 4 * record_.incidents.election_timeout() +
+           record_.incidents.promises().expiry_timer;
   }
   std::vector<raft::Time> ends_of_pauses(const OneLock& lock) const {
     return ends_of_pauses(std::max(lock.longest_ttl / 2, record_.incidents.election_timeout()));
