@@ -505,5 +505,5 @@ def serve(make_driver: Callable[[Json], Driver]) -> None:
         await requests.ended.wait()
 
     gc.freeze()  # the modules are no garbage, and each full collection would visit them
-    gc.enable()
+    gc.enable()  # a driver may have disabled it during its imports
     asyncio.run(loop())

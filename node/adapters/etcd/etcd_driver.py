@@ -1,13 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver for etcd 3.4 and later, on the JSON gateway of its gRPC API."""
-import gc
-import sys
-
-if __name__ == "__main__":
-    gc.disable()  # until serve()
-    # A copy that needs more of asyncio, such as TLS, must drop this.
-    sys.modules["asyncio"] = __import__("lean_asyncio")
-
 import asyncio
 import base64
 import collections

@@ -10,18 +10,11 @@ acknowledgements, as the "ordered consumer" of the client libraries does.
 
 The argument is the server's store directory.
 """
-import gc
-import sys
-
-if __name__ == "__main__":
-    gc.disable()  # until serve()
-    # A copy that needs more of asyncio, such as TLS, must drop this.
-    sys.modules["asyncio"] = __import__("lean_asyncio")
-
 import asyncio
 import base64
 import contextlib
 import json
+import sys
 import time
 from collections.abc import AsyncGenerator
 
