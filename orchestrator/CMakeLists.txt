@@ -22,7 +22,7 @@ squall_library(policy FOLDERS orchestrator/checks/policy orchestrator/checks/ver
 squall_part(workloads PUBLIC policy history)
 squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
-  PRIVATE node_process raft_assert PkgConfig::SECCOMP Threads::Threads)
+  PRIVATE node_process raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
 squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h> <orchestrator/evidence/events.h>
