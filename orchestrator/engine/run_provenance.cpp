@@ -144,7 +144,9 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
     std::string name = kind->name;
     for (unsigned number = 2; found.kinds.contains(name); ++number)
       name = fmt::format("{} #{}", kind->name, number);
-    found.kinds[name] = {kind->source, version_of_kind(*kind), kind->file, text_of_kind(*kind)};
+    found.kinds[name] = {kind->source, version_of_kind(*kind), kind->file, text_of_kind(*kind),
+                         simulate && scenario::is_scheduled(*kind) &&
+                             std::ranges::all_of(kinds, &scenario::NodeKind::sysmon_doze)};
     found.files.merge(files_of_kind(*kind));
     for (const auto& [variable, value] : inherited_by(*kind))
       found.variables.insert(variable);

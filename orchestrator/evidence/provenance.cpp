@@ -76,6 +76,7 @@ std::string encode_provenance(const Provenance& provenance) {
   for (const auto& [name, kind] : provenance.kinds) {
     line.begin_object().field("name", name).field("source", kind.source);
     line.field("version", kind.version).field("path", kind.path).field("text", kind.text);
+    line.field("sysmon_doze", kind.sysmon_doze);
     line.end_object();
   }
   line.end_array().begin_array("files");
@@ -103,7 +104,8 @@ std::optional<Provenance> decode_provenance(std::string_view text) {
   Provenance read{.kernel = text_field(root, "kernel")};
   for (json::JsonValue one = root.field("kinds").first(); one; one = one.next()) {
     read.kinds[text_field(one, "name")] = {text_field(one, "source"), text_field(one, "version"),
-                                           text_field(one, "path"), text_field(one, "text")};
+                                           text_field(one, "path"), text_field(one, "text"),
+                                           one.field("sysmon_doze").flag().value_or(false)};
   }
   for (json::JsonValue one = root.field("files").first(); one; one = one.next())
     read.files[text_field(one, "word")] = {text_field(one, "path"), text_field(one, "xxh64")};

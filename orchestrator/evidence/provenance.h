@@ -18,6 +18,7 @@ struct Provenance {
     std::string version{};  // empty: unknown
     std::string path{};     // of its file
     std::string text{};
+    bool sysmon_doze = false;  // the simulator may have postponed the sysmon threads of Go programs
   };
   struct File {
     std::string path{};

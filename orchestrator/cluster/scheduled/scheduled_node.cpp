@@ -57,6 +57,8 @@ std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario
       .disk_seed = disk_seed(scenario, node),
       .reports_calls = scenario::disk_needs_of(scenario).reports,
       .sees_reads = scenario::disk_needs_of(scenario).reads,
+      .sysmon_doze =
+          std::ranges::all_of(scenario::kinds_of(scenario), &scenario::NodeKind::sysmon_doze),
       .sync_latency = DrawnLatencies(scenario.seed).sync,
       .syscall_trace =
           scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path()});

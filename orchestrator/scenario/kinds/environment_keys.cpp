@@ -46,6 +46,7 @@ void environment_fields(Form& f, NodeKind& kind) {
   f.optional("warns_about", variable_patterns(kind.warns_about));
   f.check(kind.warns_about.empty() || f.has("inherits"), {"warns_about"},
           "'warns_about' needs 'inherits': without it the kind ignores no variable");
+  f.optional("sysmon_doze", flag(kind.sysmon_doze));
   f.optional("version_command", command_value(kind.version_command));
 }
 

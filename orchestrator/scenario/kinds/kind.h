@@ -52,7 +52,8 @@ struct NodeKind {
   std::optional<Words> inherits{};  // patterns of variables; nullopt: all
   Words warns_about{};  // patterns of variables that it ignores, though a user may expect otherwise
   Words version_command{};
-  Words options{};  // such as SYNC=always, for which the file has other keys
+  bool sysmon_doze = true;  // see supervisor/serial/go_runtime.h
+  Words options{};          // such as SYNC=always, for which the file has other keys
   std::map<std::string, Words> thresholds{};  // see thresholds.h
   std::string messages{};
   Words settings{};

@@ -45,7 +45,7 @@ Served SerialCalls::serve(Thread& thread, const TimedCall& call) {
         blocking->has_ready_descriptor())
       return Answer::pass();
   }
-  if (thread.process->is_go)
+  if (thread.process->is_go && parts_.sysmon_doze)
     adjust_go_waits(parts_.tasks, parts_.clock.held, thread, call, *blocking);
   lengthen_sleep(call, *blocking);
   return served;

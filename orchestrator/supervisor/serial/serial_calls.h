@@ -28,6 +28,7 @@ class SerialCalls {
     ProcessCalls& processes;
     SocketCalls& sockets;
     Unmodelled& unmodelled;
+    bool sysmon_doze = true;
   };
 
   SerialCalls(const Parts& parts, std::uint64_t seed)

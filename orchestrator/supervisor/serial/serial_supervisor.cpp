@@ -88,6 +88,7 @@ struct SerialSupervisor::Machine {
   supervision::DiskOptions disk_options;
   supervision::Timestamps timestamps;
   supervision::Unmodelled unmodelled{};
+  bool sysmon_doze = true;
   std::unique_ptr<supervision::SyscallTrace> trace;
   std::shared_ptr<supervision::WaitAlarm> alarm = supervision::WaitAlarm::of_this_thread();
 };
@@ -106,7 +107,7 @@ class SerialSupervisor::Session {
         programs(tasks, processes),
         sockets(tasks, machine.unmodelled, raft::mix(seed + 1)),
         serial_calls({machine.disk, machine.disk_options, clock, tasks, processes, sockets,
-                      machine.unmodelled},
+                      machine.unmodelled, machine.sysmon_doze},
                      raft::mix(seed)),
         machine_(machine) {}
 
@@ -274,6 +275,7 @@ SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
             .disk_options = {settings.sync_latency, settings.sees_reads},
             .timestamps = supervision::Timestamps(supervision::ClockUse::virtual_time,
                                                   stamp_of(settings.first_file)),
+            .sysmon_doze = settings.sysmon_doze,
             .trace = settings.syscall_trace.empty()
                          ? nullptr
                          : std::make_unique<supervision::SyscallTrace>(settings.syscall_trace)};

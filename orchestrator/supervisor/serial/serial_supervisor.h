@@ -28,6 +28,7 @@ struct SerialSettings {
   std::uint64_t disk_seed = 0;
   bool reports_calls = false;
   bool sees_reads = false;
+  bool sysmon_doze = true;
   std::chrono::microseconds sync_latency{};  // the max, without a fault
   std::filesystem::path syscall_trace{};     // none if it is empty
 };

@@ -13,8 +13,9 @@ constexpr microseconds kMinSleep{1000};
 
 }  // namespace
 
-// The pauses of a thread that only waits grow, so it notices the end of a wait at most as late as
-// that has lasted. Some loops yield a fixed number of times before they go on with their work.
+// A thread that yields in a loop backs off exponentially, which at most doubles the length of its
+// wait. Some loops yield a fixed number of times between pieces of work, so the backoff starts only
+// after many yields.
 Blocking pause_after_yield(Thread& thread, const TimedCall& call) {
   constexpr microseconds kFirstPause{50};
   constexpr unsigned kMaxDoublings = 8;
