@@ -78,7 +78,14 @@ std::string without_values(std::string_view text) {
   return out + with_placeholders(line);
 }
 
-std::string identity_of_crash(std::string_view reason, int exit_code, int signal) {
+std::string identity_of_crash(std::string_view words, int exit_code, int signal) {
+  std::string cause = without_values(words);
+  // A process that aborts or exits says why. After another signal, its last line is any line.
+  if (!cause.empty() && (signal == 0 || signal == SIGABRT || tells_of_a_crash(cause))) return cause;
+  return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit code {}", exit_code);
+}
+
+std::string identity_in_old_run(std::string_view reason, int exit_code, int signal) {
   for (const std::string_view context :
        {"; before that: ", " (before it was ready)", "it was not ready yet"})
     reason = reason.substr(0, reason.find(context));
@@ -91,10 +98,7 @@ std::string identity_of_crash(std::string_view reason, int exit_code, int signal
     signal = end.str(1) == "signal" ? exit_code : 0;
     cause = end.suffix();
   }
-  cause = without_values(cause);
-  // A process that aborts or exits says why. After another signal, its last line is any line.
-  if (!cause.empty() && (signal == 0 || signal == SIGABRT || tells_of_a_crash(cause))) return cause;
-  return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit code {}", exit_code);
+  return identity_of_crash(cause, exit_code, signal);
 }
 
 }  // namespace node

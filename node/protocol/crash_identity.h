@@ -12,8 +12,12 @@ namespace node {
 // "n2 lacks 0x1f, at /a/raft.go:12:5" becomes "N lacks N, at raft.go:12". It is idempotent.
 std::string without_values(std::string_view text);
 
-// "panic: index out of range [N] with length N, at raft.go:12", "signal 11" or "exit code 3". The
-// arguments are those of the line `node_exited`, as any release wrote them.
-std::string identity_of_crash(std::string_view reason, int exit_code, int signal);
+// "panic: index out of range [N] with length N, at raft.go:12", "signal 11" or "exit code 3".
+// `words` are the program's own.
+std::string identity_of_crash(std::string_view words, int exit_code, int signal);
+
+// A migration for lines without the field `identity`. Up to 9c9e08b, only the host's sentence had
+// the program's words.
+std::string identity_in_old_run(std::string_view reason, int exit_code, int signal);
 
 }  // namespace node

@@ -4,7 +4,6 @@
 // scenario is at fault, not the system.
 #include <fmt/format.h>
 
-#include "node/protocol/crash_cause.h"
 #include "node/protocol/crash_identity.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
@@ -13,8 +12,7 @@ namespace checks {
 namespace {
 
 Offence rule_of(const evidence::Expectation& unmet) {
-  if (unmet.text == node::kClerksWork)
-    return {kClerksFailed, node::identity_of_crash(unmet.observed, 1, 0)};
+  if (!unmet.identity.empty()) return {kClerksFailed, unmet.identity};
   return {kUnmet, node::without_values(unmet.text)};
 }
 

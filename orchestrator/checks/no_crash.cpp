@@ -64,16 +64,19 @@ class NoCrash final : public Check {
       environment_ = fmt::format("{} was ended by its environment, with {}", name, how);
       return;
     }
-    Violation violation{.broken = {kCrashed, node::identity_of_crash(
-                                                 exited.reason, exited.exit_code, exited.signal)},
-                        .account = fmt::format(
-                            "No crash: {} ended {} with {}.", name,
-                            exited.expected ? "while it was being stopped," : "unexpectedly,", how),
-                        .lines = {event.where},
-                        .seen = event.at,
-                        .nodes = {{exited.node, event.at}},
-                        .stopped_by = exited.disk,
-                        .server_said = exited.reason};
+    Violation violation{
+        .broken = {kCrashed,
+                   !exited.identity.empty()
+                       ? exited.identity
+                       : node::identity_in_old_run(exited.reason, exited.exit_code, exited.signal)},
+        .account =
+            fmt::format("No crash: {} ended {} with {}.", name,
+                        exited.expected ? "while it was being stopped," : "unexpectedly,", how),
+        .lines = {event.where},
+        .seen = event.at,
+        .nodes = {{exited.node, event.at}},
+        .stopped_by = exited.disk,
+        .server_said = exited.reason};
     if (exited.hung) {
       violation.broken = {kHung};
       violation.account =

@@ -37,6 +37,7 @@ struct NodeExited {
   bool hung = false;   // it did not stop within kStopPatience, and was killed
   node::DiskExcuse disk = node::DiskExcuse::none;  // for an end that nobody asked for
   bool crashed = false;                            // as in evidence::NodeExited
+  std::string identity{};
 };
 struct DiskNews {
   NodeId node;
@@ -48,6 +49,7 @@ struct NetworkReport {
 // The program of a kind's own clerks has crashed, or has found that the service broke its contract.
 struct ClerksFailed {
   std::string reason;
+  std::string identity{};  // if their program ended
 };
 struct DeadlineReached {};
 struct Interrupted {  // the orchestrator received a signal

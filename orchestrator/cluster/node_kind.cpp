@@ -116,6 +116,7 @@ bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed
   exited.exit_code = own->exit_code;
   exited.signal = own->signal;
   exited.reason = own->reason;
+  exited.identity = own->identity;
   exited.crashed = !exited.expected;
   if (exited.crashed) return false;
   if (own->is_crash() || !killed_after) return own->is_crash();

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/hosts/program/own_exit.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/server/exit_codes.h"
 #include "orchestrator/cluster/node_kind.h"
@@ -36,9 +37,11 @@ node::PeerBytes notice_of_loss(NodeId node, proxy::MessageId call, bool is_unrea
 }
 
 // The clerks exit with code 1 if they find a bug in the service. Only their reason matters then.
-std::string clerk_failure_reason(const std::string& end) {
-  constexpr std::string_view kOrderly = "the program ended with exit code 1: ";
-  return end.starts_with(kOrderly) ? end.substr(kOrderly.size()) : end;
+ClerksFailed failure_of_clerks(const node::KindCrashed& crash) {
+  const auto* ended = dynamic_cast<const node::ProgramCrashed*>(&crash);
+  if (ended == nullptr) return {crash.what()};
+  const node::OwnExit& exit = ended->exit;
+  return {exit.exit_code == 1 && !exit.reason.empty() ? exit.reason : crash.what(), exit.identity};
 }
 
 // A call names its operation, such as "c3/17".
@@ -153,7 +156,7 @@ void OwnClerks::step(node::Input&& input) {
   } catch (const node::KindCrashed& crash) {
     host_.reset();
     wake_at_.reset();
-    events_.emplace_back(ClerksFailed{clerk_failure_reason(crash.what())});
+    events_.emplace_back(failure_of_clerks(crash));
   } catch (const std::runtime_error& error) {
     throw evidence::HarnessError(std::string("the clerks: ") + error.what());
   }

@@ -102,8 +102,7 @@ WorkerReport report_of(const Workers::Done& done, const Suite& suite, int signal
                        report::ConsoleLog& console) {
   if (WorkerReport worker{*suite.plan(done.task)}; worker.decode(done.output)) return worker;
   RunRecord run = *suite.plan(done.task);
-  run.message =
-      "the run ended without a result: " + (done.crash.empty() ? "exit code 0" : done.crash);
+  run.message = "the run ended without a result: " + done.end.text();
   if (signal != 0) run.figures.exit_code = kSignalled + signal;
   if (signal == 0) console.warn(fmt::format("{}: {}", run.run_again, run.message));
   return {run};

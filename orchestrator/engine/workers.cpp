@@ -42,18 +42,21 @@ void write_all(int fd, std::string_view text) {
   }
 }
 
-// Waits for the worker's end. Returns how it crashed, or an empty text.
-std::string reap(pid_t pid) {
+// Waits for the worker's end.
+WorkerEnd reap(pid_t pid) {
   int status = 0;
   while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  if (WIFSIGNALED(status)) {
-    return fmt::format("signal {} ({})", WTERMSIG(status), ::strsignal(WTERMSIG(status)));
-  }
-  return WEXITSTATUS(status) == 0 ? "" : fmt::format("exit code {}", WEXITSTATUS(status));
+  return WIFSIGNALED(status) ? WorkerEnd{.signal = WTERMSIG(status)}
+                             : WorkerEnd{.exit_code = WEXITSTATUS(status)};
 }
 
 }  // namespace
+
+std::string WorkerEnd::text() const {
+  return signal != 0 ? fmt::format("signal {} ({})", signal, ::strsignal(signal))
+                     : fmt::format("exit code {}", exit_code);
+}
 
 Workers::~Workers() {
   for (const Worker& worker : workers_) {

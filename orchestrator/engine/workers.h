@@ -17,6 +17,15 @@
 
 namespace commands {
 
+// How a worker's process ended.
+struct WorkerEnd {
+  int signal = 0;
+  int exit_code = 0;
+
+  bool is_normal() const { return signal == 0 && exit_code == 0; }
+  std::string text() const;  // "signal 6 (Aborted)" or "exit code 1"
+};
+
 class Workers {
  public:
   // `work` runs in the worker; its return value becomes Done::output.
@@ -41,7 +50,7 @@ class Workers {
   struct Done {
     std::uint64_t task = 0;
     std::string output;
-    std::string crash;  // "signal 6 (Aborted)" or "exit code 1"; empty if the worker ended normally
+    WorkerEnd end;
   };
   // Blocks until a worker has finished. Passes SIGINT and SIGTERM on to all workers.
   Done wait();

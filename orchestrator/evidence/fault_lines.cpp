@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
 #include "node/protocol/node_faults.h"
 #include "orchestrator/evidence/decode.h"
 #include "orchestrator/evidence/fields.h"
@@ -212,6 +214,7 @@ void write(JsonLine& line, const NodeExited& e) {
       .field("exit_code", e.exit_code)
       .field("signal", e.signal)
       .field("reason", e.reason);
+  if (!e.identity.empty()) line.field("identity", e.identity);
   if (e.hung) line.field("hung", true);
   if (e.crashed) line.field("crashed", true);
   if (e.disk != node::DiskExcuse::none) line.field("disk", squall::json_value(e.disk));
@@ -223,6 +226,7 @@ void read(Fields& f, NodeExited& e) {
   if (f.has("signal")) e.signal = static_cast<int>(f.integer("signal"));
   if (f.has("reason")) e.reason = f.text("reason");
   if (f.has("crashed")) e.crashed = f.flag("crashed");
+  if (f.has("identity")) e.identity = f.text("identity");
   if (f.has("hung")) e.hung = f.flag("hung");
   if (f.has("disk")) squall::read_value(f, "disk", e.disk);
 }
@@ -315,6 +319,7 @@ void write(JsonLine& line, const Expectation& e) {
       .field("met", e.met)
       .field("observed", e.observed)
       .field("about", kAbout.at(static_cast<std::size_t>(e.about)));
+  if (!e.identity.empty()) line.field("identity", e.identity);
   if (e.span_us != 0) line.field("span_us", e.span_us);
 }
 void read(Fields& f, Expectation& e) {
@@ -323,6 +328,9 @@ void read(Fields& f, Expectation& e) {
   e.met = f.flag("met");
   if (f.has("span_us")) e.span_us = f.integer("span_us");
   e.observed = f.text("observed");
+  if (f.has("identity")) e.identity = f.text("identity");
+  if (e.identity.empty() && e.text == node::kClerksWork)
+    e.identity = node::identity_in_old_run(e.observed, 1, 0);
   const auto* about = std::find(kAbout.begin(), kAbout.end(), f.view("about"));
   if (about == kAbout.end()) return f.fail("about is neither time, safety nor scenario");
   e.about = static_cast<Expectation::About>(about - kAbout.begin());

@@ -93,6 +93,7 @@ struct NodeExited {
   // Its server or program ended by a fault of its own. The exit code and the signal are that
   // program's, so they do not tell who is to blame.
   bool crashed = false;
+  std::string identity{};  // of that program's end: see node/protocol/crash_identity.h
 };
 // An effect of a fault on the disk of a node.
 struct DiskEvent {
@@ -158,6 +159,7 @@ struct Expectation {
   std::string observed;
   About about = About::time;
   std::int64_t span_us = 0;  // it judges this much time before it; 0: only the moment
+  std::string identity{};    // of the failure of a kind's own clerks; else empty
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/steps/describe.h"
@@ -95,7 +96,12 @@ Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
   } else if (const auto* disk = std::get_if<cluster::DiskNews>(&event)) {
     context_.on_disk_report(disk->node, disk->report);
   } else if (const auto* failed = std::get_if<cluster::ClerksFailed>(&event)) {
-    conclude({false, std::string(node::kClerksWork), failed->reason, Expectation::About::safety});
+    conclude({.met = false,
+              .text = std::string(node::kClerksWork),
+              .observed = failed->reason,
+              .about = Expectation::About::safety,
+              .identity = failed->identity.empty() ? node::without_values(failed->reason)
+                                                   : failed->identity});
   } else if (std::holds_alternative<cluster::Interrupted>(event)) {
     end(RunEnded::Reason::interrupted);
   }
@@ -218,7 +224,8 @@ void Interpreter::on_node_exited(const cluster::NodeExited& event) {
         evidence::how_ended(event.exit_code, event.signal), event.reason));
   }
   context_.record(NodeExited{event.node, event.incarnation, event.expected, event.exit_code,
-                             event.signal, event.reason, event.hung, event.disk, event.crashed});
+                             event.signal, event.reason, event.hung, event.disk, event.crashed,
+                             event.identity});
   if (event.incarnation != context_.view().at(event.node).incarnation) return;
   starting_.erase(event.node);
   context_.on_exited(event.node);

@@ -64,7 +64,7 @@ std::string OutputTail::cause() const {
   return cause_of_crash(tail_);
 }
 
-std::string OutputTail::cause_in_context() const {
+OutputTail::Cause OutputTail::cause_in_context() const {
   std::string whole = cause();
   // A cause can be made of two lines, which "; " joins.
   const std::size_t at =
@@ -73,7 +73,7 @@ std::string OutputTail::cause_in_context() const {
   const std::string before = last_lines_of(above.substr(0, above.find_last_of("\r\n") + 1));
   if (!before.empty()) whole.resize(squall::first_bytes(whole, kBytesOfCause).size());
   if (const std::string place = place_of_crash(tail_); !place.empty()) whole += ", at " + place;
-  return before.empty() ? whole : fmt::format("{}; before that: {}", whole, before);
+  return {whole, before.empty() ? "" : "; before that: " + before};
 }
 
 bool OutputTail::has_go_crash() const {

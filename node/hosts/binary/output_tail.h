@@ -17,8 +17,11 @@ class OutputTail {
   // Whether a watched text has been anywhere in the output. Never for the empty text.
   bool has_shown(const std::string& text) const;
   std::string cause() const;
-  // The cause, and after "; before that: " the lines above it. Empty without output.
-  std::string cause_in_context() const;
+  struct Cause {
+    std::string words;    // with their place in the source; empty without output
+    std::string context;  // "; before that: " and the lines above them, if there are any
+  };
+  Cause cause_in_context() const;
   // Whether the output ends with the stack of a panic or fatal error of Go.
   bool has_go_crash() const;
   // For the end of an error message of one line: "; its last lines: a | b".

@@ -22,14 +22,17 @@ bool daemonizes(const Program::End& end) {
   return end.exit_code == 0 && end.left_descendants;
 }
 
-std::string reason_of_end(const NodeProcess& process, const NodeProcess::End& end) {
-  std::string cause = end.tail.cause_in_context();
-  if (process.spec().name.empty()) return cause;
-  return title_of(process.spec()) + (cause.empty() ? "" : ": ") + cause;
+OwnExit exit_with_cause(const NodeProcess& process, const NodeProcess::End& end) {
+  auto [words, context] = end.tail.cause_in_context();
+  if (!process.spec().name.empty())
+    words.insert(0, title_of(process.spec()) + (words.empty() ? "" : ": "));
+  return {end.how.exit_code, end.how.signal, words + context,
+          identity_of_crash(words, end.how.exit_code, end.how.signal)};
 }
 
 OwnExit own_exit_of(const NodeProcess& process, const NodeProcess::End& end) {
-  return {end.how.exit_code, end.how.signal, end.how.is_plain() ? "" : reason_of_end(process, end)};
+  return end.how.is_plain() ? OwnExit{end.how.exit_code, end.how.signal}
+                            : exit_with_cause(process, end);
 }
 
 }  // namespace
@@ -354,11 +357,11 @@ void ServerLifecycle::throw_for_end(const NodeProcess& process, const NodeProces
     throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
                              (has_run ? "" : commands_.advice_on_root(tail)));
   }
-  const std::string reason = reason_of_end(process, end);
-  leave_own_exit(folder_.work().parent_path(),
-                 {how.exit_code, how.signal, was_ready ? reason : before_ready(reason)});
-  const std::string cause = tail.cause_in_context();
-  throw KindCrashed(cause.empty() ? text : fmt::format("{}: {}", text, cause));
+  OwnExit exit = exit_with_cause(process, end);
+  if (!was_ready) exit.reason = before_ready(exit.reason);
+  leave_own_exit(folder_.work().parent_path(), exit);
+  const auto [words, context] = tail.cause_in_context();
+  throw KindCrashed(words.empty() ? text : fmt::format("{}: {}{}", text, words, context));
 }
 
 std::string ServerLifecycle::setup_name() const {

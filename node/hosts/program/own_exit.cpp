@@ -2,6 +2,7 @@
 #include "node/hosts/program/own_exit.h"
 
 #include <fstream>
+#include <iomanip>
 
 #include "node/protocol/exit_codes.h"
 
@@ -21,7 +22,8 @@ std::string before_ready(const std::string& reason) {
 }
 
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit) {
-  std::ofstream(state / kOwnExitFile) << exit.exit_code << ' ' << exit.signal << ' ' << exit.reason;
+  std::ofstream(state / kOwnExitFile) << exit.exit_code << ' ' << exit.signal << ' '
+                                      << std::quoted(exit.identity) << ' ' << exit.reason;
 }
 
 std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
@@ -29,7 +31,7 @@ std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
   std::error_code ignored;
   std::filesystem::remove(state / kOwnExitFile, ignored);
   OwnExit exit;
-  if (!(file >> exit.exit_code >> exit.signal)) return std::nullopt;
+  if (!(file >> exit.exit_code >> exit.signal >> std::quoted(exit.identity))) return std::nullopt;
   std::getline(file >> std::ws, exit.reason);
   return exit;
 }

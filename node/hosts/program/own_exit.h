@@ -8,12 +8,16 @@
 #include <optional>
 #include <string>
 
+#include "node/protocol/crash_identity.h"
+#include "node/server/exit_codes.h"
+
 namespace node {
 
 struct OwnExit {
   int exit_code = -1;  // -1: ended by a signal
   int signal = 0;
-  std::string reason{};  // one line from its output
+  std::string reason{};    // one line from its output
+  std::string identity{};  // see crash_identity.h
 
   // After a request to stop. No exit code counts: servers end with 0, 1 or 143 after SIGTERM.
   bool is_crash() const;
@@ -26,5 +30,11 @@ std::string before_ready(const std::string& reason);
 // Neither throws. Without room on the disk, there is no record.
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit);
 std::optional<OwnExit> take_own_exit(const std::filesystem::path& state);
+
+// For a caller that has the host in its own process, and needs no record in a file.
+struct ProgramCrashed : KindCrashed {
+  ProgramCrashed(const std::string& text, OwnExit how) : KindCrashed(text), exit(std::move(how)) {}
+  OwnExit exit;
+};
 
 }  // namespace node

@@ -341,8 +341,10 @@ class ProgramHost final : public ReportingHost {
         end.cause.empty() ? "" : ": ", end.cause, end.place.empty() ? "" : ", at " + end.place);
     if (has_run && (end.signal == 0 || !ended_by_environment(-1, end.signal))) {
       const std::string cause = end.cause + (end.place.empty() ? "" : ", at " + end.place);
-      leave_own_exit(state_, {end.exit_code, end.signal, ready_ ? cause : before_ready(cause)});
-      throw KindCrashed(text);
+      const OwnExit exit{end.exit_code, end.signal, ready_ ? cause : before_ready(cause),
+                         identity_of_crash(cause, end.exit_code, end.signal)};
+      leave_own_exit(state_, exit);
+      throw ProgramCrashed(text, exit);
     }
     throw std::runtime_error(text);
   }

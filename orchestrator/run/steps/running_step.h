@@ -24,6 +24,7 @@ struct StepResult {
   bool needs_quorum = false;
   raft::Duration span{};                 // the time before now that the expectation judges
   const scenario::Step* step = nullptr;  // the innermost one, once a failure has left it
+  std::string identity{};                // as in Expectation
 };
 // The scenario asks for something that cannot happen now, for example to kill a node that is down.
 // This says nothing about the system under test.

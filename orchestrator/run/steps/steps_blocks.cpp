@@ -371,7 +371,7 @@ Running begin_choice(const std::vector<scenario::Step>& steps, int number, RunCo
 void record_outcome(const StepResult& outcome, RunContext& context) {
   context.record(Expectation{context.number_of(outcome.step), outcome.step ? outcome.step->line : 0,
                              outcome.text, outcome.met, outcome.observed, outcome.about,
-                             outcome.span.count()});
+                             outcome.span.count(), outcome.identity});
 }
 
 Running begin_steps(std::span<const scenario::Step> steps) {

@@ -11,6 +11,33 @@ namespace search {
 namespace {
 
 constexpr std::string_view kSignatureComment = "# Signature: ";
+constexpr std::string_view kRateComment = "# Rate: ";
+
+std::string comment_after(std::string_view key, std::string_view file) {
+  std::istringstream lines{std::string(file)};
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with(key)) return line.substr(key.size());
+  }
+  return {};
+}
+
+bool is_possible(const Rate& rate) {
+  return rate.runs > 0 && rate.runs <= 1'000'000 && rate.failed <= rate.runs;
+}
+
+// A migration: up to 9c9e08b, a shrunk file had its rate only in a sentence.
+std::optional<Rate> rate_in_old_file(std::string_view text) {
+  constexpr std::string_view kStart = "fails in ";
+  for (std::size_t at = text.find(kStart); at != text.npos; at = text.find(kStart, at + 1)) {
+    std::istringstream words{std::string(text.substr(at + kStart.size(), 80))};
+    Rate rate;
+    std::string word;
+    words >> rate.failed >> word >> rate.runs >> word;
+    rate.simulated = word == "simulated";
+    if (is_possible(rate) && text.substr(at).starts_with(rate_text(rate))) return rate;
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -19,30 +46,28 @@ std::string signature_comment(std::string_view signature) {
 }
 
 std::string find_signature(std::string_view file) {
-  std::istringstream lines{std::string(file)};
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with(kSignatureComment)) return line.substr(kSignatureComment.size());
-  }
-  return {};
+  return comment_after(kSignatureComment, file);
+}
+
+std::string rate_comment(const Rate& rate) {
+  if (rate.runs == 0) return {};
+  return fmt::format("{}{}/{} {}\n", kRateComment, rate.failed, rate.runs,
+                     rate.simulated ? "simulated" : "processes");
+}
+
+std::optional<Rate> find_rate(std::string_view file) {
+  std::istringstream fields(comment_after(kRateComment, file));
+  Rate rate;
+  std::string cluster;
+  if (char slash = 0; !(fields >> rate.failed >> slash >> rate.runs >> cluster))
+    return rate_in_old_file(file);
+  rate.simulated = cluster == "simulated";
+  return is_possible(rate) ? std::optional(rate) : std::nullopt;
 }
 
 std::string rate_text(const Rate& rate) {
   return fmt::format("fails in {} of {} {}", rate.failed, rate.runs,
                      rate.simulated ? "simulated runs" : "runs on processes");
-}
-
-std::optional<Rate> find_rate(std::string_view text) {
-  constexpr std::string_view kStart = "fails in ";
-  for (std::size_t at = text.find(kStart); at != text.npos; at = text.find(kStart, at + 1)) {
-    std::istringstream words{std::string(text.substr(at + kStart.size(), 80))};
-    Rate rate;
-    std::string word;
-    words >> rate.failed >> word >> rate.runs >> word;
-    rate.simulated = word == "simulated";
-    const bool possible = rate.runs > 0 && rate.runs <= 1'000'000 && rate.failed <= rate.runs;
-    if (possible && text.substr(at).starts_with(rate_text(rate))) return rate;
-  }
-  return std::nullopt;
 }
 
 std::uint64_t clean_runs_needed(const Rate& rate) {

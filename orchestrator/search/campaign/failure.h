@@ -23,8 +23,9 @@ struct Rate {
 
 // "fails in 7 of 20 simulated runs", "fails in 2 of 3 runs on processes".
 std::string rate_text(const Rate& rate);
-// The first such phrase in the text.
-std::optional<Rate> find_rate(std::string_view text);
+// The comment with the fields of a rate, such as "# Rate: 7/20 simulated", and its reader.
+std::string rate_comment(const Rate& rate);
+std::optional<Rate> find_rate(std::string_view file);
 
 // The fewest runs that all pass with a chance of at most 1% if the failure is still there. This
 // allows for the error of the measured rate, by Laplace's rule of succession.

@@ -9,6 +9,7 @@
 #include <sys/resource.h>
 
 #include "node/protocol/crash_identity.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/result.h"
@@ -216,11 +217,11 @@ int exit_code_of(search::TrialVerdict verdict) {
 
 // The worker is squall's process, so its crash implicates only squall's own Raft, which runs in it.
 // The host of a library catches the crashes within that, and programs have processes of their own.
-search::Trial trial_without_result(const TrialRequest& request, const std::string& crash) {
+search::Trial trial_without_result(const TrialRequest& request, const WorkerEnd& end) {
   search::Trial trial;
   trial.folder = abandoned_folder(request);
   trial.workload = workload_of(request.scenario);
-  const auto by = [&](int signal) { return crash.starts_with(fmt::format("signal {} ", signal)); };
+  const auto by = [&](int signal) { return end.signal == signal; };
   const auto is_own = [](const scenario::NodeKind* kind) {
     return *kind == scenario::default_kind();
   };
@@ -229,8 +230,9 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
       std::ranges::any_of(std::array{SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}, by)) {
     trial.verdict = search::TrialVerdict::fail;
     trial.check = "no_crash";
-    trial.reason = fmt::format("no_crash: {} ended the process of the nodes", crash);
-    trial.broken = {{"no_crash.crashed", crash.substr(0, crash.find(" ("))}};
+    trial.reason = fmt::format("no_crash: {} ended the process of the nodes", end.text());
+    trial.broken = {
+        {std::string(checks::kCrashed.id), node::identity_of_crash({}, end.exit_code, end.signal)}};
     trial.is_known = request.known && request.known->covers(trial.broken);
   } else if (by(SIGXCPU)) {
     trial.verdict = search::TrialVerdict::unknown;
@@ -239,7 +241,7 @@ search::Trial trial_without_result(const TrialRequest& request, const std::strin
   } else {
     trial.verdict = search::TrialVerdict::harness_error;
     trial.reason = "a run ended without a result" +
-                   (crash.empty() ? "" : ": squall's own process ended with " + crash);
+                   (end.is_normal() ? "" : ": squall's own process ended with " + end.text());
   }
   trial.account = report::indented(trial.reason, 2);
   trial.signatures = {trial.broken.empty() ? trial.reason : signature_of(trial.broken.front())};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/workers.h"
 #include "orchestrator/search/campaign/campaign.h"
 
 namespace commands {
@@ -21,8 +22,8 @@ std::string workload_of(const scenario::Scenario& scenario);
 
 int exit_code_of(search::TrialVerdict verdict);
 
-// For a worker that ended within this trial. `crash` is that of Workers::Done.
-search::Trial trial_without_result(const TrialRequest& request, const std::string& crash);
+// For a worker that ended within this trial.
+search::Trial trial_without_result(const TrialRequest& request, const WorkerEnd& end);
 // For a worker that a signal ended before it had judged its run.
 search::Trial unjudged_trial(const TrialRequest& request, int signal);
 // For a trial that was aborted because it timed out. `folder` is empty if it did not report one.

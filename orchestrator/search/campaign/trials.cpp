@@ -280,7 +280,7 @@ class SeriesRun {
       finish(*place, is_unfinished ? unfinished(*place, trial->folder) : *std::move(trial));
     }
     if (place != batch.places.end() && !ended_early) {
-      search::Trial trial = trial_without_result(requests_.at(*place), done.crash);
+      search::Trial trial = trial_without_result(requests_.at(*place), done.end);
       if (workers_.signal() != 0 && series_.report_interrupted &&
           trial.verdict == search::TrialVerdict::harness_error) {
         trial = unjudged_trial(requests_.at(*place), workers_.signal());

@@ -125,7 +125,7 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
         "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
         "the expectation.";
   }
-  std::string text = search::signature_comment(inquiry_.signature()) +
+  std::string text = search::signature_comment(inquiry_.signature()) + search::rate_comment(rate) +
                      search::commented_yaml(shrinker.tree(), heading, comments);
   evidence::write_file(file, text);
   return text;

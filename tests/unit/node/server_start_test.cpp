@@ -99,11 +99,11 @@ TEST(OutputTail, AddsTheFirstLineIfAUsageFollowsIt) {
 
 TEST(OutputTail, QuotesTheLinesAboveTheCauseAndNotItsStack) {
   OutputTail tail;
-  EXPECT_EQ(tail.cause_in_context(), "");
+  EXPECT_EQ(tail.cause_in_context().words, "");
   tail.add("no quorum\n");
-  EXPECT_EQ(tail.cause_in_context(), "no quorum");
+  EXPECT_EQ(tail.cause_in_context().words, "no quorum");
   tail.add("rolls back\npanic: lost\n\ngoroutine 1 [running]:\nmain.f()\n\t/db/f.go:3 +0x1\n");
-  EXPECT_EQ(tail.cause_in_context(),
+  EXPECT_EQ(tail.cause_in_context().words + tail.cause_in_context().context,
             "panic: lost, at /db/f.go:3; before that: no quorum | rolls back");
   EXPECT_TRUE(tail.has_go_crash());
 }

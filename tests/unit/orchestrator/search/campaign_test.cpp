@@ -19,6 +19,8 @@ TEST(Signature, is_found_in_a_comment) {
 TEST(FailureRate, is_found_in_a_comment) {
   for (const Rate& rate : {Rate{7, 20, true}, Rate{0, 3, false}})
     EXPECT_TRUE(find_rate("# It fails in time.\n# It " + rate_text(rate) + ".\n") == rate);
+  EXPECT_TRUE(find_rate("# fails in 1 of 9 simulated runs\n" + rate_comment({2, 3, false})) ==
+              (Rate{2, 3, false}));
   EXPECT_FALSE(find_rate("fails in 4 of 3 simulated runs"));
 }
 

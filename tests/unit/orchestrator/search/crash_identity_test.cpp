@@ -91,12 +91,13 @@ TEST(CrashIdentity, of_a_bare_end_is_not_the_last_line_of_the_log) {
 
 TEST(CrashIdentity, lacks_the_words_of_the_host) {
   EXPECT_EQ(
-      identity_of_crash("the server ended with exit code 2 before it was ready: panic: a hole; "
-                        "before that: a | b",
-                        1, 0),
+      identity_in_old_run("the server ended with exit code 2 before it was ready: panic: a hole; "
+                          "before that: a | b",
+                          1, 0),
       "panic: a hole");
-  EXPECT_EQ(identity_of_crash("the program ended with signal 11 (Segmentation fault): hello", 1, 0),
-            "signal 11");
+  EXPECT_EQ(
+      identity_in_old_run("the program ended with signal 11 (Segmentation fault): hello", 1, 0),
+      "signal 11");
 }
 
 TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
@@ -113,7 +114,7 @@ TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
 TEST(CrashOfSquall, is_a_failure_of_its_own_raft_which_runs_in_that_process) {
   commands::TrialRequest request;
   request.options.simulate = true;
-  const search::Trial trial = commands::trial_without_result(request, "signal 6 (Aborted)");
+  const search::Trial trial = commands::trial_without_result(request, {.signal = SIGABRT});
   EXPECT_EQ(trial.verdict, search::TrialVerdict::fail);
   EXPECT_EQ(trial.check, "no_crash");
 }
@@ -122,8 +123,8 @@ TEST(CrashOfSquall, accuses_no_node_of_another_kind) {
   commands::TrialRequest request;
   request.options.simulate = true;
   request.scenario.cluster.settings.kind = scenario::NodeKind{.source = "lab:solution"};
-  for (const char* crash : {"signal 11 (Segmentation fault)", "signal 6 (Aborted)"})
-    EXPECT_EQ(commands::trial_without_result(request, crash).verdict,
+  for (const int signal : {SIGSEGV, SIGABRT})
+    EXPECT_EQ(commands::trial_without_result(request, {.signal = signal}).verdict,
               search::TrialVerdict::harness_error);
 }
 
