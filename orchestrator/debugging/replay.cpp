@@ -12,7 +12,7 @@ Replay::Replay(const Recording& recording, const scenario::Scenario& scenario,
                const evidence::RunFolder& folder)
     : SimulatedCluster(scenario, folder),
       start_(recording.start),
-      logs_(recording.folder, folder.root, scenario.cluster.nodes),
+      logs_(recording.folder, folder.root, commands::logs_of_run(scenario.cluster.nodes)),
       resources_(*this, scenario, folder),
       runner_(scenario, *this, folder.root,
               {"simulated", recording.started.run_again, recording.started.commit,
@@ -25,7 +25,7 @@ void Replay::run(OnPause on_pause) {
   runner_.run();
 }
 
-std::optional<Divergence> Replay::compare() {
+std::optional<commands::Divergence> Replay::compare() {
   runner_.flush_evidence();
   return logs_.compare(now());
 }

@@ -5,9 +5,9 @@
 #include <functional>
 
 #include "orchestrator/cluster/simulated_cluster.h"
-#include "orchestrator/debugging/divergence.h"
 #include "orchestrator/debugging/stop.h"
 #include "orchestrator/engine/resource_recorder.h"
+#include "orchestrator/engine/run_comparison.h"
 #include "orchestrator/run/runner.h"
 
 namespace debug {
@@ -28,7 +28,7 @@ class Replay final : public cluster::SimulatedCluster, private run::RunObserver 
   void run(OnPause on_pause);
   raft::Duration elapsed() const { return now() - start_; }
   // The first difference from the recorded run since the last call.
-  std::optional<Divergence> compare();
+  std::optional<commands::Divergence> compare();
 
   cluster::Event next(raft::Time deadline) override;
   void shut_down() override { on_pause_(true); }
@@ -39,7 +39,7 @@ class Replay final : public cluster::SimulatedCluster, private run::RunObserver 
   bool violation_found() override { return false; }
 
   const raft::Time start_;
-  LogComparison logs_;
+  commands::LogComparison logs_;
   engine::ResourceRecorder resources_;  // the thresholds need its samples
   run::Runner runner_;
   OnPause on_pause_;

@@ -54,7 +54,8 @@ class Session {
 
  private:
   raft::Duration approach_stop(bool has_ended) {
-    if (const std::optional<Divergence> found = replay_.compare()) refuse_divergence(*found);
+    if (const std::optional<commands::Divergence> found = replay_.compare())
+      refuse_divergence(*found);
     if (has_ended) {
       say(fmt::format("The replay diverges from the recorded run: it has ended at {}.\n", now()));
       leave(commands::kUnknown);
@@ -65,7 +66,7 @@ class Session {
     return replay_.elapsed();
   }
 
-  [[noreturn]] void refuse_divergence(const Divergence& found) const {
+  [[noreturn]] void refuse_divergence(const commands::Divergence& found) const {
     const std::string scenario = evidence::RunFolder{plan_.recording.folder}.scenario();
     say(
         fmt::format("The replay diverges from the recorded run at {}, in {}"
@@ -145,7 +146,8 @@ class Session {
 
   raft::Duration go_on_under_debugger(bool has_ended) {
     debugger_->attend();
-    const std::optional<Divergence> found = has_departed_ ? std::nullopt : replay_.compare();
+    const std::optional<commands::Divergence> found =
+        has_departed_ ? std::nullopt : replay_.compare();
     if (found && found->at < plan_.recording.start + plan_.recording.length) {
       has_departed_ = true;
       say(fmt::format("\nsquall: the run departs from the recorded one at {}, in {}",
