@@ -13,10 +13,10 @@ namespace {
 
 using scenario::duration_text;
 
-std::string link_words(const scenario::LinkSelector& link) {
+std::string link_words(const scenario::LinkSelector& link, const Vocabulary& v) {
   std::string text;
-  if (link.src) text += fmt::format(" from {}", describe(*link.src));
-  if (link.dst) text += fmt::format(" to {}", describe(*link.dst));
+  if (link.src) text += fmt::format(" from {}", v.nodes(*link.src));
+  if (link.dst) text += fmt::format(" to {}", v.nodes(*link.dst));
   const std::vector<proxy::MessageName>& messages = link.selection.messages;
   for (std::size_t i = 0; i < messages.size(); ++i) {
     text += fmt::format("{}{}", i == 0 ? " of " : ", ", proxy::name_of(messages[i]));
@@ -25,26 +25,26 @@ std::string link_words(const scenario::LinkSelector& link) {
   return conditions.empty() ? text : fmt::format("{} ({})", text, conditions);
 }
 
-std::string words(const scenario::PartitionFault& f) {
-  std::string text = "partition:";
-  if (f.shape) text += fmt::format(" {}", scenario::name_of(*f.shape));
-  if (f.isolate) text += fmt::format(" {} cut off", describe(*f.isolate));
+std::string words(const scenario::PartitionFault& f, const Vocabulary& v) {
+  std::string text = v.say("partition:");
+  if (f.shape) text += fmt::format(" {}", v.say(scenario::name_of(*f.shape)));
+  if (f.isolate) text += v.say(" {} cut off", v.nodes(*f.isolate));
   for (std::size_t i = 0; i < f.groups.size(); ++i) {
-    text += fmt::format("{}{}", i == 0 ? " " : " | ", describe(f.groups[i]));
+    text += fmt::format("{}{}", i == 0 ? " " : " | ", v.nodes(f.groups[i]));
   }
   for (std::size_t i = 0; i < f.links.size(); ++i) {
-    text += fmt::format("{}{} -> {}", i == 0 ? " " : ", ", describe(f.links[i].src),
-                        describe(f.links[i].dst));
+    text += fmt::format("{}{} -> {}", i == 0 ? " " : ", ", v.nodes(f.links[i].src),
+                        v.nodes(f.links[i].dst));
   }
-  if (f.direction == scenario::PartitionFault::Direction::to) text += ", hears nothing";
-  if (f.direction == scenario::PartitionFault::Direction::from) text += ", is not heard";
+  if (f.direction == scenario::PartitionFault::Direction::to) text += v.say(", hears nothing");
+  if (f.direction == scenario::PartitionFault::Direction::from) text += v.say(", is not heard");
   if (f.interval) text += fmt::format(", drawn anew every {}", duration_text(*f.interval));
   return text;
 }
 
-std::string words(const scenario::SwizzleFault& f) {
-  return fmt::format("swizzle: {} cut off one by one, every {}",
-                     f.target ? describe(*f.target) : "random members", duration_text(f.interval));
+std::string words(const scenario::SwizzleFault& f, const Vocabulary& v) {
+  return v.say("swizzle: {} cut off one by one, every {}",
+               f.target ? v.nodes(*f.target) : "random members", duration_text(f.interval));
 }
 
 std::string text_of(double percentage) {
@@ -87,71 +87,72 @@ std::string with_parameters(const std::string& text, const std::string& paramete
   return parameters.empty() ? text : fmt::format("{}: {}", text, parameters);
 }
 
-std::string words(const scenario::LinkFault& f) {
-  return with_parameters(fmt::format("{}{}", squall::name_of(f.effect), link_words(f.link)),
-                         parameters_of(f.effect));
+std::string words(const scenario::LinkFault& f, const Vocabulary& v) {
+  return with_parameters(
+      fmt::format("{}{}", v.say(squall::name_of(f.effect)), link_words(f.link, v)),
+      parameters_of(f.effect));
 }
 
-std::string words(const scenario::KillFault& f) {
+std::string words(const scenario::KillFault& f, const Vocabulary& v) {
   std::string text = std::string(f.how.name == "kill" ? "kill -9" : f.how.name);
-  if (f.how.nodes != node::ProcessFault::Nodes::all) text += " " + describe(f.target);
+  if (f.how.nodes != node::ProcessFault::Nodes::all) text += " {}";
+  text = v.say(text, v.nodes(f.target));
   if (f.how.end == node::ProcessEnd::damaged)
     text += fmt::format(": {} in {}", text_of(f.corruption.damage), f.corruption.file);
   if (f.point) {
-    text += fmt::format(" {} call {} of type {} on {}{}", f.point->after ? "after" : "before",
-                        f.point->nth, text_of(f.point->call), f.point->file,
-                        f.by ? " by " + describe(*f.by) : "");
+    text +=
+        v.say(" {} call {} of type {} on {}{}", f.point->after ? "after" : "before", f.point->nth,
+              v.say(text_of(f.point->call)), f.point->file, f.by ? " by " + v.nodes(*f.by) : "");
   }
   if (f.restart_after) text += fmt::format(", restart after {}", duration_text(*f.restart_after));
   return text;
 }
 
-std::string words(const scenario::MachineFault& f) {
-  const std::string parameters = parameters_of(f.effect);
-  return fmt::format("{} {}{}{}", squall::name_of(f.effect), describe(f.target),
-                     parameters.empty() ? "" : ": ", parameters);
+std::string words(const scenario::MachineFault& f, const Vocabulary& v) {
+  return with_parameters(v.say(std::string(squall::name_of(f.effect)) + " {}", v.nodes(f.target)),
+                         parameters_of(f.effect));
 }
 
-std::string words(const scenario::ResetFault& f) {
-  return fmt::format("reset the connections of {}{}", describe(f.target),
+std::string words(const scenario::ResetFault& f, const Vocabulary& v) {
+  return fmt::format("reset the connections of {}{}", v.nodes(f.target),
                      f.port == 0 ? "" : fmt::format(" on port {}", f.port));
 }
 
-std::string words(const scenario::FaultStep& s) {
-  std::string text = std::visit([](const auto& fault) { return words(fault); }, s.fault);
+std::string words(const scenario::FaultStep& s, const Vocabulary& v) {
+  std::string text = std::visit([&v](const auto& fault) { return words(fault, v); }, s.fault);
   if (!s.process.empty()) text += fmt::format(", only its process {}", s.process);
-  if (s.duration) text += fmt::format(", for {}", duration_text(*s.duration));
+  if (s.duration) text += v.say(", for {}", duration_text(*s.duration));
   return text;
 }
 
-std::string words(const scenario::RestartStep& s) {
-  return fmt::format("restart {}", describe(s.target));
+std::string words(const scenario::RestartStep& s, const Vocabulary& v) {
+  return v.say("restart {}", v.nodes(s.target));
 }
 
-std::string words(const scenario::HealStep& s) {
-  if (s.nodes) return fmt::format("heal the faults of {}", describe(*s.nodes));
-  return s.id.empty() ? "heal all" : fmt::format("heal {}", s.id);
+std::string words(const scenario::HealStep& s, const Vocabulary& v) {
+  if (s.nodes) return v.say("heal the faults of {}", v.nodes(*s.nodes));
+  return s.id.empty() ? v.say("heal all") : v.say("heal {}", s.id);
 }
 
-std::string words(const scenario::ReleaseStep& s) {
+std::string words(const scenario::ReleaseStep& s, const Vocabulary&) {
   return s.order.empty() ? fmt::format("release all messages of {}", s.id)
                          : fmt::format("release messages {} of {}", fmt::join(s.order, ", "), s.id);
 }
 
-std::string words(const scenario::SleepStep& s) {
-  return fmt::format("sleep {}{}", duration_text(s.duration),
-                     s.longest ? " to " + duration_text(*s.longest) : "");
+std::string words(const scenario::SleepStep& s, const Vocabulary& v) {
+  return v.say("sleep {}{}", duration_text(s.duration),
+               s.longest ? " to " + duration_text(*s.longest) : "");
 }
 
-std::string words(const scenario::WaitForStep& s) {
-  return fmt::format("wait until {}", describe(s.condition));
+std::string words(const scenario::WaitForStep& s, const Vocabulary& v) {
+  return fmt::format("wait until {}", v.clause(s.condition));
 }
 
-std::string words(const scenario::ExpectStep& s) {
-  return fmt::format("expect that {}", describe(s.condition));
+std::string words(const scenario::ExpectStep& s, const Vocabulary& v) {
+  return fmt::format("expect that {}", v.clause(s.condition));
 }
 
-std::string words(const scenario::AgreeStep& s) {
+std::string words(const scenario::AgreeStep& s, const Vocabulary&) {
   std::string text = fmt::format("commit {} {} on {} nodes", s.times,
                                  evidence::plural(s.times, "command"), s.nodes);
   if (s.parallel > 1) text += fmt::format(", by each of {} clients", s.parallel);
@@ -159,43 +160,43 @@ std::string words(const scenario::AgreeStep& s) {
   return text + (s.retry ? "" : ", without retry");
 }
 
-std::string words(const scenario::StartStep& s) {
+std::string words(const scenario::StartStep& s, const Vocabulary& v) {
   return fmt::format("submit {} {} to {} without waiting", s.count,
-                     evidence::plural(s.count, "command"), describe(s.target));
+                     evidence::plural(s.count, "command"), v.nodes(s.target));
 }
 
-std::string words(const scenario::MembersStep& s) {
-  const std::string nodes = describe(s.nodes);
+std::string words(const scenario::MembersStep& s, const Vocabulary& v) {
+  const std::string nodes = v.nodes(s.nodes);
   switch (s.change) {
     case scenario::MembersStep::Change::add:
-      return fmt::format("add {}{}", nodes,
-                         s.replacing ? fmt::format(" in place of {}", describe(*s.replacing)) : "");
+      return v.say("add {}{}", nodes,
+                   s.replacing ? fmt::format(" in place of {}", v.nodes(*s.replacing)) : "");
     case scenario::MembersStep::Change::add_learner:
       return fmt::format("add {} as a learner{}", nodes,
-                         s.replacing ? fmt::format(" in place of {}", describe(*s.replacing)) : "");
+                         s.replacing ? fmt::format(" in place of {}", v.nodes(*s.replacing)) : "");
     case scenario::MembersStep::Change::promote:
       return fmt::format("promote {}", nodes);
     case scenario::MembersStep::Change::demote:
       return fmt::format("demote {}", nodes);
     case scenario::MembersStep::Change::remove:
-      return fmt::format("remove {}", nodes);
+      return v.say("remove {}", nodes);
   }
   return "";
 }
 
-std::string words(const scenario::TransferStep& s) {
-  return fmt::format("transfer leadership to {}", describe(s.to));
+std::string words(const scenario::TransferStep& s, const Vocabulary& v) {
+  return fmt::format("transfer leadership to {}", v.nodes(s.to));
 }
 
-std::string words(const scenario::RepeatStep& s) {
+std::string words(const scenario::RepeatStep& s, const Vocabulary& v) {
   std::string text = "repeat";
   if (s.most_times) text += fmt::format(" {} to", s.times);
   if (s.times > 0) text += fmt::format(" {} times", s.most_times.value_or(s.times));
   if (s.duration) text += fmt::format(" for {}", duration_text(*s.duration));
-  return s.until ? fmt::format("{} until {}", text, describe(*s.until)) : text;
+  return s.until ? fmt::format("{} until {}", text, v.clause(*s.until)) : text;
 }
 
-std::string words(const scenario::BlockStep& s) {
+std::string words(const scenario::BlockStep& s, const Vocabulary&) {
   const std::string steps = evidence::count(s.steps.size(), "step");
   if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
   if (s.kind == scenario::BlockStep::Kind::race) return steps + " in a race";
@@ -203,49 +204,48 @@ std::string words(const scenario::BlockStep& s) {
   return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
 }
 
-std::string words(const scenario::AttemptsStep& s) {
+std::string words(const scenario::AttemptsStep& s, const Vocabulary&) {
   return "make up to " + evidence::count(s.attempts, "attempt");
 }
 
-std::string words(const scenario::ForEachStep& s) {
-  return fmt::format("for each {} of {}", s.as, describe(s.nodes));
+std::string words(const scenario::ForEachStep& s, const Vocabulary& v) {
+  return fmt::format("for each {} of {}", s.as, v.nodes(s.nodes));
 }
 
-std::string words(const scenario::MarkStep& s) {
-  return fmt::format("mark {} as {}", s.nodes ? describe(*s.nodes) : "this moment", s.id);
+std::string words(const scenario::MarkStep& s, const Vocabulary& v) {
+  return v.say("mark {} as {}", s.nodes ? v.nodes(*s.nodes) : "this moment", s.id);
 }
 
-std::string words(const scenario::ElectStep& s) {
-  return "elect " + describe(s.node);
+std::string words(const scenario::ElectStep& s, const Vocabulary& v) {
+  return "elect " + v.nodes(s.node);
 }
 
-std::string words(const scenario::DisconnectStep& s) {
-  return "disconnect " + describe(s.nodes);
+std::string words(const scenario::DisconnectStep& s, const Vocabulary& v) {
+  return "disconnect " + v.nodes(s.nodes);
 }
 
-std::string words(const scenario::SetStep& s) {
+std::string words(const scenario::SetStep& s, const Vocabulary& v) {
   if (s.rate) return fmt::format("set the rate of the clients to {}", *s.rate);
-  return fmt::format("change the settings of {} for the next start", describe(s.target));
+  return fmt::format("change the settings of {} for the next start", v.nodes(s.target));
 }
 
-std::string words(const scenario::OperationStep& s) {
-  return describe(s) + (s.wait ? "" : ", without waiting");
+std::string words(const scenario::OperationStep& s, const Vocabulary& v) {
+  return describe(s, v) + (s.wait ? "" : ", without waiting");
 }
 
-std::string words(const scenario::ResendStep& s) {
-  return fmt::format("{} sends its request again, to {}", s.client, describe(s.at));
+std::string words(const scenario::ResendStep& s, const Vocabulary& v) {
+  return fmt::format("{} sends its request again, to {}", s.client, v.nodes(s.at));
 }
 
-std::string words(const scenario::RunStep& s) {
-  return fmt::format("run {}{}{}", s.action, fmt::join(s.command, " "),
-                     s.target ? " on " + describe(*s.target) : "");
+std::string words(const scenario::RunStep& s, const Vocabulary& v) {
+  return fmt::format("{}{}", v.work(s), s.target ? " on " + v.nodes(*s.target) : "");
 }
 
-std::string words(const scenario::RecoverStep& s) {
-  return fmt::format("recover the cluster on {} by {}", describe(s.nodes), s.by);
+std::string words(const scenario::RecoverStep& s, const Vocabulary& v) {
+  return fmt::format("recover the cluster on {} by {}", v.nodes(s.nodes), s.by);
 }
 
-std::string words(const scenario::ClientsStep& s) {
+std::string words(const scenario::ClientsStep& s, const Vocabulary&) {
   return fmt::format("clients: {}",
                      scenario::ClientsStep::kOrders[static_cast<std::size_t>(s.order)]);
 }
@@ -289,10 +289,10 @@ bool hides_reason(node::ClientError error, const scenario::Scenario& scenario) {
   return error == node::ClientError::not_leader && !scenario::offers(scenario, "store");
 }
 
-std::string describe(const scenario::OperationStep& step) {
+std::string describe(const scenario::OperationStep& step, const Vocabulary& v) {
   const std::string value = step.value ? value_text(*step.value) : "a value";
   const std::string key = value_text(step.key);
-  std::string text = step.client;
+  std::string text = v.client(step.client);
   switch (step.kind) {
     case node::OpKind::get:
       text += fmt::format(" gets {} from {}", value, key);
@@ -313,14 +313,18 @@ std::string describe(const scenario::OperationStep& step) {
     default:  // steps have only registers
       break;
   }
-  if (step.at) text += " at " + describe(*step.at);
+  if (step.at) text += " at " + v.nodes(*step.at);
   return step.times > 1 ? fmt::format("{}, {} times", text, step.times) : text;
 }
 
-std::string describe(const scenario::Step& step) {
-  std::string text = step.when ? fmt::format("when {}: ", describe(step.when->condition)) : "";
-  text += std::visit([](const auto& action) { return words(action); }, step.action);
+std::string describe(const scenario::Step& step, const Vocabulary& v) {
+  std::string text = step.when ? v.say("when {}: ", v.clause(step.when->condition)) : "";
+  text += std::visit([&v](const auto& action) { return words(action, v); }, step.action);
   return step.name.empty() ? text : fmt::format("{}: {}", step.name, text);
+}
+
+std::string Vocabulary::work(const scenario::RunStep& step) const {
+  return fmt::format("run {}{}", step.action, fmt::join(step.command, " "));
 }
 
 }  // namespace run

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "orchestrator/scenario/scenario.h"
 
 namespace run {
@@ -16,8 +18,31 @@ std::string describe(const proxy::Selection& selection);         // "term 4, nex
 std::string describe(const proxy::Fault& fault);                 // "latency 80ms, jitter 40ms"
 std::string describe(const node::MachineFault& fault);           // "rate 1.1, jump -2s"
 std::string describe(const scenario::Condition& condition);      // "no connected node leads"
-std::string describe(const scenario::OperationStep& step);
-std::string describe(const scenario::Step& step);  // "cut it off: partition ..."
+
+// The words in which a step is told. These are the scenario's own, which the evidence stores. A bug
+// report overrides them for readers who do not know squall.
+class Vocabulary {
+ public:
+  virtual ~Vocabulary() = default;
+
+  // Translates a format string, as gettext does.
+  virtual std::string_view phrase(std::string_view format) const { return format; }
+  virtual std::string nodes(const scenario::Target& target) const { return describe(target); }
+  virtual std::string clause(const scenario::Condition& condition) const {
+    return describe(condition);
+  }
+  virtual std::string client(const std::string& name) const { return name; }
+  virtual std::string work(const scenario::RunStep& step) const;
+
+  template <class... Values>
+  std::string say(std::string_view format, const Values&... values) const {
+    return fmt::format(fmt::runtime(phrase(format)), values...);
+  }
+};
+
+std::string describe(const scenario::OperationStep& step, const Vocabulary& v = {});
+// "cut it off: partition ..."
+std::string describe(const scenario::Step& step, const Vocabulary& v = {});
 
 // Whether the error's name would mislead: `not_leader` stands for each refusal of a foreign kind.
 bool hides_reason(node::ClientError error, const scenario::Scenario& scenario);

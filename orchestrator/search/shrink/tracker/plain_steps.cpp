@@ -6,23 +6,134 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/run_again.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/markdown.h"
-#include "orchestrator/search/shrink/tracker/plain_words.h"
 #include "orchestrator/workloads/workload.h"
 
 namespace search {
 namespace {
 
-// The steps inside a step, whichever key has them.
-const Tree* list_of_steps(const Tree& step) {
-  for (const Tree& child : step.children) {
-    if (child.find("steps")) return child.find("steps");
-    if (is_list(child) && !child.children.empty() && is_map(child.children.front())) return &child;
+// A phrase that is missing here stays as the console has it.
+const std::map<std::string_view, std::string_view> kPlainPhrases = {
+    {"kill -9 {}", "kill {} with SIGKILL"},
+    {"terminate {}", "stop {} with SIGTERM"},
+    {"wipe {}", "kill {} with SIGKILL, and delete the data folder"},
+    {"blackout", "kill all nodes with SIGKILL"},
+    {"restart_all", "stop all nodes with SIGTERM, and start them again"},
+    {"rolling_restart {}", "restart {}, one by one"},
+    {"power_loss {}", "cut the power of {} (writes without an fsync may be lost)"},
+    {"corrupt_file {}", "kill {}, and damage one data file"},
+    {"pause {}", "freeze {} with SIGSTOP"},
+    {"slow {}", "limit the CPU of {}"},
+    {"clock {}", "make the clock of {} wrong"},
+    {"slow_disk {}", "slow down the disk of {}"},
+    {"disk_error {}", "make disk calls of {} fail with an I/O error"},
+    {"disk_full {}", "fill the disk of {}, so that writes fail with ENOSPC"},
+    {"swizzle: {} cut off one by one, every {}",
+     "disconnect {} one by one, every {}, and reconnect them in another order"},
+    {"delay", "delay packets"},
+    {"loss", "drop packets"},
+    {"duplicate", "duplicate packets"},
+    {"reorder", "reorder packets"},
+    {"corrupt", "corrupt packets"},
+    {"bandwidth", "limit the bandwidth"},
+    {"hold", "until the fault ends, hold back packets"},
+    {"partition:", "partition the network:"},
+    {"bridge", "two halves, and one node that reaches both"},
+    {"majorities_ring", "each node reaches a different majority"},
+    {"primaries", "each leader is alone"},
+    {" {} cut off", " cut off {}"},
+    {", hears nothing", ", but only for inbound packets"},
+    {", is not heard", ", but only for outbound packets"},
+    {" {} call {} of type {} on {}{}", " just {0} {2} number {1} from now, of the files {3}{4}"},
+    {"sync", "fsync"},
+    {"sync_folder", "folder fsync"},
+    {"any", "disk write or fsync"},
+    {", for {}", ". End that after {}, but go on meanwhile"},
+    {"restart {}", "start {} again, if down"},
+    {"heal the faults of {}", "end the faults of {}"},
+    {"heal all", "end all faults"},
+    {"heal {}", "end the fault {}"},
+    {"sleep {}{}", "wait {}{}"},
+    {"mark {} as {}", "pick {}, called {} below"},
+    {"add {}{}", "add {} to the cluster{}"},
+    {"remove {}", "remove {} from the cluster"},
+    {"when {}: ", "as soon as {}: "},
+    {"leader", "the leader"},
+    {"follower", "a follower"},
+    {"followers", "all followers"},
+    {"one", "any one node"},
+    {"all", "all nodes"},
+    {"some", "some nodes"},
+    {"minority", "a minority of the nodes"},
+    {"majority", "a majority of the nodes"},
+    {"old_leader", "the previous leader"},
+    {"up", "the running nodes"},
+    {"down", "the stopped nodes"},
+    {"clients", "the clients"}};
+
+class PlainWords final : public run::Vocabulary {
+ public:
+  explicit PlainWords(const scenario::NodeKind& kind) : kind_(kind) {}
+
+  std::string_view phrase(std::string_view format) const override {
+    return kPlainPhrases.contains(format) ? kPlainPhrases.at(format) : format;
   }
-  return nullptr;
-}
+
+  std::string client(const std::string& name) const override {
+    return fmt::format("the client {:?}", name);
+  }
+
+  std::string nodes(const scenario::Target& target) const override {
+    std::vector<std::string> parts;
+    for (const scenario::Target& part : target.parts)
+      parts.push_back(nodes(part));
+    const bool is_list = target.kind == scenario::Target::Kind::list;
+    if (!parts.empty()) return fmt::format("{}", fmt::join(parts, is_list ? " and " : " except "));
+    const std::string word = run::describe(target);
+    const std::size_t plus = word.find('+');
+    std::string base(phrase(std::string_view(word).substr(0, plus)));
+    if (plus == std::string::npos) return base;
+    return target.number == 1 ? "the next node after " + base
+                              : fmt::format("the node {} places after {}", target.number, base);
+  }
+
+  std::string clause(const scenario::Condition& condition) const override {
+    const auto* event = std::get_if<scenario::EventCondition>(&condition);
+    if (event == nullptr || !event->is_of_server()) return run::describe(condition);
+    const bool is_printed = event->type != scenario::EventCondition::kDiskCall;
+    return fmt::format("{} {}{}{}{}", event->by ? "one of " + nodes(*event->by) : "a node",
+                       is_printed ? "logs a line" : "changes or syncs a file",
+                       event->text.empty() ? "" : fmt::format(" with {:?}", event->text),
+                       event->is_new ? " of a sort not seen before" : "",
+                       event->nth.value_or(1) > 1 ? fmt::format(", {} times", *event->nth) : "");
+  }
+
+  std::string work(const scenario::RunStep& step) const override {
+    if (step.action.empty())
+      return work(node::ServerAction{step.command}) + (step.target ? "" : " on any one node");
+    constexpr std::array kUsualNodes{" on any one node", " on the leader", " on a follower"};
+    const auto usual = static_cast<std::size_t>(kind_.actions.at(step.action).target);
+    return work(kind_.server.actions.at(step.action)) + (step.target ? "" : kUsualNodes.at(usual));
+  }
+
+ private:
+  static std::string work(const node::ServerAction& action) {
+    if (action.signal != 0)
+      return fmt::format("send signal {} to the server{}", action.signal,
+                         action.stops ? ", and start it again once it has exited," : "");
+    if (action.command.empty())
+      return fmt::format("request the maintenance operation {:?}", action.request);
+    std::string command;
+    for (const std::string& word : action.command)
+      command += ' ' + commands::shell_quoted(word);
+    return "run the command" + command + " (in a shell)";
+  }
+
+  const scenario::NodeKind& kind_;
+};
 
 std::string clients_sentence(const scenario::WorkloadSpec& workload) {
   std::string work =
@@ -44,7 +155,7 @@ std::string clients_sentence(const scenario::WorkloadSpec& workload) {
 class StepList {
  public:
   explicit StepList(const scenario::Scenario& scenario)
-      : kind_(scenario::kind_of(scenario.cluster.settings)) {}
+      : words_(scenario::kind_of(scenario.cluster.settings)) {}
 
   const std::string& text() const { return text_; }
 
@@ -54,106 +165,34 @@ class StepList {
                          commands::without_markup(sentence, 1000));
   }
 
-  void add(const scenario::Step& step, const Tree& tree) {
-    std::string sentence = step.when ? fmt::format("as soon as {}: ", moment_of(*step.when)) : "";
+  void add(scenario::Step step) {
+    step.name.clear();
+    std::string sentence = run::describe(step, words_);
     if (step.chance) sentence = fmt::format("in {}% of the cases, {}", *step.chance, sentence);
-    if (step.only_if)
-      sentence = fmt::format("if {}, {}", words_.condition(*step.only_if), sentence);
-    if (step.unless)
-      sentence = fmt::format("unless {}, {}", words_.condition(*step.unless), sentence);
-    sentence += action_of(step, tree);
-    const std::vector<scenario::Step>* inner = scenario::inner_steps(step);
-    const Tree* inner_trees = list_of_steps(tree);
+    if (step.only_if) sentence = fmt::format("if {}, {}", words_.clause(*step.only_if), sentence);
+    if (step.unless) sentence = fmt::format("unless {}, {}", words_.clause(*step.unless), sentence);
     sentence.front() =
         static_cast<char>(std::toupper(static_cast<unsigned char>(sentence.front())));
-    add_sentence(sentence + (inner != nullptr ? ":" : "."));
-    words_.name_step(text_at(tree, "id"), fmt::format("{}", fmt::join(numbers_, ".")));
-    if (inner == nullptr || inner_trees == nullptr) return;
+    const std::vector<scenario::Step>* inner = scenario::inner_steps(step);
+    add_sentence(sentence + names_given_by(step) + (inner != nullptr ? ":" : "."));
+    if (inner == nullptr) return;
     numbers_.push_back(0);
-    for (std::size_t i = 0; i < inner->size(); ++i)
-      add((*inner)[i], inner_trees->children.at(i));
+    for (const scenario::Step& one : *inner)
+      add(one);
     numbers_.pop_back();
   }
 
  private:
-  std::string moment_of(const scenario::WaitForStep& wait) {
-    const std::string condition = words_.condition(wait.condition);
-    return wait.as.empty()
-               ? condition
-               : fmt::format("{} (call that node {})", condition, words_.name_nodes(wait.as));
+  static std::string names_given_by(const scenario::Step& step) {
+    std::string text;
+    const auto* wait = step.when ? &*step.when : std::get_if<scenario::WaitForStep>(&step.action);
+    if (wait != nullptr && !wait->as.empty()) text = fmt::format(" ({} is that node)", wait->as);
+    const auto* fault = std::get_if<scenario::FaultStep>(&step.action);
+    if (fault != nullptr && !fault->id.starts_with("fault-"))
+      text += fmt::format(" (this fault and its nodes are called {})", fault->id);
+    return text;
   }
 
-  std::string action_of(const scenario::Step& step, const Tree& tree) {
-    if (tree.find("fault")) return words_.fault(tree);
-    if (tree.find("sleep")) return "wait " + text_at(tree, "sleep");
-    if (const auto* restart = std::get_if<scenario::RestartStep>(&step.action)) {
-      const std::string word = text_at(tree, "restart");
-      if (word == "all" || word == "down") return "start again any node that is down";
-      return fmt::format("start {} again, if down", words_.nodes(restart->target));
-    }
-    if (const auto* wait = std::get_if<scenario::WaitForStep>(&step.action))
-      return "wait until " + moment_of(*wait);
-    if (const auto* heal = std::get_if<scenario::HealStep>(&step.action)) {
-      if (heal->nodes) return "end the faults of " + words_.nodes(*heal->nodes);
-      return heal->id.empty() ? "end all faults"
-                              : "end the fault of step " + words_.step_of(heal->id);
-    }
-    if (const auto* mark = std::get_if<scenario::MarkStep>(&step.action)) {
-      if (!mark->nodes) return "note the time";
-      const std::string nodes = words_.nodes(*mark->nodes);
-      return fmt::format("pick {}, called {} below", nodes, words_.name_nodes(mark->id));
-    }
-    if (const auto* run = std::get_if<scenario::RunStep>(&step.action)) return maintenance(*run);
-    if (const auto* members = std::get_if<scenario::MembersStep>(&step.action)) {
-      if (tree.find("remove"))
-        return fmt::format("remove {} from the cluster", words_.nodes(members->nodes));
-      if (tree.find("add"))
-        return fmt::format("add {} to the cluster", words_.nodes(members->nodes));
-    }
-    if (tree.find("parallel")) return "at the same time";
-    if (tree.find("serial")) return "one after the other";
-    if (tree.find("while_starting")) return "during that first start";
-    if (const auto* operation = std::get_if<scenario::OperationStep>(&step.action))
-      return request(*operation);
-    return words_.with_names(run::describe(scenario::Step{step.action}));
-  }
-
-  std::string request(const scenario::OperationStep& step) const {
-    const std::string key = fmt::format("the key {:?}", step.key);
-    const std::string value = step.value ? fmt::format("{:?}", *step.value) : "a new value";
-    std::string what = fmt::format("write {} to {}", value, key);
-    if (step.kind == node::OpKind::append) what = fmt::format("append {} to {}", value, key);
-    if (step.kind == node::OpKind::cas)
-      what = fmt::format("compare-and-set {} from {:?} to {}", key, step.from, value);
-    if (step.kind == node::OpKind::get)
-      what = "read " + key + (step.value ? ", and expect " + value : "");
-    return fmt::format("as the client {:?}, {}{}{}{}", step.client, what,
-                       step.at ? " on " + words_.nodes(*step.at) : "",
-                       step.times > 1 ? fmt::format(", {} times", step.times) : "",
-                       step.wait ? "" : ", without waiting for the answer");
-  }
-
-  std::string maintenance(const scenario::RunStep& run) const {
-    using On = scenario::ActionUse::On;
-    const On usual =
-        kind_.actions.contains(run.action) ? kind_.actions.at(run.action).target : On::one;
-    const std::string nodes = run.target              ? words_.nodes(*run.target)
-                              : usual == On::leader   ? "the leader"
-                              : usual == On::follower ? "a follower"
-                                                      : "any one node";
-    const auto action = kind_.server.actions.find(run.action);
-    if (action == kind_.server.actions.end())
-      return fmt::format("on {}, run: {}", nodes, fmt::join(run.command, " "));
-    const node::ServerAction& how = action->second;
-    if (!how.command.empty())
-      return fmt::format("on {}, run: {}", nodes, fmt::join(how.command, " "));
-    if (how.signal == 0)
-      return fmt::format("ask {} for the maintenance operation \"{}\"", nodes, how.request);
-    return fmt::format("send signal {} to {}{}", how.signal, nodes,
-                       how.stops ? ", and start it again once it has exited" : "");
-  }
-
-  const scenario::NodeKind& kind_;
   PlainWords words_;
   std::vector<unsigned> numbers_{0};  // of the last item, and of those that it is in
   std::string text_;
@@ -161,21 +200,20 @@ class StepList {
 
 }  // namespace
 
-std::string plain_steps(const scenario::Scenario& scenario, const Tree& tree) {
+std::string plain_steps(const scenario::Scenario& scenario) {
   StepList list(scenario);
-  const std::vector<Tree>& trees = tree.find("steps")->children;
   const unsigned nodes = scenario.cluster.nodes;
   list.add_sentence(nodes == 1
                         ? "Start one node, n1."
                         : fmt::format("Start a new cluster of {0} nodes, n1 to n{0}.", nodes));
   std::size_t next = 0;
-  if (!trees.empty() && scenario::runs_while_starting(scenario.steps.front())) {
-    list.add(scenario.steps.front(), trees[next++]);
+  if (!scenario.steps.empty() && scenario::runs_while_starting(scenario.steps.front())) {
+    list.add(scenario.steps[next++]);
     list.add_sentence("Start again any node that is down.");
   }
   if (scenario.workload) list.add_sentence(clients_sentence(*scenario.workload));
-  for (; next < trees.size(); ++next)
-    list.add(scenario.steps[next], trees[next]);
+  for (; next < scenario.steps.size(); ++next)
+    list.add(scenario.steps[next]);
   if (scenario.finish.converge)
     list.add_sentence(
         "If nothing has failed yet: end all faults, start any node that is down, and read all "

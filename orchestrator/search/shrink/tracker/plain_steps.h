@@ -8,8 +8,7 @@
 
 namespace search {
 
-// A numbered list in Markdown, from the start of the cluster on. `tree` is that of the scenario,
-// without defaults.
-std::string plain_steps(const scenario::Scenario& scenario, const Tree& tree);
+// A numbered list in Markdown, from the start of the cluster on.
+std::string plain_steps(const scenario::Scenario& scenario);
 
 }  // namespace search

@@ -160,8 +160,7 @@ std::string TrackerReport::text() const {
                                         : broken.detail);
   return fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
                      without_markup(title, 160), setup_section(scenario),
-                     search::plain_steps(scenario, shrunk_.tree()), expected_by(*rule), results(),
-                     how_to_repeat());
+                     search::plain_steps(scenario), expected_by(*rule), results(), how_to_repeat());
 }
 
 // Without a run of the shrunk scenario, the original one is all the evidence there is.

@@ -31,8 +31,10 @@ steps:
         - wait_for: {leader: one, is_not: old_2}
         - get: {key: k, at: old_2}
         - restart: old_2
+        - sleep: {min: 1s, max: 2s}
+        - {fault: slow_disk, target: n1, file: raft_log, latency: 3ms}
 )");
-  EXPECT_EQ(plain_steps(scenario_of(tree).value(), tree),
+  EXPECT_EQ(plain_steps(scenario_of(tree).value()),
             "1. Start a new cluster of 3 nodes, n1 to n3.\n"
             "2. During that first start:\n"
             "    1. Cut the power of n2, so that writes without an fsync may be lost. Do that just "
