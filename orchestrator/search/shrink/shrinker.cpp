@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/meaning.h"
+#include "orchestrator/search/shrink/edits.h"
 
 namespace search {
 namespace {
@@ -66,10 +66,6 @@ std::vector<std::string> simpler_values(const Tree& amount) {
   return texts;
 }
 
-Tree step_from(const std::string& text) {
-  return scenario::parse_yaml(text, "").root;
-}
-
 bool is_node_name(const std::string& text) {
   return text.starts_with('n') && number_from(text.substr(1)).has_value();
 }
@@ -120,8 +116,7 @@ void Shrinker::remove_thresholds() {
   for (const auto& [name, values] : thresholds) {
     const scenario::NodeKind& kind = scenario::kind_of(best_.cluster.settings);
     Tree candidate = tree_;
-    entry(entry(candidate, "cluster"), "kind").text =
-        scenario::source_without_threshold(kind, name);
+    drop_thresholds(candidate, kind, {name});
     attempt(std::move(candidate), 2);
   }
 }
@@ -315,7 +310,7 @@ bool Shrinker::keep_if_more_frequent(Tree candidate) {
 
 // A sleep often stands for an election whose length the seed decides.
 void Shrinker::await_a_leader() {
-  const Tree wait = step_from("{wait_for: {leader: one, may_fail: true}}");
+  const Tree wait = tree_from("{wait_for: {leader: one, may_fail: true}}");
   for (std::size_t at = 0; at < entry(tree_, "steps").children.size(); ++at) {
     Tree candidate = tree_;
     std::vector<Tree>& steps = entry(candidate, "steps").children;
@@ -324,8 +319,7 @@ void Shrinker::await_a_leader() {
   }
 }
 
-// A fault may have met its moment by luck. So it waits for an event, in place of the sleep before
-// it, and perhaps strikes the node that logs the event.
+// The event replaces the sleep before the fault.
 void Shrinker::tie_to_events() {
   for (std::size_t at = entry(tree_, "steps").children.size(); at-- > 0;) {
     Tree untied = tree_;
@@ -338,13 +332,10 @@ void Shrinker::tie_to_events() {
           "snapshot_taken", "snapshot_installed"}) {
       Tree candidate = untied;
       Tree& step = entry(candidate, "steps").children[at];
-      put(step, "when",
-          step_from(fmt::format("{{event: {{type: {}}}, timeout: 1s, may_fail: true}}", event)));
+      tie_to_event(step, event);
       keep_if_more_frequent(candidate);
-      const char* aim = step.find("isolate") ? "isolate" : "target";
-      if (!step.find(aim)) continue;
-      put(entry(step, "when"), "as", scalar("actor"));
-      put(step, aim, scalar("actor"));
+      if (!step.find(aim_key_of(step))) continue;
+      tie_to_event(step, event, "actor");
       keep_if_more_frequent(std::move(candidate));
     }
   }
@@ -352,11 +343,9 @@ void Shrinker::tie_to_events() {
 
 // Another seed has another leader, and draws other nodes.
 bool Shrinker::aim_by_role(const Path& path) {
-  static const std::set<std::string> kDrawn = {"one", "minority", "majority", "some"};
   const Tree aim = at_path(tree_, path);
   const bool is_one = aim.children.size() == 1 && is_node_name(aim.children.front().text);
-  if (!scenario::is_aim_key(aim.key) ||
-      !(is_one || is_node_name(aim.text) || kDrawn.contains(aim.text)))
+  if (!scenario::is_aim_key(aim.key) || !(is_one || is_node_name(aim.text) || is_drawn_aim(aim)))
     return false;
   bool changed = false;
   for (const char* role : {"leader", "follower", "followers", "all"}) {
@@ -371,34 +360,22 @@ bool Shrinker::raise_number(const Path& path) {
   const Tree amount = at_path(tree_, path);
   if (!scenario::has_role(amount.key, squall::KeyRole::pressure)) return false;
   Tree candidate = tree_;
-  std::string& text = at_path(candidate, path).text;
-  if (const auto duration = duration_from(amount.text); duration && duration->count() > 0) {
-    text = scenario::duration_text(3 * *duration);
-  } else if (const auto number = number_from(amount.text);
-             number && (amount.key != "rate" || path.size() == 2)) {  // not that of a clock
-    text = std::to_string(3 * *number);
-  } else {
-    return false;
+  if (Tree& raised = at_path(candidate, path); !lengthen(raised, 3)) {
+    const auto number = number_from(amount.text);
+    if (!number || (amount.key == "rate" && path.size() != 2)) return false;  // that of a clock
+    raised.text = std::to_string(3 * *number);
   }
   return keep_if_more_frequent(std::move(candidate));
 }
 
-// A race that no step controls gets more chances.
 void Shrinker::repeat_steps() {
-  const Tree once = tree_;
-  for (const char* times : {"4", "16", "64"}) {
-    Tree loop = step_from(fmt::format("{{repeat: {{times: {}}}}}", times));
-    Tree& body = entry(entry(loop, "repeat"), "steps") = *once.find("steps");
-    for (const char* step : {"{heal: all}", "{restart: all}", "{sleep: 300ms}"})
-      body.children.push_back(step_from(step));
-    Tree candidate = once;
-    entry(candidate, "steps").children.clear();
-    if (body.children.front().find("while_starting")) {  // the nodes start only once
-      entry(candidate, "steps").children.push_back(body.children.front());
-      body.children.erase(body.children.begin());
-    }
-    entry(candidate, "steps").children.push_back(std::move(loop));
-    keep_if_more_frequent(std::move(candidate));
+  Tree candidate = tree_;
+  std::vector<Tree> round = entry(candidate, "steps").children;
+  for (const char* step : {"{heal: all}", "{restart: all}", "{sleep: 300ms}"})
+    round.push_back(tree_from(step));
+  for (const unsigned rounds : {4U, 16U, 64U}) {
+    put(candidate, "steps", in_loop(round, rounds));
+    keep_if_more_frequent(candidate);
   }
 }
 

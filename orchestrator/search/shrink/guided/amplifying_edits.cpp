@@ -7,7 +7,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/shrink/guided/edits.h"
+#include "orchestrator/search/shrink/guided/proposals.h"
 
 namespace search {
 namespace {
@@ -51,45 +51,38 @@ void add_roles_for_names(const Draft& draft, unsigned nodes, std::vector<Edit>& 
 }
 
 void add_roles_for_draws(const Draft& draft, std::vector<Edit>& edits) {
-  static const std::set<std::string> kDrawn = {"one", "minority", "majority", "some"};
   for (const std::string role : {"leader", "follower", "all"}) {
     edits.push_back({"drawn as " + role, draft});
     edit_repeatable_steps(edits.back().draft, [&role](Tree& value) {
-      if (scenario::is_aim_key(value.key) && kDrawn.contains(value.text)) value.text = role;
+      if (is_drawn_aim(value)) value.text = role;
     });
   }
 }
 
-// A fault may have met its moment by luck. So it waits for an event of a node that it will hit.
+// Each fault waits for an event of a node that it will hit.
 void add_triggers(const Draft& draft, std::vector<Edit>& edits) {
   for (std::size_t place = draft.steps.size(); place-- > 0;) {
     const Tree& step = draft.steps[place].tree;
-    const char* aim = step.find("isolate") ? "isolate" : "target";
+    const char* aim = aim_key_of(step);
     if (!step.find("fault") || !step.find(aim) || step.find("when") || step.find("before") ||
         step.find("after"))
       continue;
     for (const char* event : {"disk_call", "printed"}) {
       edits.push_back({fmt::format("{} at {}", scenario::write_inline(step), event), draft});
-      Tree when =
-          tree_from(fmt::format("{{event: {{type: {}}}, timeout: 1s, may_fail: true}}", event));
       Tree& tied = edits.back().draft.steps[place].tree;
-      put(entry(when, "event"), "by", *step.find(aim));
-      if (text_at(step, aim) == "follower" || text_at(step, aim) == "one") {
-        put(entry(when, "event"), "by", scalar(text_at(step, aim) == "one" ? "all" : "followers"));
-        put(when, "as", scalar(fmt::format("actor{}", place)));
-        put(tied, aim, *when.find("as"));
-      }
-      put(tied, "when", std::move(when));
+      const std::string word = text_at(step, aim);
+      const bool is_any = word == "follower" || word == "one";
+      tie_to_event(tied, event, is_any ? fmt::format("actor{}", place) : "");
+      put(entry(entry(tied, "when"), "event"), "by",
+          is_any ? scalar(word == "one" ? "all" : "followers") : *step.find(aim));
     }
   }
 }
 
 Draft with_longer_times(Draft draft) {
   edit_repeatable_steps(draft, [](Tree& value) {
-    const bool is_length =
-        value.key == "sleep" || value.key == "duration" || value.key == "restart_after";
-    if (const auto time = is_length ? duration_from(value.text) : std::nullopt)
-      value.text = scenario::duration_text(2 * *time);
+    if (value.key == "sleep" || value.key == "duration" || value.key == "restart_after")
+      lengthen(value, 2);
   });
   return draft;
 }

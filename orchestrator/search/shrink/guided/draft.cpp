@@ -73,18 +73,6 @@ bool has_lasting_fault(const Tree& tree) {
 
 }  // namespace
 
-Tree tree_from(const std::string& yaml) {
-  return scenario::parse_yaml(yaml, "").root;
-}
-
-Tree* inner_steps_of(Tree& step) {
-  if (step.find("repeat")) return &entry(entry(step, "repeat"), "steps");
-  for (const char* block : {"serial", "parallel", "race", "while_starting"}) {
-    if (step.find(block) && is_list(*step.find(block))) return &entry(step, block);
-  }
-  return nullptr;
-}
-
 bool disturbs(const Tree& step) {
   for (const char* verb : {"fault", "run", "recover", "add", "remove", "transfer", "disconnect"}) {
     if (step.find(verb)) return true;
@@ -100,21 +88,10 @@ bool refers_to(const Tree& tree, const std::string& id) {
 }
 
 Tree Draft::tree() const {
-  Tree once{.kind = Tree::Kind::sequence};
-  Tree loop = tree_from(fmt::format("{{repeat: {{times: {}, steps: []}}}}", rounds));
-  for (const Step& step : steps) {
-    const bool is_repeated = rounds > 1 && !step.tree.find("while_starting");
-    (is_repeated ? *inner_steps_of(loop) : once).children.push_back(step.tree);
-  }
-  const std::vector<Tree>& body = inner_steps_of(loop)->children;
-  if (body.size() == 1 && is_plain_sleep(body.front())) {
-    once.children.push_back(
-        sleep_step(rounds * duration_from(text_at(body.front(), "sleep")).value()));
-  } else if (!body.empty()) {
-    once.children.push_back(loop);
-  }
+  std::vector<Tree> trees;
+  std::ranges::transform(steps, std::back_inserter(trees), &Step::tree);
   Tree whole = settings;
-  put(whole, "steps", std::move(once));
+  put(whole, "steps", in_loop(trees, rounds));
   return whole;
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/search/grammar/tree.h"
+#include "orchestrator/search/shrink/edits.h"
 #include "orchestrator/search/shrink/guided/clues.h"
 
 namespace search {
@@ -45,12 +45,9 @@ Draft repeated(Draft draft, const scenario::Scenario& failing);
 // Removes what an edit has left behind: empty blocks, unused marks, two sleeps in a row.
 void tidy(Draft& draft);
 
-// The steps of a loop or block; null for any other step.
-Tree* inner_steps_of(Tree& step);
 // Whether the step, or one inside it, is a fault or the work of an operator.
 bool disturbs(const Tree& step);
 // Whether a value in the tree refers to this id.
 bool refers_to(const Tree& tree, const std::string& id);
-Tree tree_from(const std::string& yaml);
 
 }  // namespace search

@@ -11,7 +11,7 @@
 #include <optional>
 #include <set>
 
-#include "orchestrator/search/shrink/guided/edits.h"
+#include "orchestrator/search/shrink/guided/proposals.h"
 
 namespace search {
 

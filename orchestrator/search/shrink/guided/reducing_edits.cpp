@@ -7,9 +7,8 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/shrink/guided/edits.h"
+#include "orchestrator/search/shrink/guided/proposals.h"
 
 namespace search {
 namespace {
@@ -83,16 +82,6 @@ Draft without_requests(Draft draft) {
   return draft;
 }
 
-// The kind's source without these thresholds; empty if that is no valid kind.
-std::string source_without(scenario::NodeKind kind, const std::vector<std::string>& names) {
-  for (const std::string& name : names) {
-    auto found = scenario::find_kind(scenario::source_without_threshold(kind, name));
-    if (!std::holds_alternative<scenario::NodeKind>(found)) return {};
-    kind = std::get<scenario::NodeKind>(std::move(found));
-  }
-  return kind.source;
-}
-
 void add_threshold_removals(const Draft& draft, const scenario::NodeKind& kind,
                             std::vector<Edit>& edits) {
   std::vector<std::vector<std::string>> choices{{}};
@@ -103,8 +92,7 @@ void add_threshold_removals(const Draft& draft, const scenario::NodeKind& kind,
   for (const std::vector<std::string>& names : choices) {
     if (names.empty()) continue;
     edits.push_back({fmt::format("{}", fmt::join(names, " ")), draft});
-    put(entry(edits.back().draft.settings, "cluster"), "kind",
-        free_text(source_without(kind, names)));
+    drop_thresholds(edits.back().draft.settings, kind, names);
   }
 }
 
