@@ -134,7 +134,7 @@ function(squall_test_objects name)
 endfunction()
 
 squall_pch(test_pch LIBRARIES GTest::gmock GTest::gtest_main
-  HEADERS <gmock/gmock.h> <gtest/gtest.h> <orchestrator/engine/suite.h>)
+  HEADERS <gmock/gmock.h> <gtest/gtest.h> <orchestrator/engine/suite/suite.h>)
 target_compile_options(test_pch PRIVATE ${SQUALL_TEST_OPTIMIZATION})
 
 # Replaces operator new to count allocations.

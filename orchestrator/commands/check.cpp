@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/as_written.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/page.h"
+#include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/stored/as_written.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/report/result.h"

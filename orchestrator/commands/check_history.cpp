@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/history_check.h"
-#include "orchestrator/engine/page.h"
+#include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/stored/history_check.h"
 #include "orchestrator/text/printable.h"
 
 namespace commands {

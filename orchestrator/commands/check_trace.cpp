@@ -6,7 +6,7 @@
 
 #include "orchestrator/commands/kinds.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/page.h"
+#include "orchestrator/engine/output/page.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/text/printable.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/confirm.h"
 
-#include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/reader.h"

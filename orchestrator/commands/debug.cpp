@@ -5,8 +5,8 @@
 
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/session.h"
-#include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/inspect/gdb.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/search_options.h"

@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/page.h"
-#include "orchestrator/engine/verify_kind.h"
+#include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/verify/verify_kind.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/promise_keys.h"

@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/page.h"
-#include "orchestrator/engine/run_folders.h"
+#include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/logs/export.h"

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/page.h"
-#include "orchestrator/engine/run_folders.h"
+#include "orchestrator/engine/output/page.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/report/listing.h"
 #include "orchestrator/scenario/files.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 
 namespace commands {
 namespace {

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/shards.h"
 #include "orchestrator/search/campaign/soak_reports.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/rules.h"
+#include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/search/campaign/report_files.h"
 
 namespace commands {

@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/built_from.h"
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "orchestrator/engine/suite.h"
+#include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/search/shrink/investigation.h"
 
 namespace CLI {

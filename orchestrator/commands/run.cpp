@@ -5,8 +5,8 @@
 #include <map>
 #include <tuple>
 
-#include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/rounds.h"
+#include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/suite/rounds.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"

@@ -2,7 +2,7 @@
 // `squall run`: reads scenarios and runs them. suite.h performs many runs.
 #pragma once
 
-#include "orchestrator/engine/suite.h"
+#include "orchestrator/engine/suite/suite.h"
 
 namespace commands {
 

@@ -6,8 +6,8 @@
 
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/debugging/stop.h"
-#include "orchestrator/engine/resource_recorder.h"
-#include "orchestrator/engine/run_comparison.h"
+#include "orchestrator/engine/monitor/resource_recorder.h"
+#include "orchestrator/engine/stored/run_comparison.h"
 #include "orchestrator/run/runner.h"
 
 namespace debug {

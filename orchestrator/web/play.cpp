@@ -10,7 +10,7 @@
 #include <poll.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"

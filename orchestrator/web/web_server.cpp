@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <httplib.h>
 
-#include "orchestrator/engine/report_pages.h"
-#include "orchestrator/engine/run_folders.h"
+#include "orchestrator/engine/explain/report_pages.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/report/html/page.h"
 #include "orchestrator/web/limited_server.h"
 #include "proxy/edge/blocked_signals.h"

@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "orchestrator/engine/suite_report.h"
+#include "orchestrator/engine/suite/suite_report.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

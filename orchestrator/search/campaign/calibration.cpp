@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/language.h"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/engine/rules.h"
-#include "orchestrator/engine/stuck_nodes.h"
+#include "orchestrator/engine/explain/stuck_nodes.h"
+#include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "proxy/wire/json.h"

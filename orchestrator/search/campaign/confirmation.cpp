@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/run_provenance.h"
+#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/trials.h"

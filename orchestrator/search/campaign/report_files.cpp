@@ -5,7 +5,7 @@
 #include <system_error>
 #include <tuple>
 
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "proxy/edge/descriptor.h"
 

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 
 namespace commands {
 namespace {

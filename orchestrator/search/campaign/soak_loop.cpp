@@ -9,9 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/run_again.h"
-#include "orchestrator/engine/simulated_date.h"
+#include "orchestrator/engine/kinds/simulated_date.h"
+#include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/report/wrap.h"

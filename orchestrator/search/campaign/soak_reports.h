@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "orchestrator/engine/suite_report.h"
+#include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/search/campaign/campaign.h"
 
 namespace commands {

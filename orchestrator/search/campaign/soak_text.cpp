@@ -7,8 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/output_file.h"
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/output_file.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
 #include "proxy/edge/descriptor.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/search/campaign/soak_text.h"

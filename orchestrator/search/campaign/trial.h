@@ -3,7 +3,7 @@
 #pragma once
 
 #include "orchestrator/engine/run_scenario.h"
-#include "orchestrator/engine/workers.h"
+#include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/search/campaign/campaign.h"
 
 namespace commands {

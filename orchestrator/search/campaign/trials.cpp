@@ -14,8 +14,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "orchestrator/engine/run_provenance.h"
-#include "orchestrator/engine/workers.h"
+#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
 

@@ -7,7 +7,7 @@
 #include <map>
 #include <optional>
 
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/search/campaign/slow_seeds.h"
 #include "orchestrator/search/campaign/trial.h"
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <memory>
 
-#include "orchestrator/engine/run_comparison.h"
+#include "orchestrator/engine/stored/run_comparison.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/shrink/investigation_context.h"
 #include "orchestrator/search/shrink/story.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/evidence/run_folder.h"

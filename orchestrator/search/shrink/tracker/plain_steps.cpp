@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/markdown.h"

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
-#include "orchestrator/engine/output_file.h"
+#include "orchestrator/engine/output/output_file.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace evidence {

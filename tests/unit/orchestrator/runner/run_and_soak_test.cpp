@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/commands/run.h"
-#include "orchestrator/engine/run_again.h"
+#include "orchestrator/engine/output/run_again.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
 namespace commands {

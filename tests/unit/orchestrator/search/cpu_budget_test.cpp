@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/cpu_budget.h"
+#include "orchestrator/engine/monitor/cpu_budget.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <gtest/gtest.h>
+#include "orchestrator/engine/suite/known_failures.h"
 
-#include "orchestrator/engine/rules.h"
+#include <gtest/gtest.h>
 
 namespace commands {
 namespace {

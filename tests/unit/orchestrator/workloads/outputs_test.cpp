@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "orchestrator/engine/suite_report.h"
+#include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/result.h"

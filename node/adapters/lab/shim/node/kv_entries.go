@@ -67,7 +67,7 @@ func mayBeSnapshot(command reflect.Value, message reflect.Type) bool {
 func (e *entries) onEntry(index int, command reflect.Value) {
 	digest := digestOf(command)
 	if known, isKnown := e.digests[index]; index <= e.last && (!isKnown || known == digest) {
-		// Many services skip such an entry. orchestrator/engine/service_failure_report.cpp knows the text.
+		// Many services skip such an entry. orchestrator/engine/explain/service_failure_report.cpp knows the text.
 		if !e.mayLeap {
 			fmt.Fprintf(os.Stderr, "\nRaft delivers index %d after index %d\n", index, e.last)
 		}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/explain/report_pages.h"
+
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/judge.h"
+#include "orchestrator/evidence/look_up.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/html/page.h"
+#include "orchestrator/report/html/page_data.h"
+#include "orchestrator/report/logs/merge.h"
+#include "orchestrator/report/result.h"
+#include "orchestrator/report/server_errors.h"
+
+namespace commands {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The line of result.json. A run that was cut short has none, and is judged now.
+std::string result_line_of(const fs::path& folder) {
+  std::ifstream file(evidence::RunFolder{folder}.result());
+  std::string line;
+  if (report::read_result(folder) && std::getline(file, line)) return line;
+  return report::result_json(checks::judge(folder));
+}
+
+// The picture of any other workload needs the whole history.
+bool has_registers(const fs::path& folder) {
+  evidence::EventReader<evidence::FaultEvent> reader(folder, evidence::Where::kFaults);
+  const evidence::FaultEvent* first = reader.next();
+  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
+  return started != nullptr && started->workload.empty();
+}
+
+// A run of hours has gigabytes of logs. Its page reads only the minutes around the first wrong
+// step, or the last ones. The JSON for other programs covers the whole run.
+report::Merge::Files choose_span(const evidence::RunFolder& run, const report::PageOptions& options,
+                                 report::PageData& data) {
+  constexpr raft::Duration kReadWhole = std::chrono::minutes(10);
+  constexpr raft::Duration kBefore = std::chrono::minutes(2);
+  constexpr raft::Duration kAfter = std::chrono::minutes(1);
+  const raft::Time start = evidence::start_of(run.root);
+  raft::Duration focus = evidence::end_of(run.root) - start;
+  if (options.plain || focus <= kReadWhole || !has_registers(run.root))
+    return {.nodes = run.logged_nodes()};
+  if (options.focus) {
+    focus = std::min(focus, *options.focus);
+  } else {
+    const std::vector lines(data.wrong_steps().begin(), data.wrong_steps().end());
+    for (const auto& [line, at] : evidence::times_of(run.root, lines))
+      focus = std::min(focus, at);
+  }
+  const raft::Duration from = std::max(focus - kBefore, raft::Duration{});
+  data.limit_to(from, focus + kAfter);
+  return {.nodes = run.logged_nodes(), .from = start + from, .to = start + focus + kAfter};
+}
+
+}  // namespace
+
+std::vector<std::string> page_data_of(const std::vector<fs::path>& runs,
+                                      const report::PageOptions& options) {
+  std::vector<std::string> all;
+  for (const fs::path& folder : runs) {
+    const evidence::RunFolder run{folder};
+    if (!fs::exists(run.faults_log())) {
+      throw std::runtime_error(
+          fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
+    }
+    const std::string why = report::Merge(folder, {.nodes = run.logged_nodes()}).why_unreadable();
+    if (!why.empty()) {
+      throw std::runtime_error(fmt::format("cannot read {}: {}", folder.string(), why));
+    }
+    report::PageData data(result_line_of(folder), options);
+    report::Merge merge(folder, choose_span(run, options, data));
+    while (const auto event = merge.next())
+      data.add(*event);
+    data.quote(report::server_errors(folder));
+    data.plot(evidence::read_resources(folder));
+    all.push_back(data.json(merge.damage()));
+  }
+  return all;
+}
+
+std::string report_page(const std::vector<fs::path>& runs) {
+  return report::html_page(page_data_of(runs, {}));
+}
+
+fs::path write_failure_report(const fs::path& folder) {
+  report::PageOptions options;
+  options.most_details /= 10;
+  fs::path file = folder / "report.html";
+  evidence::write_file(file, report::html_page(page_data_of({folder}, options)));
+  return file;
+}
+
+}  // namespace commands

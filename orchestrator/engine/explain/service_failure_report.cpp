@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/explain/service_failure_report.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <regex>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "node/protocol/crash_cause.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kMaxOperationsShown = 3;
+constexpr std::size_t kTraceEntriesAtEnd = 5;
+constexpr std::size_t kMaxTraceEntriesOfNodes = 8;
+constexpr std::chrono::seconds kLongWait{2};
+constexpr std::array<std::string_view, 2> kChecksOfRaft{"election_safety", "state_machine_safety"};
+constexpr std::array<std::string_view, 5> kChecksOfAnswers{
+    "linearizable", "exactly_once", "no_stale_read", "acknowledged_writes_survive",
+    "only_written_values"};
+// A node prints this before a delivery that a service can survive, although Raft should not make
+// it.
+constexpr std::string_view kRemarkOnRaft = "Raft delivers ";
+// The lab's shim says these of an operation.
+constexpr std::string_view kStarted = ": Start returns index ";
+constexpr std::string_view kCalls = "calls ";
+constexpr std::string_view kReturned = "the clerk's ";
+constexpr std::string_view kDelivered = ": applyCh delivers ";
+
+// "c3/17: text", by the clerks or by a node.
+struct TraceEntry {
+  raft::Time at{};
+  std::string text;
+  bool is_of_node = false;
+};
+
+struct ServiceEvidence final : evidence::Observer {
+  struct Call {
+    raft::Time invoked_at{};
+    raft::Time ended_at{};
+    std::string summary;
+    bool is_answered = false;
+  };
+
+  struct Progress {
+    raft::Index applied;
+    raft::Time applied_at{};
+    bool leads = false;  // by its last line
+  };
+
+  void on_fault(const evidence::FaultEvent& event) override {
+    began = began.value_or(event.at);
+    const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
+    if (expectation != nullptr && !expectation->met && !unmet) unmet = *expectation;
+  }
+
+  void on_operation(const evidence::Operation& event) override {
+    const std::string name = evidence::request_name(event.client, event.request);
+    names[event.where.line] = name;
+    Call& call = calls[name];
+    call.ended_at = event.at;
+    call.is_answered = event.phase == evidence::Operation::Phase::ok || event.error;
+    if (event.phase != evidence::Operation::Phase::invoke) return;
+    call.invoked_at = event.at;
+    call.summary = fmt::format("{} of {}", node::name_of(event.op), evidence::in_quotes(event.key));
+  }
+
+  void on_node(const evidence::NodeEvent& event) override {
+    const std::string node = node::node_name(event.node);
+    Progress& progress = nodes[node];
+    if (std::holds_alternative<evidence::Applied>(event.detail)) {
+      const raft::Index index =
+          std::get<evidence::Applied>(event.detail).entries.back().entry.index;
+      if (index > last_index) last_commit_at = event.at;
+      last_index = std::max(last_index, index);
+      progress = {index, event.at};
+    }
+    progress.leads = event.role == raft::Role::leader;
+    const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+    if (printed == nullptr) return;
+    if (remark.empty() && printed->text.starts_with(kRemarkOnRaft))
+      remark = fmt::format("on {}, {}", node, printed->text);
+    note(printed->text, event.at, node + ": ", true);
+  }
+
+  // The clerks' log has the lines of a node's log, but is not evidence for any check.
+  void read_clerks(const std::filesystem::path& log) {
+    std::ifstream lines(log);
+    for (std::string text; std::getline(lines, text);) {
+      const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
+      if (!line.is_object() || line.value("event", "") != "printed") continue;
+      const std::string printed = line.value("text", "");
+      if (printed.starts_with(node::kNote))
+        notes_of_clerks.push_back(printed.substr(node::kNote.size()));
+      note(printed, raft::Time(line.value("mono_us", std::int64_t{0})), "", false);
+    }
+  }
+
+  void note(const std::string& text, raft::Time at, const std::string& who, bool is_of_node) {
+    const std::size_t colon = text.find(": ");
+    if (colon != std::string::npos && text.find('/') < colon)
+      moments[text.substr(0, colon)].push_back({at, who + text.substr(colon + 2), is_of_node});
+  }
+
+  std::optional<raft::Time> began;
+  std::optional<evidence::Expectation> unmet;  // the first
+  std::map<std::uint32_t, std::string> names;  // by the line of the history
+  std::map<std::string, Call> calls;
+  std::map<std::string, std::vector<TraceEntry>> moments;  // by operation
+  std::map<std::string, Progress> nodes;
+  raft::Index last_index;
+  raft::Time last_commit_at{};  // when a node first applied that index
+  std::string remark;
+  std::vector<std::string> notes_of_clerks;
+};
+
+template <std::size_t Size>
+const checks::CheckResult* first_with(checks::Verdict verdict,
+                                      const std::array<std::string_view, Size>& names,
+                                      const checks::Result& result) {
+  const auto found = std::ranges::find_if(result.checks, [&](const checks::CheckResult& check) {
+    return check.verdict == verdict && std::ranges::count(names, check.name) > 0;
+  });
+  return found == result.checks.end() ? nullptr : &*found;
+}
+
+// The operation without an answer that has waited longest; empty if there is none.
+std::string longest_unanswered(const ServiceEvidence& seen) {
+  std::string longest;
+  raft::Duration waited{};
+  for (const auto& [name, call] : seen.calls) {
+    if (call.is_answered || call.ended_at - call.invoked_at <= waited) continue;
+    waited = call.ended_at - call.invoked_at;
+    longest = name;
+  }
+  return longest;
+}
+
+std::vector<std::string> operations_in(const std::string& message,
+                                       const std::vector<evidence::Where>& lines,
+                                       const ServiceEvidence& seen) {
+  std::vector<std::string> names;
+  const auto add = [&](const std::string& name) {
+    if (seen.calls.contains(name) && std::ranges::count(names, name) == 0 &&
+        names.size() < kMaxOperationsShown)
+      names.push_back(name);
+  };
+  for (const evidence::Where line : lines) {
+    const auto name = seen.names.find(line.line);
+    if (line.file == evidence::Where::kHistory && name != seen.names.end()) add(name->second);
+  }
+  static const std::regex kName(R"([\w.-]+/\d+)");
+  for (std::sregex_iterator name(message.begin(), message.end(), kName), end; name != end; ++name)
+    add(name->str());
+  std::ranges::sort(names, {}, [&](const auto& name) { return seen.calls.at(name).invoked_at; });
+  return names;
+}
+
+std::string seconds_text(raft::Time at, const ServiceEvidence& seen) {
+  return fmt::format("{:.3f}", std::chrono::duration<double>(at - seen.began.value_or(at)).count());
+}
+
+std::vector<TraceEntry> moments_of(const std::string& name, const ServiceEvidence& seen) {
+  const auto found = seen.moments.find(name);
+  if (found == seen.moments.end()) return {};
+  std::vector<TraceEntry> moments = found->second;
+  std::ranges::stable_sort(moments, {}, &TraceEntry::at);
+  return moments;
+}
+
+// A clerk may try hundreds of times. The attempts that reached the log matter, and the end.
+std::vector<bool> worth_showing(const std::vector<TraceEntry>& moments) {
+  std::vector<bool> shown(moments.size(), moments.size() <= kTraceEntriesAtEnd * 2);
+  std::size_t of_nodes = 0;
+  std::size_t returns = 0;
+  for (std::size_t place = 0; place < moments.size(); ++place) {
+    if (moments[place].is_of_node && ++of_nodes <= kMaxTraceEntriesOfNodes) {
+      shown[place] = shown[std::max<std::size_t>(place, 1) - 1] = true;
+      shown[std::min(place + 1, moments.size() - 1)] = true;
+    }
+    if (moments[place].text.starts_with(kReturned) && ++returns <= kTraceEntriesAtEnd)
+      shown[place] = true;
+    if (place == 0 || place + kTraceEntriesAtEnd >= moments.size()) shown[place] = true;
+  }
+  return shown;
+}
+
+std::string trace_of_operation(const std::string& name, const ServiceEvidence& seen) {
+  constexpr std::size_t kIndent = 12;
+  const std::vector<TraceEntry> moments = moments_of(name, seen);
+  const std::vector<bool> shown = worth_showing(moments);
+  std::string text = fmt::format("  {}, {}:\n", report::printable(name),
+                                 report::printable(seen.calls.at(name).summary));
+  std::size_t left_out = 0;
+  for (std::size_t place = 0; place < moments.size(); ++place) {
+    if (!shown[place]) {
+      ++left_out;
+      continue;
+    }
+    if (left_out > 0) {
+      text += report::indented(
+          fmt::format("({})", evidence::count(std::exchange(left_out, 0), "more line")), kIndent);
+    }
+    const std::string wrapped = report::indented(report::printable(moments[place].text), kIndent);
+    text += fmt::format("{:>{}}  {}", seconds_text(moments[place].at, seen), kIndent - 2,
+                        wrapped.substr(std::min(kIndent, wrapped.size())));
+  }
+  if (std::ranges::none_of(moments, &TraceEntry::is_of_node))
+    text += report::indented("squall saw no call of Start for it", kIndent);
+  return text;
+}
+
+std::string blame_for_answers(const checks::Result& result, const ServiceEvidence& seen) {
+  const auto has_passed = [&](std::string_view name) {
+    return first_with(checks::Verdict::pass, std::array{name}, result) != nullptr;
+  };
+  if (!has_passed("state_machine_safety"))
+    return "The check state_machine_safety did not judge this run, so Raft or the service may be "
+           "at fault.";
+  if (!seen.remark.empty())
+    return fmt::format(
+        "Raft or the service broke its promise: {}, and the service must then not "
+        "execute it.",
+        seen.remark);
+  return "The service broke its promise, in its server or in its clerk. Raft gave all nodes the "
+         "same entry at each index, in order. squall cannot look into snapshots.";
+}
+
+// `start` is "n1: Start returns index 7 ...". A follower that has the whole log owes nothing: its
+// service must notice that it no longer leads.
+bool is_still_owed(const std::string& start, raft::Time end, const ServiceEvidence& seen) {
+  const std::size_t words = start.find(kStarted);
+  const auto found = seen.nodes.find(start.substr(0, words));
+  if (found == seen.nodes.end()) return false;
+  const ServiceEvidence::Progress& node = found->second;
+  const raft::Index index{std::strtoull(&start[words + kStarted.size()], nullptr, 10)};
+  return node.applied < index && node.applied_at + kLongWait < end &&
+         (node.leads || node.applied < seen.last_index);
+}
+
+// Whether the clerk has made calls lately, and none of them to a node that leads.
+bool misses_the_leader(const std::string& name, const ServiceEvidence& seen) {
+  const raft::Time since = seen.calls.at(name).ended_at - kLongWait;
+  std::size_t calls = 0;
+  for (const TraceEntry& moment : moments_of(name, seen)) {
+    if (moment.at < since || !moment.text.starts_with(kCalls)) continue;
+    const auto node =
+        seen.nodes.find(moment.text.substr(kCalls.size(), moment.text.find(':') - kCalls.size()));
+    if (node != seen.nodes.end() && node->second.leads) return false;
+    ++calls;
+  }
+  return calls > 2 * seen.nodes.size();  // a slow clerk may still be on its round
+}
+
+std::string why_unanswered(const std::string& name, const ServiceEvidence& seen) {
+  std::string start;          // the last one, until its index is delivered
+  bool is_delivered = false;  // that index, and the clerk has done nothing since
+  for (const TraceEntry& moment : moments_of(name, seen)) {
+    if (moment.text.find(kStarted) != std::string::npos) start = moment.text;
+    if (!moment.is_of_node) is_delivered = false;
+    if (moment.text.find(kDelivered) == std::string::npos) continue;
+    start.clear();
+    is_delivered = true;
+  }
+  if (is_delivered) return "Raft delivered its index, so the service left it unanswered.";
+  if (std::ranges::none_of(seen.nodes, [](const auto& node) { return node.second.leads; }))
+    return "Raft had no leader in the end.";
+  if (misses_the_leader(name, seen))
+    return "Raft has a leader, but the clerk keeps calling other servers.";
+  const ServiceEvidence::Call& call = seen.calls.at(name);
+  if (seen.last_commit_at > call.invoked_at + kLongWait &&
+      !is_still_owed(start, call.ended_at, seen))
+    return "Raft went on with other entries, so the service left it unanswered.";
+  if (!start.empty()) {
+    return "Raft accepted it, and owes its index, unless the service has stopped reading applyCh "
+           "or holds Raft up.";
+  }
+  return "The log made no progress either, so Raft and the service may be waiting for each other.";
+}
+
+std::string blame_for_waiting(const std::string& name, const ServiceEvidence& seen) {
+  const ServiceEvidence::Call& call = seen.calls.at(name);
+  return fmt::format("{} got no answer from {} to {} s. {}", name,
+                     seconds_text(call.invoked_at, seen), seconds_text(call.ended_at, seen),
+                     why_unanswered(name, seen));
+}
+
+}  // namespace
+
+std::string service_failure_report(const std::filesystem::path& folder,
+                                   const checks::Result& result) {
+  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfRaft, result)) {
+    return report::indented(
+        fmt::format("Raft broke its promise ({}), so the service could not keep its own.",
+                    check->name),
+        2);
+  }
+  ServiceEvidence seen;
+  evidence::RunReader(folder).read(seen);
+  seen.read_clerks(evidence::RunFolder{folder}.clerks().replace_extension("jsonl"));
+
+  std::string blame;
+  std::vector<std::string> names;
+  if (const auto* check = first_with(checks::Verdict::fail, kChecksOfAnswers, result)) {
+    blame = blame_for_answers(result, seen);
+    names = operations_in(check->message, check->lines, seen);
+  } else if (seen.unmet && seen.unmet->about == evidence::Expectation::About::safety) {
+    blame = blame_for_answers(result, seen);
+    names = operations_in(seen.unmet->observed, {}, seen);
+  } else if (first_with(checks::Verdict::fail, std::array<std::string_view, 1>{"no_crash"},
+                        result) == nullptr) {
+    if (const std::string name = longest_unanswered(seen); !name.empty()) {
+      blame = blame_for_waiting(name, seen);
+      names = {name};
+    }
+  }
+  std::string text = blame.empty() ? "" : report::indented(report::printable(blame), 2);
+  for (const std::string& name : names)
+    text += trace_of_operation(name, seen);
+  for (const std::string& note : seen.notes_of_clerks)
+    text += report::indented("Note on the clerk: " + report::printable(note), 2);
+  return text;
+}
+
+}  // namespace commands

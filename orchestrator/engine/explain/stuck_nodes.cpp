@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/explain/stuck_nodes.h"
+
+#include <regex>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+constexpr std::size_t kMaxNotes = 10;
+
+}  // namespace
+
+Waits waits_in(const std::string& report) {
+  static const std::regex kSourceLine(R"(\w+\.[a-z]+:\d+)");
+  std::set<std::string> places;
+  std::set<std::string> words;
+  std::istringstream lines(report);
+  for (std::string line; std::getline(lines, line);) {
+    line = node::without_values(line);
+    places.insert(std::sregex_token_iterator(line.begin(), line.end(), kSourceLine), {});
+    words.insert(line);
+  }
+  const std::set<std::string>& waits = places.empty() ? words : places;
+  return {waits.begin(), waits.end()};
+}
+
+void StuckNodes::on_node(const evidence::NodeEvent& event) {
+  if (std::holds_alternative<evidence::Started>(event.detail)) reports.erase(event.node);
+  const auto* printed = std::get_if<evidence::Printed>(&event.detail);
+  if (printed == nullptr) return;
+  if (printed->text == node::kNoLongerStuck) reports.erase(event.node);
+  if (printed->text.starts_with(node::kStuck))
+    reports[event.node] = printed->text.substr(node::kStuck.size());
+  if (printed->text.starts_with(node::kNote) && notes.size() < kMaxNotes)
+    notes.insert(printed->text.substr(node::kNote.size()));
+}
+
+std::vector<Waits> StuckNodes::waits() const {
+  std::vector<Waits> all;
+  all.reserve(reports.size());
+  for (const auto& [id, said] : reports)
+    all.push_back(waits_in(said));
+  return all;
+}
+
+std::string stuck_nodes_text(const std::filesystem::path& folder) {
+  StuckNodes stuck;
+  evidence::RunReader(folder).read(stuck);
+  std::string text;
+  for (const auto& [id, said] : stuck.reports) {
+    std::istringstream lines(fmt::format("{} is stuck: {}", node::node_name(id), said));
+    for (std::string line; std::getline(lines, line);)
+      text += fmt::format("  {}\n", report::printable(line));
+  }
+  for (const std::string& note : stuck.notes)
+    text += report::indented("Note: " + report::printable(note), 2);
+  return text;
+}
+
+}  // namespace commands

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/monitor/stack_saver.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/judge.h"
+#include "orchestrator/cluster/interrupts.h"
+#include "orchestrator/inspect/stacks.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/edge/diagnostics.h"
+
+namespace commands {
+
+void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start) {
+  if (run::get_event<run::NotConverged>(event) != nullptr) has_not_converged_ = true;
+  if (run::get_event<run::RunEnded>(event) != nullptr) ended_at_ = since_start;
+}
+
+void StackSaver::on_failed(const std::vector<std::string>& checks) {
+  has_failed_ =
+      std::ranges::count(checks, "liveness") + std::ranges::count(checks, "convergence") > 0;
+}
+
+// The forecast reads the evidence again. That is little beside the run of a server, but would
+// delay the end of squall's own Raft, or of a program in lockstep.
+bool StackSaver::needs_forecast() const {
+  const auto is_slow = [this](const scenario::NodeKind* kind) {
+    return is_simulated_ ? scenario::is_scheduled(*kind) : kind->speaks.has_own_files;
+  };
+  return has_not_converged_ || std::ranges::all_of(scenario::kinds_of(scenario_), is_slow);
+}
+
+void StackSaver::save_if_stuck() try {
+  const auto has_threads = [this](const scenario::NodeKind* kind) {
+    return !is_simulated_ || kind->speaks.has_own_files;
+  };
+  if (cluster::Interrupts::has_come() ||
+      std::ranges::none_of(scenario::kinds_of(scenario_), has_threads))
+    return;
+  cluster_.flush();
+  if (has_failed_ || (needs_forecast() && checks::will_fail_to_progress(folder_.root))) save();
+} catch (const std::exception& error) {
+  proxy::diagnostics::info(fmt::format("the stacks were not saved: {}", error.what()));
+}
+
+void StackSaver::save() {
+  inspect::Inspector inspector(cluster_, scenario_, folder_);
+  for (raft::NodeId node{1}; node.value <= scenario_.cluster.nodes; ++node) {
+    if (inspector.is_in_process(node) || cluster::Interrupts::has_come()) continue;
+    evidence::write_file(folder_.node_stacks(node),
+                         fmt::format("At the end of the run, after {:.3f} s.\n\n{}",
+                                     std::chrono::duration<double>(ended_at_).count(),
+                                     inspect::stacks_of(inspector, node).text));
+  }
+}
+
+std::string saved_stacks_text(const evidence::RunFolder& folder) {
+  const auto has_stacks = [&folder](raft::NodeId node) {
+    std::error_code missing;
+    return std::filesystem::exists(folder.node_stacks(node), missing);
+  };
+  if (std::ranges::none_of(folder.logged_nodes(), has_stacks)) return {};
+  return report::indented("The nodes' stacks at the end of the run are in nodes/*.stacks.", 2);
+}
+
+}  // namespace commands

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/stored/own_history.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "node/protocol/requests.h"
+#include "orchestrator/checks/amounts.h"
+#include "orchestrator/checks/judge.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/history/formats/events.h"
+
+namespace commands {
+namespace {
+
+struct HistorySize final : evidence::Observer {
+  void on_operation(const evidence::Operation& event) override {
+    using Phase = evidence::Operation::Phase;
+    if (event.phase == Phase::ok) ++succeeded;
+    if (event.phase == Phase::fail) ++failed;
+    if (event.phase != Phase::invoke) return;
+    ++invoked;
+    clients.insert(event.client);
+    if (shape_of(event.op).has_key()) {
+      keys.insert(event.key);
+    } else if (const auto request = node::request_fields(event.op, event.value)) {
+      for (const node::TxnStep& step : request->txn)
+        keys.insert(step.key);
+    }
+  }
+
+  // A damaged history may have outcomes without invocations.
+  linearizability::ModelResult counts() const {
+    const std::uint64_t all = std::max(invoked, succeeded + failed);
+    return {.operations = all - failed,
+            .clients = clients.size(),
+            .keys = keys.size(),
+            .unknown_outcomes = all - failed - succeeded,
+            .left_out = failed};
+  }
+
+  std::uint64_t invoked = 0;
+  std::uint64_t succeeded = 0;
+  std::uint64_t failed = 0;
+  std::set<std::string> clients;
+  std::set<std::string> keys;
+};
+
+linearizability::Anomaly anomaly_of(const checks::CheckResult& check) {
+  linearizability::Anomaly anomaly{check.broken.front().rule, check.message, {}};
+  for (const evidence::Where line : check.lines) {
+    if (line.file == evidence::Where::kHistory) anomaly.lines.push_back(line.line);
+  }
+  return anomaly;
+}
+
+bool has_model(node::OpKind op) {
+  return shape_of(op).is_of_collection();
+}
+
+// The `value` of Jepsen's event, from the fields of a request or of a successful reply.
+squall::Result<nlohmann::json> jepsen_value(node::OpKind op, bool is_reply,
+                                            const std::string& fields) {
+  std::vector<node::TxnStep> steps;
+  if (is_reply) {
+    const auto reply = node::reply_fields(op, fields);
+    if (!reply) return squall::Error{"the reply " + reply.error()};
+    if (shape_of(op).reply == node::Returns::elements) return nlohmann::json(reply->elements);
+    steps = reply->txn;
+  } else {
+    const auto request = node::request_fields(op, fields);
+    if (!request) return squall::Error{"the request " + request.error()};
+    if (shape_of(op).has(node::sends::kElement)) return nlohmann::json(request->element);
+    steps = request->txn;
+  }
+  nlohmann::json value;
+  for (const node::TxnStep& step : steps) {
+    const nlohmann::json found = is_reply ? nlohmann::json(step.list) : nlohmann::json();
+    value.push_back(nlohmann::json::array({step.appends ? "append" : "r", step.key,
+                                           step.appends ? nlohmann::json(step.element) : found}));
+  }
+  return value;
+}
+
+// Empty for an operation on a register, whose key is added to `registers`.
+squall::Result<std::string> jepsen_line(std::string_view text, std::set<std::string>& registers) {
+  const nlohmann::json line = nlohmann::json::parse(text, nullptr, false);
+  const auto field = [&line](const char* name) {
+    const auto found = line.find(name);
+    return found != line.end() && found->is_string() ? found->get<std::string>() : "";
+  };
+  const auto op = node::op_kind_from(field("op"));
+  if (op && node::is_of_register(*op)) {
+    registers.insert(field("key"));
+    return std::string();
+  }
+  if (!op || !has_model(*op))
+    return squall::Error{"this is neither a set operation nor a transaction"};
+  const std::string phase = field("event");
+  nlohmann::json event{{"process", field("client")},
+                       {"type", phase},
+                       {"f", shape_of(op).reply == node::Returns::elements ? "read" : field("op")}};
+  if (shape_of(op).has_key()) event["key"] = field("key");
+  if (phase == "invoke" || phase == "ok") {
+    const auto value = jepsen_value(*op, phase == "ok", field("value"));
+    if (!value) return squall::Error{value.error()};
+    event["value"] = *value;
+  }
+  return event.dump();
+}
+
+}  // namespace
+
+std::optional<WorkloadRun> workload_run_at(const std::filesystem::path& path) {
+  std::error_code none;
+  const std::filesystem::path whole = std::filesystem::weakly_canonical(path, none);
+  const evidence::RunFolder beside{whole.parent_path()};
+  const evidence::RunFolder run =
+      whole == beside.history_log() ? beside : evidence::RunFolder{path};
+  if (path == "-" || !std::filesystem::exists(run.faults_log(), none)) return std::nullopt;
+  evidence::EventReader<evidence::FaultEvent> faults(run.root, evidence::Where::kFaults);
+  const evidence::FaultEvent* first = faults.next();
+  const auto* started = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr;
+  if (started == nullptr || started->workload.empty()) return std::nullopt;
+  return WorkloadRun{run.root, started->workload};
+}
+
+linearizability::ReadHistory judged_by_its_check(const WorkloadRun& run) {
+  HistorySize size;
+  checks::Judge judge(run.folder);
+  judge.also_notify(size);
+  const checks::Result result = judge.finish();
+
+  linearizability::ReadHistory read;
+  read.workload = run.workload;
+  read.judgement = size.counts();
+  read.notes.push_back(fmt::format(
+      "judged by the check {}, with the run's faults and its kind's promises", run.workload));
+  bool has_verdict = false;
+  for (const checks::CheckResult& check : result.checks) {
+    const bool is_own = check.name == run.workload;
+    if (!is_own && check.name != "linearizable" && check.name != "evidence") continue;
+    if (check.verdict == checks::Verdict::unknown) read.doubts.push_back(check.message);
+    if (check.verdict == checks::Verdict::fail)
+      read.judgement->anomalies.push_back(anomaly_of(check));
+    if (!is_own) continue;
+    has_verdict = check.verdict != checks::Verdict::not_applicable;
+    if (!check.saw.empty()) read.notes.push_back(check.saw);
+    for (const checks::Amount& amount : check.documented)
+      read.notes.push_back("as documented: " + checks::text_of(amount));
+  }
+  if (!has_verdict) read.doubts.emplace_back("no check has judged this workload");
+  return read;
+}
+
+squall::Result<std::string> rewrite_for_models(std::string& text) {
+  linearizability::EventReader reader(text);
+  linearizability::Event event;
+  std::optional<node::OpKind> op;
+  // A watch's writer or a step may come first. A long history of registers is not read twice.
+  constexpr unsigned kMaxFirstEvents = 10'000;
+  for (unsigned seen = 0; seen < kMaxFirstEvents && reader.next(event) && event.of_squall; ++seen) {
+    op = node::op_kind_from(event.function);
+    if (!op || !node::is_of_register(*op)) break;
+  }
+  if (!op || node::is_of_register(*op)) return std::string();
+  if (!has_model(*op)) {
+    return squall::Error{fmt::format(
+        "{}: locks and watches have no model, and their checks need the faults of the run; give "
+        "the run's folder, without --model or --initial",
+        event.line)};
+  }
+  std::string rewritten;
+  std::set<std::string> registers;
+  std::size_t number = 1;
+  for (std::size_t begin = 0; begin < text.size(); ++number) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    if (end > begin) {
+      const auto line = jepsen_line(std::string_view(text).substr(begin, end - begin), registers);
+      if (!line) return squall::Error{fmt::format("{}: {}", number, line.error())};
+      rewritten += *line;
+    }
+    rewritten += '\n';
+    begin = end + 1;
+  }
+  text = std::move(rewritten);
+  registers.erase("probe");
+  if (registers.empty()) return std::string();
+  return fmt::format("the operations on the register {} are not judged",
+                     evidence::in_quotes(*registers.begin()));
+}
+
+}  // namespace commands

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/stored/run_folders.h"
+
+#include <system_error>
+
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/report/result.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_run(const fs::path& folder) {
+  const evidence::RunFolder files{folder};
+  std::error_code none;
+  return fs::exists(files.faults_log(), none) || fs::exists(files.scenario(), none);
+}
+
+}  // namespace
+
+std::vector<fs::path> run_folders(const fs::path& runs) {
+  std::vector<fs::path> found;
+  std::error_code error;
+  auto entry =
+      fs::recursive_directory_iterator(runs, fs::directory_options::skip_permission_denied, error);
+  for (; !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
+    std::error_code none;
+    if (entry->is_symlink(none) || !entry->is_directory(none) || !is_run(entry->path())) continue;
+    found.push_back(entry->path());
+    entry.disable_recursion_pending();
+  }
+  return found;
+}
+
+// A folder's name begins with the time of its run.
+fs::path running_run(const fs::path& runs) {
+  fs::path newest;
+  for (const fs::path& folder : run_folders(runs)) {
+    std::error_code none;
+    if (fs::exists(evidence::RunFolder{folder}.result(), none)) continue;
+    if (newest.empty() || folder.filename() > newest.filename()) newest = folder;
+  }
+  return newest;
+}
+
+std::string runs_json(const std::filesystem::path& runs) {
+  std::string out;
+  proxy::JsonLine json(out);
+  json.begin_array("runs");
+  for (const std::filesystem::path& folder : run_folders(runs)) {
+    json.begin_object().field("run", folder.lexically_relative(runs).string());
+    evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
+    const evidence::FaultEvent* first = faults.next();
+    if (const auto* run = first ? std::get_if<evidence::RunStarted>(&first->detail) : nullptr) {
+      // A number of JavaScript cannot hold every seed.
+      json.field("scenario", run->scenario).field("seed", std::to_string(run->seed));
+      json.field("cluster", run->cluster).field("commit", run->commit);
+    }
+    if (const auto readable = evidence::format_of(folder).readable(); !readable) {
+      json.field("verdict", "error").field("check", readable.error());
+    } else if (const auto result = report::read_result(folder)) {
+      json.field("verdict", result->harness_error ? "error" : checks::name_of(result->verdict));
+      json.field("check", result->check).field("seconds", result->seconds);
+    } else {
+      json.field("verdict", "unfinished");
+    }
+    json.end_object();
+  }
+  json.end_array().end_line();
+  return out;
+}
+
+}  // namespace commands

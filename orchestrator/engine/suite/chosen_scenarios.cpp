@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/chosen_scenarios.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/kinds/installed_kind.h"
+#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/report/terminal.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/reader.h"
+#include "orchestrator/scenario/values.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Whether a word of the text begins with `start`: "lab" begins a word of "scenarios/lab/basic", but
+// not of "availability".
+bool has_word(std::string_view text, std::string_view start) {
+  const auto in_word = [](char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    return byte >= 0x80 || std::isalnum(byte) != 0;  // a letter such as 'é' has bytes above 0x80
+  };
+  for (std::size_t at = text.find(start); at != text.npos; at = text.find(start, at + 1)) {
+    if (at == 0 || !in_word(text[at - 1])) return true;
+  }
+  return false;
+}
+
+bool is_wanted(const scenario::Scenario& scenario, const std::string& path,
+               const RunOptions& options) {
+  const auto chosen = [&](const std::string& tag) {
+    return std::find(options.tags.begin(), options.tags.end(), tag) != options.tags.end();
+  };
+  if (!options.tags.empty() && std::none_of(scenario.tags.begin(), scenario.tags.end(), chosen)) {
+    return false;
+  }
+  return has_word(path, options.filter) || has_word(scenario.name, options.filter);
+}
+
+// For one of many scenarios. Empty if it runs.
+std::string why_skipped(const scenario::Scenario& scenario, const fs::path& path,
+                        const RunOptions& options) {
+  const auto names_it = [&path](const fs::path& given) {
+    std::error_code ignored;
+    return fs::equivalent(given, path, ignored) ||
+           fs::equivalent(given, path.parent_path(), ignored);
+  };
+  if (std::ranges::count(scenario.tags, "known_bug") > 0 &&
+      std::ranges::count(options.tags, "known_bug") == 0 &&
+      std::ranges::none_of(options.paths, names_it)) {
+    return "it is meant to fail on a known bug; name the file or its folder to run it";
+  }
+  // A kind that the user asks for must be there.
+  const bool has_own_server =
+      scenario::kind_of(scenario.cluster.settings).speaks.is_installed && !has_other_kind(options);
+  if (has_own_server) {
+    if (std::string why = why_not_here(scenario, options.simulate); !why.empty()) return why;
+    const std::string tool = missing_tool(scenario);
+    return tool.empty()
+               ? ""
+               : fmt::format("it needs the program {}, which is not installed, or not in PATH",
+                             tool);
+  }
+  if (!scenario::disk_needs_of(scenario).changes) return {};
+  return why_no_disk_faults(scenario::kind_of(scenario.cluster.settings), options.simulate);
+}
+
+void skip(const SkippedScenario& one, std::vector<SkippedScenario>& skipped) {
+  const auto& [path, name, reason] = one;
+  report::standard_error().print(report::printable("skipped " + path) + '\n' +
+                                 report::indented(reason, 2));
+  skipped.push_back(one);
+}
+
+}  // namespace
+
+bool has_other_kind(const RunOptions& options) {
+  return std::ranges::any_of(
+      options.overrides, [](const std::string& one) { return one.starts_with("cluster.kind="); });
+}
+
+squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
+                                                         std::vector<SkippedScenario>& skipped) {
+  std::vector<ScenarioFile> files;
+  std::string errors;
+  const std::vector<fs::path> paths = scenario::scenario_files(options.paths);
+  for (const fs::path& path : paths) {
+    scenario::ReadResult read = scenario::read_scenario(path, options.overrides);
+    if (const auto* found = std::get_if<scenario::Errors>(&read)) {
+      // --kind on many files runs those that apply.
+      if (paths.size() > 1 && scenario::is_about_kinds(*found)) {
+        const scenario::ReadResult plain = scenario::read_scenario(path);
+        if (const auto* valid = std::get_if<scenario::Scenario>(&plain)) {
+          if (is_wanted(*valid, path.string(), options))
+            skip({path.string(), valid->name, found->front().message}, skipped);
+          continue;
+        }
+      }
+      for (const scenario::Error& error : *found)
+        errors += report::printable(error.text()) + "\n";
+      continue;
+    }
+    auto& scenario = std::get<scenario::Scenario>(read);
+    const std::string name = path.string();
+    if (!is_wanted(scenario, name, options)) continue;
+    if (const std::string why = paths.size() > 1 ? why_skipped(scenario, path, options) : "";
+        !why.empty()) {
+      skip({name, scenario.name, why}, skipped);
+      continue;
+    }
+    if (options.log_network) scenario.log_network = *options.log_network;
+    if (options.time_limit) scenario.time_limit = *options.time_limit;
+    if (const auto sleep = scenario::total_sleep(scenario.steps); sleep >= scenario.time_limit) {
+      errors += report::printable(fmt::format(
+                    "{}: the steps sleep for {} in all, longer than --time-limit {}", name,
+                    scenario::duration_text(sleep), scenario::duration_text(scenario.time_limit))) +
+                "\n";
+    }
+    files.push_back({name, std::move(scenario)});
+  }
+  if (!errors.empty()) return squall::Error{std::move(errors)};
+  for (const ScenarioFile& file : files) {
+    prepare_kinds(file.scenario);
+    compare_with_kept_run(file.path, file.scenario, options.simulate, options.commit,
+                          files.size() == 1 ? Replayed::alone : Replayed::among_others);
+  }
+  return files;
+}
+
+}  // namespace commands

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/known_failures.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "node/protocol/crash_identity.h"
+#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/encodings.h"
+#include "orchestrator/scenario/suggest.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+constexpr std::string_view kPanicLine = "panic:";
+
+bool has_panic_as_detail(const checks::BrokenRule& broken) {
+  return broken.rule == checks::kCrashed.id || broken.rule == checks::kClerksFailed.id;
+}
+
+bool is_digit_at(std::string_view text, std::size_t at) {
+  return at < text.size() && std::isdigit(static_cast<unsigned char>(text[at])) != 0;
+}
+
+}  // namespace
+
+BrokenRules rules_broken_in(const checks::Result& result, std::string_view first_check) {
+  BrokenRules all;
+  for (const checks::CheckResult& check : result.checks) {
+    if (check.verdict != checks::Verdict::fail) continue;
+    all.insert(check.name == first_check ? all.begin() : all.end(), check.broken.begin(),
+               check.broken.end());
+  }
+  return all;
+}
+
+std::string signature_of(const checks::BrokenRule& broken) {
+  return broken.detail.empty() ? broken.rule : fmt::format("{}: {}", broken.rule, broken.detail);
+}
+
+void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) {
+  const checks::BrokenRule first = broken.empty() ? checks::BrokenRule{} : broken.front();
+  line.field("rule", first.rule).field("detail", first.detail).begin_array("rules");
+  for (const checks::BrokenRule& one : broken)
+    line.element(one.rule);
+  line.end_array().field("known", is_known);
+}
+
+squall::Result<void> KnownFailures::add_rule(std::string_view id) {
+  if (checks::find_rule(id) != nullptr) {
+    entries_.push_back({std::string(id), false});
+    return {};
+  }
+  std::vector<std::string_view> ids;
+  std::vector<std::string_view> of_check;
+  for (const checks::Rule* rule : checks::all_rules()) {
+    ids.push_back(rule->id);
+    if (rule->check() == id) of_check.push_back(rule->id);
+  }
+  if (!of_check.empty()) {
+    return squall::Error{
+        fmt::format("'{}' is a check; name one of its rules: {}", id, fmt::join(of_check, ", "))};
+  }
+  const std::string hint = scenario::did_you_mean(id, ids);
+  return squall::Error{fmt::format("no rule has the id '{}'{}", report::brief(id, 80),
+                                   hint.empty() ? "; 'squall explain rules' lists them" : hint)};
+}
+
+squall::Result<void> KnownFailures::add_panic(std::string_view text) {
+  // An end without words is the only detail in which a number counts.
+  const bool is_bare_end = (text.starts_with("signal ") || text.starts_with("exit code ")) &&
+                           text.find_first_not_of("0123456789", text.rfind(' ') + 1) == text.npos &&
+                           std::ranges::count(text, ' ') == (text.starts_with('s') ? 1 : 2);
+  const std::string words = is_bare_end ? std::string(text) : node::without_values(text);
+  const auto is_letter = [](unsigned char c) {
+    return c >= 0x80 || (std::isalpha(c) != 0 && c != 'N');
+  };
+  if (std::ranges::none_of(words, is_letter))
+    return squall::Error{
+        fmt::format("the text of a panic needs a word, found '{}'", report::brief(text))};
+  entries_.push_back({words, true});
+  return {};
+}
+
+squall::Result<void> KnownFailures::add_lines(std::string_view text) {
+  if (text.size() > scenario::kMaxFileBytes)
+    return squall::Error{
+        fmt::format("the file is larger than {} MiB", scenario::kMaxFileBytes >> 20)};
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);  // a byte order mark
+  std::istringstream lines{scenario::as_utf8_lines(std::string(text))};
+  int number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    ++number;
+    line.erase(line.find_last_not_of(" \t\r") + 1).erase(0, line.find_first_not_of(" \t"));
+    if (line.empty() || line.starts_with('#')) continue;
+    const bool is_panic = line.starts_with(kPanicLine);
+    if (is_panic) line.erase(0, line.find_first_not_of(" \t", kPanicLine.size()));
+    if (const auto added = is_panic ? add_panic(line) : add_rule(line); !added)
+      return squall::Error{fmt::format("line {}: {}", number, added.error())};
+  }
+  return {};
+}
+
+bool KnownFailures::Entry::matches(const checks::BrokenRule& broken) const {
+  if (!is_panic) return text == broken.rule;
+  if (!has_panic_as_detail(broken)) return false;
+  const std::string& detail = broken.detail;
+  for (auto at = detail.find(text); at != std::string::npos; at = detail.find(text, at + 1)) {
+    // raft.go:12 is not raft.go:120.
+    if (!is_digit_at(text, text.size() - 1) || !is_digit_at(detail, at + text.size())) return true;
+  }
+  return false;
+}
+
+bool KnownFailures::lists(const checks::BrokenRule& broken) const {
+  return std::ranges::any_of(entries_, [&](const Entry& entry) { return entry.matches(broken); });
+}
+
+bool KnownFailures::covers(const BrokenRules& broken) const {
+  return !broken.empty() &&
+         std::ranges::all_of(broken, [this](const auto& one) { return lists(one); });
+}
+
+std::string KnownFailures::unlisted_text(const BrokenRules& broken) const {
+  std::string text;
+  for (const checks::BrokenRule& one : broken) {
+    if (!empty() && !lists(one)) text += report::indented("not known: " + signature_of(one), 0);
+  }
+  return text;
+}
+
+std::string KnownFailures::unused_text(const BrokenRules& seen) const {
+  std::string text;
+  for (const Entry& entry : entries_) {
+    if (std::ranges::any_of(seen, [&](const auto& one) { return entry.matches(one); })) continue;
+    text += report::indented(fmt::format("No failure matched the known {} '{}'.",
+                                         entry.is_panic ? "panic" : "rule", entry.text),
+                             0);
+  }
+  return text;
+}
+
+}  // namespace commands

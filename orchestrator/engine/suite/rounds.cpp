@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/rounds.h"
+
+#include <algorithm>
+#include <functional>
+#include <limits>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/kinds/simulated_date.h"
+#include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/report/result.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/run/expected_time.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/values.h"
+#include "orchestrator/text/printable.h"
+#include "proxy/edge/descriptor.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+namespace fs = std::filesystem;
+using Colour = report::ConsoleLog::Colour;
+
+std::string command_for(const RunOptions& options, const ScenarioFile& file, std::uint64_t seed) {
+  std::string command = fmt::format("{} run {}{} --seed {}", program(),
+                                    cluster_flags(options.simulate, options.encoded),
+                                    shell_quoted_path(file.path), seed);
+  if (options.time_limit) {
+    command += fmt::format(" --time-limit {}", scenario::duration_text(*options.time_limit));
+  }
+  const auto date = options.simulate ? date_for_now(file.scenario) : std::nullopt;
+  for (const std::string& assignment : options.overrides) {
+    if (!date || !assignment.starts_with("start_date="))
+      command += " --set " + shell_quoted(assignment);
+  }
+  if (date) command += " --set start_date=" + *date;
+  return command;
+}
+
+Colour colour_for(int exit_code) {
+  return exit_code == kPass ? Colour::good : Colour::bad;
+}
+
+// The folder as a user would type it: relative to the current one, if it is inside it.
+std::string folder_text(const fs::path& folder) {
+  std::error_code ignored;
+  const fs::path relative = fs::relative(folder, ignored);
+  return relative.empty() || *relative.begin() == ".." ? folder.string() : relative.string();
+}
+
+// The last line of a failure names the check and its rule.
+void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const RunRecord& record,
+               const RunOptions& options, report::ConsoleLog& console) {
+  console.prose(fmt::format(
+      "\n{}  {}{}\n", console.coloured(colour_for(run.exit_code), word_for(run.exit_code)),
+      report::printable(scenario.name),
+      run.folder.empty() ? "" : "  " + report::printable(folder_text(run.folder))));
+  if (run.exit_code != kPass) {
+    if (!run.folder.empty() && run.error.empty()) {
+      const std::string folder = shell_quoted_path(folder_text(run.folder));
+      console.prose(fmt::format("all checks: {} check {}\n", program(), folder));
+      if (!run.page.empty()) console.prose(fmt::format("picture: {}/report.html\n", folder));
+      if (!run.reason.where.empty()) {
+        console.prose(
+            fmt::format("timeline: {} logs {} --around {}\n", program(), folder, run.reason.where));
+      }
+      if (options.simulate)
+        console.prose(fmt::format("look inside: {} debug {}\n", program(), folder));
+    }
+    console.prose(
+        run_again_text(reproduces(scenario, options.simulate), record.run_again, options.commit));
+    console.prose(record.figures.is_known
+                      ? "This failure is known, so it does not change the exit code.\n"
+                      : options.known.unlisted_text(record.broken));
+    if (!run.reason.line.empty()) console.prose(report::indented(run.reason.line, 0));
+  }
+  if (!run.error.empty()) console.warn(run.error);
+  std::string line;
+  proxy::JsonLine json(line);
+  json.field("event", "result")
+      .field("scenario", scenario.name)
+      .field("seed", scenario.seed)
+      .field("cluster", options.simulate ? "simulated" : "processes")
+      .field("exit_code", record.exit_code())
+      .field("folder", run.folder.string());
+  if (run.error.empty()) {
+    json.field("verdict", checks::name_of(run.result.verdict));
+  } else {
+    json.field("error", run.error);
+  }
+  add_rules(json, record.broken, record.figures.is_known);
+  report::add_documented(json, report::documented_in(run.result));
+  report::add_growth(json, run.result.growth);
+  json.end_line();
+  console.json(line);
+}
+
+class Rounds {
+ public:
+  Rounds(std::vector<ScenarioFile> files, const RunOptions& options, report::ConsoleStyle style)
+      : files_(std::move(files)), options_(options), style_(style) {
+    if (options.jobs == 1) return;
+    // The longest first, so that no long run is left to work alone at the end.
+    std::ranges::stable_sort(files_, std::greater(), [](const ScenarioFile& file) {
+      return run::expected_time(file.scenario);
+    });
+  }
+
+  SuiteResult run_all() const {
+    const Suite suite{std::bind_front(&Rounds::plan, this),
+                      std::bind_front(&Rounds::perform, this)};
+    if (plan(1) || options_.quiet) return run_suite(suite, options_, style_);
+    // A simulated library could end this process, even with exit code 0.
+    const bool loads_library = options_.simulate && scenario::kinds_of(files_[0].scenario) !=
+                                                        std::vector{&scenario::default_kind()};
+    const RunRecord only = loads_library ? run_in_worker(suite, style_) : perform(0, nullptr);
+    return {{only}, only.exit_code()};
+  }
+
+ private:
+  std::optional<RunRecord> plan(std::uint64_t task) const {
+    const ScenarioFile& file = files_[task % files_.size()];
+    const std::uint64_t round = task / files_.size();
+    const std::uint64_t first = options_.seed.value_or(file.scenario.seed);
+    if (round > std::numeric_limits<std::uint64_t>::max() - first) return std::nullopt;
+    if (round >= options_.repeat && !options_.until_fail) return std::nullopt;
+    return RunRecord{file.path, file.scenario.name, first + round,
+                     command_for(options_, file, first + round)};
+  }
+
+  RunRecord perform(std::uint64_t task, RunProgress* progress) const {
+    RunRecord record = *plan(task);
+    scenario::Scenario scenario = files_[task % files_.size()].scenario;
+    scenario.seed = record.seed;
+    ScenarioRunOptions how{options_.simulate, options_.encoded, options_.out,
+                           options_.keep,     record.run_again, options_.commit};
+    how.progress = progress;
+    report::ConsoleLog console(style_);
+    const auto began = proxy::monotonic_now();
+    const FinishedRun run = run_scenario(scenario, how, console);
+    const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
+    record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
+    record.broken = rules_broken_in(run.result, run.reason.check);
+    record.figures.is_known = run.exit_code == kFail && options_.known.covers(record.broken);
+    print_end(run, scenario, record, options_, console);
+    record.caveats = run.caveats;
+    record.check = run.reason.check;
+    record.documented = report::documented_text(report::documented_in(run.result));
+    for (const checks::Growth& growth : run.result.growth)
+      record.documented += growth.text + '\n';
+    const auto check =
+        std::ranges::find(run.result.checks, record.check, &checks::CheckResult::name);
+    record.message = check == run.result.checks.end() ? run.error : check->message;
+    if (!run.folder.empty()) record.folder = folder_text(run.folder);
+    return record;
+  }
+
+  std::vector<ScenarioFile> files_;
+  const RunOptions& options_;
+  report::ConsoleStyle style_;
+};
+
+void print_caveats(const std::vector<ScenarioFile>& files, const SuiteResult& result,
+                   report::ConsoleLog& console) {
+  for (const ScenarioFile& file : files) {
+    const auto noted = std::ranges::find_if(result.runs, [&file](const RunRecord& run) {
+      return run.path == file.path && !run.caveats.empty();
+    });
+    if (noted != result.runs.end())
+      console.prose(report::printable(file.scenario.name) + ":\n" + noted->caveats);
+  }
+}
+
+}  // namespace
+
+SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions& options,
+                       const report::ConsoleStyle& style, report::ConsoleLog& console) {
+  SuiteResult result = Rounds(files, options, style).run_all();
+  if (result.runs.size() > 1) print_caveats(files, result, console);
+  BrokenRules seen;
+  for (const RunRecord& run : result.runs)
+    seen.insert(seen.end(), run.broken.begin(), run.broken.end());
+  console.prose(options.known.unused_text(seen));
+  return result;
+}
+
+}  // namespace commands

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/suite.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstring>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "node/hosts/program/step_watchdog.h"
+#include "orchestrator/engine/suite/live_table.h"
+#include "orchestrator/engine/suite/workers.h"
+#include "orchestrator/evidence/describe.h"
+#include "orchestrator/report/numbers.h"
+#include "orchestrator/text/printable.h"
+
+namespace commands {
+namespace {
+
+constexpr std::chrono::milliseconds kRedrawInterval{100};
+
+// Collects everything that a worker prints on one of its streams.
+class CapturedStream {
+ public:
+  CapturedStream(int descriptor, report::Stream& stream)
+      : file_(::memfd_create("squall", MFD_CLOEXEC), "memfd_create"), stream_(stream) {
+    ::dup2(file_.get(), descriptor);
+    begin_ = end();  // the stream may have kept text of the parent
+  }
+  std::string text() {
+    std::string bytes(static_cast<std::size_t>(end() - begin_), '\0');
+    const ssize_t size = ::pread(file_.get(), bytes.data(), bytes.size(), begin_);
+    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
+    return bytes;
+  }
+
+ private:
+  off_t end() {
+    stream_.flush();
+    return ::lseek(file_.get(), 0, SEEK_CUR);
+  }
+
+  proxy::Descriptor file_;
+  report::Stream& stream_;
+  off_t begin_ = 0;
+};
+
+// The result of a worker. On the pipe, the figures and the number of broken rules come first, then
+// each text after its size.
+struct WorkerReport {
+  RunRecord run;
+  std::string out{};
+  std::string errors{};
+
+  auto texts() {
+    std::vector<std::string*> all{&run.check,   &run.message, &run.folder, &run.documented,
+                                  &run.caveats, &out,         &errors};
+    for (checks::BrokenRule& broken : run.broken)
+      all.insert(all.end(), {&broken.rule, &broken.detail});
+    return all;
+  }
+
+  std::string encode() {
+    std::string bytes;
+    const auto put = [&bytes](const auto& value) {
+      bytes.append(reinterpret_cast<const char*>(&value), sizeof value);
+    };
+    put(run.figures);
+    put(run.broken.size());
+    for (const std::string* text : texts()) {
+      put(text->size());
+      bytes += *text;
+    }
+    return bytes;
+  }
+
+  // Returns false if the bytes end too early.
+  bool decode(std::string_view bytes) {
+    const auto get = [&bytes](void* place, std::size_t size) {
+      if (bytes.size() < size) return false;
+      std::memcpy(place, bytes.data(), size);
+      bytes.remove_prefix(size);
+      return true;
+    };
+    std::size_t rules = 0;
+    if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
+    run.broken.resize(rules);
+    return std::ranges::all_of(texts(), [&](std::string* text) {
+      std::size_t size = 0;
+      return get(&size, sizeof size) && get(text->assign(size, '\0').data(), size);
+    });
+  }
+};
+
+// `signal` has interrupted squall, or is 0.
+WorkerReport report_of(const Workers::Done& done, const Suite& suite, int signal,
+                       report::ConsoleLog& console) {
+  if (WorkerReport worker{*suite.plan(done.task)}; worker.decode(done.output)) return worker;
+  RunRecord run = *suite.plan(done.task);
+  run.message = "the run ended without a result: " + done.end.text();
+  if (signal != 0) run.figures.exit_code = kSignalled + signal;
+  if (signal == 0) console.warn(fmt::format("{}: {}", run.run_again, run.message));
+  return {run};
+}
+
+class RunningSuite {
+ public:
+  RunningSuite(const Suite& suite, const RunOptions& options, const report::ConsoleStyle& style)
+      : suite_(suite),
+        options_(options),
+        console_(style),
+        is_live_(style.redraw && !options.quiet),
+        table_(options.jobs),
+        workers_([this](std::uint64_t task) { return work(task); }) {}
+
+  SuiteResult run_all() {
+    if (!options_.quiet) print(Colour::faint, report::numbers_legend());
+    for (start_runs(); workers_.busy() > 0; start_runs()) {
+      if (is_live_) table_.draw(fmt::format("{}, {} running", score(), workers_.busy()));
+      if (const auto done = workers_.wait_for(kRedrawInterval)) on_done(*done);
+    }
+    if (workers_.signal() != 0) result_.exit_code = kSignalled + workers_.signal();
+    print_summary();
+    return std::move(result_);
+  }
+
+ private:
+  using Colour = report::ConsoleLog::Colour;
+
+  void start_runs() {
+    if (workers_.signal() != 0 || result_.exit_code >= kSignalled) return;
+    if (has_stopped_time_ || (options_.until_fail && result_.exit_code != kPass)) return;
+    while (workers_.busy() < options_.jobs) {
+      const std::optional<RunRecord> next = suite_.plan(started_);
+      if (!next) return;
+      table_.add(started_, next->scenario);
+      workers_.start(started_++);
+    }
+  }
+
+  // Runs in the worker.
+  std::string work(std::uint64_t task) {
+    CapturedStream out(STDOUT_FILENO, report::standard_output());
+    CapturedStream errors(STDERR_FILENO, report::standard_error());
+    return WorkerReport{suite_.perform(task, &table_.progress_of(task)), out.text(), errors.text()}
+        .encode();
+  }
+
+  void on_done(const Workers::Done& done) {
+    table_.remove(done.task);
+    table_.erase();
+    WorkerReport worker = report_of(done, suite_, workers_.signal(), console_);
+    RunRecord& run = worker.run;
+    if (!run.passed() || !options_.quiet) {
+      const bool repeats = options_.repeat > 1 || options_.until_fail;
+      print(run.exit_code() == kPass ? Colour::plain : Colour::bad, lab_line(run, repeats));
+    }
+    console_.json(worker.out);
+    if (!options_.json) report::standard_error().print(worker.errors);
+    // A failure explains more than an earlier run without a decision.
+    const int code = run.exit_code();
+    if (code != kPass && code < kSignalled && !has_failure_ &&
+        (account_.empty() || code == kFail)) {
+      account_ = options_.json ? worker.errors : worker.out;
+      has_failure_ = code == kFail;
+    }
+    if (code == kHarnessError && node::stops_virtual_time(run.message)) has_stopped_time_ = true;
+    passed_ += run.passed() ? 1U : 0U;
+    result_.exit_code = worse(result_.exit_code, code);
+    result_.runs.push_back(std::move(run));
+  }
+
+  void print_summary() {
+    std::ranges::sort(result_.runs, {},
+                      [](const RunRecord& run) { return std::tie(run.path, run.seed); });
+    if (!account_.empty()) console_.prose("\n" + account_);
+    const std::string statistics = options_.quiet ? "" : statistics_table(result_.runs);
+    if (!statistics.empty()) console_.prose("\n" + statistics);
+    if (!options_.quiet || result_.exit_code != kPass) console_.prose("\n");
+    print(result_.exit_code == kPass ? Colour::good : Colour::bad, score());
+    console_.prose(failures_table(result_.runs));
+    if (has_stopped_time_ && !options_.until_fail && suite_.plan(started_))
+      console_.warn("The other runs were left out, because the program stops virtual time.");
+    console_.json(summary_json(result_.runs));
+  }
+
+  std::string score() const {
+    const std::uint64_t known = known_among(result_.runs);
+    return fmt::format("{} of {} passed{}", passed_, result_.runs.size(),
+                       known == 0 ? "" : ", " + evidence::count(known, "known failure"));
+  }
+  void print(Colour colour, std::string_view line) {
+    console_.prose(console_.coloured(colour, line) + "\n");
+  }
+
+  const Suite& suite_;
+  const RunOptions& options_;
+  report::ConsoleLog console_;
+  bool is_live_;
+  LiveTable table_;
+  Workers workers_;
+  std::uint64_t started_ = 0;
+  std::uint64_t passed_ = 0;
+  SuiteResult result_;
+  std::string account_;       // of the first run that failed, else of the first that did not pass
+  bool has_failure_ = false;  // account_ is that of a failure
+  bool has_stopped_time_ = false;  // in some run, a program has
+};
+
+}  // namespace
+
+RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style) {
+  Workers workers([&suite](std::uint64_t task) {
+    WorkerReport worker{suite.perform(task, nullptr)};
+    report::standard_output().flush();
+    report::standard_error().flush();
+    return worker.encode();
+  });
+  workers.start(0);
+  const Workers::Done done = workers.wait();
+  report::ConsoleLog console(style);
+  return report_of(done, suite, workers.signal(), console).run;
+}
+
+SuiteResult run_suite(const Suite& suite, const RunOptions& options,
+                      const report::ConsoleStyle& style) {
+  return RunningSuite(suite, options, style).run_all();
+}
+
+}  // namespace commands

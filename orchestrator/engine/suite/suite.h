@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Many runs of `squall run`, each in a worker process with a folder and sockets of its own.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/suite/suite_report.h"
+
+namespace commands {
+
+struct RunOptions {
+  std::vector<std::string> paths;  // files, or folders with .yaml files at any depth
+  std::string filter;              // run only scenarios with a word in path or name that begins so
+  std::vector<std::string> tags;   // run only scenarios with one of these tags; empty: all
+  bool simulate = false;
+  bool encoded = false;                          // simulated nodes serialize their messages
+  std::optional<std::uint64_t> seed;             // replaces the scenarios' own
+  unsigned repeat = 1;                           // rounds; each uses the next seed
+  bool until_fail = false;                       // repeat until a run does not pass
+  std::optional<scenario::Duration> time_limit;  // replaces the scenarios' own
+  std::optional<scenario::Scenario::LogNetwork> log_network;  // replaces the scenarios' own
+  unsigned jobs = 1;                                          // runs at the same time
+  bool quiet = false;                                         // print nothing about runs that pass
+  std::filesystem::path junit;  // the file for a JUnit report; empty: none
+  bool annotate = false;        // print annotations for GitHub Actions
+  std::filesystem::path out = "runs";
+  Keep keep = Keep::always;
+  std::string commit = "unknown";  // the commit that squall was built from
+  bool no_color = false;
+  bool json = false;
+  std::vector<std::string> overrides{};  // of --set
+  KnownFailures known{};
+};
+
+// The runs are numbered from 0.
+struct Suite {
+  // Path, scenario, seed and command of a run; nullopt after the last one.
+  std::function<std::optional<RunRecord>(std::uint64_t task)> plan;
+  // Performs a run and prints its report.
+  std::function<RunRecord(std::uint64_t task, RunProgress* progress)> perform;
+};
+
+struct SuiteResult {
+  RunRecords runs;
+  int exit_code = kPass;
+};
+
+// Prints a line for each run as it ends, then the report of the first failure and the summary.
+SuiteResult run_suite(const Suite& suite, const RunOptions& options,
+                      const report::ConsoleStyle& style);
+
+// Performs the first run in a process of its own, which prints as usual. If that process dies, the
+// run is a harness error.
+RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style);
+
+}  // namespace commands

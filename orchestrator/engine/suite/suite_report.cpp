@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/suite/suite_report.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <filesystem>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "orchestrator/report/wrap.h"
+#include "proxy/wire/json.h"
+
+namespace commands {
+namespace {
+
+constexpr std::string_view kProgressColumns = "{}  {:<9} {:>6} {:>5} {:>9} {:>6} {:>7}";
+constexpr std::size_t kProgressName = 30;
+
+std::string name_cell(std::string_view text, std::size_t width) {
+  return report::padded(report::shortened(report::printable(text), width), width);
+}
+
+// Welford's method.
+class Spread {
+ public:
+  void add(double value) {
+    const double distance = value - mean_;
+    mean_ += distance / ++count_;
+    squares_ += distance * (value - mean_);
+  }
+  double mean() const { return mean_; }
+  double deviation() const { return count_ < 2 ? 0 : std::sqrt(squares_ / (count_ - 1)); }
+
+ private:
+  double count_ = 0;
+  double mean_ = 0;
+  double squares_ = 0;
+};
+
+struct Repetitions {
+  std::string scenario;
+  std::size_t runs = 0;
+  std::vector<std::uint64_t> failed_seeds;
+  Spread seconds, messages, bytes, commits;
+
+  std::size_t passed() const { return runs - failed_seeds.size(); }
+};
+
+std::map<std::string, Repetitions> by_path(const RunRecords& runs) {
+  std::map<std::string, Repetitions> all;
+  for (const RunRecord& run : runs) {
+    Repetitions& same = all[run.path];
+    same.scenario = run.scenario;
+    ++same.runs;
+    if (!run.passed()) {
+      same.failed_seeds.push_back(run.seed);
+      continue;
+    }
+    const checks::Numbers& numbers = run.figures.numbers;
+    same.seconds.add(numbers.seconds);
+    same.messages.add(static_cast<double>(numbers.messages));
+    same.bytes.add(static_cast<double>(numbers.bytes));
+    same.commits.add(static_cast<double>(numbers.committed));
+  }
+  return all;
+}
+
+using Escapes = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+std::string with_escapes(std::string_view raw, Escapes escapes) {
+  std::string text = report::printable_lines(raw);
+  for (const auto& [plain, escape] : escapes) {
+    for (auto at = text.find(plain); at != text.npos; at = text.find(plain, at + escape.size()))
+      text.replace(at, plain.size(), escape);
+  }
+  return text;
+}
+
+// XML has no way to write U+FFFE and U+FFFF.
+std::string xml_text(std::string_view text) {
+  return with_escapes(text, {{"&", "&amp;"},
+                             {"<", "&lt;"},
+                             {">", "&gt;"},
+                             {"\"", "&quot;"},
+                             {"\xEF\xBF\xBE", "?"},
+                             {"\xEF\xBF\xBF", "?"}});
+}
+
+std::string details_of(const RunRecord& run) {
+  std::string rules;
+  for (const checks::BrokenRule& broken : run.broken)
+    rules += "\nrule: " + signature_of(broken);
+  return fmt::format("{}{}\n{}{}", run.message, rules, run.run_again,
+                     run.folder.empty() ? "" : "\nevidence: " + run.folder);
+}
+
+std::string_view junit_element(const RunRecord& run) {
+  if (run.passed()) return "";
+  if (run.exit_code() == kFail) return "failure";
+  return run.figures.exit_code == kHarnessError ? "error" : "skipped";
+}
+
+const char* word_of_run(const RunRecord& run) {
+  return run.figures.is_known ? "KNOWN" : word_for(run.figures.exit_code);
+}
+
+std::string headline_of(const RunRecord& run) {
+  return word_of_run(run) + (run.check.empty() ? "" : " " + run.check);
+}
+
+// Jenkins reads a dotted name as package and class: "lab/rejoin.yaml" becomes "lab.rejoin".
+std::string junit_class(const std::string& path) {
+  std::string name;
+  std::filesystem::path file = std::filesystem::path(path).lexically_normal().relative_path();
+  file.replace_extension();
+  for (const std::filesystem::path& part : file) {
+    if (part == "..") continue;
+    std::string word = part.string();
+    std::ranges::replace(word, '.', '_');
+    name += (name.empty() ? "" : ".") + word;
+  }
+  return name;
+}
+
+struct JunitCase {
+  std::string path;
+  std::string name;
+  double seconds;
+  std::string_view element;  // empty after a pass
+  std::string message;
+  std::string details;
+  std::string output{};
+};
+
+JunitCase junit_case(const RunRecord& run) {
+  const std::string_view element = junit_element(run);
+  // Of a skipped case, Jenkins shows only the message.
+  const bool adds_reason = element == "skipped" && !run.message.empty();
+  return {run.path,
+          run.name.empty() ? fmt::format("{}, seed {}", run.scenario, run.seed) : run.name,
+          run.figures.wall_seconds,
+          element,
+          headline_of(run) + (adds_reason ? ": " + run.message : ""),
+          details_of(run),
+          run.documented};
+}
+
+std::string xml_of(const JunitCase& one) {
+  const std::string head = fmt::format(
+      R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
+      xml_text(junit_class(one.path)), xml_text(one.path), xml_text(one.name), one.seconds);
+  std::string body;
+  if (!one.element.empty()) {
+    body += fmt::format("      <{0} message=\"{1}\">{2}</{0}>\n", one.element,
+                        xml_text(one.message), xml_text(one.details));
+  }
+  if (!one.output.empty())
+    body += fmt::format("      <system-out>{}</system-out>\n", xml_text(one.output));
+  return body.empty() ? head + "/>\n" : fmt::format("{}>\n{}    </testcase>\n", head, body);
+}
+
+// The exit codes 0 to 3 index these words; the last one is for all signals.
+const char* by_exit_code(int exit_code, const std::array<const char*, 5>& words) {
+  return words[std::min(static_cast<std::size_t>(exit_code), words.size() - 1)];
+}
+
+}  // namespace
+
+const char* word_for(int exit_code) {
+  return by_exit_code(exit_code, {"PASS", "FAIL", "UNKNOWN", "HARNESS ERROR", "INTERRUPTED"});
+}
+
+std::string lab_line(const RunRecord& run, bool with_seed) {
+  const checks::Numbers& n = run.figures.numbers;
+  const std::string head = fmt::format(
+      "{:>7} -- {:5.1f} {:2} {:7} {:9} {:6}  ",
+      run.figures.is_known ? "Known"
+                           : by_exit_code(run.figures.exit_code,
+                                          {"Passed", "FAILED", "Unknown", "Error", "Stopped"}),
+      n.seconds, n.peers, n.messages, n.bytes, n.committed);
+  const std::string seed = with_seed ? fmt::format(", seed {}", run.seed) : "";
+  const std::size_t used = std::min(head.size() + seed.size(), report::kPageWidth - 6);
+  std::string text =
+      head + report::shortened(report::printable(run.scenario), report::kPageWidth - used) + seed;
+  constexpr std::size_t kIndent = 11;
+  for (const std::string& line :
+       report::wrapped_lines(run.documented, report::kPageWidth - kIndent)) {
+    if (!line.empty()) text += '\n' + std::string(kIndent, ' ') + line;
+  }
+  return text;
+}
+
+std::string statistics_table(const RunRecords& runs) {
+  const std::map<std::string, Repetitions> all = by_path(runs);
+  if (all.size() == runs.size()) return {};
+  constexpr std::string_view kColumns = "{} {:>9} {:>13} {:>16} {:>13}\n";
+  constexpr std::size_t kName = 25;
+  std::string text = fmt::format(kColumns, name_cell("mean ± deviation", kName), "passed",
+                                 "seconds", "messages", "commits");
+  for (const auto& entry : all) {
+    const Repetitions& same = entry.second;
+    const auto cell = [&same](const Spread& spread, int digits) -> std::string {
+      if (same.passed() == 0) return "-";
+      return fmt::format("{0:.{2}f} ± {1:.{2}f}", spread.mean(), spread.deviation(), digits);
+    };
+    text += fmt::format(kColumns, name_cell(same.scenario, kName),
+                        fmt::format("{}/{}", same.passed(), same.runs), cell(same.seconds, 1),
+                        cell(same.messages, 0), cell(same.commits, 0));
+  }
+  return text;
+}
+
+std::string failures_table(const RunRecords& runs) {
+  std::size_t seed = 4;
+  std::size_t verdict = 7;
+  for (const RunRecord& run : runs) {
+    if (run.passed()) continue;
+    seed = std::max(seed, fmt::formatted_size("{}", run.seed));
+    verdict = std::max(verdict, std::string_view(word_for(run.figures.exit_code)).size());
+  }
+  const auto row = [&](const auto& first, const char* word, std::string_view check,
+                       std::string_view name) {
+    const std::string line = fmt::format("  {:>{}}  {:<{}}  {:<27}  {}", first, seed, word, verdict,
+                                         check, report::printable(name));
+    return report::shortened(line, report::kPageWidth) + "\n";
+  };
+  std::string text;
+  for (const RunRecord& run : runs) {
+    if (!run.passed()) text += row(run.seed, word_of_run(run), run.check, run.scenario);
+  }
+  return text.empty() ? "" : row("seed", "verdict", "check", "scenario") + text;
+}
+
+std::uint64_t known_among(const RunRecords& runs) {
+  const auto is_known = [](const RunRecord& run) { return run.figures.is_known; };
+  return static_cast<std::uint64_t>(std::ranges::count_if(runs, is_known));
+}
+
+std::string summary_json(const RunRecords& runs) {
+  std::string text;
+  proxy::JsonLine json(text);
+  json.field("event", "summary").field("runs", runs.size());
+  json.field("passed", std::ranges::count_if(runs, &RunRecord::passed));
+  json.field("known", known_among(runs)).begin_array("scenarios");
+  const auto add = [&json](std::string_view name, const Spread& spread) {
+    json.begin_object(name)
+        .field("mean", spread.mean())
+        .field("deviation", spread.deviation())
+        .end_object();
+  };
+  for (const auto& [path, same] : by_path(runs)) {
+    json.begin_object().field("path", path).field("runs", same.runs).begin_array("failed_seeds");
+    for (const std::uint64_t seed : same.failed_seeds)
+      json.element(seed);
+    json.end_array();
+    if (same.passed() > 0) {
+      add("seconds", same.seconds);
+      add("messages", same.messages);
+      add("bytes", same.bytes);
+      add("commits", same.commits);
+    }
+    json.end_object();
+  }
+  json.end_array().end_line();
+  return text;
+}
+
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
+  std::vector<JunitCase> all;
+  for (const RunRecord& run : runs)
+    all.push_back(junit_case(run));
+  for (const SkippedScenario& one : skipped)
+    all.push_back({one.path, one.scenario, 0, "skipped", one.reason, one.reason});
+  std::string cases;
+  double seconds = 0;
+  for (const JunitCase& one : all) {
+    seconds += one.seconds;
+    cases += xml_of(one);
+  }
+  const auto with = [&all](std::string_view element) {
+    return std::ranges::count(all, element, &JunitCase::element);
+  };
+  return fmt::format(R"(<?xml version="1.0" encoding="UTF-8"?>
+<testsuites>
+  <testsuite name="squall" tests="{}" failures="{}" errors="{}" skipped="{}" time="{:.3f}">
+{}  </testsuite>
+</testsuites>
+)",
+                     all.size(), with("failure"), with("error"), with("skipped"), seconds, cases);
+}
+
+std::string github_annotation(const RunRecord& run) {
+  if (run.passed() || run.figures.exit_code >= kSignalled) return {};
+  const auto data = [](std::string_view text) {
+    return with_escapes(text, {{"%", "%25"}, {"\n", "%0A"}});
+  };
+  const auto property = [&](std::string_view text) {
+    return with_escapes(data(text), {{":", "%3A"}, {",", "%2C"}});
+  };
+  return fmt::format(
+      "::{} file={},line={},title={}::{}\n",
+      run.figures.exit_code == kUnknown || run.figures.is_known ? "warning" : "error",
+      property(run.path), std::max(run.figures.line, 1), property(headline_of(run)),
+      data(details_of(run)));
+}
+
+std::string progress_heading() {
+  return fmt::format(kProgressColumns, name_cell("scenario", kProgressName), "phase", "leader",
+                     "term", "committed", "faults", "time");
+}
+
+std::string progress_row(std::string_view scenario, const RunProgress& progress) {
+  constexpr std::array<const char*, 4> kPhases = {"starting", "step", "finishing", "judging"};
+  const RunProgress::Phase now = progress.phase;
+  std::string phase = kPhases[static_cast<std::size_t>(now)];
+  if (now == RunProgress::Phase::steps) phase += fmt::format(" {}", progress.step.load());
+  const auto reported = [](std::uint64_t number) {
+    return number == 0 ? "-" : std::to_string(number);
+  };
+  const raft::NodeId leader{progress.leader.load()};
+  return fmt::format(kProgressColumns, name_cell(scenario, kProgressName), phase,
+                     leader == raft::NodeId{} ? "-" : node::node_name(leader),
+                     reported(progress.term), reported(progress.committed), progress.faults.load(),
+                     fmt::format("{:.1f}s", progress.seconds.load()));
+}
+
+}  // namespace commands

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// The texts about many runs: for people, for JUnit readers and for GitHub Actions. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/suite/known_failures.h"
+
+namespace commands {
+
+// A finished run, without its evidence.
+struct RunRecord {
+  std::string path;  // of the scenario's file
+  std::string scenario;
+  std::uint64_t seed = 0;
+  std::string run_again{};
+  struct Figures {
+    int exit_code = kHarnessError;
+    int line = 0;  // of the step whose expectation was not met; 0: none
+    double wall_seconds = 0;
+    checks::Numbers numbers{};
+    bool is_known = false;  // it failed, and the user has listed all that it broke
+  } figures{};
+  std::string check{};       // that decided the verdict; empty after a pass or a harness error
+  std::string message{};     // of that check, or the harness error
+  std::string folder{};      // empty if it was deleted
+  std::string documented{};  // a line for each amount of documented behaviour, and of growth
+  std::string name{};        // of its test case; empty: the scenario and the seed
+  BrokenRules broken{};
+  std::string caveats{};  // the kinds' notes on the faults before its failure
+
+  bool passed() const { return figures.exit_code == kPass; }
+  // What the run adds to the exit code of the command.
+  int exit_code() const { return figures.is_known ? kPass : figures.exit_code; }
+};
+using RunRecords = std::vector<RunRecord>;
+
+// A scenario that was not run, because it needs something that the kind lacks.
+struct SkippedScenario {
+  std::string path;
+  std::string scenario;
+  std::string reason;
+};
+
+// "PASS", "FAIL", "UNKNOWN", "HARNESS ERROR" or "INTERRUPTED".
+const char* word_for(int exit_code);
+
+// "Passed --  12.4  5   10234   1893321    812  figure 8", as the MIT labs end a test.
+// The amounts of documented behaviour follow in lines of their own.
+std::string lab_line(const RunRecord& run, bool with_seed);
+// Mean and sample standard deviation over the passed runs of each scenario. Empty if no scenario
+// ran twice.
+std::string statistics_table(const RunRecords& runs);
+// A row for each run that did not pass, with its seed and the check that decided it.
+std::string failures_table(const RunRecords& runs);
+std::uint64_t known_among(const RunRecords& runs);
+// The contents of both tables as one line of JSON.
+std::string summary_json(const RunRecords& runs);
+// A test case for each run. `fail` is a failure, a harness error an error, and a run without a
+// decision or with a known failure is skipped, as is each of `skipped`.
+std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped = {});
+// The workflow command that marks the scenario's file in a pull request. Empty after a pass.
+std::string github_annotation(const RunRecord& run);
+
+// The live table: its heading, and the row of a run in progress.
+std::string progress_heading();
+std::string progress_row(std::string_view scenario, const RunProgress& progress);
+
+}  // namespace commands
