@@ -18,7 +18,7 @@
 #include "orchestrator/commands/manual.h"
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/unknown_flag.h"
-#include "orchestrator/engine/kinds/kind_build.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/help_formatter.h"

@@ -5,7 +5,7 @@
 
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/session.h"
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/inspect/gdb.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/evidence/format.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/search/campaign/failure.h"

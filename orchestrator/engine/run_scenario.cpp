@@ -12,35 +12,26 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/network_namespace.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
-#include "orchestrator/engine/explain/empty_state.h"
-#include "orchestrator/engine/explain/faults_before.h"
+#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/engine/explain/report_pages.h"
-#include "orchestrator/engine/explain/service_failure_report.h"
-#include "orchestrator/engine/explain/stuck_nodes.h"
-#include "orchestrator/engine/kinds/run_provenance.h"
-#include "orchestrator/engine/kinds/simulated_date.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/monitor/cpu_pin.h"
 #include "orchestrator/engine/monitor/full_disk.h"
 #include "orchestrator/engine/monitor/resource_recorder.h"
 #include "orchestrator/engine/monitor/watcher.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/packed_state.h"
-#include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/account.h"
-#include "orchestrator/report/failing_rpcs.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_size.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/workloads/workload.h"
 #include "proxy/wire/json.h"
 
 namespace commands {
@@ -62,9 +53,9 @@ std::unique_ptr<cluster::Cluster> make_cluster(const scenario::Scenario& scenari
       scenario, folder, cluster::ProcessCluster::beside_this_program(), options.player != nullptr);
 }
 
-run::Origin origin_of(const scenario::Scenario& scenario, const ScenarioRunOptions& options) {
+run::Origin origin_of(const ResolvedScenario& resolved, const ScenarioRunOptions& options) {
   return {options.simulate ? "simulated" : "processes", options.run_again, options.commit,
-          system_of(scenario)};
+          resolved.system};
 }
 
 std::chrono::microseconds wall_now() {
@@ -106,27 +97,26 @@ std::string check_room(const scenario::Scenario& scenario, const fs::path& out) 
 
 // Plays the scenario and stops the cluster. Returns the signal that interrupted the run, or 0.
 // A run without a folder has its logs in memory.
-int play(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
+int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
          report::ConsoleLog& console, FinishedRun& run) {
+  const scenario::Scenario& scaled = resolved.scaled;
   const evidence::RunFolder folder{run.folder};
   const auto memory =
-      run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scenario.cluster.nodes) : nullptr;
-  if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(scenario));
-  if (const auto provenance = provenance_of(scenario, options.simulate))
-    evidence::write_file(folder.provenance(), evidence::encode_provenance(*provenance));
-  const scenario::Scenario scaled = scenario::in_real_time(scenario);
+      run.folder.empty() ? std::make_unique<evidence::MemoryLogs>(scaled.cluster.nodes) : nullptr;
+  if (!memory) evidence::write_file(folder.scenario(), scenario::write_scenario(resolved.written));
+  if (resolved.provenance)
+    evidence::write_file(folder.provenance(), evidence::encode_provenance(*resolved.provenance));
   std::optional<CpuPin> taking_turns;
-  if (options.simulate && !reproduces(scaled, true)) taking_turns.emplace();
+  if (options.simulate && !resolved.is_reproducible) taking_turns.emplace();
   const auto cluster = make_cluster(scaled, folder, memory.get(), options);
   Watcher watcher(run.folder, memory.get(), options, console);
   StackSaver stacks(*cluster, scaled, folder, options.simulate);
   if (!memory && options.keep != Keep::never) watcher.save_stacks_with(stacks);
   // Under the scheduler, this process takes a steady share of the processor time.
-  const bool has_lockstep = taking_turns && !scenario::has_scheduled_kind(scaled);
+  const bool has_lockstep = taking_turns && !resolved.has_scheduled_kind;
   if (options.simulate) watcher.limit_cpu_time(scaled.time_limit, has_lockstep);
-  if (options.simulate && scenario::has_scheduled_kind(scaled))
-    watcher.limit_real_time(scaled.time_limit);
-  run::Runner runner(scaled, *cluster, run.folder, origin_of(scenario, options), watcher,
+  if (options.simulate && resolved.has_scheduled_kind) watcher.limit_real_time(scaled.time_limit);
+  run::Runner runner(scaled, *cluster, run.folder, origin_of(resolved, options), watcher,
                      memory.get());
   engine::ResourceRecorder resources(*cluster, scaled, folder);
   runner.measure_with(resources);
@@ -169,27 +159,6 @@ void pack_kept_folder(FinishedRun& run, cluster::Interrupts& interrupts) {
   });
 }
 
-void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun& run) {
-  if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
-  const auto& all = run.result.checks;
-  const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
-  if (first == all.end()) return;
-  const workloads::Descriptor* workload = workloads::named(first->name);
-  std::vector<evidence::Where> lines = first->lines;
-  if (workload != nullptr && workload->cites_final_reads && !lines.empty()) lines.resize(1);
-  const BegunFaults begun = faults_before(run.folder, lines);
-  run.faults.emplace(begun.names.begin(), begun.names.end());
-  for (const std::string& caveat :
-       scenario::caveats_for(scenario, std::bind_front(&BegunFaults::has, begun)))
-    run.caveats += report::indented(caveat, 2);
-}
-
-std::string failing_rpcs_text(const fs::path& folder) {
-  report::FailingRpcs rpcs;
-  evidence::RunReader(folder).read(rpcs);
-  return rpcs.text();
-}
-
 // The run has its verdict, so a failure here is only a warning.
 void draw_failure(FinishedRun& run, report::ConsoleLog& console) {
   try {
@@ -200,15 +169,15 @@ void draw_failure(FinishedRun& run, report::ConsoleLog& console) {
 }
 
 // A result.json that holds an error instead of checks.
-std::string error_json(const std::string& error, const scenario::Scenario& scenario,
+std::string error_json(const std::string& error, const ResolvedScenario& resolved,
                        const ScenarioRunOptions& options) {
-  const run::Origin origin = origin_of(scenario, options);
+  const run::Origin origin = origin_of(resolved, options);
   std::string line;
   proxy::JsonLine(line)
       .field("verdict", checks::name_of(checks::Verdict::unknown))
       .field("error", error)
-      .field("scenario", scenario.name)
-      .field("seed", scenario.seed)
+      .field("scenario", resolved.written.name)
+      .field("seed", resolved.written.seed)
       .field("cluster", origin.cluster)
       .field("run_again", origin.run_again)
       .field("commit", origin.commit)
@@ -217,95 +186,72 @@ std::string error_json(const std::string& error, const scenario::Scenario& scena
 }
 
 // OUT/latest stays where it is: `squall logs` shows the last run that has a verdict.
-void write_harness_error(const FinishedRun& run, const scenario::Scenario& scenario,
+void write_harness_error(const FinishedRun& run, const ResolvedScenario& resolved,
                          const ScenarioRunOptions& options) {
   if (run.folder.empty()) return;
   try {
     evidence::write_file(evidence::RunFolder{run.folder}.result(),
-                         error_json(run.error, scenario, options));
+                         error_json(run.error, resolved, options));
   } catch (const evidence::HarnessError&) {
     // The caller reports the first error. This one is a consequence, for example of a full disk.
   }
 }
 
 // Runs the scenario and writes result.json. A signal may end the process anywhere in here.
-void run_and_judge(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
+void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
                    report::ConsoleLog& console, FinishedRun& run) {
   const cluster::WrittenAtOnce interrupted(
       evidence::RunFolder{run.folder}.result(),
-      error_json("squall was interrupted before it had judged the run", scenario, options));
-  const int signal = play(scenario, options, console, run);
-  const bool has_real_files = !options.simulate || scenario::has_scheduled_kind(scenario);
+      error_json("squall was interrupted before it had judged the run", resolved, options));
+  const int signal = play(resolved, options, console, run);
+  const bool has_real_files = !options.simulate || resolved.has_scheduled_kind;
   if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass) {
     const bool is_supervised =
-        options.simulate || options.player || scenario::disk_needs_of(scenario).changes;
-    throw_if_disk_was_full({run.folder}, scenario.cluster.nodes, is_supervised);
+        options.simulate || options.player || scenario::disk_needs_of(resolved.written).changes;
+    throw_if_disk_was_full({run.folder}, resolved.written.cluster.nodes, is_supervised);
   }
   report::write_result(run.folder, run.result);
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
 }
 
-std::string why_not_scheduled(const scenario::Scenario& scenario) {
-  const auto is_scheduled = [](const scenario::NodeKind* kind) {
-    return scenario::is_scheduled(*kind);
-  };
-  if (!std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled))
-    return "the simulator cannot mix unmodified programs with kinds that take their time from "
-           "squall";
-  const std::string& why = cluster::why_no_own_clock();
-  return why.empty() ? why : why + ". So it cannot run in virtual time here: leave out --simulate";
-}
-
 enum class Logs : std::uint8_t { in_files, in_memory };
 
-FinishedRun run_once(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
-                     Logs logs, report::ConsoleLog& console) {
+FinishedRun run_once(const ResolvedScenario& resolved, const ScenarioRunOptions& options, Logs logs,
+                     report::ConsoleLog& console) {
+  const scenario::Scenario& scenario = resolved.written;
   FinishedRun run;
   try {
-    if (const std::string why = why_not_here(scenario, options.simulate); !why.empty())
-      throw evidence::HarnessError(why);
-    prepare_kinds(scenario);
+    if (!resolved.why_not_here.empty()) throw evidence::HarnessError(resolved.why_not_here);
     std::string size;
     if (logs == Logs::in_files) {
       size = check_room(scenario, options.out);
       run.folder = evidence::make_run_folder(options.out, scenario.name, scenario.seed, wall_now());
     }
-    console.begin(scenario::in_real_time(scenario), setting_text(scenario, options.simulate));
+    console.begin(resolved.scaled, setting_text(resolved.system, options.simulate));
     if (!size.empty()) console.prose(size);
     if (const auto ignored = scenario::ignored_settings(scenario); !ignored.empty()) {
       console.prose(fmt::format("The kind ignores {}.\n", fmt::join(ignored, ", ")));
     }
     if (logs == Logs::in_files) {
-      run_and_judge(scenario, options, console, run);
+      run_and_judge(resolved, options, console, run);
     } else {
-      const int signal = play(scenario, options, console, run);
+      const int signal = play(resolved, options, console, run);
       run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);
     }
   } catch (const std::exception& error) {
     run.exit_code = kHarnessError;
     run.error = error.what();
-    write_harness_error(run, scenario, options);
+    write_harness_error(run, resolved, options);
   }
   return run;
 }
 
-// The last lines of a server that never got ready may not have its complaint.
-std::string repeated_error_of_servers(const fs::path& folder) try {
-  std::string text;
-  if (folder.empty()) return text;
-  for (const std::string& quote : report::server_errors(folder))
-    text += ". " + quote;
-  return text;
-} catch (const std::exception&) {  // the harness error may have left no readable evidence
-  return {};
-}
-
 // The account of a run quotes its files. A failure stands even if the second run differs.
-FinishedRun repeated_with_files(FinishedRun first, const scenario::Scenario& scenario,
+FinishedRun repeated_with_files(FinishedRun first, const ResolvedScenario& resolved,
                                 ScenarioRunOptions options) {
   options.observer = nullptr;  // it has seen the first run
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  FinishedRun second = run_once(scenario, options, Logs::in_files, silent);
+  FinishedRun second = run_once(resolved, options, Logs::in_files, silent);
   if (first.exit_code != kFail || second.exit_code == kFail) return second;
   std::error_code ignored;
   fs::remove_all(second.folder, ignored);
@@ -324,36 +270,6 @@ bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptio
   return options.simulate && options.keep != Keep::always && !options.needs_files &&
          options.player == nullptr &&
          scenario::kinds_of(scenario) == std::vector{&scenario::default_kind()};
-}
-
-std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
-  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    std::string why = scenario::why_unavailable(*kind, simulate);
-    if (why.empty() && kind->speaks.has_own_network) why = node::why_no_namespaces();
-    if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
-    if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
-      why = why_no_disk_faults(*kind, true);
-    if (!why.empty()) return why;
-  }
-  return {};
-}
-
-std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
-  if (!simulate) return cluster::why_no_supervisor();
-  return kind.program.lockstep
-             ? "the files of a program in lockstep meet disk faults only on processes"
-             : "";
-}
-
-bool reproduces(const scenario::Scenario& scenario, bool simulate) {
-  const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.has_own_files; };
-  return simulate && std::ranges::none_of(scenario::kinds_of(scenario), is_program);
-}
-
-std::string setting_text(const scenario::Scenario& scenario, bool simulate) {
-  const std::string system = system_of(scenario);
-  return fmt::format("{}{}{}", simulate ? "simulated" : "on processes", system.empty() ? "" : ", ",
-                     system);
 }
 
 std::string caveats_text(const scenario::Scenario& scenario) {
@@ -378,30 +294,22 @@ void update_latest(const fs::path& out, const fs::path& folder, report::ConsoleL
 
 FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOptions& options,
                          report::ConsoleLog& console) {
-  if (const auto date = options.simulate ? date_for_now(scenario) : std::nullopt) {
-    scenario::Scenario dated = scenario;
-    dated.start_date = *date;
-    return run_scenario(dated, options, console);
-  }
-  const auto hint_on_date = [&](const FinishedRun& finished) {
-    return options.simulate ? certificate_hint(scenario, finished.folder) : std::string();
-  };
   cluster::Interrupts interrupts;
+  const ResolvedScenario resolved = resolve_kinds(scenario, options.simulate);
   const Logs logs = begins_in_memory(scenario, options) && can_hold_runs(options.out)
                         ? Logs::in_memory
                         : Logs::in_files;
   const auto began = std::chrono::steady_clock::now();
-  FinishedRun run = run_once(scenario, options, logs, console);
+  FinishedRun run = run_once(resolved, options, logs, console);
   const bool has_problem = run.exit_code != kPass && run.exit_code < kSignalled;
   if (logs == Logs::in_memory && has_problem && options.needs_account) {
     constexpr std::chrono::seconds kNoticed{2};
     if (std::chrono::steady_clock::now() - began > kNoticed)
       console.warn("The run did not pass. squall repeats it, to write its files.");
-    run = repeated_with_files(std::move(run), scenario, options);
+    run = repeated_with_files(std::move(run), resolved, options);
   }
   if (!run.error.empty()) {
-    run.error += repeated_error_of_servers(run.folder);
-    if (const std::string hint = hint_on_date(run); !hint.empty()) run.error += ". " + hint;
+    explain_error(resolved.written, options.simulate, run);
     pack_kept_folder(run, interrupts);
     return run;
   }
@@ -409,30 +317,8 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
     draw_failure(run, console);
   // The signal may have come after the cluster had stopped.
   if (const auto signal = interrupts.read()) run.exit_code = kSignalled + *signal;
-  run.reason = report::reason_for(run.result, run.folder);  // before the folder is deleted
-  find_faults_before_failure(scenario, run);
+  explain_verdict(resolved.written, options.simulate, run);  // before the folder is deleted
   console.result(run.result, run.folder);
-  if (run.exit_code == kFail) {
-    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);
-    if (kind.speaks.is_program())
-      run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
-    if (kind.speaks.has_own_files && kind.program.has_disk)
-      run.stuck += empty_state_text(run.folder);
-    for (const checks::CheckResult& check : run.result.checks) {
-      const auto caveat = kind.caveats.find(check.name);
-      if (check.verdict != checks::Verdict::fail || caveat == kind.caveats.end()) continue;
-      run.stuck += report::indented(
-          fmt::format("Note on {} and {}: {}", kind.name, check.name, caveat->second), 2);
-    }
-  }
-  if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
-    run.stuck += saved_stacks_text({run.folder});
-    for (const std::string& quote : report::server_errors(run.folder))
-      run.stuck += report::indented(quote, 2);
-    if (const std::string hint = hint_on_date(run); !hint.empty())
-      run.stuck += report::indented(hint, 2);
-  }
   console.prose(run.stuck + run.caveats);
   keep_or_delete(run, options, console);
   pack_kept_folder(run, interrupts);

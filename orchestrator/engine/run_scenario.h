@@ -10,6 +10,7 @@
 
 #include "orchestrator/checks/judge.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/run/runner.h"
@@ -80,16 +81,6 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
 // Whether the run hands its events to the checks in memory. That is several times faster, and
 // possible if its folder is not wanted after a pass. Any other result runs again with files.
 bool begins_in_memory(const scenario::Scenario& scenario, const ScenarioRunOptions& options);
-
-// Why the kinds of the scenario cannot run on this machine, or in the simulator; empty if they can.
-std::string why_not_here(const scenario::Scenario& scenario, bool simulate);
-// Whether a seed is sure to give the same run again. A program or server may not keep to that.
-bool reproduces(const scenario::Scenario& scenario, bool simulate);
-// Why disk faults cannot reach this kind on this machine, or in the simulator; empty if they can.
-std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate);
-
-// For a heading: "simulated, etcd 3.4.23".
-std::string setting_text(const scenario::Scenario& scenario, bool simulate);
 
 // The documented behaviour of the kinds that may explain a failure of this scenario, as lines.
 std::string caveats_text(const scenario::Scenario& scenario);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/empty_state.h"
-
+// Explains the failure of a kind that keeps nothing in its state folder, but does not say so.
 #include <algorithm>
 #include <system_error>
 
 #include "node/protocol/way_in.h"
+#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/look_up.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/faults_before.h"
-
 #include <algorithm>
 #include <optional>
 #include <set>
 
 #include "node/protocol/process_faults.h"
+#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/look_up.h"
 
 namespace commands {

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/explain/service_failure_report.h"
-
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -12,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "node/protocol/crash_cause.h"
+#include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"

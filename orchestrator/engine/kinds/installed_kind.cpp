@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/installed_kind.h"
-
+// What a kind's file stands for on this machine: its programs, and their version. The answers are
+// cached until a file changes, and forked workers keep the cache of their parent.
 #include <algorithm>
 #include <cctype>
 #include <chrono>
@@ -12,6 +12,8 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+
+#include "orchestrator/engine/kinds/resolve.h"
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 

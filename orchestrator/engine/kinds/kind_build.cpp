@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// Runs the command that builds a kind (scenario/program_kinds.h).
 // A build starts compilers, and the kernel would end only squall's own child when squall is killed.
 // So the build runs under a keeper process, which inherits all orphans of the build and ends them.
-#include "orchestrator/engine/kinds/kind_build.h"
-
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -18,6 +17,7 @@
 
 #include "node/process/descendants.h"
 #include "node/process/spawn.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "proxy/edge/descriptor.h"
 
 namespace commands {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/run_provenance.h"
-
+// Finds out what a run depends on besides its scenario, and tells the user what may surprise them.
 #include <algorithm>
 #include <set>
 #include <vector>
@@ -10,8 +9,8 @@
 #include <sys/utsname.h>
 
 #include "node/hosts/binary/server_machine.h"
-#include "orchestrator/engine/kinds/installed_kind.h"
 #include "orchestrator/engine/kinds/moved_run.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/look_up.h"

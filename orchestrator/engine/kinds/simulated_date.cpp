@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/simulated_date.h"
-
+// The date of a simulation, where it depends on the real world: `start_date: now`, and servers
+// whose certificates are not valid in the default year.
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/start_date.h"
 

@@ -6,8 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/kinds/installed_kind.h"
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/kinds/simulated_date.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/search/campaign/soak_text.h"

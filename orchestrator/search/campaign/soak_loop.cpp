@@ -9,7 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "orchestrator/cluster/interrupts.h"
-#include "orchestrator/engine/kinds/simulated_date.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
@@ -100,7 +100,7 @@ class Soak {
     campaign_.planned = options_.seeds.value_or(0);
     outcome_.title =
         fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
-                    setting_text(scenario_of({options_.seed}), options_.simulate));
+                    setting_text(system_of(scenario_of({options_.seed})), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
     console_.prose(long_run_text(grammar_, options_.limits));
     if (const int exit_code = fit_to_time_scale()) {

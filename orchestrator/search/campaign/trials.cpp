@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"

@@ -11,7 +11,7 @@
 #include "node/hosts/binary/placeholders.h"
 #include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/cluster/node_kind.h"
-#include "orchestrator/engine/kinds/run_provenance.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/run_folder.h"

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/engine/explain/explanation.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/explain/stuck_nodes.h"
+#include "orchestrator/engine/monitor/stack_saver.h"
+#include "orchestrator/evidence/reader.h"
+#include "orchestrator/report/failing_rpcs.h"
+#include "orchestrator/report/server_errors.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/workloads/workload.h"
+
+namespace commands {
+namespace {
+
+void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun& run) {
+  if (run.result.verdict != checks::Verdict::fail || run.folder.empty()) return;
+  const auto& all = run.result.checks;
+  const auto first = std::ranges::find(all, run.reason.check, &checks::CheckResult::name);
+  if (first == all.end()) return;
+  const workloads::Descriptor* workload = workloads::named(first->name);
+  std::vector<evidence::Where> lines = first->lines;
+  if (workload != nullptr && workload->cites_final_reads && !lines.empty()) lines.resize(1);
+  const BegunFaults begun = faults_before(run.folder, lines);
+  run.faults.emplace(begun.names.begin(), begun.names.end());
+  for (const std::string& caveat :
+       scenario::caveats_for(scenario, std::bind_front(&BegunFaults::has, begun)))
+    run.caveats += report::indented(caveat, 2);
+}
+
+std::string failing_rpcs_text(const std::filesystem::path& folder) {
+  report::FailingRpcs rpcs;
+  evidence::RunReader(folder).read(rpcs);
+  return rpcs.text();
+}
+
+// The last lines of a server that never got ready may not have its complaint.
+std::string repeated_error_of_servers(const std::filesystem::path& folder) try {
+  std::string text;
+  if (folder.empty()) return text;
+  for (const std::string& quote : report::server_errors(folder))
+    text += ". " + quote;
+  return text;
+} catch (const std::exception&) {  // the harness error may have left no readable evidence
+  return {};
+}
+
+}  // namespace
+
+void explain_error(const scenario::Scenario& scenario, bool simulate, FinishedRun& run) {
+  run.error += repeated_error_of_servers(run.folder);
+  const std::string hint = simulate ? certificate_hint(scenario, run.folder) : "";
+  if (!hint.empty()) run.error += ". " + hint;
+}
+
+void explain_verdict(const scenario::Scenario& scenario, bool simulate, FinishedRun& run) {
+  run.reason = report::reason_for(run.result, run.folder);
+  find_faults_before_failure(scenario, run);
+  if (run.exit_code == kFail) {
+    const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
+    if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);
+    if (kind.speaks.is_program())
+      run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
+    if (kind.speaks.has_own_files && kind.program.has_disk)
+      run.stuck += empty_state_text(run.folder);
+    for (const checks::CheckResult& check : run.result.checks) {
+      const auto caveat = kind.caveats.find(check.name);
+      if (check.verdict != checks::Verdict::fail || caveat == kind.caveats.end()) continue;
+      run.stuck += report::indented(
+          fmt::format("Note on {} and {}: {}", kind.name, check.name, caveat->second), 2);
+    }
+  }
+  if ((run.exit_code == kFail || run.exit_code == kUnknown) && !run.folder.empty()) {
+    run.stuck += saved_stacks_text({run.folder});
+    for (const std::string& quote : report::server_errors(run.folder))
+      run.stuck += report::indented(quote, 2);
+    if (const std::string hint = simulate ? certificate_hint(scenario, run.folder) : "";
+        !hint.empty())
+      run.stuck += report::indented(hint, 2);
+  }
+}
+
+}  // namespace commands
