@@ -171,11 +171,11 @@ int parse_and_run(int argc, char** argv) {
   app.require_subcommand(1);
   if (argc < 2) {
     std::fputs(app.help().c_str(), stderr);
-    return commands::kUsage;
+    return engine::kUsage;
   }
-  if (argc == 2 && print_manual(app, argv[1])) return commands::kPass;
-  if (is_unknown_command(app, argv[1])) return commands::kUsage;
-  if (executes_kinds({argv + 1, argv + argc})) scenario::build_kinds_with(commands::run_kind_build);
+  if (argc == 2 && print_manual(app, argv[1])) return engine::kPass;
+  if (is_unknown_command(app, argv[1])) return engine::kUsage;
+  if (executes_kinds({argv + 1, argv + argc})) scenario::build_kinds_with(engine::run_kind_build);
   try {
     refuse_missing_values(app, {argv + 1, argv + argc});
     app.parse(argc, argv);
@@ -186,7 +186,7 @@ int parse_and_run(int argc, char** argv) {
     text << unknown_flags(app);
     if (text.str().empty()) app.exit(error, text, text);
     fmt::print(stderr, "{}", report::printable_lines(text.str()));
-    return commands::kUsage;
+    return engine::kUsage;
   }
   return chosen();
 }
@@ -201,11 +201,11 @@ int main(int argc, char** argv) {
   std::set_new_handler([] { throw command_line::OutOfMemory(); });
   if (report::is_on_github_actions()) report::guard_workflow();
   proxy::diagnostics::begin("squall");
-  if (argc > 0) commands::set_program(argv[0]);
+  if (argc > 0) engine::set_program(argv[0]);
   try {
-    return commands::with_output_written(command_line::parse_and_run(argc, argv));
+    return engine::with_output_written(command_line::parse_and_run(argc, argv));
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall: {}\n", report::printable(error.what()));
-    return commands::kHarnessError;
+    return engine::kHarnessError;
   }
 }

@@ -184,7 +184,7 @@ void ProcessCluster::send(NodeId id, const node::ToNode& message) {
     if (pause_or_end) return pause(node, change->id, pause_or_end->stopped);
     // The host keeps the true time, and its programs have that of the supervisor.
     if (const auto* clock = std::get_if<node::SetClock>(&change->fault); clock && node.tree) {
-      if (!node.has_own_clock) throw evidence::HarnessError(why_no_own_clock());
+      if (!node.has_own_clock) throw evidence::HarnessError(supervisor::why_no_own_clock());
       node.disk->set_clock(*clock);
       return confirm(node, change->id);
     }
@@ -502,16 +502,18 @@ void ProcessCluster::reject(std::string_view peer, std::string_view detail, std:
 
 void ProcessCluster::supervise(bool steps_may_follow) {
   scenario::DiskNeeds needs = scenario::disk_needs_of(scenario_);
-  if (steps_may_follow && why_no_supervisor().empty()) needs = {true, true};
+  if (steps_may_follow && supervisor::why_no_supervisor().empty()) needs = {true, true};
   for (Node& node : nodes_) {
     node.has_own_clock = scenario::has_scheduled_kind(scenario_) &&
                          (scenario::may_get_wrong_clock(scenario_, node.id) ||
-                          (steps_may_follow && why_no_own_clock().empty()));
-    if (node.has_own_clock && !why_no_own_clock().empty())
-      throw evidence::HarnessError("a clock fault cannot reach this kind: " + why_no_own_clock());
+                          (steps_may_follow && supervisor::why_no_own_clock().empty()));
+    if (node.has_own_clock && !supervisor::why_no_own_clock().empty())
+      throw evidence::HarnessError("a clock fault cannot reach this kind: " +
+                                   supervisor::why_no_own_clock());
   }
   if (!needs.changes && std::ranges::none_of(nodes_, &Node::has_own_clock)) return;
-  if (!why_no_supervisor().empty()) throw evidence::HarnessError(why_no_supervisor());
+  if (!supervisor::why_no_supervisor().empty())
+    throw evidence::HarnessError(supervisor::why_no_supervisor());
   // Each supervisor holds a descriptor for every file with unsynced changes.
   if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
     files.rlim_cur =
@@ -523,20 +525,20 @@ void ProcessCluster::supervise(bool steps_may_follow) {
     const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, node.id));
     std::filesystem::path folder = folder_.node_state(node.id);
     if (kind.speaks.has_own_files) folder /= node::kWorkFolder;
-    node.disk =
-        std::make_unique<Supervisor>(SupervisorSettings{.folder = folder,
-                                                        .seed = disk_seed(scenario_, node.id),
-                                                        .reports_calls = needs.reports,
-                                                        .sees_reads = needs.reads,
-                                                        .serves_disk = needs.changes,
-                                                        .serves_clock = node.has_own_clock,
-                                                        .host = binaries_ / "squall-node"});
+    node.disk = std::make_unique<supervisor::Supervisor>(
+        supervisor::SupervisorSettings{.folder = folder,
+                                       .seed = disk_seed(scenario_, node.id),
+                                       .reports_calls = needs.reports,
+                                       .sees_reads = needs.reads,
+                                       .serves_disk = needs.changes,
+                                       .serves_clock = node.has_own_clock,
+                                       .host = binaries_ / "squall-node"});
   }
 }
 
 void ProcessCluster::order_disk(NodeId id, const node::DiskOrder& order) {
   Node& node = node_at(id);
-  if (!node.disk) throw evidence::HarnessError(why_no_supervisor());
+  if (!node.disk) throw evidence::HarnessError(supervisor::why_no_supervisor());
   node.disk->order(order);
 }
 

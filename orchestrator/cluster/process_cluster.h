@@ -66,13 +66,13 @@ class ProcessCluster final : public Cluster {
  private:
   struct Node {
     NodeId id;
-    std::uint32_t incarnation = 0;        // of the last start
-    std::uint32_t connected = 0;          // the incarnation that sent the last Ready
-    std::unique_ptr<Supervisor> disk;     // if the scenario has faults of disks or clocks
-    std::optional<ChildProcess> process;  // until its exit is handled
-    std::optional<ProcessTree> tree;      // below the process, if it hosts a server or program
-    Time stop_timeout{};                  // of the kind of the last start
-    std::optional<Time> kill_tree_at;     // while the tree has time to stop
+    std::uint32_t incarnation = 0;                 // of the last start
+    std::uint32_t connected = 0;                   // the incarnation that sent the last Ready
+    std::unique_ptr<supervisor::Supervisor> disk;  // if the scenario has faults of disks or clocks
+    std::optional<ChildProcess> process;           // until its exit is handled
+    std::optional<ProcessTree> tree;   // below the process, if it hosts a server or program
+    Time stop_timeout{};               // of the kind of the last start
+    std::optional<Time> kill_tree_at;  // while the tree has time to stop
     Time stop_asked_at{};
     std::optional<Time> killed_after;  // the time in which the tree did not stop
     bool has_own_clock = false;        // by its supervisor

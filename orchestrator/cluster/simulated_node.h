@@ -57,8 +57,9 @@ struct SimulatedNode {
   raft::NodeId id;
   std::optional<BufferedLog> log;  // unless the run has its logs in memory
   SimulatedDisk disk;
-  raft::Duration wall_origin;                    // the wall time at virtual time 0
-  std::unique_ptr<SerialSupervisor> supervisor;  // of a server or program; it has the real disk
+  raft::Duration wall_origin;  // the wall time at virtual time 0
+  std::unique_ptr<supervisor::SerialSupervisor>
+      supervisor;  // of a server or program; it has the real disk
   std::uint32_t incarnation = 0;
   bool up = false;                     // from SimulatedCluster::start() until the process ends
   std::unique_ptr<node::Node> server;  // from the end of the boot

@@ -24,7 +24,7 @@ checks::Result judge_again(const std::filesystem::path& folder, checks::Depth de
     if (result.verdict == checks::Verdict::pass) result.verdict = checks::Verdict::unknown;
   };
   add("result", report::contradiction_in_result(folder, result));
-  add("scenario", contradiction_in_scenario(folder));
+  add("scenario", engine::contradiction_in_scenario(folder));
   return result;
 }
 
@@ -34,15 +34,15 @@ int check(const CheckOptions& options) {
   try {
     if (std::error_code none; !std::filesystem::is_directory(folder, none)) {
       fmt::print(stderr, "squall check: no such run: {}\n", report::printable(folder.string()));
-      return kUsage;
+      return engine::kUsage;
     }
     folder = std::filesystem::canonical(folder);  // runs/latest will soon be another run
     result = judge_again(folder, options.deep ? checks::Depth::files : checks::Depth::evidence);
   } catch (const std::exception& error) {
     fmt::print(stderr, "squall check: {}\n", report::printable(error.what()));
-    return kUsage;
+    return engine::kUsage;
   }
-  Page page(options.no_color);
+  engine::Page page(options.no_color);
   if (options.json) {
     page.print(report::result_json(result));
   } else {
@@ -56,7 +56,7 @@ int check(const CheckOptions& options) {
                              report::printable(result.commit)));
     }
   }
-  return exit_code_of(result.verdict);
+  return engine::exit_code_of(result.verdict);
 }
 
 }  // namespace commands

@@ -22,20 +22,20 @@ int exit_code_for(const std::vector<report::HistoryRow>& rows) {
   };
   const bool unread = std::any_of(rows.begin(), rows.end(),
                                   [](const report::HistoryRow& row) { return !row.error.empty(); });
-  if (any(checks::Verdict::fail)) return kFail;
-  if (unread) return kUsage;
-  return any(checks::Verdict::unknown) ? kUnknown : kPass;
+  if (any(checks::Verdict::fail)) return engine::kFail;
+  if (unread) return engine::kUsage;
+  return any(checks::Verdict::unknown) ? engine::kUnknown : engine::kPass;
 }
 
 }  // namespace
 
 int check_history(const CheckHistoryOptions& options) {
-  Page page(options.no_color);
+  engine::Page page(options.no_color);
   const bool table = options.files.size() > 1 && !options.json;
-  const HistoryCheck how{options.read, options.check, options.json, page.colour()};
+  const engine::HistoryCheck how{options.read, options.check, options.json, page.colour()};
   std::vector<report::HistoryRow> rows;
   for (const std::filesystem::path& path : options.files) {
-    CheckedHistory checked = check_history_at(path, how);
+    engine::CheckedHistory checked = engine::check_history_at(path, how);
     if (!checked.row.error.empty() && !table) {
       fmt::print(stderr, "squall check-history: {}\n", report::printable(checked.row.error));
     }

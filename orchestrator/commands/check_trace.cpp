@@ -15,30 +15,30 @@
 namespace commands {
 
 int check_trace(const std::string& mapping, const CheckOptions& options) {
-  TraceMapping fields;
-  const scenario::Errors errors = read_mapping(mapping, fields);
+  traces::TraceMapping fields;
+  const scenario::Errors errors = traces::read_mapping(mapping, fields);
   for (const scenario::Error& error : errors)
     fmt::print(stderr, "{}\n", report::printable(error.text()));
-  if (!errors.empty()) return kUsage;
+  if (!errors.empty()) return engine::kUsage;
   const std::string name = report::printable(std::string(options.run));
   std::ifstream file(options.run);
   if (!file || std::filesystem::is_directory(options.run)) {
     fmt::print(stderr, "squall check: cannot read the trace {}\n", name);
-    return kUsage;
+    return engine::kUsage;
   }
   checks::Result result;
   try {
-    result = judge_trace(file, fields);
+    result = traces::judge_trace(file, fields);
   } catch (const std::bad_alloc&) {
     fmt::print(stderr, "squall check: the nodes and terms of {} do not fit into memory\n", name);
-    return kUsage;
+    return engine::kUsage;
   }
-  Page page(options.no_color);
+  engine::Page page(options.no_color);
   page.print(options.json
                  ? report::result_json(result)
                  : fmt::format("{}\n{}: {}\n", report::full_account(result, {}, page.colour()),
                                checks::name_of(result.verdict), name));
-  return exit_code_of(result.verdict);
+  return engine::exit_code_of(result.verdict);
 }
 
 }  // namespace commands

@@ -14,7 +14,7 @@ namespace commands {
 namespace {
 
 squall::Result<search::Rate> rate_before_the_fix(const ConfirmOptions& options) {
-  const auto rate = search::find_rate(text_of_file(options.file).value_or(""));
+  const auto rate = search::find_rate(engine::text_of_file(options.file).value_or(""));
   if (options.failed.empty()) {
     // A simulated scenario fails at least with its own seed.
     if (rate && !rate->simulated && rate->failed == 0)
@@ -56,20 +56,20 @@ int confirm(ConfirmOptions options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
   if (const auto replaced = replace_binary(options); !replaced) {
     console.warn("squall confirm: " + replaced.error());
-    return kUsage;
+    return engine::kUsage;
   }
-  const auto scenario = read_or_explain(options.file, console, options.overrides);
-  if (!scenario) return kUsage;
+  const auto scenario = search::read_or_explain(options.file, console, options.overrides);
+  if (!scenario) return engine::kUsage;
   const auto rate = rate_before_the_fix(options);
   if (!rate) {
     console.warn("squall confirm: " + rate.error());
-    return kUsage;
+    return engine::kUsage;
   }
   options.simulate = rate->simulated;
   // Another binary is meant to give another run.
   if (options.binary.empty())
-    compare_with_kept_run(options.file, *scenario, options.simulate, options.commit);
-  return run_until_confirmed(options, options.file, *scenario, *rate, console);
+    engine::compare_with_kept_run(options.file, *scenario, options.simulate, options.commit);
+  return search::run_until_confirmed(options, options.file, *scenario, *rate, console);
 }
 
 }  // namespace commands

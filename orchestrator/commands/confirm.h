@@ -7,7 +7,7 @@
 
 namespace commands {
 
-struct ConfirmOptions : SearchOptions {
+struct ConfirmOptions : search::SearchOptions {
   std::filesystem::path file;
   // How often it failed before the fix: "3/20". If empty, the comment that `squall shrink` wrote
   // into the file says so. That comment also says whether the runs were simulated.

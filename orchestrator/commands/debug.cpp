@@ -16,37 +16,40 @@ namespace commands {
 namespace {
 
 // These are found before the replay, which may be long.
-std::optional<OutputProblem> problem_with_tools(const debug::Request& request) {
+std::optional<engine::OutputProblem> problem_with_tools(const debugging::Request& request) {
   const auto missing = [](const char* option, const char* tool, const char* package) {
-    return OutputProblem{kHarnessError,
-                         fmt::format("{} needs {}, which is not on PATH. Debian's package is {}",
-                                     option, tool, package)};
+    return engine::OutputProblem{
+        engine::kHarnessError,
+        fmt::format("{} needs {}, which is not on PATH. Debian's package is {}", option, tool,
+                    package)};
   };
   if ((request.gdb || !request.core.empty()) && inspect::find_tool("gdb").empty())
     return missing(request.gdb ? "--gdb" : "--core", "gdb", "gdb");
   if (request.dlv && inspect::find_tool("dlv").empty()) return missing("--dlv", "dlv", "delve");
   std::error_code none;
   if (std::filesystem::exists(std::filesystem::symlink_status(request.core, none)))
-    return OutputProblem{kUsage, fmt::format("--core: {} exists", request.core.string())};
-  std::optional<OutputProblem> problem = output_problem(request.core);
+    return engine::OutputProblem{engine::kUsage,
+                                 fmt::format("--core: {} exists", request.core.string())};
+  std::optional<engine::OutputProblem> problem = engine::output_problem(request.core);
   if (problem) problem->text.insert(0, "--core: ");
   return problem;
 }
 
-std::optional<OutputProblem> problem_with_kind(const debug::Plan& plan) {
-  if (const std::string why = why_not_here(plan.scenario, true); !why.empty())
-    return OutputProblem{kHarnessError, why};
+std::optional<engine::OutputProblem> problem_with_kind(const debugging::Plan& plan) {
+  if (const std::string why = engine::why_not_here(plan.scenario, true); !why.empty())
+    return engine::OutputProblem{engine::kHarnessError, why};
   const scenario::NodeKind& kind =
       scenario::kind_of(scenario::settings_of(plan.scenario.cluster, plan.stop.node));
   if (kind.speaks.has_own_files || !plan.request.dlv) return std::nullopt;
-  return OutputProblem{
-      kUsage, fmt::format("the kind {} runs in squall's own process; use --gdb", kind.name)};
+  return engine::OutputProblem{
+      engine::kUsage,
+      fmt::format("the kind {} runs in squall's own process; use --gdb", kind.name)};
 }
 
 }  // namespace
 
-int debug_run(const debug::Request& request, const std::string& commit) {
-  const auto refuse = [](const OutputProblem& problem) {
+int debug_run(const debugging::Request& request, const std::string& commit) {
+  const auto refuse = [](const engine::OutputProblem& problem) {
     fmt::print(stderr, "squall debug: {}\n", report::printable(problem.text));
     return problem.exit_code;
   };
@@ -55,23 +58,23 @@ int debug_run(const debug::Request& request, const std::string& commit) {
   const std::filesystem::path folder = std::filesystem::is_symlink(request.run, missing)
                                            ? std::filesystem::proximate(request.run, missing)
                                            : request.run;
-  const auto recording = debug::read_recording(missing ? request.run : folder);
-  if (!recording) return refuse({kUsage, recording.error()});
+  const auto recording = debugging::read_recording(missing ? request.run : folder);
+  if (!recording) return refuse({engine::kUsage, recording.error()});
   if (const auto problem = problem_with_tools(request)) return refuse(*problem);
-  const auto stop = debug::choose_stop(request, *recording);
-  if (!stop) return refuse({kUsage, stop.error()});
+  const auto stop = debugging::choose_stop(request, *recording);
+  if (!stop) return refuse({engine::kUsage, stop.error()});
   report::ConsoleLog console(report::console_style(false, /*json=*/true));  // prose is on stderr
   const std::filesystem::path file = evidence::RunFolder{recording->folder}.scenario();
-  const auto scenario = read_or_explain(file, console, request.overrides);
-  if (!scenario) return kUsage;
-  const debug::Plan plan{request, *recording, *stop, *scenario};
+  const auto scenario = search::read_or_explain(file, console, request.overrides);
+  if (!scenario) return engine::kUsage;
+  const debugging::Plan plan{request, *recording, *stop, *scenario};
   if (plan.scenario.cluster.nodes != recording->started.nodes)
-    return refuse({kUsage, file.string() + " has another number of nodes than the run"});
+    return refuse({engine::kUsage, file.string() + " has another number of nodes than the run"});
   if (const auto problem = problem_with_kind(plan)) return refuse(*problem);
-  prepare_kinds(plan.scenario);
-  compare_with_kept_run(file, plan.scenario, true, commit);
-  return debug::guard(
-      [&plan](const std::filesystem::path& scratch) { debug::replay_and_stop(plan, scratch); });
+  engine::prepare_kinds(plan.scenario);
+  engine::compare_with_kept_run(file, plan.scenario, true, commit);
+  return debugging::guard(
+      [&plan](const std::filesystem::path& scratch) { debugging::replay_and_stop(plan, scratch); });
 }
 
 }  // namespace commands

@@ -9,6 +9,6 @@
 namespace commands {
 
 // Returns the exit code. `commit` is the one that squall was built from.
-int debug_run(const debug::Request& request, const std::string& commit);
+int debug_run(const debugging::Request& request, const std::string& commit);
 
 }  // namespace commands

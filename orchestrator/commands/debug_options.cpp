@@ -10,7 +10,7 @@
 namespace command_line {
 
 void add_debug(CLI::App& app, Command& chosen, const std::vector<std::string>& after_dashes) {
-  auto o = std::make_shared<debug::Request>();
+  auto o = std::make_shared<debugging::Request>();
   o->words = after_dashes;
   CLI::App* command = add_command(app, "debug", "replay a simulated run, stop it, and look inside");
   command->add_option("RUN", o->run, "the run's folder")->capture_default_str();

@@ -257,12 +257,12 @@ int explain(const ExplainOptions& options, std::ostream& out, std::ostream& erro
                                             : everything_about(options.word, reference);
   if (text.ends_with("\n\n")) text.pop_back();
   out << text;
-  if (!text.empty()) return kPass;
+  if (!text.empty()) return engine::kPass;
   const std::vector<std::string> known = known_words(reference);
   errors << fmt::format("squall has no word '{}'{}\n'squall explain' lists the words.\n",
                         report::printable(options.word),
                         scenario::did_you_mean(options.word, {known.begin(), known.end()}));
-  return kUsage;
+  return engine::kUsage;
 }
 
 }  // namespace commands

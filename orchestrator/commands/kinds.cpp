@@ -60,8 +60,8 @@ std::string kind_text(const scenario::NodeKind& kind) {
 int kinds(std::vector<std::string> sources, bool verify) {
   const bool all = sources.empty();
   if (all) sources = scenario::shipped_kinds();
-  Page page(true);
-  int exit_code = kPass;
+  engine::Page page(true);
+  int exit_code = engine::kPass;
   for (const std::string& source : sources) {
     const auto found = scenario::find_kind(source);
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
@@ -69,13 +69,13 @@ int kinds(std::vector<std::string> sources, bool verify) {
       for (const scenario::Error& error : std::get<scenario::Errors>(found))
         fmt::print(stderr, "{}\n",
                    report::printable(error.file.empty() ? error.message : error.text()));
-      exit_code = kUsage;
+      exit_code = engine::kUsage;
     } else if (!verify) {
       page.print((source == sources.front() ? "" : "\n") + kind_text(*kind));
     } else if (!all ||
                (!scenario::is_scheduled(*kind) && scenario::why_unavailable(*kind, true).empty())) {
-      exit_code = std::max(exit_code, verify_kind(*kind, page));
-      if (exit_code > kSignalled) break;
+      exit_code = std::max(exit_code, engine::verify_kind(*kind, page));
+      if (exit_code > engine::kSignalled) break;
     }
   }
   return exit_code;

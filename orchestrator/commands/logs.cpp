@@ -32,23 +32,23 @@ constexpr int kLookEvery = 100;  // ms
 
 int usage_error(const std::string& text) {
   fmt::print(stderr, "squall logs: {}\n", report::printable(text));
-  return kUsage;
+  return engine::kUsage;
 }
 
 int report_damage(const report::Merge& merge) {
   for (const std::string& damage : merge.damage())
     fmt::print(stderr, "squall logs: stopped reading a log: {}\n", report::printable(damage));
-  return kPass;
+  return engine::kPass;
 }
 
 int explain(const fs::path& folder, const std::string& why, const report::Layout& layout,
-            Page& page) {
+            engine::Page& page) {
   const auto question = report::read_question(why);
   if (!question) return usage_error(question.error());
   const auto answer = report::answer(folder, *question, layout);
   if (!answer) return usage_error(answer.error());
   page.print(*answer);
-  return kPass;
+  return engine::kPass;
 }
 
 void warn_of_cap(const evidence::Capped& capped) {
@@ -107,7 +107,7 @@ bool has_result(const evidence::RunFolder& run) {
 
 // Prints the events of a running cluster as they happen, and returns when the run has its result.
 void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::Merge& merge,
-            report::Tail& tail, Page& page) {
+            report::Tail& tail, engine::Page& page) {
   bool goes_on = true;
   bool ended = false;
   while (goes_on && !ended) {
@@ -126,7 +126,7 @@ void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::
 
 int logs(const LogsOptions& options) {
   const fs::path folder = !options.run.empty() ? options.run
-                          : options.follow     ? running_run("runs")
+                          : options.follow     ? engine::running_run("runs")
                                                : fs::path("runs/latest");
   if (folder.empty()) return usage_error("no run in runs/ is going on; name the folder of one");
   const evidence::RunFolder run{folder};
@@ -140,7 +140,7 @@ int logs(const LogsOptions& options) {
   squall::Result<report::LogRequest> request = report::read_request(options.words, all);
   if (!request) return usage_error(request.error());
 
-  Page page(options.no_color, options.color);
+  engine::Page page(options.no_color, options.color);
   report::Layout::Options how{
       .colour = page.colour(), .width = page.width(), .wraps = page.has_width()};
   if (options.columns) {

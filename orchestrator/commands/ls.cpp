@@ -59,19 +59,19 @@ int ls(const LsOptions& options) {
   const std::string name = report::printable(folder.string());
   if (!fs::is_directory(folder, none)) {
     fmt::print(stderr, "squall ls: no such folder: {}\n", name);
-    return kUsage;
+    return engine::kUsage;
   }
-  Page page(options.no_color);
-  const std::vector<fs::path> folders = run_folders(folder);
+  engine::Page page(options.no_color);
+  const std::vector<fs::path> folders = engine::run_folders(folder);
   const std::vector<fs::path> runs = readable_runs(folders);
-  if (runs.empty() && !folders.empty()) return kUsage;
+  if (runs.empty() && !folders.empty()) return engine::kUsage;
   const std::string text = runs.empty() ? report::scenario_table(folder, options.tags)
                                         : report::run_table(runs, page.colour());
   if (text.empty())
     fmt::print(stderr, "no runs and no {}scenarios in {}\n", options.tags.empty() ? "" : "such ",
                name);
   page.print(text);
-  return runs.empty() && has_only_invalid_scenarios(folder) ? kUsage : kPass;
+  return runs.empty() && has_only_invalid_scenarios(folder) ? engine::kUsage : engine::kPass;
 }
 
 }  // namespace commands

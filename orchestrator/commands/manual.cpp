@@ -75,7 +75,7 @@ std::string zsh_options(const CommandHelp& command) {
       if (!option.value.empty()) {
         spec += ':' + zsh_field(option.value) + ':' + (option.value == "DIR" ? "_files" : " ");
       }
-      out += " \\\n        " + shell_quoted(spec);
+      out += " \\\n        " + engine::shell_quoted(spec);
     }
   }
   return out + " \\\n        '*:file:_files'";
@@ -107,8 +107,8 @@ std::string bash_completion(const CommandHelp& program, const std::vector<Comman
   std::string cases;
   for (const CommandHelp& command : commands) {
     names += ' ' + command.name;
-    cases +=
-        fmt::format("    {}) words={} ;;\n", command.name, shell_quoted(option_words(command)));
+    cases += fmt::format("    {}) words={} ;;\n", command.name,
+                         engine::shell_quoted(option_words(command)));
   }
   // Without a match, `-o default` completes file names.
   return fmt::format(R"(# bash completion for squall
@@ -125,14 +125,14 @@ _squall() {{
 }}
 complete -o default -F _squall squall
 )",
-                     shell_quoted(names), cases);
+                     engine::shell_quoted(names), cases);
 }
 
 std::string zsh_completion(const CommandHelp& program, const std::vector<CommandHelp>& commands) {
   std::string names;
   std::string cases;
   for (const CommandHelp& command : commands) {
-    names += "    " + shell_quoted(command.name + ':' + command.text) + '\n';
+    names += "    " + engine::shell_quoted(command.name + ':' + command.text) + '\n';
     cases += fmt::format("    {})\n      _arguments{} ;;\n", command.name, zsh_options(command));
   }
   return fmt::format(R"(#compdef squall

@@ -15,15 +15,15 @@ namespace commands {
 
 int merge(const MergeOptions& options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
-  if (const auto problem = output_problem(options.coverage)) {
+  if (const auto problem = engine::output_problem(options.coverage)) {
     console.warn("--coverage: " + problem->text);
     return problem->exit_code;
   }
-  if (const int exit_code = prepare_reports(options.reports, console)) return exit_code;
-  const auto shards = read_shards(options.paths);
+  if (const int exit_code = search::prepare_reports(options.reports, console)) return exit_code;
+  const auto shards = search::read_shards(options.paths);
   if (!shards) {
     console.warn("squall merge: " + shards.error());
-    return kUsage;
+    return engine::kUsage;
   }
   const search::Campaign& first = shards->begin()->second;
   search::Campaign all;
@@ -35,8 +35,8 @@ int merge(const MergeOptions& options) {
     if (shard == shards->end() || !shard->second.finished) open.push_back(index);
   }
   all.mark_known(options.known);
-  SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
-                                       first.shard.count, first.id)};
+  search::SoakOutcome outcome{all, fmt::format("{} of {} shards of campaign {}", shards->size(),
+                                               first.shard.count, first.id)};
   console.prose(report::indented(fmt::format("{}, commit {}", outcome.title, first.commit), 0));
   if (!open.empty()) {
     outcome.trouble = fmt::format("missing or unfinished: shard {}", fmt::join(open, ", "));
@@ -44,11 +44,13 @@ int merge(const MergeOptions& options) {
   } else if (all.seeds == 0) {
     outcome.trouble = "no shard has a seed";
   }
-  if (!outcome.trouble.empty()) outcome.trouble_code = kUnknown;
-  outcome.exit_code = worse(summarize(all, options.coverage, console), outcome.trouble_code);
+  if (!outcome.trouble.empty()) outcome.trouble_code = engine::kUnknown;
+  outcome.exit_code =
+      engine::worse(search::summarize(all, options.coverage, console), outcome.trouble_code);
   console.prose(options.known.unused_text(all.broken_rules()));
-  const bool are_written = write_reports(options.reports, outcome, console);
-  return are_written || outcome.exit_code != kPass ? outcome.exit_code : kHarnessError;
+  const bool are_written = search::write_reports(options.reports, outcome, console);
+  return are_written || outcome.exit_code != engine::kPass ? outcome.exit_code
+                                                           : engine::kHarnessError;
 }
 
 }  // namespace commands

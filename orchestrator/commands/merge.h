@@ -16,8 +16,8 @@ struct MergeOptions {
   std::filesystem::path coverage;  // the file to write it to
   bool no_color = false;
   bool json = false;
-  ReportFiles reports{};
-  KnownFailures known{};
+  search::ReportFiles reports{};
+  engine::KnownFailures known{};
 };
 
 // Returns the exit code. It is never that of a pass if a shard is missing or has not finished.

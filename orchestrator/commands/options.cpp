@@ -24,9 +24,9 @@ namespace command_line {
 
 namespace {
 
-const std::map<std::string, commands::Keep> kKeep = {{"always", commands::Keep::always},
-                                                     {"failed", commands::Keep::failed},
-                                                     {"never", commands::Keep::never}};
+const std::map<std::string, engine::Keep> kKeep = {{"always", engine::Keep::always},
+                                                   {"failed", engine::Keep::failed},
+                                                   {"never", engine::Keep::never}};
 
 // Durations are spelled as in scenarios: "250ms".
 scenario::Duration duration_from(const std::string& option, const std::string& text) {
@@ -179,7 +179,7 @@ std::string with_race(const CLI::App& command, const std::string& kind) {
   return kind + " --race";
 }
 
-void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
+void add_search(CLI::App& app, search::SearchOptions& options, bool shrinks) {
   add_simulate(app, options);
   app.add_option("--jobs", options.jobs,
                  "number of parallel runs (default: adapt to the machine's load)")
@@ -196,7 +196,7 @@ void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks) {
   add_output(app, options, "failed");
 }
 
-void add_known(CLI::App& command, commands::KnownFailures& known) {
+void add_known(CLI::App& command, engine::KnownFailures& known) {
   using Add = std::function<squall::Result<void>(const std::string&)>;
   const auto add_list = [&command](const char* name, const char* type, const char* help,
                                    const Add& add) {
@@ -223,7 +223,7 @@ void add_known(CLI::App& command, commands::KnownFailures& known) {
            [&known](const std::string& text) { return known.add_panic(text); });
   add_list("--known-file", "FILE", "read known failures: one id or 'panic: TEXT' per line",
            [&known](const std::string& file) -> squall::Result<void> {
-             const auto text = commands::text_of_file(scenario::with_home(file));
+             const auto text = engine::text_of_file(scenario::with_home(file));
              if (!text) return squall::Error{fmt::format("cannot read '{}'", file)};
              const auto added = known.add_lines(*text);
              return added ? added : squall::Error{fmt::format("{}, {}", file, added.error())};
@@ -260,7 +260,7 @@ void add_port(CLI::App& app, std::uint16_t& port) {
       ->type_name("N");
 }
 
-void add_simulate_and_output(CLI::App& app, commands::RunOptions& options) {
+void add_simulate_and_output(CLI::App& app, engine::RunOptions& options) {
   add_simulate(app, options);
   add_output(app, options, "always");
 }

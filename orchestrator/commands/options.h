@@ -30,12 +30,12 @@ void add_no_color(CLI::App& app, bool& no_color);
 void add_duration(CLI::App& app, const std::string& option,
                   std::optional<scenario::Duration>& duration, const std::string& help);
 void add_set(CLI::App& command, std::vector<std::string>& overrides);
-void add_simulate_and_output(CLI::App& app, commands::RunOptions& options);
-void add_search(CLI::App& app, commands::SearchOptions& options, bool shrinks);
+void add_simulate_and_output(CLI::App& app, engine::RunOptions& options);
+void add_search(CLI::App& app, search::SearchOptions& options, bool shrinks);
 // Call it after --kind was added. The flag becomes a part of the kind's name, which runs store.
 void add_race(CLI::App& command);
 std::string with_race(const CLI::App& command, const std::string& kind);
-void add_known(CLI::App& command, commands::KnownFailures& known);
+void add_known(CLI::App& command, engine::KnownFailures& known);
 // Throws if an option of the command would take the next option as its value, as happens after an
 // unset variable. `words` are the arguments from the name of the command on.
 void refuse_missing_values(const CLI::App& app, const std::vector<std::string>& words);

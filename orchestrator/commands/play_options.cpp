@@ -10,7 +10,7 @@
 namespace command_line {
 
 void add_play(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::PlayOptions>();
+  auto options = std::make_shared<web::PlayOptions>();
   options->commit = commands::built_from();
   CLI::App* play = add_command(app, "play", "inject faults interactively from a browser");
   const auto add = [&](const char* name, auto& number, const char* help, CLI::Validator range) {
@@ -25,7 +25,7 @@ void add_play(CLI::App& app, Command& chosen) {
       ->transform(scenario::with_home)
       ->type_name("DIR");
   add_port(*play, options->port);
-  play->callback([options, &chosen] { chosen = [options] { return commands::play(*options); }; });
+  play->callback([options, &chosen] { chosen = [options] { return web::play(*options); }; });
 }
 
 }  // namespace command_line

@@ -29,29 +29,29 @@ int report_error(std::string_view text, int exit_code) {
 
 int report(const ReportOptions& options) {
   const auto runs = options.runs.empty() ? std::vector<fs::path>{"runs/latest"} : options.runs;
-  if (const auto problem = output_problem(options.json ? "" : options.out.value_or("")))
+  if (const auto problem = engine::output_problem(options.json ? "" : options.out.value_or("")))
     return report_error(problem->text, problem->exit_code);
-  int failure = kUsage;
+  int failure = engine::kUsage;
   try {
-    const auto data = page_data_of(runs, {.focus = options.around, .plain = options.json});
-    failure = kHarnessError;
-    Page page(true);
+    const auto data = engine::page_data_of(runs, {.focus = options.around, .plain = options.json});
+    failure = engine::kHarnessError;
+    engine::Page page(true);
     if (options.json) {
       for (const std::string& run : data)
         page.print(run);
-      return kPass;
+      return engine::kPass;
     }
     const fs::path out =
         options.out.value_or(runs.front() / (runs.size() == 1 ? "report.html" : "comparison.html"));
     if (options.out) {
-      const squall::Result<void> written = write_output(out, report::html_page(data));
-      if (!written) return report_error(written.error(), kHarnessError);
+      const squall::Result<void> written = engine::write_output(out, report::html_page(data));
+      if (!written) return report_error(written.error(), engine::kHarnessError);
     } else {
       // Follows no link: the folder may come from a stranger.
       evidence::write_file(out, report::html_page(data));
     }
-    if (!is_open_as(out, STDOUT_FILENO)) page.print(report::printable(out.string()) + '\n');
-    return kPass;
+    if (!engine::is_open_as(out, STDOUT_FILENO)) page.print(report::printable(out.string()) + '\n');
+    return engine::kPass;
   } catch (const std::exception& error) {
     return report_error(error.what(), failure);
   }

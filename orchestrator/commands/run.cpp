@@ -21,24 +21,25 @@ namespace {
 namespace fs = std::filesystem;
 
 // A scenario that waits for leaders was written for its own kind, and may not suit that of --kind.
-bool needs_time_scale(const scenario::Scenario& scenario, const RunOptions& options) {
+bool needs_time_scale(const scenario::Scenario& scenario, const engine::RunOptions& options) {
   return std::ranges::count(scenario.needs, "time_scale") > 0 ||
-         (has_other_kind(options) && scenario::knows_leader(scenario));
+         (engine::has_other_kind(options) && scenario::knows_leader(scenario));
 }
 
 // Measures each kind once. Returns the exit code if that fails, or 0.
-int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& options,
+int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::RunOptions& options,
                        report::ConsoleLog& console) {
   unsigned nodes = 0;
-  for (const ScenarioFile& file : files)
+  for (const engine::ScenarioFile& file : files)
     nodes = std::max(nodes, file.scenario.cluster.nodes);
   std::map<std::string, unsigned> scales;  // by the kind's source
-  for (ScenarioFile& file : files) {
+  for (engine::ScenarioFile& file : files) {
     if (!needs_time_scale(file.scenario, options)) continue;
     unsigned largest = 0;
     for (const scenario::NodeKind* kind : scenario::kinds_of_unknown_time_scale(file.scenario)) {
       if (!scales.contains(kind->source)) {
-        const Calibration measured = calibrate({kind}, nodes, options.simulate, console);
+        const search::Calibration measured =
+            search::calibrate({kind}, nodes, options.simulate, console);
         if (measured.exit_code != 0) return measured.exit_code;
         scales[kind->source] = measured.time_scale;
       }
@@ -51,12 +52,12 @@ int fit_to_time_scales(std::vector<ScenarioFile>& files, const RunOptions& optio
 
 // Nobody wrote the scenario in the folder of a run, and a suite is meant to be stretched for
 // --kind.
-void warn_of_surprises(const std::vector<ScenarioFile>& files, const RunOptions& options,
-                       report::ConsoleLog& console) {
-  for (ScenarioFile file : files) {
+void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
+                       const engine::RunOptions& options, report::ConsoleLog& console) {
+  for (engine::ScenarioFile file : files) {
     const evidence::RunFolder folder{fs::path(file.path).parent_path()};
     if (std::error_code none; fs::exists(folder.result(), none)) continue;
-    if (files.size() > 1 && has_other_kind(options)) file.scenario.scaled_by.reset();
+    if (files.size() > 1 && engine::has_other_kind(options)) file.scenario.scaled_by.reset();
     for (const auto& warning : scenario::surprises_in(file.path, options.overrides, file.scenario))
       console.warn(warning.text());
   }
@@ -64,47 +65,50 @@ void warn_of_surprises(const std::vector<ScenarioFile>& files, const RunOptions&
 }
 
 // Returns the exit code of the command.
-int write_junit(const fs::path& file, const SuiteResult& result,
-                const std::vector<SkippedScenario>& skipped, report::ConsoleLog& console) {
+int write_junit(const fs::path& file, const engine::SuiteResult& result,
+                const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console) {
   if (file.empty()) return result.exit_code;
-  const squall::Result<void> written = write_output(file, junit_xml(result.runs, skipped));
+  const squall::Result<void> written =
+      engine::write_output(file, engine::junit_xml(result.runs, skipped));
   if (!written) console.warn("--junit: " + written.error());
-  return written || result.exit_code != kPass ? result.exit_code : kHarnessError;
+  return written || result.exit_code != engine::kPass ? result.exit_code : engine::kHarnessError;
 }
 
 }  // namespace
 
-int run(const RunOptions& options) {
+int run(const engine::RunOptions& options) {
   const report::ConsoleStyle style = report::console_style(options.no_color, options.json);
   report::ConsoleLog console(style);
-  make_folder_among_runs(options.junit, options.out);
-  if (const auto problem = output_problem(options.junit)) {
+  engine::make_folder_among_runs(options.junit, options.out);
+  if (const auto problem = engine::output_problem(options.junit)) {
     console.warn("--junit: " + problem->text);
     return problem->exit_code;
   }
-  std::vector<SkippedScenario> skipped;
-  squall::Result<std::vector<ScenarioFile>> files = read_scenarios(options, skipped);
+  std::vector<engine::SkippedScenario> skipped;
+  squall::Result<std::vector<engine::ScenarioFile>> files =
+      engine::read_scenarios(options, skipped);
   if (!files) {
     report::standard_error().print(files.error());
-    return kUsage;
+    return engine::kUsage;
   }
   if (files->empty()) {
     console.warn("no scenario matched");
-    if (skipped.empty()) return kNothingMatched;
-    return write_junit(options.junit, {{}, kNothingMatched}, skipped, console);
+    if (skipped.empty()) return engine::kNothingMatched;
+    return write_junit(options.junit, {{}, engine::kNothingMatched}, skipped, console);
   }
   // If squall is killed, nobody may take an earlier report for that of this suite.
   if (std::error_code none; fs::is_regular_file(options.junit, none))
-    std::ignore = write_output(options.junit, "");
+    std::ignore = engine::write_output(options.junit, "");
   if (const int exit_code = fit_to_time_scales(*files, options, console)) return exit_code;
   warn_of_surprises(*files, options, console);
-  const SuiteResult result = run_rounds(*files, options, style, console);
+  const engine::SuiteResult result = engine::run_rounds(*files, options, style, console);
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();
-    for (const RunRecord& record : result.runs)
-      out.print_workflow_command(github_annotation(record));
+    for (const engine::RunRecord& record : result.runs)
+      out.print_workflow_command(engine::github_annotation(record));
   }
-  make_folder_among_runs(options.junit, options.out);  // a run removes its folder if it is empty
+  engine::make_folder_among_runs(options.junit,
+                                 options.out);  // a run removes its folder if it is empty
   return write_junit(options.junit, result, skipped, console);
 }
 

@@ -10,7 +10,7 @@ namespace command_line {
 
 namespace {
 
-void add_suite_options(CLI::App& run, commands::RunOptions& options) {
+void add_suite_options(CLI::App& run, engine::RunOptions& options) {
   using Log = scenario::Scenario::LogNetwork;
   run.add_option("--jobs", options.jobs, "number of parallel runs")
       ->check(whole_number(1, 256))
@@ -34,7 +34,7 @@ void add_suite_options(CLI::App& run, commands::RunOptions& options) {
 }  // namespace
 
 void add_run(CLI::App& app, Command& chosen) {
-  auto options = std::make_shared<commands::RunOptions>();
+  auto options = std::make_shared<engine::RunOptions>();
   CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
   run->add_option("SCENARIO", options->paths,
                   "scenario files, folders with .yaml files, or names of built-in scenarios")

@@ -18,26 +18,27 @@ int shrink(ShrinkOptions options) {
   std::filesystem::path file = options.path;
   if (const auto readable = evidence::format_of(file).readable(); !readable) {
     console.warn(fmt::format("{}: {}", file.string(), readable.error()));
-    return kUsage;
+    return engine::kUsage;
   }
   if (const auto result = report::read_result(file)) options.simulate |= result->simulated;
   // The new run moves the link `latest`.
   if (std::filesystem::is_directory(file))
     file = evidence::RunFolder{std::filesystem::proximate(file)}.scenario();
-  auto scenario = read_or_explain(file, console, options.overrides);
-  if (!scenario) return kUsage;
-  compare_with_kept_run(file, *scenario, options.simulate, options.commit);
-  const unsigned times = sample_size(*scenario, options.simulate);
+  auto scenario = search::read_or_explain(file, console, options.overrides);
+  if (!scenario) return engine::kUsage;
+  engine::compare_with_kept_run(file, *scenario, options.simulate, options.commit);
+  const unsigned times = search::sample_size(*scenario, options.simulate);
   const std::uint64_t first = scenario->seed;
   search::Trial last;
-  TrialSeries series;
-  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+  search::TrialSeries series;
+  series.request = [&](std::uint64_t place) -> std::optional<search::TrialRequest> {
     if (place == times) return std::nullopt;
     scenario->seed = first + (options.simulate ? place : 0);
-    TrialRequest request{*scenario,
-                         run_options(options, run_command(options, file, scenario->seed))};
+    search::TrialRequest request{
+        *scenario,
+        search::run_options(options, search::run_command(options, file, scenario->seed))};
     // The results go into its folder.
-    if (options.keep == Keep::never) request.options.keep = Keep::failed;
+    if (options.keep == engine::Keep::never) request.options.keep = engine::Keep::failed;
     return request;
   };
   series.report = [&](std::uint64_t, search::Trial trial) {
@@ -45,19 +46,19 @@ int shrink(ShrinkOptions options) {
     return last.verdict == search::TrialVerdict::pass ||
            last.verdict == search::TrialVerdict::unknown;
   };
-  if (const int signal = run_trials(series)) return kSignalled + signal;
+  if (const int signal = search::run_trials(series)) return engine::kSignalled + signal;
   if (last.verdict == search::TrialVerdict::pass || last.verdict == search::TrialVerdict::unknown) {
     console.prose(fmt::format("Nothing to shrink: the scenario {}.\n",
                               search::rate_text({0, times, options.simulate})));
-    return kUnknown;
+    return engine::kUnknown;
   }
   if (last.verdict != search::TrialVerdict::fail || last.folder.empty()) {
     console.warn(last.reason);
-    return last.verdict == search::TrialVerdict::fail ? kFail : kHarnessError;
+    return last.verdict == search::TrialVerdict::fail ? engine::kFail : engine::kHarnessError;
   }
-  console.prose(failure_text(last, options));
-  const int signal = investigate(*scenario, last, options, console);
-  return signal == 0 ? kFail : kSignalled + signal;
+  console.prose(search::failure_text(last, options));
+  const int signal = search::investigate(*scenario, last, options, console);
+  return signal == 0 ? engine::kFail : engine::kSignalled + signal;
 }
 
 }  // namespace commands

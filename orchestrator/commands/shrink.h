@@ -8,7 +8,7 @@
 
 namespace commands {
 
-struct ShrinkOptions : SearchOptions {
+struct ShrinkOptions : search::SearchOptions {
   std::filesystem::path path = "runs/latest";  // a run's folder, or a scenario
 };
 

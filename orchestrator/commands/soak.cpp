@@ -8,17 +8,18 @@
 
 namespace commands {
 
-int soak(const SoakOptions& options) {
+int soak(const search::SoakOptions& options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
   try {
-    return run_soak(options, soak_grammar(options.grammar, options.limits), console);
+    return search::run_soak(options, search::soak_grammar(options.grammar, options.limits),
+                            console);
   } catch (const search::GrammarError& error) {
-    console.warn(error.text(grammar_source(options)));
-    return kUsage;
+    console.warn(error.text(search::grammar_source(options)));
+    return engine::kUsage;
   }
 }
 
-bool parse_seeds(const std::string& text, SoakOptions& options) {
+bool parse_seeds(const std::string& text, search::SoakOptions& options) {
   const std::size_t dots = text.find("..");
   const auto first = search::number_from(text.substr(0, dots));
   if (dots == text.npos) return (options.seeds = first) > 0U;
@@ -29,7 +30,7 @@ bool parse_seeds(const std::string& text, SoakOptions& options) {
   return true;
 }
 
-bool parse_shard(const std::string& text, SoakOptions& options) {
+bool parse_shard(const std::string& text, search::SoakOptions& options) {
   search::Shard& shard = options.shard;
   const std::size_t slash = text.find('/');
   if (slash == text.npos) return false;

@@ -10,10 +10,10 @@ namespace commands {
 // Runs for a minute if the options limit neither time nor seeds. Returns the exit code of the worst
 // run. A simulated failure counts whether or not it recurs on processes: the simulator runs the
 // same server code.
-int soak(const SoakOptions& options);
+int soak(const search::SoakOptions& options);
 
 // Read "500" or "101..600", and "2/8". They return false for any other text.
-bool parse_seeds(const std::string& text, SoakOptions& options);
-bool parse_shard(const std::string& text, SoakOptions& options);
+bool parse_seeds(const std::string& text, search::SoakOptions& options);
+bool parse_shard(const std::string& text, search::SoakOptions& options);
 
 }  // namespace commands

@@ -16,34 +16,34 @@ std::string why_no_start_date(const std::string& text) {
   return "expected now, or a date such as 2026-03-01 or 2026-03-01T12:00:00Z";
 }
 
-CLI::callback_t seeds_into(const std::shared_ptr<commands::SoakOptions>& o) {
+CLI::callback_t seeds_into(const std::shared_ptr<search::SoakOptions>& o) {
   return [o](const auto& text) {
-    if (parse_seeds(text[0], *o)) return true;
+    if (commands::parse_seeds(text[0], *o)) return true;
     throw CLI::ValidationError("--seeds", "expected a number or a range, such as 1..500");
   };
 }
 
 // Whoever asks for a long run means one cluster, and wants to read its logs afterwards.
-void apply_defaults_of_length(commands::SoakOptions& o, bool has_keep) {
+void apply_defaults_of_length(search::SoakOptions& o, bool has_keep) {
   if (!o.limits.length) return;
   if (*o.limits.length > search::kMaxLength)
     throw CLI::ValidationError("--length", "expected at most 24h; add --seeds for further runs");
   const bool has_end = o.seeds || o.for_duration || o.until_fail || o.shard.count > 1;
   if (search::is_long(o.limits.length) && !has_end) o.seeds = 1;
-  if (o.seeds == 1 && !has_keep) o.keep = commands::Keep::always;
+  if (o.seeds == 1 && !has_keep) o.keep = engine::Keep::always;
 }
 
 }  // namespace
 
 void add_soak(CLI::App& app, Command& chosen) {
-  auto o = std::make_shared<commands::SoakOptions>();
+  auto o = std::make_shared<search::SoakOptions>();
   CLI::App* soak = add_command(app, "soak", "run random scenarios, and shrink one that fails");
   const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
     return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
   };
   const CLI::callback_t seeds = seeds_into(o);
   const CLI::callback_t shard = [o](const auto& text) {
-    if (parse_shard(text[0], *o)) return true;
+    if (commands::parse_shard(text[0], *o)) return true;
     throw CLI::ValidationError("--shard", "expected I/N with 1 <= I <= N");
   };
   search::Limits& only = o->limits;

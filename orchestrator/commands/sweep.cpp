@@ -12,9 +12,9 @@ int sweep(const SweepOptions& options) {
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     for (const scenario::Error& error : *errors)
       console.warn(error.text());
-    return kUsage;
+    return engine::kUsage;
   }
-  return run_sweep(options, std::get<scenario::Scenario>(std::move(read)), console);
+  return search::run_sweep(options, std::get<scenario::Scenario>(std::move(read)), console);
 }
 
 }  // namespace commands

@@ -11,7 +11,7 @@
 
 namespace commands {
 
-struct SweepOptions : SearchOptions {
+struct SweepOptions : search::SearchOptions {
   std::filesystem::path file;
   std::vector<std::string> overrides;
 };

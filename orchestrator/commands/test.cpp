@@ -52,7 +52,7 @@ int run_ctest(std::vector<std::string> words) try {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 } catch (const std::system_error& error) {
   fmt::print(stderr, "squall: cannot run ctest: {}\n", error.code().message());
-  return kHarnessError;
+  return engine::kHarnessError;
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ int test(const TestOptions& options) {
   const std::filesystem::path build = program.parent_path().parent_path();
   if (error || !std::filesystem::exists(build / "CTestTestfile.cmake", error)) {
     fmt::print(stderr, "squall: no tests in {}\n", build.string());
-    return kHarnessError;
+    return engine::kHarnessError;
   }
   std::vector<std::string> words = {"ctest",
                                     "--test-dir",

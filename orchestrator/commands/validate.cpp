@@ -76,12 +76,12 @@ int validate(const std::vector<std::string>& paths, std::ostream& out, std::ostr
   if (files.empty()) {
     errors << fmt::format("no scenario (*.yaml) in {}\n",
                           report::printable(fmt::format("{}", fmt::join(paths, ", "))));
-    return kNothingMatched;
+    return engine::kNothingMatched;
   }
-  int exit_code = kPass;
+  int exit_code = engine::kPass;
   for (const std::filesystem::path& file : files) {
     const Validated result = validated(file, options.overrides);
-    if (!result.errors.empty()) exit_code = kUsage;
+    if (!result.errors.empty()) exit_code = engine::kUsage;
     for (const scenario::Error& warning : result.warnings)
       errors << report::printable(warning.text()) << '\n';
     if (options.json) {

@@ -10,7 +10,7 @@
 #include "orchestrator/inspect/gdb.h"
 #include "proxy/edge/descriptor.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 namespace fs = std::filesystem;
@@ -48,4 +48,4 @@ void write_core_file(inspect::Inspector& inspector, raft::NodeId node, pid_t pro
   fs::remove(whole);
 }
 
-}  // namespace debug
+}  // namespace debugging

@@ -6,10 +6,10 @@
 
 #include "orchestrator/inspect/inspector.h"
 
-namespace debug {
+namespace debugging {
 
 // `file` must not exist. Throws std::runtime_error.
 void write_core_file(inspect::Inspector& inspector, raft::NodeId node, pid_t process,
                      const std::filesystem::path& file);
 
-}  // namespace debug
+}  // namespace debugging

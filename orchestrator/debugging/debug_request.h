@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace debug {
+namespace debugging {
 
 struct Request {
   bool wants_debugger() const { return gdb || dlv; }
@@ -24,4 +24,4 @@ struct Request {
   std::vector<std::string> words{};  // a command, or the arguments of the debugger
 };
 
-}  // namespace debug
+}  // namespace debugging

@@ -28,7 +28,7 @@ volatile int squall_node = 0;
 }
 }
 
-namespace debug {
+namespace debugging {
 namespace {
 
 constexpr int kPollMs = 5;
@@ -41,7 +41,7 @@ bool is_wrapper(const inspect::Process& process) {
 }
 
 pid_t pid_on_node(const inspect::Process& process) {
-  return cluster::supervision::Caller(process.pid).namespace_pid();
+  return supervisor::Caller(process.pid).namespace_pid();
 }
 
 std::vector<std::string> debugger_command(const inspect::Process& process, const Request& request) {
@@ -67,16 +67,16 @@ bool has_ended(const proxy::Descriptor& pidfd) {
 }
 
 bool has_tracer(pid_t process) try {
-  return cluster::supervision::Caller(process).tracer() != 0;
-} catch (const cluster::supervision::Unreachable&) {
+  return supervisor::Caller(process).tracer() != 0;
+} catch (const supervisor::Unreachable&) {
   return false;
 }
 
 bool is_stopping(pid_t process) try {
-  const cluster::supervision::Caller first(process);
+  const supervisor::Caller first(process);
   return first.state() == 't' ||
-         (first.signals().pending() & cluster::supervision::bit_of_signal(SIGSTOP)) != 0;
-} catch (const cluster::supervision::Unreachable&) {
+         (first.signals().pending() & supervisor::bit_of_signal(SIGSTOP)) != 0;
+} catch (const supervisor::Unreachable&) {
   return false;
 }
 
@@ -106,7 +106,7 @@ Debugger::Debugger(inspect::Inspector& inspector, raft::NodeId node,
     : inspector_(inspector),
       node_(node),
       process_(process.pid),
-      pidfd_(cluster::supervision::open_pidfd(process.pid)) {
+      pidfd_(supervisor::open_pidfd(process.pid)) {
   node::disable_watchdogs();
   const proxy::Descriptor debugger =
       start_debugger(node::Executable(debugger_command(process, request)));
@@ -139,4 +139,4 @@ void Debugger::before_step(raft::NodeId node) {
   if (node == node_) squall_step();
 }
 
-}  // namespace debug
+}  // namespace debugging

@@ -7,7 +7,7 @@
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/result.h"
 
-namespace debug {
+namespace debugging {
 
 // The process for a debugger or a core file. For a node within this process, it is this one.
 squall::Result<inspect::Process> choose_process(const inspect::Inspector& inspector,
@@ -34,4 +34,4 @@ class Debugger {
   raft::Time next_poll_{};  // in real time
 };
 
-}  // namespace debug
+}  // namespace debugging

@@ -20,7 +20,7 @@
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/text/printable.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 cpu_set_t cpus_of_user;
@@ -91,7 +91,7 @@ int await_replay_and_debugger(pid_t replay, const sigset_t& signals) {
     if (of_replay && (of_debugger || *debugger_pid == 0))
       return *of_replay != 0 ? *of_replay : of_debugger.value_or(0);
     const int signal = ::sigtimedwait(&signals, nullptr, &interval);
-    if (signal > 0 && signal != SIGCHLD) return commands::kSignalled + signal;
+    if (signal > 0 && signal != SIGCHLD) return engine::kSignalled + signal;
     if (signal < 0) continue_foreground();
   }
 }
@@ -110,7 +110,7 @@ sigset_t awaited_signals() {
 }  // namespace
 
 int exit_code_of_status(int status) {
-  return WIFEXITED(status) ? WEXITSTATUS(status) : commands::kSignalled + WTERMSIG(status);
+  return WIFEXITED(status) ? WEXITSTATUS(status) : engine::kSignalled + WTERMSIG(status);
 }
 
 int guard(const std::function<void(const std::filesystem::path&)>& replay) {
@@ -139,7 +139,7 @@ int guard(const std::function<void(const std::filesystem::path&)>& replay) {
     } catch (const std::exception& error) {
       say(fmt::format("squall debug: {}\n", error.what()));
     }
-    leave(commands::kHarnessError);
+    leave(engine::kHarnessError);
   }
   const int exit_code = await_replay_and_debugger(child, signals);
   do {
@@ -167,8 +167,8 @@ void leave(int exit_code) {
   kill_descendants();
   report::standard_output().flush();
   const int error = report::standard_output().error();
-  ::_exit(error == EPIPE ? commands::kSignalled + SIGPIPE
-          : error != 0   ? commands::kHarnessError
+  ::_exit(error == EPIPE ? engine::kSignalled + SIGPIPE
+          : error != 0   ? engine::kHarnessError
                          : exit_code);
 }
 
@@ -193,4 +193,4 @@ void take_terminal() noexcept {
   ::signal(SIGTTOU, SIG_DFL);
 }
 
-}  // namespace debug
+}  // namespace debugging

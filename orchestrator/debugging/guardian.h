@@ -10,7 +10,7 @@
 
 #include "node/process/spawn.h"
 
-namespace debug {
+namespace debugging {
 
 // Calls `replay` in a child with an empty folder; it must end with leave(). Returns the exit code.
 // This process must not have threads.
@@ -37,4 +37,4 @@ void take_terminal() noexcept;
 // As a shell reports the status of waitpid().
 int exit_code_of_status(int status);
 
-}  // namespace debug
+}  // namespace debugging

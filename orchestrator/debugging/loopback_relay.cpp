@@ -8,7 +8,7 @@
 
 #include "node/hosts/binary/packet.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 // `attach` is bind or connect. Returns -1 if it fails.
@@ -80,4 +80,4 @@ void LoopbackRelay::run_until(int done) noexcept {
   }
 }
 
-}  // namespace debug
+}  // namespace debugging

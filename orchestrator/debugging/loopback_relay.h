@@ -12,7 +12,7 @@
 
 #include "raft/types.h"
 
-namespace debug {
+namespace debugging {
 
 class LoopbackRelay {
  public:
@@ -35,4 +35,4 @@ class LoopbackRelay {
   std::vector<pollfd> watched_;
 };
 
-}  // namespace debug
+}  // namespace debugging

@@ -23,7 +23,7 @@
 #include "orchestrator/debugging/loopback_relay.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 namespace fs = std::filesystem;
@@ -179,4 +179,4 @@ int run_on_node(cluster::SimulatedCluster& cluster, inspect::Inspector& inspecto
   return serve_command(inspector, node, parent, scheduled != nullptr);
 }
 
-}  // namespace debug
+}  // namespace debugging

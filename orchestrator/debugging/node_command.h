@@ -10,10 +10,10 @@
 #include "orchestrator/cluster/simulated_cluster.h"
 #include "orchestrator/inspect/inspector.h"
 
-namespace debug {
+namespace debugging {
 
 // Without `words`, it runs the user's shell. Returns the exit code.
 int run_on_node(cluster::SimulatedCluster& cluster, inspect::Inspector& inspector,
                 raft::NodeId node, const std::vector<std::string>& words);
 
-}  // namespace debug
+}  // namespace debugging

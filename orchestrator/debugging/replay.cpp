@@ -6,13 +6,13 @@
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/engine/exit_codes.h"
 
-namespace debug {
+namespace debugging {
 
 Replay::Replay(const Recording& recording, const scenario::Scenario& scenario,
                const evidence::RunFolder& folder)
     : SimulatedCluster(scenario, folder),
       start_(recording.start),
-      logs_(recording.folder, folder.root, commands::logs_of_run(scenario.cluster.nodes)),
+      logs_(recording.folder, folder.root, engine::logs_of_run(scenario.cluster.nodes)),
       resources_(*this, scenario, folder),
       runner_(scenario, *this, folder.root,
               {"simulated", recording.started.run_again, recording.started.commit,
@@ -25,7 +25,7 @@ void Replay::run(OnPause on_pause) {
   runner_.run();
 }
 
-std::optional<commands::Divergence> Replay::compare() {
+std::optional<engine::Divergence> Replay::compare() {
   runner_.flush_evidence();
   return logs_.compare(now());
 }
@@ -34,11 +34,11 @@ cluster::Event Replay::next(raft::Time deadline) {
   while (true) {
     cluster::Event event = SimulatedCluster::next(std::min(deadline, pause_at_));
     if (const auto* interrupted = std::get_if<cluster::Interrupted>(&event))
-      leave(commands::kSignalled + interrupted->signal);
+      leave(engine::kSignalled + interrupted->signal);
     if (!std::holds_alternative<cluster::DeadlineReached>(event) || deadline <= pause_at_)
       return event;
     pause_at_ = start_ + on_pause_(false);
   }
 }
 
-}  // namespace debug
+}  // namespace debugging

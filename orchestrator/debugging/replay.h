@@ -10,7 +10,7 @@
 #include "orchestrator/engine/stored/run_comparison.h"
 #include "orchestrator/run/runner.h"
 
-namespace debug {
+namespace debugging {
 
 // The runner sees the same events at the same times as in the recorded run, because each pause lies
 // within one of its calls of next(). Nothing is judged.
@@ -28,7 +28,7 @@ class Replay final : public cluster::SimulatedCluster, private run::RunObserver 
   void run(OnPause on_pause);
   raft::Duration elapsed() const { return now() - start_; }
   // The first difference from the recorded run since the last call.
-  std::optional<commands::Divergence> compare();
+  std::optional<engine::Divergence> compare();
 
   cluster::Event next(raft::Time deadline) override;
   void shut_down() override { on_pause_(true); }
@@ -39,11 +39,11 @@ class Replay final : public cluster::SimulatedCluster, private run::RunObserver 
   bool violation_found() override { return false; }
 
   const raft::Time start_;
-  commands::LogComparison logs_;
+  engine::LogComparison logs_;
   engine::ResourceRecorder resources_;  // the thresholds need its samples
   run::Runner runner_;
   OnPause on_pause_;
   raft::Time pause_at_{-1};
 };
 
-}  // namespace debug
+}  // namespace debugging

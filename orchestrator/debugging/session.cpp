@@ -19,7 +19,7 @@
 #include "orchestrator/scenario/writer.h"
 #include "orchestrator/text/printable.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 using namespace std::chrono_literals;
@@ -49,16 +49,16 @@ class Session {
     say(fmt::format("squall debug: {}{}\n",
                     debugger_ ? "the cluster cannot go on under the debugger: " : "",
                     error.what()));
-    leave(commands::kHarnessError);
+    leave(engine::kHarnessError);
   }
 
  private:
   raft::Duration approach_stop(bool has_ended) {
-    if (const std::optional<commands::Divergence> found = replay_.compare())
+    if (const std::optional<engine::Divergence> found = replay_.compare())
       refuse_divergence(*found);
     if (has_ended) {
       say(fmt::format("The replay diverges from the recorded run: it has ended at {}.\n", now()));
-      leave(commands::kUnknown);
+      leave(engine::kUnknown);
     }
     const raft::Duration last = plan_.stop.at - kTick;
     if (replay_.elapsed() < last) return std::min(last, replay_.elapsed() + kComparisonInterval);
@@ -66,14 +66,14 @@ class Session {
     return replay_.elapsed();
   }
 
-  [[noreturn]] void refuse_divergence(const commands::Divergence& found) const {
+  [[noreturn]] void refuse_divergence(const engine::Divergence& found) const {
     const std::string scenario = evidence::RunFolder{plan_.recording.folder}.scenario();
     say(
         fmt::format("The replay diverges from the recorded run at {}, in {}"
                     "An earlier --at still works. Or record the run anew: {} run --simulate {}\n",
-                    time_text(found.at - plan_.recording.start), found.text(), commands::program(),
-                    commands::shell_quoted_path(scenario)));
-    leave(commands::kUnknown);
+                    time_text(found.at - plan_.recording.start), found.text(), engine::program(),
+                    engine::shell_quoted_path(scenario)));
+    leave(engine::kUnknown);
   }
 
   // Returns only with a debugger.
@@ -86,7 +86,7 @@ class Session {
                     : state.paused ? name_ + " is paused by a fault.\n"
                                    : ""));
     if (!request.core.empty()) write_core();
-    const int exit_code = !request.stacks || print_stacks() ? 0 : commands::kHarnessError;
+    const int exit_code = !request.stacks || print_stacks() ? 0 : engine::kHarnessError;
     if (request.wants_debugger()) return attach_debugger();
     if (!request.wants_shell() && request.words.empty()) leave(exit_code);
     if (request.wants_shell())
@@ -101,7 +101,7 @@ class Session {
     const auto process = choose_process(inspector_, node_, plan_.request.process);
     if (process) return *process;
     say(fmt::format("squall debug: {}\n", process.error()));
-    leave(commands::kUsage);
+    leave(engine::kUsage);
   }
 
   void write_core() {
@@ -109,8 +109,8 @@ class Session {
     const std::filesystem::path& wanted = plan_.request.core;
     write_core_file(inspector_, node_, process.pid, wanted);
     say(fmt::format("Wrote the core of {} on {}. Open it with: gdb {} {}\n", process.name, name_,
-                    commands::shell_quoted(inspect::proc_link(process.pid, "exe")),
-                    commands::shell_quoted_path(wanted)));
+                    engine::shell_quoted(inspect::proc_link(process.pid, "exe")),
+                    engine::shell_quoted_path(wanted)));
   }
 
   // Returns whether none is missing.
@@ -129,7 +129,7 @@ class Session {
     const inspect::Process process = chosen_process();
     if (plan_.request.dlv && !inspect::GoBinary::of(process.pid)) {
       say(fmt::format("squall debug: {} on {} is no Go program; use --gdb\n", process.name, name_));
-      leave(commands::kUsage);
+      leave(engine::kUsage);
     }
     if (inspector_.is_in_process(node_)) {
       say(
@@ -146,7 +146,7 @@ class Session {
 
   raft::Duration go_on_under_debugger(bool has_ended) {
     debugger_->attend();
-    const std::optional<commands::Divergence> found =
+    const std::optional<engine::Divergence> found =
         has_departed_ ? std::nullopt : replay_.compare();
     if (found && found->at < plan_.recording.start + plan_.recording.length) {
       has_departed_ = true;
@@ -196,8 +196,8 @@ void replay_and_stop(const Plan& plan, const std::filesystem::path& scratch) {
   const evidence::RunFolder folder{scratch};
   evidence::write_file(folder.scenario(), scenario::write_scenario(plan.scenario));
   const scenario::Scenario scaled = scenario::in_real_time(plan.scenario);
-  const commands::CpuPin taking_turns;
+  const engine::CpuPin taking_turns;
   Session(plan, scaled, folder).run();
 }
 
-}  // namespace debug
+}  // namespace debugging

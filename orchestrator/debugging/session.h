@@ -7,7 +7,7 @@
 #include "orchestrator/debugging/stop.h"
 #include "orchestrator/scenario/scenario.h"
 
-namespace debug {
+namespace debugging {
 
 struct Plan {
   Request request;
@@ -19,4 +19,4 @@ struct Plan {
 // For the child of guard(), which it leaves. Throws HarnessError.
 void replay_and_stop(const Plan& plan, const std::filesystem::path& scratch);
 
-}  // namespace debug
+}  // namespace debugging

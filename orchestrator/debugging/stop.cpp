@@ -11,7 +11,7 @@
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/logs/request.h"
 
-namespace debug {
+namespace debugging {
 namespace {
 
 using evidence::Where;
@@ -115,4 +115,4 @@ squall::Result<Stop> choose_stop(const Request& request, const Recording& record
   return stop;
 }
 
-}  // namespace debug
+}  // namespace debugging

@@ -9,7 +9,7 @@
 #include "orchestrator/evidence/run_events.h"
 #include "proxy/wire/result.h"
 
-namespace debug {
+namespace debugging {
 
 struct Recording {
   std::filesystem::path folder{};
@@ -32,4 +32,4 @@ squall::Result<Stop> choose_stop(const Request& request, const Recording& record
 // "5.824400 s"
 std::string time_text(raft::Duration time);
 
-}  // namespace debug
+}  // namespace debugging

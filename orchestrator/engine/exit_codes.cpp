@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-namespace commands {
+namespace engine {
 
 int exit_code_of(checks::Verdict verdict) {
   switch (verdict) {
@@ -26,4 +26,4 @@ int worse(int a, int b) {
   return rank(a) >= rank(b) ? a : b;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -4,7 +4,7 @@
 
 #include "orchestrator/checks/verdict.h"
 
-namespace commands {
+namespace engine {
 
 inline constexpr int kPass = 0;
 inline constexpr int kFail = 1;
@@ -20,4 +20,4 @@ int exit_code_of(checks::Verdict verdict);
 // interrupted.
 int worse(int a, int b);
 
-}  // namespace commands
+}  // namespace engine

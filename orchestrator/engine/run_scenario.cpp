@@ -34,7 +34,7 @@
 #include "orchestrator/scenario/writer.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -118,7 +118,7 @@ int play(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
   if (options.simulate && resolved.has_scheduled_kind) watcher.limit_real_time(scaled.time_limit);
   run::Runner runner(scaled, *cluster, run.folder, origin_of(resolved, options), watcher,
                      memory.get());
-  engine::ResourceRecorder resources(*cluster, scaled, folder);
+  ResourceRecorder resources(*cluster, scaled, folder);
   runner.measure_with(resources);
   if (options.player) {
     options.player->begin(run.folder);
@@ -325,4 +325,4 @@ FinishedRun run_scenario(const scenario::Scenario& scenario, const ScenarioRunOp
   return run;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -16,7 +16,7 @@
 #include "orchestrator/run/runner.h"
 #include "orchestrator/scenario/scenario.h"
 
-namespace commands {
+namespace engine {
 
 // Which runs' folders remain on disk. The folder of a run with a harness error always remains.
 enum class Keep : std::uint8_t {
@@ -90,4 +90,4 @@ std::string caveats_text(const scenario::Scenario& scenario);
 void update_latest(const std::filesystem::path& out, const std::filesystem::path& folder,
                    report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace engine

@@ -100,7 +100,7 @@ std::string read_memory(pid_t process, std::uint64_t address, std::uint64_t byte
   if (bytes > kMaxBytes) return {};
   std::string content(bytes, '\0');
   const iovec local{content.data(), bytes};
-  const iovec remote = cluster::supervision::remote_part(address, bytes);
+  const iovec remote = supervisor::remote_part(address, bytes);
   if (::process_vm_readv(process, &local, 1, &remote, 1, 0) != std::ssize(content)) content.clear();
   return content;
 }

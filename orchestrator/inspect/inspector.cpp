@@ -40,8 +40,8 @@ std::string proc_link(pid_t process, const std::string& name) {
 }
 
 std::string proc_text(pid_t process, const std::string& name) try {
-  return cluster::supervision::Caller(process).text_of(name);
-} catch (const cluster::supervision::Unreachable&) {
+  return supervisor::Caller(process).text_of(name);
+} catch (const supervisor::Unreachable&) {
   return {};
 }
 

@@ -20,7 +20,7 @@ namespace inspect {
 struct Process {
   pid_t pid = 0;  // in squall's PID namespace
   std::string name{};
-  std::vector<cluster::SerialSupervisor::Spin> spins{};
+  std::vector<supervisor::SerialSupervisor::Spin> spins{};
 };
 
 class Inspector {

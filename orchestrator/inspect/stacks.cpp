@@ -81,7 +81,7 @@ bool catches_sigquit(pid_t process) {
   const std::string status = proc_text(process, "status");
   const std::size_t at = status.find(kKey);
   return at != std::string::npos && (std::stoull(status.substr(at + kKey.size()), nullptr, 16) &
-                                     cluster::supervision::bit_of_signal(SIGQUIT)) != 0;
+                                     supervisor::bit_of_signal(SIGQUIT)) != 0;
 }
 
 // The JVM prints the dump on stdout, which only for a server is no protocol. jcmd would use a
@@ -128,7 +128,7 @@ std::string list_of_threads(const Process& process) {
     const int call = words.size() > 1 ? std::stoi(words.front()) : -1;
     text += fmt::format(
         "thread {} ({}) {}\n", thread, node::thread_stat(thread).value_or(node::TaskStat{}).name(),
-        call < 0 ? "is in no known syscall" : "is in " + cluster::supervision::syscall_name(call));
+        call < 0 ? "is in no known syscall" : "is in " + supervisor::syscall_name(call));
   }
   return text;
 }

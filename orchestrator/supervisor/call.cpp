@@ -12,7 +12,7 @@
 
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // A signal that the thread's own instruction or call causes interrupts no wait.
@@ -236,4 +236,4 @@ Answer serve_call(Call& call) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

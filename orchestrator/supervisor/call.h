@@ -16,7 +16,7 @@
 #include "orchestrator/supervisor/signal_tracer.h"
 #include "orchestrator/supervisor/state_folder.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The calls of one started process and of its descendants arrive here.
 struct Listener {
@@ -162,4 +162,4 @@ Answer write_buffers(Call& call, const InsideFile& file, std::vector<iovec> part
 // The caller's array of `count` buffers; empty if it is invalid.
 std::vector<iovec> buffers_at(const Call& call, std::uint64_t address, std::uint64_t count);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

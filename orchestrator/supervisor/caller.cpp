@@ -18,7 +18,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr int kPidfdOfThread = O_EXCL;  // PIDFD_THREAD, since Linux 6.9
@@ -372,4 +372,4 @@ std::vector<SharedFile> Caller::shared_files(std::uint64_t address, std::uint64_
   return files;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

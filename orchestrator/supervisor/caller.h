@@ -18,7 +18,7 @@
 #include "orchestrator/supervisor/handle.h"
 #include "orchestrator/supervisor/identity.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The caller has died, or the kernel does not let this process inspect it.
 class Unreachable : public std::runtime_error {
@@ -164,4 +164,4 @@ bool send_signal(const proxy::Descriptor& pidfd, int signal);
 // An address in the caller's memory.
 iovec remote_part(std::uint64_t address, std::size_t bytes);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -9,7 +9,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using node::DiskCall;
@@ -129,4 +129,4 @@ Answer serve_descriptor_call(Call& call) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/supervisor/disk_calls.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // The frequent calls.
@@ -48,4 +48,4 @@ void DiskCalls::wipe() {
   folder.wipe();
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

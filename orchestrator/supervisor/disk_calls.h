@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct DiskCalls {
   // One attempt. After Answer::hold(), try again at request.wake_at(), and after each order.
@@ -22,4 +22,4 @@ struct DiskCalls {
   node::Disk model;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

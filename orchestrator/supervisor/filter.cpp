@@ -15,7 +15,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr std::size_t kSyscallNumbers = 512;  // the next ones are reserved for x32
@@ -163,4 +163,4 @@ const SyscallRule* Filter::rule_of(const seccomp_data& call) const {
   return nullptr;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -14,7 +14,7 @@
 #include "orchestrator/supervisor/syscall_table.h"
 #include "proxy/edge/descriptor.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // "futex"
 std::string syscall_name(int number);
@@ -44,4 +44,4 @@ class Filter {
   proxy::Descriptor receiver_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

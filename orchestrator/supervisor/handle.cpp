@@ -7,7 +7,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // One folder can span devices, for example with btrfs or overlayfs.
 node::FileId id_of(const FileStatus& status) {
@@ -51,4 +51,4 @@ std::string Handle::path() const {
   return link_text(AT_FDCWD, proc_path());
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -13,7 +13,7 @@
 #include "node/disk/medium.h"
 #include "proxy/edge/descriptor.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 using FileStatus = struct stat;
 
@@ -58,4 +58,4 @@ class Handle {
   FileStatus status_{};
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 
 #include "orchestrator/supervisor/caller.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 struct Own {
@@ -63,4 +63,4 @@ ActingAs::~ActingAs() {
   errno = error;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 
 #include <sys/types.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct Identity {
   uid_t user = 0;  // fsuid and fsgid, which follow the effective ids
@@ -33,4 +33,4 @@ class ActingAs {
   bool has_other_groups_ = false;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

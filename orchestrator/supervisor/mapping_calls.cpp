@@ -6,7 +6,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr const char* kThroughMapping = "through a shared mapping";
@@ -66,4 +66,4 @@ Answer serve_mapping_call(Call& call) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

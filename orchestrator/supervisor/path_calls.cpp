@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using node::DiskCall;
@@ -277,4 +277,4 @@ Answer serve_path_call(Call& call) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -17,8 +17,7 @@
 #include "orchestrator/supervisor/supervisor.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-namespace cluster {
-namespace supervision {
+namespace supervisor {
 namespace {
 
 // Ends and reaps the child.
@@ -91,7 +90,6 @@ std::string probe_machine(bool with_clock) {
 }
 
 }  // namespace
-}  // namespace supervision
 
 // The race is too narrow to provoke within a probe. Linux 6.18 has the commit, and so have the
 // stable kernels from October 2025 on, but distributions number those in their own ways.
@@ -108,13 +106,13 @@ bool kernel_may_drop_answers() {
 }
 
 const std::string& why_no_supervisor() {
-  static const std::string kReason = supervision::probe_machine(false);
+  static const std::string kReason = probe_machine(false);
   return kReason;
 }
 
 const std::string& why_no_own_clock() {
-  static const std::string kReason = supervision::probe_machine(true);
+  static const std::string kReason = probe_machine(true);
   return kReason;
 }
 
-}  // namespace cluster
+}  // namespace supervisor

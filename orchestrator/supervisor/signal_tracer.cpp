@@ -22,7 +22,7 @@
 #include "orchestrator/supervisor/tracee.h"
 #include "orchestrator/supervisor/wait_alarm.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 long trace_request(__ptrace_request request, pid_t thread, long data) {
@@ -228,4 +228,4 @@ bool SignalTracer::release_all() {
   return std::ranges::any_of(std::exchange(threads_, {}), is_tracing);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 #include "orchestrator/supervisor/caller.h"
 #include "orchestrator/supervisor/filter.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class SignalTracer {
  public:
@@ -32,4 +32,4 @@ class SignalTracer {
   std::vector<std::unique_ptr<Thread>> threads_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

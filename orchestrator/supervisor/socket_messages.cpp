@@ -9,7 +9,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr std::size_t kMaxTransferBytes = 4 << 20;  // more than a socket or pipe usually holds
@@ -242,4 +242,4 @@ Served serve_packet_times(const TimedCall& call, const Timestamps& timestamps) {
   return until_ready(call, std::move(socket), POLLIN);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -10,7 +10,7 @@
 #include "orchestrator/supervisor/time/timed_call.h"
 #include "orchestrator/supervisor/time/timestamps.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // What a call transfers. The addresses are in the caller's memory.
 struct Message {
@@ -48,4 +48,4 @@ bool stamps_packets(const OpenFile& socket);
 // For the calls of Handler::packet_times.
 Served serve_packet_times(const TimedCall& call, const Timestamps& timestamps);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

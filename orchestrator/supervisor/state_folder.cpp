@@ -7,7 +7,7 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // Gives the owner all permissions while it exists. A node can take them away from a file that it
@@ -266,4 +266,4 @@ std::vector<node::NamedFile> StateFolder::files() {
   return own;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

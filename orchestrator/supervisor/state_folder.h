@@ -10,7 +10,7 @@
 #include "node/disk/undo_log.h"
 #include "orchestrator/supervisor/handle.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The functions throw std::system_error.
 class StateFolder final : public node::Medium {
@@ -57,4 +57,4 @@ class StateFolder final : public node::Medium {
   std::map<node::FileId, std::string> listed_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

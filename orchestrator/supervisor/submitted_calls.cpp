@@ -7,7 +7,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 std::optional<iocb> next_block(const Call& call) {
@@ -86,4 +86,4 @@ Answer serve_io_submit(Call& call) {
   return Answer::pass();
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

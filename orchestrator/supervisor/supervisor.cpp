@@ -18,8 +18,7 @@
 #include "proxy/edge/blocked_signals.h"
 #include "raft/assert.h"
 
-namespace cluster {
-namespace supervision {
+namespace supervisor {
 namespace {
 
 proxy::Descriptor new_event() {
@@ -38,16 +37,14 @@ void clear_event(const proxy::Descriptor& event) {
 }
 
 }  // namespace
-}  // namespace supervision
 
 class Supervisor::Impl {
  public:
   explicit Impl(const SupervisorSettings& settings)
       : name_("the supervisor of " + settings.folder.string()),
         guards_answers_(settings.guards_answers),
-        filter_(supervision::modes_of(settings)),
-        disk_{supervision::StateFolder(settings.folder),
-              node::Disk(settings.seed, settings.reports_calls)} {
+        filter_(modes_of(settings)),
+        disk_{StateFolder(settings.folder), node::Disk(settings.seed, settings.reports_calls)} {
     if (settings.serves_clock) clock_.emplace(settings.host);
     const proxy::BlockedSignals blocked;
     // The caller forks next. A thread that is still starting may hold a lock of the allocator,
@@ -85,7 +82,7 @@ class Supervisor::Impl {
 
   // Lets the thread try all held calls again.
   void reconsider(bool delay_has_changed) {
-    for (supervision::Request& request : held_)
+    for (Request& request : held_)
       request.needs_delay = request.needs_delay || delay_has_changed;
     retries_all_ = true;
     ::eventfd_write(wake_.get(), 1);
@@ -94,7 +91,7 @@ class Supervisor::Impl {
   void process_ended() {
     accept_listeners();
     if (disk_.process_ended()) {
-      for (supervision::Listener& listener : listeners_)
+      for (Listener& listener : listeners_)
         listener.is_cut_off = true;
     }
     if (clock_) clock_->reset();
@@ -118,7 +115,7 @@ class Supervisor::Impl {
   }
 
   std::vector<node::DiskReport> pop_reports() {
-    if (std::exchange(has_announced_, false)) supervision::clear_event(news_);
+    if (std::exchange(has_announced_, false)) clear_event(news_);
     return disk_.model.pop_reports();
   }
 
@@ -146,7 +143,7 @@ class Supervisor::Impl {
   void turn(std::unique_lock<std::mutex>& lock) {
     watched_ = {
         {wake_.get(), POLLIN, 0}, {filter_.descriptor(), POLLIN, 0}, {timer_.get(), POLLIN, 0}};
-    for (const supervision::Listener& listener : listeners_)
+    for (const Listener& listener : listeners_)
       watched_.push_back({listener.descriptor.get(), POLLIN, 0});
     const std::size_t end_of_listeners = watched_.size();
     if (clock_) clock_->watch(watched_);
@@ -154,7 +151,7 @@ class Supervisor::Impl {
     ::poll(watched_.data(), watched_.size(), -1);
     lock.lock();
 
-    if (watched_[0].revents != 0) supervision::clear_event(wake_);
+    if (watched_[0].revents != 0) clear_event(wake_);
     if (watched_[1].revents != 0) accept_listeners();
     retry_held();
     if (clock_) clock_->tend();
@@ -180,7 +177,7 @@ class Supervisor::Impl {
   // They hold between two turns, whatever a supervised process does.
   void check_invariants() const {
     RAFT_ASSERT(has_announced_ || !disk_.model.has_reports());
-    for (const supervision::Request& request : held_) {
+    for (const Request& request : held_) {
       const auto is_its = [&request](const auto& one) { return &one == request.listener; };
       RAFT_ASSERT(std::ranges::any_of(listeners_, is_its));
       // A delay is served once. After it, only an order or a pipe makes the call wait.
@@ -190,35 +187,33 @@ class Supervisor::Impl {
 
   void accept_listeners() {
     while (std::optional<proxy::Descriptor> listener = filter_.take_listener()) {
-      supervision::enable_sync_wakeup(*listener);
-      listeners_.push_back(
-          {std::move(*listener), supervision::SignalTracer(filter_), guards_answers_});
+      enable_sync_wakeup(*listener);
+      listeners_.push_back({std::move(*listener), SignalTracer(filter_), guards_answers_});
     }
   }
 
-  void receive(supervision::Listener& listener) {
-    supervision::Request request{&listener};
+  void receive(Listener& listener) {
+    Request request{&listener};
     if (::ioctl(listener.descriptor.get(), SECCOMP_IOCTL_NOTIF_RECV, &request.notification) < 0) {
       // ENOENT: a signal has interrupted the call.
-      if (errno != ENOENT && errno != EINTR) supervision::checked(-1, "receive a system call");
+      if (errno != ENOENT && errno != EINTR) checked(-1, "receive a system call");
       return;
     }
     note_interruption(listener, request.notification.id);
-    const supervision::SyscallRule& rule = rule_of(request);
-    if (rule.handler != supervision::Handler::disk &&
-        rule.handler != supervision::Handler::transfers)
+    const SyscallRule& rule = rule_of(request);
+    if (rule.handler != Handler::disk && rule.handler != Handler::transfers)
       return clock_.value().serve(request, rule);
     if (!attempt(request)) held_.push_back(request);
   }
 
-  const supervision::SyscallRule& rule_of(const supervision::Request& request) const {
-    const supervision::SyscallRule* const rule = filter_.rule_of(request.notification.data);
+  const SyscallRule& rule_of(const Request& request) const {
+    const SyscallRule* const rule = filter_.rule_of(request.notification.data);
     RAFT_ASSERT(rule != nullptr);
     return *rule;
   }
 
   // The kernel numbers the calls, so a gap shows that a signal has interrupted one.
-  void note_interruption(supervision::Listener& listener, std::uint64_t id) {
+  void note_interruption(Listener& listener, std::uint64_t id) {
     const bool has_gap = std::exchange(listener.next_id, id + 1).value_or(id) != id;
     if (!has_gap || listener.is_cut_off || !listener.may_see_eintr) return;
     const std::string text =
@@ -241,18 +236,18 @@ class Supervisor::Impl {
 
   void set_timer() {
     std::chrono::microseconds due = clock_ ? clock_->wake_at() : node::kHangs;
-    for (const supervision::Request& request : held_)
+    for (const Request& request : held_)
       due = std::min(due, request.wake_at());
     return due == node::kHangs ? timer_.disarm() : timer_.arm(due);
   }
 
   // Returns false if the call must wait.
-  bool attempt(supervision::Request& request) {
-    const supervision::Caller caller(static_cast<pid_t>(request.notification.pid));
-    const supervision::Answer answer =
+  bool attempt(Request& request) {
+    const Caller caller(static_cast<pid_t>(request.notification.pid));
+    const Answer answer =
         disk_.serve(request, rule_of(request).call, caller, proxy::monotonic_now());
-    if (answer.kind == supervision::Answer::Kind::hold) return false;
-    supervision::send_answer(request, answer);
+    if (answer.kind == Answer::Kind::hold) return false;
+    send_answer(request, answer);
     return true;
   }
 
@@ -263,15 +258,15 @@ class Supervisor::Impl {
 
   const std::string name_;
   const bool guards_answers_;
-  const proxy::Descriptor wake_ = supervision::new_event();  // for the thread
-  const proxy::Descriptor news_ = supervision::new_event();  // for the main thread
-  supervision::Filter filter_;
+  const proxy::Descriptor wake_ = new_event();  // for the thread
+  const proxy::Descriptor news_ = new_event();  // for the main thread
+  Filter filter_;
 
   std::mutex mutex_;
-  supervision::DiskCalls disk_;
-  std::optional<supervision::RealTimeClock> clock_;
-  std::list<supervision::Listener> listeners_;
-  std::list<supervision::Request> held_;  // oldest first
+  DiskCalls disk_;
+  std::optional<RealTimeClock> clock_;
+  std::list<Listener> listeners_;
+  std::list<Request> held_;  // oldest first
   bool retries_all_ = false;
   bool has_announced_ = false;
   std::condition_variable began_;
@@ -348,4 +343,4 @@ std::vector<node::DiskReport> Supervisor::pop_reports() {
   return impl_->locked([this](node::Disk&) { return impl_->pop_reports(); });
 }
 
-}  // namespace cluster
+}  // namespace supervisor

@@ -15,7 +15,7 @@
 #include "node/disk/faults.h"
 #include "node/protocol/machine_faults.h"
 
-namespace cluster {
+namespace supervisor {
 
 // Whether a kernel of this release, such as "6.12.9-1-amd64", may lack Linux commit cce436aafc2a.
 // A signal can then make it restart a syscall that the supervisor has performed.
@@ -80,4 +80,4 @@ class Supervisor {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace cluster
+}  // namespace supervisor

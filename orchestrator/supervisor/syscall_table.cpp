@@ -16,7 +16,7 @@
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr ArgumentTest has_bits(unsigned argument, std::uint32_t mask, std::uint32_t value) {
@@ -372,4 +372,4 @@ std::string syscall_reference() {
   return text;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -9,7 +9,7 @@
 
 #include <linux/seccomp.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // What a handler distinguishes. The order has no meaning.
 enum class Syscall : std::uint8_t {
@@ -224,4 +224,4 @@ inline constexpr SyscallRule kForeignCall{"foreign", 0, Policy::refused, Handler
 // The tables of docs/reference/syscalls.md.
 std::string syscall_reference();
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

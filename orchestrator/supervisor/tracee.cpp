@@ -15,7 +15,7 @@
 #include "orchestrator/supervisor/wait_alarm.h"
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr int kSyscallStop = SIGTRAP | 0x80;
@@ -252,4 +252,4 @@ bool Tracee::step() {
   return stop == SIGTRAP;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

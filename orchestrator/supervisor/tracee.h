@@ -12,7 +12,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 using Registers = user_regs_struct;
 using Arguments = std::array<std::uint64_t, 6>;
@@ -74,4 +74,4 @@ class Tracee {
   int signal_ = 0;  // that it gets when it goes on
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 std::string program_of(const Caller& thread) try {
@@ -37,4 +37,4 @@ void Unmodelled::report_to(node::Disk& disk) {
     disk.report(std::move(report));
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

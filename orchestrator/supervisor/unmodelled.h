@@ -11,7 +11,7 @@
 #include "node/disk/disk.h"
 #include "orchestrator/supervisor/caller.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class Unmodelled {
  public:
@@ -27,4 +27,4 @@ class Unmodelled {
   std::vector<node::DiskReport> unreported_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -7,7 +7,7 @@
 
 #include "proxy/edge/blocked_signals.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 thread_local WaitAlarm* current_alarm = nullptr;
@@ -71,4 +71,4 @@ void WaitAlarm::watch(pid_t guarded) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

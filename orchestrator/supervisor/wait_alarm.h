@@ -12,7 +12,7 @@
 #include <mutex>
 #include <thread>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // It interrupts a wait with EINTR. A process ignores it by default.
 inline constexpr int kWakeSignal = SIGURG;
@@ -52,4 +52,4 @@ class WaitAlarm {
   std::thread thread_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -17,7 +17,7 @@
 
 #include "orchestrator/supervisor/call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using node::DiskCall;
@@ -287,4 +287,4 @@ Answer serve_write_call(Call& call) {
   return written ? sync_written(call, *file, *written, is_copy) : answer;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/values.h"
 
-namespace commands {
+namespace traces {
 namespace {
 
 constexpr std::size_t kMaxTraceLineBytes = std::size_t{16} << 20;
@@ -101,4 +101,4 @@ checks::Result judge_trace(std::istream& file, const TraceMapping& mapping) {
   return result;
 }
 
-}  // namespace commands
+}  // namespace traces

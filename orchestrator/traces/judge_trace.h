@@ -8,7 +8,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/traces/trace_lines.h"
 
-namespace commands {
+namespace traces {
 
 // `source` is the name of a shipped mapping, or a file.
 scenario::Errors read_mapping(const std::string& source, TraceMapping& mapping);
@@ -16,4 +16,4 @@ scenario::Errors read_mapping(const std::string& source, TraceMapping& mapping);
 // Throws std::bad_alloc if the nodes and terms do not fit into memory.
 checks::Result judge_trace(std::istream& file, const TraceMapping& mapping);
 
-}  // namespace commands
+}  // namespace traces

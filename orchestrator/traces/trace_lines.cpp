@@ -10,7 +10,7 @@
 
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace traces {
 namespace {
 
 json::JsonValue at_path(json::JsonValue value, std::string_view path) {
@@ -173,4 +173,4 @@ std::string TraceLines::unseen_field() const {
   return {};
 }
 
-}  // namespace commands
+}  // namespace traces

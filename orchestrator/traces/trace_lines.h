@@ -13,7 +13,7 @@
 #include "orchestrator/json/json_record.h"
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace traces {
 
 // Where a trace has squall's fields, and its words. Empty if it has no such field or word.
 struct TraceMapping {
@@ -43,4 +43,4 @@ class TraceLines {
   std::set<std::string> seen_;  // paths
 };
 
-}  // namespace commands
+}  // namespace traces

@@ -13,7 +13,7 @@
 
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace web {
 namespace {
 
 // Ends a request that exceeds its limit, and answers it in place of the library.
@@ -115,6 +115,6 @@ bool LimitedServer::process_and_close_socket(socket_t socket) {
   return served;
 }
 
-}  // namespace commands
+}  // namespace web
 
 #endif

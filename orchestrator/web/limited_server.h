@@ -7,7 +7,7 @@
 
 #include <httplib.h>
 
-namespace commands {
+namespace web {
 
 inline constexpr std::size_t kMaxHeadBytes = std::size_t{64} << 10;  // request line and headers
 inline constexpr std::size_t kMaxBodyBytes = 4096;
@@ -24,4 +24,4 @@ class LimitedServer final : public httplib::Server {
 #endif
 };
 
-}  // namespace commands
+}  // namespace web

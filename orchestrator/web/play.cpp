@@ -21,7 +21,7 @@
 #include "orchestrator/web/serve.h"
 #include "orchestrator/web/web_server.h"
 
-namespace commands {
+namespace web {
 namespace {
 
 namespace fs = std::filesystem;
@@ -110,7 +110,7 @@ class BrowserPlayer final : public run::Player {
     return out;
   }
 
-  void on_end(const FinishedRun& run) {
+  void on_end(const engine::FinishedRun& run) {
     const std::scoped_lock lock(mutex_);
     finishing_ = true;
     add_events_until(raft::Time::max());
@@ -204,7 +204,7 @@ int play(const PlayOptions& options) {
   const squall::Result<scenario::Scenario> scenario = script.read();
   if (!scenario) {
     fmt::print(stderr, "squall play: {}\n", scenario.error());
-    return kUsage;
+    return engine::kUsage;
   }
   const fs::path file = new_play_file(options.out, script.text());
   BrowserPlayer player(options, file);
@@ -214,22 +214,23 @@ int play(const PlayOptions& options) {
   report::standard_output().print(
       fmt::format("{}\nOpen this address to play. Your steps are saved in {}.\n", server.url(),
                   report::printable(file.string())));
-  ScenarioRunOptions how;
+  engine::ScenarioRunOptions how;
   how.simulate = options.simulate;
   how.out = options.out;
   how.commit = options.commit;
-  how.run_again = fmt::format("{} run {}{}", program(), cluster_flags(options.simulate, false),
-                              shell_quoted_path(file.string()));
+  how.run_again =
+      fmt::format("{} run {}{}", engine::program(), engine::cluster_flags(options.simulate, false),
+                  engine::shell_quoted_path(file.string()));
   how.player = &player;
   report::ConsoleLog silent({.prose = false});
-  const FinishedRun run = run_scenario(*scenario, how, silent);
+  const engine::FinishedRun run = engine::run_scenario(*scenario, how, silent);
   if (!run.error.empty()) throw evidence::HarnessError(run.error);
   player.on_end(run);
   report::standard_output().print(report::printable_lines(
       fmt::format("{}: {}\nrun it again: {}\n", checks::name_of(run.result.verdict),
                   fs::proximate(run.folder).string(), how.run_again)));
-  if (run.exit_code >= kSignalled) return run.exit_code;
+  if (run.exit_code >= engine::kSignalled) return run.exit_code;
   return announce_and_wait("The page shows the report until Ctrl-C.\n");
 }
 
-}  // namespace commands
+}  // namespace web

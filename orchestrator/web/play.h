@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <string>
 
-namespace commands {
+namespace web {
 
 struct PlayOptions {
   unsigned nodes = 5;
@@ -22,4 +22,4 @@ struct PlayOptions {
 // Serves the page until a signal comes, and returns 128 plus the signal; 3 after a harness error.
 int play(const PlayOptions& options);
 
-}  // namespace commands
+}  // namespace web

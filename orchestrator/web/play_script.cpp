@@ -8,7 +8,7 @@
 #include "orchestrator/run/conditions/watched.h"
 #include "orchestrator/scenario/reader.h"
 
-namespace commands {
+namespace web {
 namespace {
 
 bool measures_times(const scenario::Scenario& played) {
@@ -70,4 +70,4 @@ void PlayScript::add_pause(raft::Duration pause) {
   }
 }
 
-}  // namespace commands
+}  // namespace web

@@ -9,7 +9,7 @@
 #include "orchestrator/web/play.h"
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace web {
 
 class PlayScript {
  public:
@@ -28,4 +28,4 @@ class PlayScript {
   std::string text_;
 };
 
-}  // namespace commands
+}  // namespace web

@@ -10,13 +10,13 @@
 #include "orchestrator/text/printable.h"
 #include "orchestrator/web/web_server.h"
 
-namespace commands {
+namespace web {
 
 int announce_and_wait(const std::string& text) {
   cluster::Interrupts interrupts;
   report::standard_output().print(text);
   for (;;) {
-    if (const auto signal = interrupts.read()) return kSignalled + *signal;
+    if (const auto signal = interrupts.read()) return engine::kSignalled + *signal;
     pollfd readable{interrupts.fd(), POLLIN, 0};
     ::poll(&readable, 1, -1);
   }
@@ -26,11 +26,11 @@ int serve(const ServeOptions& options) {
   const std::string name = report::printable(options.runs.string());
   if (std::error_code none; !std::filesystem::is_directory(options.runs, none)) {
     fmt::print(stderr, "squall serve: no such folder: {}; 'squall run' makes one\n", name);
-    return kUsage;
+    return engine::kUsage;
   }
   const cluster::Interrupts interrupts;  // limits the time that the server takes to stop
   const WebServer server(options.runs, options.port);
   return announce_and_wait(fmt::format("{} shows {}. Ctrl-C ends it.\n", server.url(), name));
 }
 
-}  // namespace commands
+}  // namespace web

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <string>
 
-namespace commands {
+namespace web {
 
 struct ServeOptions {
   std::filesystem::path runs = "runs";
@@ -20,4 +20,4 @@ int serve(const ServeOptions& options);
 // Prints `text`, waits for a signal, and returns 128 plus the signal.
 int announce_and_wait(const std::string& text);
 
-}  // namespace commands
+}  // namespace web

@@ -15,7 +15,7 @@
 #include "orchestrator/web/limited_server.h"
 #include "proxy/edge/blocked_signals.h"
 
-namespace commands {
+namespace web {
 namespace {
 
 namespace fs = std::filesystem;
@@ -64,7 +64,7 @@ bool has_token(const Request& request, const std::string& token) {
 void answer_report(const fs::path& runs, const Request& request, Response& response) {
   const std::size_t count = request.get_param_value_count("run");
   if (count < 1 || count > 2) return refuse(response, 400, "name one run, or two to compare");
-  const std::vector<fs::path> all = run_folders(runs);
+  const std::vector<fs::path> all = engine::run_folders(runs);
   std::vector<fs::path> chosen;
   for (std::size_t i = 0; i < count; ++i) {
     const std::string name = request.get_param_value("run", i);
@@ -73,7 +73,7 @@ void answer_report(const fs::path& runs, const Request& request, Response& respo
   }
   if (chosen.size() != count) return refuse(response, 404, "no such run");
   try {
-    answer(response, report_page(chosen), kHtml);
+    answer(response, engine::report_page(chosen), kHtml);
   } catch (const std::exception& error) {
     refuse(response, 500, error.what());
   }
@@ -146,7 +146,7 @@ WebServer::WebServer(const fs::path& runs, std::uint16_t port, const LiveCluster
     answer(response, report::html_page({}), kHtml);
   });
   server.Get("/runs\\.json", [runs](const Request&, Response& response) {
-    answer(response, runs_json(runs), kJson);
+    answer(response, engine::runs_json(runs), kJson);
   });
   server.Get("/report", [runs](const Request& request, Response& response) {
     answer_report(runs, request, response);
@@ -173,4 +173,4 @@ WebServer::~WebServer() {
   listener_->server.stop();
 }
 
-}  // namespace commands
+}  // namespace web

@@ -20,7 +20,7 @@
 
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace web {
 
 // The server calls both functions from several threads.
 struct LiveCluster {
@@ -44,4 +44,4 @@ class WebServer {
   std::string url_;
 };
 
-}  // namespace commands
+}  // namespace web

@@ -88,17 +88,16 @@ enum class Messages { values, encoded };
 Cost run(const scenario::Scenario& scenario, Messages messages, const std::filesystem::path& out) {
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   const double began = processor_seconds();
-  const commands::FinishedRun run =
-      commands::run_scenario(scenario,
-                             {.simulate = true,
-                              .encoded = messages == Messages::encoded,
-                              .out = out,
-                              .keep = commands::Keep::always,
-                              .run_again = {},
-                              .commit = {}},
-                             silent);
+  const engine::FinishedRun run = engine::run_scenario(scenario,
+                                                       {.simulate = true,
+                                                        .encoded = messages == Messages::encoded,
+                                                        .out = out,
+                                                        .keep = engine::Keep::always,
+                                                        .run_again = {},
+                                                        .commit = {}},
+                                                       silent);
   const double ended = processor_seconds();
-  if (run.exit_code != commands::kPass) {
+  if (run.exit_code != engine::kPass) {
     throw std::runtime_error(
         fmt::format("{} did not pass: see {}", scenario.name, run.folder.string()));
   }
@@ -141,7 +140,7 @@ void measure_c_interface(const scenario::Scenario& direct, const SimulationOptio
 
 // The number of one-minute seeds that half an hour is enough for.
 double soak_minutes(unsigned minutes, const std::filesystem::path& folder) {
-  commands::SoakOptions options;
+  search::SoakOptions options;
   options.seeds = minutes;
   options.limits.length = std::chrono::minutes(1);
   options.simulate = true;
@@ -150,7 +149,7 @@ double soak_minutes(unsigned minutes, const std::filesystem::path& folder) {
   const auto began = std::chrono::steady_clock::now();
   const int code = commands::soak(options);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  if (code != commands::kPass) throw std::runtime_error("a seed of the soak did not pass");
+  if (code != engine::kPass) throw std::runtime_error("a seed of the soak did not pass");
   return 1800 * minutes / took.count();
 }
 

@@ -68,14 +68,14 @@ class FailingNodes : public testing::TestWithParam<bool> {
     return cluster;
   }
 
-  commands::FinishedRun run(const std::string& steps) {
+  engine::FinishedRun run(const std::string& steps) {
     const auto read = scenario::read_scenario(
         "version: 1\nname: failing\ncluster: {nodes: 3}\nworkload: {clients: 2}\n" + steps,
         "f.yaml");
     report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-    return commands::run_scenario(
+    return engine::run_scenario(
         std::get<scenario::Scenario>(read),
-        {simulated(), false, folder_.path() / "runs", commands::Keep::always, "again"}, silent);
+        {simulated(), false, folder_.path() / "runs", engine::Keep::always, "again"}, silent);
   }
   static std::string read(const fs::path& path) {
     std::ifstream file(path);
@@ -126,8 +126,8 @@ TEST_P(FailingNodes, fail_the_run_and_leave_its_evidence) {
   for (const Failure& failure : kFailures) {
     SCOPED_TRACE(failure.name);
     ::setenv(kVariable, failure.name, 1);
-    const commands::FinishedRun finished = run(kSteps);
-    EXPECT_EQ(finished.exit_code, commands::kFail) << finished.error;
+    const engine::FinishedRun finished = run(kSteps);
+    EXPECT_EQ(finished.exit_code, engine::kFail) << finished.error;
     for (const checks::CheckResult& check : finished.result.checks) {
       if (check.name != "no_crash") continue;
       EXPECT_EQ(check.verdict, checks::Verdict::fail);
@@ -139,16 +139,16 @@ TEST_P(FailingNodes, fail_the_run_and_leave_its_evidence) {
 
 TEST_P(FailingNodes, are_blamed_for_a_file_error_only_if_their_files_are_simulated) {
   ::setenv(kVariable, "disk_error", 1);
-  const commands::FinishedRun finished = run(kSteps);
-  EXPECT_EQ(finished.exit_code, GetParam() ? commands::kFail : commands::kHarnessError);
+  const engine::FinishedRun finished = run(kSteps);
+  EXPECT_EQ(finished.exit_code, GetParam() ? engine::kFail : engine::kHarnessError);
   EXPECT_THAT(GetParam() ? read(finished.folder / "result.json") : finished.error,
               HasSubstr("cannot read wal"));
 }
 
 TEST_P(FailingNodes, leave_their_evidence_after_a_harness_error) {
   ::setenv(kVariable, "no_descriptors", 1);
-  const commands::FinishedRun finished = run(kSteps);
-  EXPECT_EQ(finished.exit_code, commands::kHarnessError);
+  const engine::FinishedRun finished = run(kSteps);
+  EXPECT_EQ(finished.exit_code, engine::kHarnessError);
   EXPECT_THAT(finished.error, HasSubstr("too many open"));
   for (const char* file : {"faults.jsonl", "history.jsonl", "nodes/n1.jsonl", "nodes/n3.jsonl"})
     EXPECT_GT(fs::file_size(finished.folder / file), 0u) << file;
@@ -165,14 +165,14 @@ TEST(FailingSoak, names_the_seed_that_failed) {
     for (const unsigned jobs : {1u, 2u}) {
       SCOPED_TRACE(testing::Message() << failure << ", " << jobs << " jobs");
       ::setenv(kVariable, failure, 1);
-      commands::SoakOptions options;
+      search::SoakOptions options;
       options.simulate = options.json = options.no_color = options.no_shrink = true;
       options.seeds = 20;
       options.jobs = jobs;
       options.out = folder.path() / "runs";
       testing::internal::CaptureStderr();
       testing::internal::CaptureStdout();
-      EXPECT_EQ(commands::soak(options), commands::kFail);
+      EXPECT_EQ(commands::soak(options), engine::kFail);
       const std::string prose = testing::internal::GetCapturedStderr();
       const std::string json = testing::internal::GetCapturedStdout();
       ::unsetenv(kVariable);

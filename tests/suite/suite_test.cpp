@@ -52,7 +52,7 @@ class ManyRuns : public testing::Test {
 };
 
 TEST_F(ManyRuns, get_a_line_each_and_the_first_failure_its_account) {
-  EXPECT_EQ(squall("run --simulate vain.yaml bad.yaml good.yaml --repeat 2"), kFail);
+  EXPECT_EQ(squall("run --simulate vain.yaml bad.yaml good.yaml --repeat 2"), engine::kFail);
   EXPECT_THAT(out_,
               ContainsRegex("Passed -- +20\\.[0-9] +3 +[0-9]+ +[0-9]+ +[0-9]+  good, seed 2\n"));
   EXPECT_THAT(out_, HasSubstr("squall run --simulate bad.yaml --seed 1"));
@@ -73,14 +73,14 @@ TEST_F(ManyRuns, have_the_same_summary_with_any_number_of_jobs) {
 }
 
 TEST_F(ManyRuns, that_pass_quietly_print_one_line) {
-  EXPECT_EQ(squall("run --simulate good.yaml --quiet --log-network all"), kPass);
+  EXPECT_EQ(squall("run --simulate good.yaml --quiet --log-network all"), engine::kPass);
   EXPECT_EQ(out_, "1 of 1 passed\n");
   EXPECT_THAT(read("runs/latest/scenario.yaml"), HasSubstr("log_network: all"));
 }
 
 TEST_F(ManyRuns, are_reported_to_junit_and_github) {
   on_github_ = true;
-  EXPECT_EQ(squall("run --simulate *.yaml --jobs 3 --junit report.xml"), kFail);
+  EXPECT_EQ(squall("run --simulate *.yaml --jobs 3 --junit report.xml"), engine::kFail);
   EXPECT_THAT(read("report.xml"), HasSubstr(R"(tests="3" failures="1" errors="0" skipped="1")"));
   EXPECT_THAT(read("report.xml"),
               HasSubstr(R"(<failure message="FAIL expectations">Expected: no)"));
@@ -89,7 +89,7 @@ TEST_F(ManyRuns, are_reported_to_junit_and_github) {
 }
 
 TEST_F(ManyRuns, do_not_begin_if_the_junit_file_cannot_be_written) {
-  EXPECT_EQ(squall("run --simulate good.yaml --junit nowhere/report.xml"), kHarnessError);
+  EXPECT_EQ(squall("run --simulate good.yaml --junit nowhere/report.xml"), engine::kHarnessError);
   EXPECT_EQ(out_, "");
 }
 
@@ -112,12 +112,12 @@ TEST_F(ManyRuns, on_processes_show_a_live_table_and_obey_a_signal) {
   ::waitpid(pid, &status, 0);
   ::close(terminal);
   EXPECT_TRUE(seen) << out_;
-  EXPECT_EQ(WEXITSTATUS(status), kSignalled + SIGINT);
+  EXPECT_EQ(WEXITSTATUS(status), engine::kSignalled + SIGINT);
 }
 
 TEST_F(ManyRuns, are_listed_with_tags_and_expected_time) {
   write("broken", "steps: 3\n");
-  EXPECT_EQ(squall("ls ."), kPass);
+  EXPECT_EQ(squall("ls ."), engine::kPass);
   EXPECT_THAT(out_, ContainsRegex("21s  good.yaml +quick sound\n"));
   EXPECT_THAT(out_, ContainsRegex("broken.yaml +invalid"));
   squall("ls . --tag sound");
@@ -125,17 +125,21 @@ TEST_F(ManyRuns, are_listed_with_tags_and_expected_time) {
 }
 
 TEST(SuiteReport, has_the_sample_deviation_of_the_runs_that_passed) {
-  RunRecords runs;
+  engine::RunRecords runs;
   for (const double seconds : {2, 4, 9, 500})
-    runs.push_back(
-        {"a.yaml", "a", 1, "", {seconds < 10 ? kPass : kFail, 0, 0, {.seconds = seconds}}});
-  EXPECT_THAT(statistics_table(runs), ContainsRegex("3/4 +5.0 ± 3.6"));
+    runs.push_back({"a.yaml",
+                    "a",
+                    1,
+                    "",
+                    {seconds < 10 ? engine::kPass : engine::kFail, 0, 0, {.seconds = seconds}}});
+  EXPECT_THAT(engine::statistics_table(runs), ContainsRegex("3/4 +5.0 ± 3.6"));
 }
 
 TEST(SuiteReport, escapes_names_and_messages) {
-  const RunRecord run{"a,b:c.yaml", "<\"&\x01>", 1, "again", {kFail}, "check", "5%\n::x"};
-  EXPECT_THAT(junit_xml({run}), HasSubstr(R"(name="&lt;&quot;&amp;\x01&gt;, seed 1")"));
-  EXPECT_EQ(github_annotation(run),
+  const engine::RunRecord run{"a,b:c.yaml",    "<\"&\x01>", 1,        "again",
+                              {engine::kFail}, "check",     "5%\n::x"};
+  EXPECT_THAT(engine::junit_xml({run}), HasSubstr(R"(name="&lt;&quot;&amp;\x01&gt;, seed 1")"));
+  EXPECT_EQ(engine::github_annotation(run),
             "::error file=a%2Cb%3Ac.yaml,line=1,title=FAIL check::5%25%0A::x%0Aagain\n");
 }
 

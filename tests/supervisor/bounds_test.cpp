@@ -203,11 +203,11 @@ TEST_F(Supervised, MemoryAndDescriptorsFollowTheUnsyncedChangesOnly) {
 class SupervisingChild : public testing::Test {
  protected:
   void SetUp() override {
-    if (!why_no_supervisor().empty()) GTEST_SKIP() << why_no_supervisor();
+    if (!supervisor::why_no_supervisor().empty()) GTEST_SKIP() << supervisor::why_no_supervisor();
   }
 
   // Its parent's death does not end this process, as it does not end the descendants of a node.
-  static void start_writer(const Supervisor& supervisor) {
+  static void start_writer(const supervisor::Supervisor& supervisor) {
     if (::fork() != 0) return;
     if (!supervisor.enter()) ::_exit(1);
     ::close_range(4, ~0U, 0);
@@ -220,7 +220,7 @@ class SupervisingChild : public testing::Test {
 
 TEST_F(SupervisingChild, NoProcessHangsWhenItIsKilled) {
   Child supervising(nullptr, folder_.path(), [this] {
-    Supervisor supervisor({.folder = folder_.path()});
+    supervisor::Supervisor supervisor({.folder = folder_.path()});
     supervisor.order(node::SlowDisk{true});
     start_writer(supervisor);
     say(becomes_readable(supervisor.descriptor()) && supervisor.holds_calls() ? "held" : "free");
@@ -236,7 +236,7 @@ TEST_F(SupervisingChild, FailureOfTheThreadFreesTheNodeAndBecomesAHarnessError) 
   GTEST_SKIP() << "the sanitizer needs a free descriptor to check a virtual call";
 #endif
   Child supervising(nullptr, folder_.path(), [this] {
-    Supervisor supervisor({.folder = folder_.path()});
+    supervisor::Supervisor supervisor({.folder = folder_.path()});
     supervisor.order(node::SlowDisk{true});
     start_writer(supervisor);
     becomes_readable(supervisor.descriptor());

@@ -24,7 +24,7 @@ asm(R"(
   .byte 0x0f, 0x31, 0x90, 0x90, 0x90, 0x90  # data
 )");
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using namespace std::string_view_literals;
@@ -96,5 +96,5 @@ TEST(FreeAddress, is_in_a_gap_that_a_jump_reaches) {
 }
 
 }  // namespace
-}  // namespace cluster::supervision
+}  // namespace supervisor
 #endif

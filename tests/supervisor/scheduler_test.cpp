@@ -6,7 +6,7 @@
 
 #include <gmock/gmock.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using namespace std::chrono_literals;
@@ -141,4 +141,4 @@ TEST(WaitQueue, a_shared_wake_misses_no_process_that_has_the_futex_elsewhere) {
 }
 
 }  // namespace
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -174,9 +174,9 @@ TEST_F(Supervised, SpliceWaitsForItsDataThroughSignals) {
 
 TEST(Kernel, ReleasesBeforeTheFixNeedTheGuard) {
   for (const char* release : {"5.19.0", "6.1.0-40-amd64", "6.8.0-85-generic", "6.17.2", "odd"})
-    EXPECT_TRUE(may_drop_answers(release)) << release;
+    EXPECT_TRUE(supervisor::may_drop_answers(release)) << release;
   for (const char* release : {"6.18.0-rc1", "6.19.3-arch1-1", "7.0.1"})
-    EXPECT_FALSE(may_drop_answers(release)) << release;
+    EXPECT_FALSE(supervisor::may_drop_answers(release)) << release;
 }
 
 // In the state D no signal but SIGKILL wakes the caller, on any kernel.
@@ -197,7 +197,7 @@ TEST_F(Supervised, TheGuardPutsTheCallerBeyondSignalsBeforeItsCallIsPerformed) {
 }
 
 TEST_F(Supervised, NoWriteIsPerformedTwice) {
-  for (const bool guards : {kernel_may_drop_answers(), true}) {
+  for (const bool guards : {supervisor::kernel_may_drop_answers(), true}) {
     replace_supervisor({.folder = state_, .guards_answers = guards});
     EXPECT_EQ(run([] {
                 const int fd = open_file("wal", O_TRUNC);

@@ -77,7 +77,7 @@ bool becomes_readable(int fd) {
   return ::poll(&watched, 1, 30'000) == 1;
 }
 
-Child::Child(const Supervisor* supervisor, const std::string& folder,
+Child::Child(const supervisor::Supervisor* supervisor, const std::string& folder,
              const std::function<void()>& body) {
   int ends[2] = {-1, -1};
   ::socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends);
@@ -124,13 +124,13 @@ void Child::kill() {
 }
 
 void Supervised::SetUp() {
-  if (!why_no_supervisor().empty()) GTEST_SKIP() << why_no_supervisor();
+  if (!supervisor::why_no_supervisor().empty()) GTEST_SKIP() << supervisor::why_no_supervisor();
   std::filesystem::create_directory(outside_);
   replace_supervisor({.folder = state_});
 }
 
-void Supervised::replace_supervisor(const SupervisorSettings& settings) {
-  supervisor_ = std::make_unique<Supervisor>(settings);
+void Supervised::replace_supervisor(const supervisor::SupervisorSettings& settings) {
+  supervisor_ = std::make_unique<supervisor::Supervisor>(settings);
 }
 
 std::string Supervised::run(const std::function<void()>& body) {

@@ -38,7 +38,8 @@ bool becomes_readable(int fd);
 class Child {
  public:
   // Runs `body` in `folder`; without a supervisor if that is null.
-  Child(const Supervisor* supervisor, const std::string& folder, const std::function<void()>& body);
+  Child(const supervisor::Supervisor* supervisor, const std::string& folder,
+        const std::function<void()>& body);
   ~Child() { kill(); }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
@@ -64,8 +65,8 @@ class Supervised : public testing::Test {
   std::vector<std::string> lose_power(node::Loses loses = node::Loses::all);
   // Discards the reports up to the next with this effect, and returns its text.
   std::string await_report(node::DiskEffect effect);
-  Supervisor& supervisor() { return *supervisor_; }
-  void replace_supervisor(const SupervisorSettings& settings);
+  supervisor::Supervisor& supervisor() { return *supervisor_; }
+  void replace_supervisor(const supervisor::SupervisorSettings& settings);
 
   const node::TemporaryFolder base_;
   const std::string state_ = base_.path() + "/state";
@@ -73,7 +74,7 @@ class Supervised : public testing::Test {
   const std::string outside_ = base_.path() + "/state2";
 
  private:
-  std::unique_ptr<Supervisor> supervisor_;
+  std::unique_ptr<supervisor::Supervisor> supervisor_;
 };
 
 }  // namespace cluster

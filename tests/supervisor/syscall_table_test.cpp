@@ -18,7 +18,7 @@
 
 #include "orchestrator/supervisor/filter.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using testing::IsEmpty;
@@ -95,4 +95,4 @@ TEST(SyscallTable, the_reference_lists_it) {
 }
 
 }  // namespace
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -122,7 +122,7 @@ struct SpawnPlan {
   const node::ChildPlan& child;
   node::Executable program;
   std::optional<node::UserChange> user;
-  const SerialSupervisor::Enter& enter;
+  const supervisor::SerialSupervisor::Enter& enter;
 };
 
 [[noreturn]] void become_scheduled_program(const SpawnPlan& plan) {
@@ -199,7 +199,8 @@ void Sandbox::end() {
 
 // A process cannot change its own PID namespace. So a first child enters the others, and makes a
 // sibling.
-pid_t Sandbox::spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const {
+pid_t Sandbox::spawn(const node::ChildPlan& plan,
+                     const supervisor::SerialSupervisor::Enter& enter) const {
   const SpawnPlan spawned{plan, node::Executable(plan.command, deterministic_environment(plan)),
                           std::optional<node::UserChange>(plan.user), enter};
   node::Pipe reports;

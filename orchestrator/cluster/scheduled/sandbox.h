@@ -33,7 +33,7 @@ class Sandbox {
   Sandbox(const Sandbox&) = delete;
 
   // Starts a child of this process in the sandbox. The paths of `plan` are those in there.
-  pid_t spawn(const node::ChildPlan& plan, const SerialSupervisor::Enter& enter) const;
+  pid_t spawn(const node::ChildPlan& plan, const supervisor::SerialSupervisor::Enter& enter) const;
   // For a child of this process, after its fork. Only its own children get PIDs of the sandbox.
   bool enter_namespaces() const noexcept;
 

@@ -47,10 +47,9 @@ DrawnLatencies::DrawnLatencies(std::uint64_t seed) {
   sync = draw_scale(random, 250, 5);
 }
 
-std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,
-                                                        const evidence::RunFolder& folder,
-                                                        NodeId node) {
-  return std::make_unique<SerialSupervisor>(SerialSettings{
+std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
+    const scenario::Scenario& scenario, const evidence::RunFolder& folder, NodeId node) {
+  return std::make_unique<supervisor::SerialSupervisor>(supervisor::SerialSettings{
       .folder = folder.node_state(node) / node::kWorkFolder,
       .alias = std::filesystem::path(kNodesInSandbox) / node::node_name(node) / node::kWorkFolder,
       .first_file = folder.scenario(),
@@ -64,7 +63,8 @@ std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario
           scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path()});
 }
 
-ScheduledNode::ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,
+ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,
+                             const scenario::Scenario& scenario,
                              const node::ServerSettings& settings,
                              const evidence::RunFolder& folder)
     : supervisor_(supervisor),

@@ -22,14 +22,13 @@ struct DrawnLatencies {
   raft::Duration sync{};
 };
 
-std::unique_ptr<SerialSupervisor> serial_supervisor_for(const scenario::Scenario& scenario,
-                                                        const evidence::RunFolder& folder,
-                                                        NodeId node);
+std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
+    const scenario::Scenario& scenario, const evidence::RunFolder& folder, NodeId node);
 
 // The functions throw HarnessError, and the host's exceptions.
 class ScheduledNode final : public node::Node {
  public:
-  ScheduledNode(SerialSupervisor& supervisor, const scenario::Scenario& scenario,
+  ScheduledNode(supervisor::SerialSupervisor& supervisor, const scenario::Scenario& scenario,
                 const node::ServerSettings& settings, const evidence::RunFolder& folder);
 
   node::Output& start(node::Instant now) override;
@@ -56,7 +55,7 @@ class ScheduledNode final : public node::Node {
   void run_programs(node::Instant now);
   node::Output& finish_step(node::Instant now, bool has_input);
 
-  SerialSupervisor& supervisor_;
+  supervisor::SerialSupervisor& supervisor_;
   ScheduledSite site_;
   PlainPaths paths_;
   std::unique_ptr<node::Node> host_;

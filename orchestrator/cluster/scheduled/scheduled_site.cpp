@@ -16,7 +16,7 @@ namespace {
 
 class ScheduledChild final : public node::Child {
  public:
-  ScheduledChild(SerialSupervisor& supervisor, int program, std::string name)
+  ScheduledChild(supervisor::SerialSupervisor& supervisor, int program, std::string name)
       : supervisor_(supervisor), program_(program), name_(std::move(name)) {}
   ScheduledChild(const ScheduledChild&) = delete;
 
@@ -46,7 +46,7 @@ class ScheduledChild final : public node::Child {
   }
 
  private:
-  SerialSupervisor& supervisor_;
+  supervisor::SerialSupervisor& supervisor_;
   const int program_;
   const std::string name_;
   bool is_collected_ = false;
@@ -54,7 +54,7 @@ class ScheduledChild final : public node::Child {
 
 }  // namespace
 
-ScheduledSite::ScheduledSite(SerialSupervisor& supervisor, const Sandbox::Plan& plan,
+ScheduledSite::ScheduledSite(supervisor::SerialSupervisor& supervisor, const Sandbox::Plan& plan,
                              const std::filesystem::path& output)
     : supervisor_(supervisor),
       nodes_folder_(plan.state.parent_path()),
@@ -68,7 +68,7 @@ std::unique_ptr<node::Child> ScheduledSite::start(const node::ChildPlan& plan) {
     word = as_seen(word);
   for (auto& [name, value] : inside.environment)
     value = as_seen(value);
-  const auto spawn = [&](const SerialSupervisor::Enter& enter) {
+  const auto spawn = [&](const supervisor::SerialSupervisor::Enter& enter) {
     return sandbox_.spawn(inside, enter);
   };
   return std::make_unique<ScheduledChild>(supervisor_, supervisor_.start(spawn, plan.output),

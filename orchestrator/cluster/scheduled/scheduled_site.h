@@ -13,7 +13,7 @@ namespace cluster {
 class ScheduledSite final : public node::Site {
  public:
   // `output` is the file for the node's stderr.
-  ScheduledSite(SerialSupervisor& supervisor, const Sandbox::Plan& plan,
+  ScheduledSite(supervisor::SerialSupervisor& supervisor, const Sandbox::Plan& plan,
                 const std::filesystem::path& output);
   ~ScheduledSite() override { supervisor_.halt(); }
   ScheduledSite(const ScheduledSite&) = delete;
@@ -31,7 +31,7 @@ class ScheduledSite final : public node::Site {
   const Sandbox& sandbox() const { return sandbox_; }
 
  private:
-  SerialSupervisor& supervisor_;
+  supervisor::SerialSupervisor& supervisor_;
   const std::string nodes_folder_;
   proxy::AppendFile output_;
   Sandbox sandbox_;

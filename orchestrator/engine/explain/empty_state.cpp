@@ -9,7 +9,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // A power loss or a wipe also leaves an empty folder, so a run with one proves nothing.
@@ -55,4 +55,4 @@ std::string empty_state_text(const std::filesystem::path& folder) {
       2);
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -13,7 +13,7 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/workloads/workload.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 void find_faults_before_failure(const scenario::Scenario& scenario, FinishedRun& run) {
@@ -83,4 +83,4 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
   }
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -12,7 +12,7 @@
 #include "orchestrator/evidence/where.h"
 #include "orchestrator/scenario/scenario.h"
 
-namespace commands {
+namespace engine {
 
 // Adds the servers' own complaints to the harness error.
 void explain_error(const scenario::Scenario& scenario, bool simulate, FinishedRun& run);
@@ -42,4 +42,4 @@ BegunFaults faults_before(const std::filesystem::path& folder,
 std::string service_failure_report(const std::filesystem::path& folder,
                                    const checks::Result& result);
 
-}  // namespace commands
+}  // namespace engine

@@ -7,7 +7,7 @@
 #include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/look_up.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 std::string name_of_effect(node::ProcessEnd end) {
@@ -44,4 +44,4 @@ BegunFaults faults_before(const std::filesystem::path& folder,
   return begun;
 }
 
-}  // namespace commands
+}  // namespace engine

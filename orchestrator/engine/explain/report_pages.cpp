@@ -14,7 +14,7 @@
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/server_errors.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -96,4 +96,4 @@ fs::path write_failure_report(const fs::path& folder) {
   return file;
 }
 
-}  // namespace commands
+}  // namespace engine

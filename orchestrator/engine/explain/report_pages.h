@@ -8,7 +8,7 @@
 
 #include "orchestrator/report/html/page_data.h"
 
-namespace commands {
+namespace engine {
 
 // The JSON of each run. Throws std::runtime_error if a folder holds no run.
 std::vector<std::string> page_data_of(const std::vector<std::filesystem::path>& runs,
@@ -22,4 +22,4 @@ std::string report_page(const std::vector<std::filesystem::path>& runs);
 // std::runtime_error.
 std::filesystem::path write_failure_report(const std::filesystem::path& folder);
 
-}  // namespace commands
+}  // namespace engine

@@ -17,7 +17,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::size_t kMaxOperationsShown = 3;
@@ -332,4 +332,4 @@ std::string service_failure_report(const std::filesystem::path& folder,
   return text;
 }
 
-}  // namespace commands
+}  // namespace engine

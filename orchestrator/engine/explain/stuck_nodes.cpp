@@ -12,7 +12,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::size_t kMaxNotes = 10;
@@ -66,4 +66,4 @@ std::string stuck_nodes_text(const std::filesystem::path& folder) {
   return text;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -26,7 +26,7 @@
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "proxy/edge/diagnostics.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::chrono::seconds kVersionTimeout{10};
@@ -187,4 +187,4 @@ std::string version_of_kind(const scenario::NodeKind& kind) {
   return entry->second;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -20,7 +20,7 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::size_t kMaxBuildOutput = 1 << 20;
@@ -111,4 +111,4 @@ squall::Result<std::string> run_kind_build(const std::vector<std::string>& comma
   return text;
 }
 
-}  // namespace commands
+}  // namespace engine

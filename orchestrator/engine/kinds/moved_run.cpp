@@ -6,7 +6,7 @@
 
 #include "orchestrator/cluster/plain_paths.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // A kept folder is input like any other. And nodes reach a path that is not plain through a link.
@@ -65,4 +65,4 @@ evidence::Provenance as_seen_by_nodes(evidence::Provenance provenance,
   return provenance;
 }
 
-}  // namespace commands
+}  // namespace engine

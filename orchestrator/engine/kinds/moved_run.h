@@ -5,7 +5,7 @@
 #include "orchestrator/cluster/scheduled/moved_paths.h"
 #include "orchestrator/evidence/provenance.h"
 
-namespace commands {
+namespace engine {
 
 // The folders of unchanged kinds, the unchanged files and the folders of programs that were
 // elsewhere in the kept run.
@@ -16,4 +16,4 @@ cluster::MovedPaths paths_moved_since(const evidence::Provenance& kept,
 evidence::Provenance as_seen_by_nodes(evidence::Provenance provenance,
                                       const cluster::MovedPaths& moved);
 
-}  // namespace commands
+}  // namespace engine

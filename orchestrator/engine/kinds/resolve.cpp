@@ -8,7 +8,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/supervisor/supervisor.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 std::string why_not_scheduled(const scenario::Scenario& scenario) {
@@ -18,7 +18,7 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
   if (!std::ranges::all_of(scenario::kinds_of(scenario), is_scheduled))
     return "the simulator cannot mix unmodified programs with kinds that take their time from "
            "squall";
-  const std::string& why = cluster::why_no_own_clock();
+  const std::string& why = supervisor::why_no_own_clock();
   return why.empty() ? why : why + ". So it cannot run in virtual time here: leave out --simulate";
 }
 
@@ -37,7 +37,7 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
 }
 
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
-  if (!simulate) return cluster::why_no_supervisor();
+  if (!simulate) return supervisor::why_no_supervisor();
   return kind.program.lockstep
              ? "the files of a program in lockstep meet disk faults only on processes"
              : "";
@@ -69,4 +69,4 @@ ResolvedScenario resolve_kinds(scenario::Scenario scenario, bool simulate) {
   return resolved;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -14,7 +14,7 @@
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace engine {
 
 struct ResolvedScenario {
   scenario::Scenario written;  // as scenario.yaml stores it
@@ -84,4 +84,4 @@ std::optional<std::string> date_for_now(const scenario::Scenario& scenario);
 std::string certificate_hint(const scenario::Scenario& scenario,
                              const std::filesystem::path& folder);
 
-}  // namespace commands
+}  // namespace engine

@@ -19,7 +19,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // The kind was read once, so a later edit of its file concerns no run of this command.
@@ -196,4 +196,4 @@ void compare_with_kept_run(const std::filesystem::path& file, const scenario::Sc
   report::standard_error().flush();
 }
 
-}  // namespace commands
+}  // namespace engine

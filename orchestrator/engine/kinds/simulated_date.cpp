@@ -13,7 +13,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/scenario/start_date.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // Forked workers inherit it.
@@ -53,4 +53,4 @@ std::string certificate_hint(const scenario::Scenario& scenario,
   return {};
 }
 
-}  // namespace commands
+}  // namespace engine

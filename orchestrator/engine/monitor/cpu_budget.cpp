@@ -10,7 +10,7 @@
 #include "node/process/cpu_use.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace engine {
 
 CpuBudget::CpuBudget(Duration budget, Clocks clocks)
     : clocks_(std::move(clocks)),
@@ -35,4 +35,4 @@ CpuBudget::Clocks CpuBudget::clocks_of_this_process() {
           [] { return Duration(std::clock()) + node::cpu_use_below(::getpid()).time; }};
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <functional>
 
-namespace commands {
+namespace engine {
 
 class CpuBudget {
  public:
@@ -31,4 +31,4 @@ class CpuBudget {
   Duration next_look_;
 };
 
-}  // namespace commands
+}  // namespace engine

@@ -7,7 +7,7 @@
 
 #include "orchestrator/engine/suite/workers.h"
 
-namespace commands {
+namespace engine {
 
 CpuPin::CpuPin() {
   const int current = ::sched_getcpu();
@@ -31,4 +31,4 @@ CpuPin::~CpuPin() {
   if (is_pinned_) ::sched_setaffinity(0, sizeof allowed_, &allowed_);
 }
 
-}  // namespace commands
+}  // namespace engine

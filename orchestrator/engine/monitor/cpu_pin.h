@@ -6,7 +6,7 @@
 
 #include <sched.h>
 
-namespace commands {
+namespace engine {
 
 class CpuPin {
  public:
@@ -20,4 +20,4 @@ class CpuPin {
   bool is_pinned_ = false;
 };
 
-}  // namespace commands
+}  // namespace engine

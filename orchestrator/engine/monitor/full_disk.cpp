@@ -12,7 +12,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/wire/utf8.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // Among the last lines of a node's output; empty if there is none.
@@ -47,4 +47,4 @@ void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, b
   }
 }
 
-}  // namespace commands
+}  // namespace engine

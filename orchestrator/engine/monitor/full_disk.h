@@ -4,11 +4,11 @@
 
 #include "orchestrator/evidence/run_folder.h"
 
-namespace commands {
+namespace engine {
 
 // Throws HarnessError if the disk of the run has no space left, or if a node has said so: a failed
 // allocation leaves the space free. Under a supervisor the nodes' messages may come from disk_full
 // and do not count; the supervisor notices a real ENOSPC itself.
 void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool is_supervised);
 
-}  // namespace commands
+}  // namespace engine

@@ -6,7 +6,7 @@
 
 #include "proxy/edge/blocked_signals.h"
 
-namespace commands {
+namespace engine {
 
 ReadAhead::~ReadAhead() {
   if (!thread_.joinable()) return;
@@ -62,4 +62,4 @@ void ReadAhead::serve() {
   }
 }
 
-}  // namespace commands
+}  // namespace engine

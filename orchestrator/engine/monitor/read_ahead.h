@@ -14,7 +14,7 @@
 #include "orchestrator/evidence/memory_logs.h"
 #include "raft/types.h"
 
-namespace commands {
+namespace engine {
 
 // Each function rethrows an exception of the second thread.
 class ReadAhead {
@@ -45,4 +45,4 @@ class ReadAhead {
   std::thread thread_;  // one for the whole run: ending a thread costs more than most reads
 };
 
-}  // namespace commands
+}  // namespace engine

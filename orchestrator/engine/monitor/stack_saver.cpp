@@ -12,7 +12,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/edge/diagnostics.h"
 
-namespace commands {
+namespace engine {
 
 void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start) {
   if (run::get_event<run::NotConverged>(event) != nullptr) has_not_converged_ = true;
@@ -66,4 +66,4 @@ std::string saved_stacks_text(const evidence::RunFolder& folder) {
   return report::indented("The nodes' stacks at the end of the run are in nodes/*.stacks.", 2);
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -8,7 +8,7 @@
 
 #include "orchestrator/run/runner.h"
 
-namespace commands {
+namespace engine {
 
 class StackSaver {
  public:
@@ -41,4 +41,4 @@ class StackSaver {
 // A line for the terminal if the folder has stacks, else nothing.
 std::string saved_stacks_text(const evidence::RunFolder& folder);
 
-}  // namespace commands
+}  // namespace engine

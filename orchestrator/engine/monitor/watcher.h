@@ -10,7 +10,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace engine {
 
 // Prints the run's events, and checks the evidence while the run goes on.
 class Watcher final : public run::RunObserver {
@@ -144,4 +144,4 @@ class Watcher final : public run::RunObserver {
   unsigned events_ = 0;
 };
 
-}  // namespace commands
+}  // namespace engine

@@ -19,7 +19,7 @@
 #include "orchestrator/scenario/yaml_tree.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -184,4 +184,4 @@ std::optional<std::string> text_of_file(const std::filesystem::path& file) {
   return text;
 }
 
-}  // namespace commands
+}  // namespace engine

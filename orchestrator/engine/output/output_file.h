@@ -10,7 +10,7 @@
 
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace engine {
 
 struct OutputProblem {
   int exit_code;
@@ -34,4 +34,4 @@ bool is_open_as(const std::filesystem::path& path, int descriptor);
 // The first megabytes of a regular file; nullopt if it cannot be read.
 std::optional<std::string> text_of_file(const std::filesystem::path& file);
 
-}  // namespace commands
+}  // namespace engine

@@ -16,7 +16,7 @@
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/report/terminal.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::size_t kBuffer = std::size_t{1} << 16;  // bytes
@@ -73,4 +73,4 @@ int with_output_written(int exit_code) {
   return error == EPIPE ? kSignalled + SIGPIPE : kHarnessError;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace commands {
+namespace engine {
 
 class Page {
  public:
@@ -38,4 +38,4 @@ class Page {
 // if output was lost: 141 if the reader has gone, as a shell reports SIGPIPE, else 3.
 int with_output_written(int exit_code);
 
-}  // namespace commands
+}  // namespace engine

@@ -10,7 +10,7 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
-namespace commands {
+namespace engine {
 
 const char* cluster_flags(bool simulate, bool encoded) {
   if (!simulate) return "";
@@ -73,4 +73,4 @@ std::string run_again_text(bool simulate, const std::string& command, const std:
                      commit);
 }
 
-}  // namespace commands
+}  // namespace engine

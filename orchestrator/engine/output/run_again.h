@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace commands {
+namespace engine {
 
 // Printed commands begin with the word by which the user called squall, so that they can be pasted.
 void set_program(const std::string& word);
@@ -22,4 +22,4 @@ std::string shell_quoted_path(const std::string& path);
 // processes the same seed gives the same faults, but not the same interleaving.
 std::string run_again_text(bool simulate, const std::string& command, const std::string& commit);
 
-}  // namespace commands
+}  // namespace engine

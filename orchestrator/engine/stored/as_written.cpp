@@ -13,7 +13,7 @@
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/reader.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 const char* field_that_differs(const scenario::Scenario& scenario,
@@ -151,4 +151,4 @@ std::string contradiction_in_scenario(const std::filesystem::path& folder) {
   return settings.empty() ? contradiction_in_steps(scenario, faults, format) : settings;
 }
 
-}  // namespace commands
+}  // namespace engine

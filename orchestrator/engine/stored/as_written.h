@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <string>
 
-namespace commands {
+namespace engine {
 
 // How the run differs from its scenario: in name, seed, nodes, checks, the first settings of a
 // node, or steps. Empty if it doesn't.
 std::string contradiction_in_scenario(const std::filesystem::path& folder);
 
-}  // namespace commands
+}  // namespace engine

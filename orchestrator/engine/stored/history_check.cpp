@@ -20,7 +20,7 @@
 #include "proxy/edge/log_file.h"
 #include "proxy/wire/log_line.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 using linearizability::ReadHistory;
@@ -177,4 +177,4 @@ CheckedHistory check_history_at(const std::filesystem::path& path, const History
   }
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -9,7 +9,7 @@
 #include "orchestrator/linearizability/check.h"
 #include "orchestrator/report/history_result.h"
 
-namespace commands {
+namespace engine {
 
 struct HistoryCheck {
   linearizability::ReadOptions read{};
@@ -26,4 +26,4 @@ struct CheckedHistory {
 // The row has an error if the history cannot be read, or does not fit into memory.
 CheckedHistory check_history_at(const std::filesystem::path& path, const HistoryCheck& options);
 
-}  // namespace commands
+}  // namespace engine

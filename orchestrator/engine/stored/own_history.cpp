@@ -15,7 +15,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/history/formats/events.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 struct HistorySize final : evidence::Observer {
@@ -102,10 +102,11 @@ squall::Result<std::string> jepsen_line(std::string_view text, std::set<std::str
   if (!op || !has_model(*op))
     return squall::Error{"this is neither a set operation nor a transaction"};
   const std::string phase = field("event");
-  nlohmann::json event{{"process", field("client")},
-                       {"type", phase},
-                       {"f", shape_of(op).reply == node::Returns::elements ? "read" : field("op")}};
-  if (shape_of(op).has_key()) event["key"] = field("key");
+  nlohmann::json event{
+      {"process", field("client")},
+      {"type", phase},
+      {"f", shape_of(*op).reply == node::Returns::elements ? "read" : field("op")}};
+  if (shape_of(*op).has_key()) event["key"] = field("key");
   if (phase == "invoke" || phase == "ok") {
     const auto value = jepsen_value(*op, phase == "ok", field("value"));
     if (!value) return squall::Error{value.error()};
@@ -195,4 +196,4 @@ squall::Result<std::string> rewrite_for_models(std::string& text) {
                      evidence::in_quotes(*registers.begin()));
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -8,7 +8,7 @@
 
 #include "orchestrator/history/read_history.h"
 
-namespace commands {
+namespace engine {
 
 struct WorkloadRun {
   std::filesystem::path folder;
@@ -26,4 +26,4 @@ linearizability::ReadHistory judged_by_its_check(const WorkloadRun& run);
 // Returns a doubt if that leaves out more than the final probe, else the empty text.
 squall::Result<std::string> rewrite_for_models(std::string& text);
 
-}  // namespace commands
+}  // namespace engine

@@ -9,7 +9,7 @@
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 using evidence::Where;
@@ -112,4 +112,4 @@ RunComparison compare_runs(const std::filesystem::path& one, const std::filesyst
   return twins;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -10,7 +10,7 @@
 #include "orchestrator/evidence/line_reader.h"
 #include "orchestrator/evidence/where.h"
 
-namespace commands {
+namespace engine {
 
 struct Divergence {
   raft::Time at{};
@@ -59,4 +59,4 @@ struct RunComparison {
 RunComparison compare_runs(const std::filesystem::path& one, const std::filesystem::path& other,
                            unsigned nodes);
 
-}  // namespace commands
+}  // namespace engine

@@ -8,7 +8,7 @@
 #include "orchestrator/report/result.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -73,4 +73,4 @@ std::string runs_json(const std::filesystem::path& runs) {
   return out;
 }
 
-}  // namespace commands
+}  // namespace engine

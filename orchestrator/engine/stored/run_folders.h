@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace commands {
+namespace engine {
 
 // Links are not followed, so runs/latest adds no second entry.
 std::vector<std::filesystem::path> run_folders(const std::filesystem::path& runs);
@@ -17,4 +17,4 @@ std::filesystem::path running_run(const std::filesystem::path& runs);
 // {"runs":[{"run","scenario","seed","cluster","commit","verdict","check","seconds"}, ...]}
 std::string runs_json(const std::filesystem::path& runs);
 
-}  // namespace commands
+}  // namespace engine

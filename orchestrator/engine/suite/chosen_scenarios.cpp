@@ -15,7 +15,7 @@
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -134,4 +134,4 @@ squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& optio
   return files;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -8,7 +8,7 @@
 #include "orchestrator/engine/suite/suite.h"
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace engine {
 
 struct ScenarioFile {
   std::string path;
@@ -23,4 +23,4 @@ bool has_other_kind(const RunOptions& options);
 squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
                                                          std::vector<SkippedScenario>& skipped);
 
-}  // namespace commands
+}  // namespace engine

@@ -15,7 +15,7 @@
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::string_view kPanicLine = "panic:";
@@ -146,4 +146,4 @@ std::string KnownFailures::unused_text(const BrokenRules& seen) const {
   return text;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -10,7 +10,7 @@
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
 
-namespace commands {
+namespace engine {
 
 using BrokenRules = std::vector<checks::BrokenRule>;
 
@@ -50,4 +50,4 @@ class KnownFailures {
   std::vector<Entry> entries_;
 };
 
-}  // namespace commands
+}  // namespace engine

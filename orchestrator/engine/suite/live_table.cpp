@@ -16,7 +16,7 @@
 #include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/report/wrap.h"
 
-namespace commands {
+namespace engine {
 
 LiveTable::LiveTable(std::size_t jobs)
     : bytes_(jobs * sizeof(RunProgress)),
@@ -63,4 +63,4 @@ std::string LiveTable::pop_eraser() {
   return drawn_ == 0 ? "" : fmt::format("\r\x1b[{}A\x1b[J", std::exchange(drawn_, 0));
 }
 
-}  // namespace commands
+}  // namespace engine

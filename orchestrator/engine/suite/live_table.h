@@ -10,7 +10,7 @@
 
 #include "orchestrator/engine/run_scenario.h"
 
-namespace commands {
+namespace engine {
 
 class LiveTable {
  public:
@@ -43,4 +43,4 @@ class LiveTable {
   std::size_t drawn_ = 0;              // lines on the terminal
 };
 
-}  // namespace commands
+}  // namespace engine

@@ -19,7 +19,7 @@
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 namespace fs = std::filesystem;
@@ -188,4 +188,4 @@ SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions&
   return result;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -4,10 +4,10 @@
 
 #include "orchestrator/engine/suite/chosen_scenarios.h"
 
-namespace commands {
+namespace engine {
 
 // Prints each run, and then the caveats of the kinds that failed. Precondition: there is a file.
 SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions& options,
                        const report::ConsoleStyle& style, report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace engine

@@ -19,7 +19,7 @@
 #include "orchestrator/report/numbers.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::chrono::milliseconds kRedrawInterval{100};
@@ -232,4 +232,4 @@ SuiteResult run_suite(const Suite& suite, const RunOptions& options,
   return RunningSuite(suite, options, style).run_all();
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -9,7 +9,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/suite_report.h"
 
-namespace commands {
+namespace engine {
 
 struct RunOptions {
   std::vector<std::string> paths;  // files, or folders with .yaml files at any depth
@@ -56,4 +56,4 @@ SuiteResult run_suite(const Suite& suite, const RunOptions& options,
 // run is a harness error.
 RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style);
 
-}  // namespace commands
+}  // namespace engine

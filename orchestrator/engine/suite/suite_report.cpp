@@ -12,7 +12,7 @@
 #include "orchestrator/report/wrap.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::string_view kProgressColumns = "{}  {:<9} {:>6} {:>5} {:>9} {:>6} {:>7}";
@@ -325,4 +325,4 @@ std::string progress_row(std::string_view scenario, const RunProgress& progress)
                      fmt::format("{:.1f}s", progress.seconds.load()));
 }
 
-}  // namespace commands
+}  // namespace engine

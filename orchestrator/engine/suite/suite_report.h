@@ -10,7 +10,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/known_failures.h"
 
-namespace commands {
+namespace engine {
 
 // A finished run, without its evidence.
 struct RunRecord {
@@ -70,4 +70,4 @@ std::string github_annotation(const RunRecord& run);
 std::string progress_heading();
 std::string progress_row(std::string_view scenario, const RunProgress& progress);
 
-}  // namespace commands
+}  // namespace engine

@@ -20,7 +20,7 @@
 
 #include "raft/assert.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // Set only in a worker.
@@ -161,4 +161,4 @@ void Workers::pass_signal_on() {
     ::kill(worker.pid, signal_);
 }
 
-}  // namespace commands
+}  // namespace engine

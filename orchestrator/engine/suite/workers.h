@@ -15,7 +15,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace engine {
 
 // How a worker's process ended.
 struct WorkerEnd {
@@ -80,4 +80,4 @@ class Workers {
   std::vector<Worker> workers_;
 };
 
-}  // namespace commands
+}  // namespace engine

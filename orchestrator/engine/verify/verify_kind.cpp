@@ -18,7 +18,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/time_scale.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 // It has only words that apply to every kind.
@@ -122,4 +122,4 @@ int verify_kind(const scenario::NodeKind& kind, Page& page) {
   return simulated > kSignalled ? simulated : exit_code;
 }
 
-}  // namespace commands
+}  // namespace engine

@@ -6,9 +6,9 @@
 #include "orchestrator/engine/output/page.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
-namespace commands {
+namespace engine {
 
 // Returns the exit code: kFail if the runs differ.
 int verify_kind(const scenario::NodeKind& kind, Page& page);
 
-}  // namespace commands
+}  // namespace engine

@@ -17,7 +17,7 @@
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/workloads/workload.h"
 
-namespace commands {
+namespace engine {
 namespace {
 
 constexpr std::size_t kIndent = 9;  // of the text below a step
@@ -279,4 +279,4 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page) {
   return verified;
 }
 
-}  // namespace commands
+}  // namespace engine

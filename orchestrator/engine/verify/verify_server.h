@@ -6,7 +6,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/kinds/kind.h"
 
-namespace commands {
+namespace engine {
 
 struct VerifiedServer {
   int exit_code = kPass;  // of the first step that did not pass
@@ -19,4 +19,4 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page);
 // Why the run did not pass, untruncated.
 std::string full_cause(const FinishedRun& run);
 
-}  // namespace commands
+}  // namespace engine

@@ -16,7 +16,7 @@
 #include "orchestrator/search/campaign/failover_time.h"
 #include "orchestrator/search/campaign/trials.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 // The clients wait long enough for a slow node. There are many, because a node that is cut off, or
@@ -95,7 +95,7 @@ scenario::Scenario calibration_run(const scenario::NodeKind& kind, unsigned node
 }
 
 struct Measurement {
-  search::Trial trial;
+  Trial trial;
   int signal = 0;
   std::vector<Cut> cuts;
   std::vector<Success> successes;
@@ -138,7 +138,7 @@ Measurement measure(const scenario::Scenario& scenario, bool simulate, const std
     if (place > 0) return std::nullopt;
     return TrialRequest{scenario, {.simulate = simulate, .out = out, .run_again = ""}};
   };
-  series.report = [&](std::uint64_t, search::Trial trial) {
+  series.report = [&](std::uint64_t, Trial trial) {
     run.trial = std::move(trial);
     return true;
   };
@@ -151,8 +151,7 @@ Measurement measure(const scenario::Scenario& scenario, bool simulate, const std
 
 // Empty if the run shows a scale.
 std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned nodes) {
-  if (run.trial.verdict == search::TrialVerdict::fail ||
-      run.trial.verdict == search::TrialVerdict::harness_error)
+  if (run.trial.verdict == TrialVerdict::fail || run.trial.verdict == TrialVerdict::harness_error)
     return run.trial.reason;
   if (run.successes.empty())
     return run.trial.check == "expectations" ? run.trial.reason : "no request succeeded";
@@ -163,20 +162,20 @@ std::string why_no_scale(const Measurement& run, const Timing& timing, unsigned 
   return nodes >= kCuts && !timing.failover ? "no node could be cut off: " + run.trial.reason : "";
 }
 
-int stop_without_scale(const scenario::NodeKind& kind, const search::Trial& trial,
-                       const std::string& why, report::ConsoleLog& console) {
-  const int exit_code = trial.verdict == search::TrialVerdict::fail            ? kFail
-                        : trial.verdict == search::TrialVerdict::harness_error ? kHarnessError
-                                                                               : kUnknown;
+int stop_without_scale(const scenario::NodeKind& kind, const Trial& trial, const std::string& why,
+                       report::ConsoleLog& console) {
+  const int exit_code = trial.verdict == TrialVerdict::fail            ? engine::kFail
+                        : trial.verdict == TrialVerdict::harness_error ? engine::kHarnessError
+                                                                       : engine::kUnknown;
   console.warn(fmt::format("cannot measure the time scale of the kind {}: {}", kind.name, why));
-  if (exit_code == kFail) console.prose(trial.account);
-  if (exit_code == kUnknown) {
+  if (exit_code == engine::kFail) console.prose(trial.account);
+  if (exit_code == engine::kUnknown) {
     console.warn(
         "State `time_scale` in the kind's file: the time of a failover, divided by 200 ms.");
   }
   if (!trial.folder.empty())
-    console.warn(
-        fmt::format("{} logs {} shows the run", program(), shell_quoted_path(trial.folder)));
+    console.warn(fmt::format("{} logs {} shows the run", engine::program(),
+                             engine::shell_quoted_path(trial.folder)));
   return exit_code;
 }
 
@@ -209,14 +208,14 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
   Measurement run = measure(usual, simulate, out);
   Timing timing = timing_of(run.successes, run.cuts);
   if (run.signal == 0 && run.answered_late && !timing.answer &&
-      run.trial.verdict != search::TrialVerdict::fail) {
+      run.trial.verdict != TrialVerdict::fail) {
     run = measure(scenario::stretched(usual, kStretchForSlowAnswers), simulate, out);
     timing = timing_of(run.successes, run.cuts);
   }
   const std::string why = run.signal == 0 ? why_no_scale(run, timing, nodes) : "";
   std::error_code ignored;
   if (why.empty() || run.trial.folder.empty()) std::filesystem::remove_all(out, ignored);
-  if (run.signal != 0) return {1, kSignalled + run.signal};
+  if (run.signal != 0) return {1, engine::kSignalled + run.signal};
   if (!why.empty()) return {1, stop_without_scale(kind, run.trial, why, console)};
   return {announce_scale(run, timing, console), 0};
 }
@@ -234,4 +233,4 @@ Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsig
   return slowest;
 }
 
-}  // namespace commands
+}  // namespace search

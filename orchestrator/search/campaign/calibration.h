@@ -5,7 +5,7 @@
 
 #include "orchestrator/engine/run_scenario.h"
 
-namespace commands {
+namespace search {
 
 struct Calibration {
   unsigned time_scale = 1;
@@ -18,4 +18,4 @@ struct Calibration {
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
                       bool simulate, report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

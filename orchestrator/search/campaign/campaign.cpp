@@ -98,7 +98,7 @@ void Campaign::merge(const Campaign& other) {
     add_to_groups(groups, group);
 }
 
-void Campaign::mark_known(const commands::KnownFailures& known) {
+void Campaign::mark_known(const engine::KnownFailures& known) {
   for (Group& group : std::exchange(groups, {})) {
     group.is_known = known.covers(group.broken);
     add_to_groups(groups, group);
@@ -138,8 +138,8 @@ std::uint64_t Campaign::unfinished() const {
   return group == groups.end() ? 0 : group->count;
 }
 
-commands::BrokenRules Campaign::broken_rules() const {
-  commands::BrokenRules all;
+engine::BrokenRules Campaign::broken_rules() const {
+  engine::BrokenRules all;
   for (const Group& group : groups)
     all.insert(all.end(), group.broken.begin(), group.broken.end());
   return all;

@@ -49,9 +49,9 @@ struct Trial {
   std::string folder;   // empty if it was deleted
   // That of `check`, then those of the other checks with the same verdict.
   std::vector<std::string> signatures;
-  commands::BrokenRules broken;        // by a failure, in the same order
-  bool is_known = false;               // the user has listed all of them
-  std::vector<commands::Waits> stuck;  // of each node that was stuck at the end of a failure
+  engine::BrokenRules broken;        // by a failure, in the same order
+  bool is_known = false;             // the user has listed all of them
+  std::vector<engine::Waits> stuck;  // of each node that was stuck at the end of a failure
   std::uint64_t nodes = 0;
   double seconds = 0;  // by the run's clock
   Activity activity;
@@ -85,7 +85,7 @@ struct Group {
   // That began before the failure, in every one of its runs.
   std::vector<std::string> faults{};
   // That any of its runs broke, that of the signature first. The files of the releases have none.
-  commands::BrokenRules broken{};
+  engine::BrokenRules broken{};
   bool is_known = false;
 };
 
@@ -122,14 +122,14 @@ struct Campaign {
   // Adds the seeds of another shard.
   void merge(const Campaign& other);
   // Judges the groups by this list, whichever their soak had.
-  void mark_known(const commands::KnownFailures& known);
+  void mark_known(const engine::KnownFailures& known);
   // The scenario for the seed at this place, from 0: a new one, or a variation of a recent one of
   // the corpus. Precondition: place < seeds + kLag.
   Lineage guide(std::uint64_t place, std::uint64_t seed) const;
   std::uint64_t count(TrialVerdict verdict) const;
   std::uint64_t known_failures() const;  // a part of those that failed
   std::uint64_t unfinished() const;      // a part of those that are unknown
-  commands::BrokenRules broken_rules() const;
+  engine::BrokenRules broken_rules() const;
   std::vector<std::string> never_reached() const;
 };
 

@@ -12,12 +12,12 @@
 #include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/text/printable.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 // Another failure confirms nothing, since it may have ended the run before the old one could show.
-std::string comparison_with(const std::filesystem::path& file, const search::Trial& failure) {
-  const std::string old = search::find_signature(text_of_file(file).value_or(""));
+std::string comparison_with(const std::filesystem::path& file, const Trial& failure) {
+  const std::string old = find_signature(engine::text_of_file(file).value_or(""));
   if (old.empty()) return {};
   const auto is_old = [&](const std::string& signature) {
     return report::printable(signature) == old;
@@ -33,20 +33,20 @@ std::string comparison_with(const std::filesystem::path& file, const search::Tri
 }  // namespace
 
 int run_until_confirmed(const SearchOptions& options, const std::filesystem::path& file,
-                        const scenario::Scenario& scenario, const search::Rate& rate,
+                        const scenario::Scenario& scenario, const Rate& rate,
                         report::ConsoleLog& console) {
-  const std::uint64_t needed = search::clean_runs_needed(rate);
+  const std::uint64_t needed = clean_runs_needed(rate);
   console.prose(
       fmt::format("Without the fix the scenario {}.\nFor 99% confidence its own seed and {} more "
                   "runs must pass.\n",
-                  search::rate_text(rate), needed));
+                  rate_text(rate), needed));
   // Simulated, the seeds are those after the measured ones. On processes one seed gives many runs.
   const auto seed_at = [&](std::uint64_t place) {
     return scenario.seed + (place == 0 || !options.simulate ? 0 : rate.runs + place);
   };
   StatusLines status(options.json);
   std::uint64_t passed = 0;
-  int exit_code = kUnknown;
+  int exit_code = engine::kUnknown;
   std::string last_kept;
   TrialSeries series{.jobs = jobs_for_search(options.jobs, options.simulate)};
   series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
@@ -56,33 +56,33 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
     request.scenario.seed = seed_at(place);
     return request;
   };
-  series.report = [&](std::uint64_t place, const search::Trial& trial) {
+  series.report = [&](std::uint64_t place, const Trial& trial) {
     if (!trial.folder.empty()) last_kept = trial.folder;
     console.json(soaked_json(seed_at(place), trial));
-    if (trial.verdict == search::TrialVerdict::pass && ++passed > needed) exit_code = kPass;
-    if (trial.verdict == search::TrialVerdict::pass ||
-        trial.verdict == search::TrialVerdict::unknown)
-      return exit_code != kPass;
-    exit_code = trial.verdict == search::TrialVerdict::fail ? kFail : kHarnessError;
+    if (trial.verdict == TrialVerdict::pass && ++passed > needed) exit_code = engine::kPass;
+    if (trial.verdict == TrialVerdict::pass || trial.verdict == TrialVerdict::unknown)
+      return exit_code != engine::kPass;
+    exit_code = trial.verdict == TrialVerdict::fail ? engine::kFail : engine::kHarnessError;
     status.erase();
     console.prose('\n' + failure_text(trial, options));
-    console.prose(run_again_text(reproduces(scenario, options.simulate),
-                                 run_command(options, file, seed_at(place)), options.commit));
-    if (exit_code == kHarnessError) console.warn(trial.reason);
-    if (exit_code == kFail) console.prose(comparison_with(file, trial));
+    console.prose(engine::run_again_text(engine::reproduces(scenario, options.simulate),
+                                         run_command(options, file, seed_at(place)),
+                                         options.commit));
+    if (exit_code == engine::kHarnessError) console.warn(trial.reason);
+    if (exit_code == engine::kFail) console.prose(comparison_with(file, trial));
     return false;
   };
   series.progress = [&](const TrialProgress&) {
     if (status.is_due()) status.show({fmt::format("{} of {} passed", passed, needed + 1)});
   };
-  if (const int signal = run_trials(series)) exit_code = kSignalled + signal;
-  if (!last_kept.empty()) update_latest(options.out, last_kept, console);
+  if (const int signal = run_trials(series)) exit_code = engine::kSignalled + signal;
+  if (!last_kept.empty()) engine::update_latest(options.out, last_kept, console);
   status.erase();
-  const std::string system = report::printable(system_of(scenario));
+  const std::string system = report::printable(engine::system_of(scenario));
   console.prose(fmt::format("{}: {} of {} runs passed{}.\n",
-                            exit_code == kPass ? "Confirmed" : "Not confirmed", passed, needed + 1,
-                            system.empty() ? "" : " with " + system));
+                            exit_code == engine::kPass ? "Confirmed" : "Not confirmed", passed,
+                            needed + 1, system.empty() ? "" : " with " + system));
   return exit_code;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -5,11 +5,11 @@
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/campaign/search_options.h"
 
-namespace commands {
+namespace search {
 
 // `rate` is that before the fix, on the cluster of the options. Returns the exit code.
 int run_until_confirmed(const SearchOptions& options, const std::filesystem::path& file,
-                        const scenario::Scenario& scenario, const search::Rate& rate,
+                        const scenario::Scenario& scenario, const Rate& rate,
                         report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

@@ -7,7 +7,7 @@
 
 #include "orchestrator/scenario/time_scale.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 // With timeouts of 150 to 300 ms, the first follower notices after about this time.
@@ -85,4 +85,4 @@ unsigned time_scale_for(Seconds election, Seconds answer) {
   return static_cast<unsigned>(std::clamp<double>(scale, 1, scenario::kMaxTimeScale));
 }
 
-}  // namespace commands
+}  // namespace search

@@ -8,7 +8,7 @@
 
 #include "raft/types.h"
 
-namespace commands {
+namespace search {
 
 using Seconds = std::chrono::duration<double>;
 
@@ -39,4 +39,4 @@ Timing timing_of(const std::vector<Success>& successes, const std::vector<Cut>& 
 
 unsigned time_scale_for(Seconds election, Seconds answer);
 
-}  // namespace commands
+}  // namespace search

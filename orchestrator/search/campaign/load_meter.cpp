@@ -10,7 +10,7 @@
 
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr raft::Duration kSampleInterval{150'000};
@@ -67,7 +67,7 @@ void LoadMeter::woke_late(raft::Duration late) {
   late_ = std::max(late_, late);
 }
 
-std::optional<search::Load> LoadMeter::sample() {
+std::optional<Load> LoadMeter::sample() {
   const raft::Time now = proxy::monotonic_now();
   if (now < sampled_at_ + kSampleInterval) return std::nullopt;
   sampled_at_ = now;
@@ -75,7 +75,7 @@ std::optional<search::Load> LoadMeter::sample() {
   const double idle = static_cast<double>(ticks_.idle) - static_cast<double>(before.idle);
   const double all = static_cast<double>(ticks_.all) - static_cast<double>(before.all);
   // A machine that shows no ticks counts as busy.
-  return search::Load{now, all > 0 ? 1 - idle / all : 1, std::exchange(late_, {}), free_memory()};
+  return Load{now, all > 0 ? 1 - idle / all : 1, std::exchange(late_, {}), free_memory()};
 }
 
-}  // namespace commands
+}  // namespace search

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the machine for search::ConcurrencyLimiter.
+// Measures the machine for ConcurrencyLimiter.
 #pragma once
 
 #include <optional>
 
 #include "orchestrator/search/campaign/concurrency_limiter.h"
 
-namespace commands {
+namespace search {
 
 class LoadMeter {
  public:
@@ -15,7 +15,7 @@ class LoadMeter {
   // This process woke up so much later than it had asked.
   void woke_late(raft::Duration late);
   // Nothing if the last sample is too recent.
-  std::optional<search::Load> sample();
+  std::optional<Load> sample();
 
  private:
   struct Ticks {
@@ -29,4 +29,4 @@ class LoadMeter {
   raft::Duration late_{};
 };
 
-}  // namespace commands
+}  // namespace search

@@ -6,7 +6,7 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 
-namespace commands {
+namespace search {
 
 // Nothing in a fenced block is markup, and only as many backticks as began it can end it.
 std::string fenced_block(std::string_view raw, std::size_t max_bytes) {
@@ -27,4 +27,4 @@ std::string without_markup(std::string_view raw, std::size_t max_columns) {
   return text;
 }
 
-}  // namespace commands
+}  // namespace search

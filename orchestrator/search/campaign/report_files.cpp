@@ -9,7 +9,7 @@
 #include "orchestrator/search/campaign/soak_reports.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 namespace fs = std::filesystem;
@@ -30,7 +30,7 @@ bool is_step_summary(const fs::path& file) {
 }
 
 squall::Result<void> write_markdown(const fs::path& file, const std::string& text) {
-  if (!is_step_summary(file)) return write_output(file, text);
+  if (!is_step_summary(file)) return engine::write_output(file, text);
   try {
     proxy::AppendFile summary(file);
     summary.append(summary.size() == 0 ? text : "\n\n" + text);
@@ -45,18 +45,19 @@ squall::Result<void> write_markdown(const fs::path& file, const std::string& tex
 int prepare_reports(const ReportFiles& files, report::ConsoleLog& console) {
   if (are_one_file(files.junit, files.markdown)) {
     console.warn("--junit and --markdown name the same file");
-    return kUsage;
+    return engine::kUsage;
   }
   const fs::path markdown = is_step_summary(files.markdown) ? "" : files.markdown;
   for (const auto& [option, file] :
        {std::pair("--junit: ", files.junit), {"--markdown: ", markdown}}) {
-    if (const auto problem = output_problem(file)) {
+    if (const auto problem = engine::output_problem(file)) {
       console.warn(option + problem->text);
       return problem->exit_code;
     }
   }
   for (const fs::path& file : {files.junit, markdown}) {
-    if (std::error_code none; fs::is_regular_file(file, none)) std::ignore = write_output(file, "");
+    if (std::error_code none; fs::is_regular_file(file, none))
+      std::ignore = engine::write_output(file, "");
   }
   return 0;
 }
@@ -69,10 +70,11 @@ bool write_reports(const ReportFiles& files, const SoakOutcome& outcome,
     console.warn(option + written.error());
     are_written = false;
   };
-  if (!files.junit.empty()) note("--junit: ", write_output(files.junit, soak_junit(outcome)));
+  if (!files.junit.empty())
+    note("--junit: ", engine::write_output(files.junit, soak_junit(outcome)));
   if (!files.markdown.empty())
     note("--markdown: ", write_markdown(files.markdown, soak_markdown(outcome)));
   return are_written;
 }
 
-}  // namespace commands
+}  // namespace search

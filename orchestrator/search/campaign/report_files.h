@@ -6,7 +6,7 @@
 
 #include "orchestrator/report/console_log.h"
 
-namespace commands {
+namespace search {
 
 struct SoakOutcome;
 
@@ -24,4 +24,4 @@ int prepare_reports(const ReportFiles& files, report::ConsoleLog& console);
 bool write_reports(const ReportFiles& files, const SoakOutcome& outcome,
                    report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

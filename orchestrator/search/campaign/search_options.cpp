@@ -8,13 +8,13 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 std::string quoted_words(const std::vector<std::string>& command) {
   std::string text;
   for (const std::string& word : command)
-    text += ' ' + shell_quoted(word);
+    text += ' ' + engine::shell_quoted(word);
   return text;
 }
 
@@ -22,13 +22,13 @@ std::string quoted_words(const std::vector<std::string>& command) {
 void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& console) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (*kind == scenario::default_kind() || kind->library == "builtin") continue;
-    std::string text = fmt::format("The kind {} ", shell_quoted(kind->source));
+    std::string text = fmt::format("The kind {} ", engine::shell_quoted(kind->source));
     // Its source shows all that the file has changed in a shipped kind.
     if (kind->folder == scenario::shipped_folder().string() && kind->speaks.is_binary()) {
-      console.prose(text + "executes the commands in " + shell_quoted(kind->file) + '\n');
+      console.prose(text + "executes the commands in " + engine::shell_quoted(kind->file) + '\n');
       continue;
     }
-    text += kind->library.empty() ? "executes:" : "loads: " + shell_quoted(kind->library);
+    text += kind->library.empty() ? "executes:" : "loads: " + engine::shell_quoted(kind->library);
     text += quoted_words(kind->command);
     for (const auto* commands : {&kind->server.setup, &kind->server.setup_of_first}) {
       for (const std::vector<std::string>& command : *commands)
@@ -50,7 +50,7 @@ unsigned sample_size(const scenario::Scenario& scenario, bool simulate) {
   return scenario::has_scheduled_kind(scenario) ? 6 : 20;  // each of those runs takes seconds
 }
 
-ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again) {
+engine::ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again) {
   return {.simulate = options.simulate,
           .encoded = options.encoded,
           .out = options.out,
@@ -63,10 +63,10 @@ std::string run_command(const SearchOptions& options, const std::filesystem::pat
                         std::uint64_t seed) {
   std::string settings;
   for (const std::string& one : options.overrides)
-    settings += fmt::format("--set {} ", shell_quoted(one));
-  return fmt::format("{} run {}{}--seed {} {}", program(),
-                     cluster_flags(options.simulate, options.encoded), settings, seed,
-                     shell_quoted_path(file.string()));
+    settings += fmt::format("--set {} ", engine::shell_quoted(one));
+  return fmt::format("{} run {}{}--seed {} {}", engine::program(),
+                     engine::cluster_flags(options.simulate, options.encoded), settings, seed,
+                     engine::shell_quoted_path(file.string()));
 }
 
 std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& file,
@@ -82,4 +82,4 @@ std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& f
   return std::nullopt;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -8,7 +8,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/expand.h"
 
-namespace commands {
+namespace search {
 
 // The runs that measure how often a scenario fails.
 unsigned sample_size(const scenario::Scenario& scenario, bool simulate);
@@ -20,14 +20,14 @@ struct SearchOptions {
   std::optional<scenario::Duration> shrink_for;  // then the best scenario so far is the result
   unsigned confirm = 3;                          // runs of the shrunk scenario on processes
   std::filesystem::path out = "runs";
-  Keep keep = Keep::failed;
+  engine::Keep keep = engine::Keep::failed;
   std::string commit = "unknown";  // the commit that squall was built from
   bool no_color = false;
   bool json = false;
   scenario::Overrides overrides{};  // of the file that `shrink` or `confirm` reads
 };
 
-ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again);
+engine::ScenarioRunOptions run_options(const SearchOptions& options, std::string run_again);
 // The command that runs this file with this seed.
 std::string run_command(const SearchOptions& options, const std::filesystem::path& file,
                         std::uint64_t seed);
@@ -36,4 +36,4 @@ std::optional<scenario::Scenario> read_or_explain(const std::filesystem::path& f
                                                   report::ConsoleLog& console,
                                                   const scenario::Overrides& overrides = {});
 
-}  // namespace commands
+}  // namespace search

@@ -8,7 +8,7 @@
 
 #include "orchestrator/engine/output/output_file.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 std::set<std::string> campaign_files(const std::vector<std::string>& paths) {
@@ -32,12 +32,12 @@ squall::Result<Shards> read_shards(const std::vector<std::string>& paths) {
   if (files.empty()) return squall::Error{"no campaign-*.json file was found"};
   Shards shards;
   for (const std::string& file : files) {
-    const auto text = text_of_file(file);
+    const auto text = engine::text_of_file(file);
     if (!text) return squall::Error{"cannot read " + file};
-    const auto campaign = search::campaign_from(*text);
+    const auto campaign = campaign_from(*text);
     if (!campaign)
       return squall::Error{fmt::format("{} is not a campaign file: {}", file, campaign.error())};
-    const search::Campaign& other = shards.empty() ? *campaign : shards.begin()->second;
+    const Campaign& other = shards.empty() ? *campaign : shards.begin()->second;
     if (other.id != campaign->id) {
       return squall::Error{
           fmt::format("{} and {} differ in grammar, options or commit", *files.begin(), file)};
@@ -53,4 +53,4 @@ squall::Result<Shards> read_shards(const std::vector<std::string>& paths) {
   return shards;
 }
 
-}  // namespace commands
+}  // namespace search

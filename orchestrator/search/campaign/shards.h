@@ -8,12 +8,12 @@
 
 #include "orchestrator/search/campaign/campaign.h"
 
-namespace commands {
+namespace search {
 
-using Shards = std::map<std::uint64_t, search::Campaign>;  // by their index
+using Shards = std::map<std::uint64_t, Campaign>;  // by their index
 
 // `paths` are campaign-*.json files, or folders that hold them. Returns at least one shard, and an
 // error if they belong to different campaigns.
 squall::Result<Shards> read_shards(const std::vector<std::string>& paths);
 
-}  // namespace commands
+}  // namespace search

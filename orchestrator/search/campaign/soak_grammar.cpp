@@ -15,15 +15,15 @@
 #include "orchestrator/search/campaign/trial.h"
 #include "orchestrator/search/grammar/motif_loop.h"
 
-namespace commands {
+namespace search {
 namespace {
 
-void check_fault_words(const search::Grammar& grammar, const std::vector<std::string>& faults) {
+void check_fault_words(const Grammar& grammar, const std::vector<std::string>& faults) {
   const std::vector<std::string>& known = grammar.faults;
   for (const std::string& fault : faults) {
     if (std::find(known.begin(), known.end(), fault) != known.end()) continue;
     const std::string hint = scenario::did_you_mean(fault, {known.begin(), known.end()});
-    throw search::GrammarError(
+    throw GrammarError(
         {},
         fmt::format("no motif has the fault '{}'{}", fault,
                     hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
@@ -33,90 +33,87 @@ void check_fault_words(const search::Grammar& grammar, const std::vector<std::st
 [[noreturn]] void refuse_unknown(std::string_view option, const std::string& word,
                                  const std::vector<std::string_view>& known) {
   const std::string hint = scenario::did_you_mean(word, known);
-  throw search::GrammarError(
+  throw GrammarError(
       {}, fmt::format("{}: '{}' is unknown{}", option, word,
                       hint.empty() ? fmt::format("; there are {}", fmt::join(known, ", ")) : hint));
 }
 
 // A fault that this grammar lacks is not an error, so that one command serves several kinds.
-void check_left_out_faults(const search::Grammar& grammar, const search::Limits& limits) {
+void check_left_out_faults(const Grammar& grammar, const Limits& limits) {
   if (limits.without.empty()) return;
   std::set<std::string_view> known(grammar.faults.begin(), grammar.faults.end());
-  known.insert(search::default_grammar().faults.begin(), search::default_grammar().faults.end());
+  known.insert(default_grammar().faults.begin(), default_grammar().faults.end());
   for (const node::ProcessFault& fault : node::kProcessFaults)
     known.insert(fault.name);
   for (const std::string& fault : limits.without) {
     if (!known.contains(fault) && !scenario::traits_of_fault(fault))
       refuse_unknown("--without", fault, {known.begin(), known.end()});
     if (std::ranges::count(limits.faults, fault) > 0)
-      throw search::GrammarError({}, fmt::format("both --faults and --without name '{}'", fault));
+      throw GrammarError({}, fmt::format("both --faults and --without name '{}'", fault));
   }
-  search::Limits with_all = limits;
+  Limits with_all = limits;
   with_all.without.clear();
-  if (!search::draws_faults(grammar, limits) && search::draws_faults(grammar, with_all))
-    throw search::GrammarError({}, "--without leaves no fault that applies to this cluster");
+  if (!draws_faults(grammar, limits) && draws_faults(grammar, with_all))
+    throw GrammarError({}, "--without leaves no fault that applies to this cluster");
 }
 
-void check_workloads(const search::Grammar& grammar, const search::Limits& limits) {
+void check_workloads(const Grammar& grammar, const Limits& limits) {
   if (limits.workloads.empty()) return;
-  search::Limits with_any = limits;
+  Limits with_any = limits;
   with_any.workloads.clear();
-  const scenario::Scenario sample = search::generate(grammar, {1}, with_any);
+  const scenario::Scenario sample = generate(grammar, {1}, with_any);
   for (const std::string& workload : limits.workloads) {
     if (std::ranges::count(workloads::names_with_registers(), workload) == 0)
       refuse_unknown("--workload", workload, workloads::names_with_registers());
     for (const scenario::NodeKind* kind : scenario::kinds_of(sample)) {
       if (workload == workloads::kRegisters || std::ranges::count(kind->workloads, workload) > 0)
         continue;
-      throw search::GrammarError(
-          {}, fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
-                          kind->name, workload));
+      throw GrammarError({},
+                         fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
+                                     kind->name, workload));
     }
   }
-  if (std::ranges::count(limits.workloads, workload_of(search::generate(grammar, {1}, limits))) ==
-      0)
-    throw search::GrammarError({}, "--workload: the grammar draws none of these workloads");
+  if (std::ranges::count(limits.workloads, workload_of(generate(grammar, {1}, limits))) == 0)
+    throw GrammarError({}, "--workload: the grammar draws none of these workloads");
 }
 
 // Most motifs of the default grammar wait for a leader, and many for events that only a kind with a
 // log of squall's reports. It has more kinds of faults than the others, though.
-const search::Grammar& grammar_for(const search::Limits& limits) {
+const Grammar& grammar_for(const Limits& limits) {
   const auto found = scenario::find_kind(limits.kind.empty() ? "squall-node" : limits.kind);
   const auto* kind = std::get_if<scenario::NodeKind>(&found);
-  if (kind == nullptr || kind->has_store()) return search::default_grammar();
+  if (kind == nullptr || kind->has_store()) return default_grammar();
   const bool has_roles = std::ranges::count(kind->evidence, "roles") > 0;
-  const search::Grammar& fitting = search::built_in_grammar(kind->speaks.has_own_network ? "servers"
-                                                            : kind->has_clerks() ? "services"
-                                                            : has_roles          ? "programs"
-                                                                                 : "blackbox");
+  const Grammar& fitting = built_in_grammar(kind->speaks.has_own_network ? "servers"
+                                            : kind->has_clerks()         ? "services"
+                                            : has_roles                  ? "programs"
+                                                                         : "blackbox");
   const bool has_faults = std::ranges::all_of(limits.faults, [&](const std::string& fault) {
     return std::ranges::count(fitting.faults, fault) > 0;
   });
-  return has_faults ? fitting : search::default_grammar();
+  return has_faults ? fitting : default_grammar();
 }
 
 }  // namespace
 
-search::Grammar soak_grammar(const std::string& file, const search::Limits& limits) {
+Grammar soak_grammar(const std::string& file, const Limits& limits) {
   const bool built_in = file.empty();
   if (std::error_code none; !built_in && !std::filesystem::exists(file, none) &&
                             std::holds_alternative<scenario::NodeKind>(scenario::find_kind(file)))
-    throw search::GrammarError({},
-                               fmt::format("that is a kind, not a grammar; write --kind {}", file));
-  search::Grammar grammar =
-      built_in ? grammar_for(limits) : search::read_grammar(scenario::parse_yaml_file(file));
-  if (!built_in) search::check_grammar(grammar, 4);
+    throw GrammarError({}, fmt::format("that is a kind, not a grammar; write --kind {}", file));
+  Grammar grammar = built_in ? grammar_for(limits) : read_grammar(scenario::parse_yaml_file(file));
+  if (!built_in) check_grammar(grammar, 4);
   check_fault_words(grammar, limits.faults);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);
-  if (!limits.faults.empty() && !search::draws_faults(grammar, limits))
-    throw search::GrammarError({}, "none of these faults applies to this cluster");
+  if (!limits.faults.empty() && !draws_faults(grammar, limits))
+    throw GrammarError({}, "none of these faults applies to this cluster");
   return grammar;
 }
 
-std::string long_run_text(const search::Grammar& grammar, const search::Limits& limits) {
-  if (!search::is_long(limits.length)) return {};
-  const scenario::Scenario sample = search::generate(grammar, {1}, limits);
+std::string long_run_text(const Grammar& grammar, const Limits& limits) {
+  if (!is_long(limits.length)) return {};
+  const scenario::Scenario sample = generate(grammar, {1}, limits);
   const bool is_chosen =
       !limits.workloads.empty() || (sample.workload && !sample.workload->is_of_registers());
   const scenario::NodeKind& kind = scenario::kind_of(sample.cluster.settings);
@@ -143,4 +140,4 @@ std::string long_run_text(const search::Grammar& grammar, const search::Limits& 
   return text;
 }
 
-}  // namespace commands
+}  // namespace search

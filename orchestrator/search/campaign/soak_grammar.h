@@ -6,13 +6,13 @@
 
 #include "orchestrator/search/grammar/generator.h"
 
-namespace commands {
+namespace search {
 
 // Reads the file or, if its name is empty, takes the built-in grammar for the kind. Throws
 // GrammarError.
-search::Grammar soak_grammar(const std::string& file, const search::Limits& limits);
+Grammar soak_grammar(const std::string& file, const Limits& limits);
 
 // What a long run leaves out and why, as lines; empty for a short one.
-std::string long_run_text(const search::Grammar& grammar, const search::Limits& limits);
+std::string long_run_text(const Grammar& grammar, const Limits& limits);
 
-}  // namespace commands
+}  // namespace search

@@ -29,7 +29,7 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr scenario::Duration kSoakTime{60'000'000};
@@ -48,9 +48,9 @@ std::string flag_with_words(std::string_view flag, const std::vector<std::string
 
 // The options that decide the scenario of a seed and its cluster, each followed by a space.
 std::string drawing_flags(const SoakOptions& options) {
-  const search::Limits& limits = options.limits;
-  std::string flags = cluster_flags(options.simulate, options.encoded);
-  if (!limits.kind.empty()) flags += fmt::format("--kind {} ", shell_quoted(limits.kind));
+  const Limits& limits = options.limits;
+  std::string flags = engine::cluster_flags(options.simulate, options.encoded);
+  if (!limits.kind.empty()) flags += fmt::format("--kind {} ", engine::shell_quoted(limits.kind));
   if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
   flags += flag_with_words("--without", limits.without);
   if (options.disk_faults == false) flags += "--disk-faults no ";
@@ -65,7 +65,7 @@ std::string drawing_flags(const SoakOptions& options) {
 }
 
 // Soaks with equal ids run equal scenarios on the same code.
-std::string campaign_id(const SoakOptions& options, const search::Grammar& grammar) {
+std::string campaign_id(const SoakOptions& options, const Grammar& grammar) {
   std::uint64_t hash = options.seed;
   for (const char c : fmt::format("{} {} {} {} {}", grammar.text, drawing_flags(options),
                                   options.guided, fmt::join(options.vary, ","), options.commit))
@@ -75,7 +75,7 @@ std::string campaign_id(const SoakOptions& options, const search::Grammar& gramm
 
 class Soak {
  public:
-  Soak(const SoakOptions& options, const search::Grammar& grammar, report::ConsoleLog& console)
+  Soak(const SoakOptions& options, const Grammar& grammar, report::ConsoleLog& console)
       : options_(options), grammar_(grammar), console_(console) {
     drop_disk_faults_if_needed();
     campaign_.id = campaign_id(options_, grammar);
@@ -83,24 +83,24 @@ class Soak {
     // After the id, which the shards of a campaign share.
     if (options_.simulate)
       options_.limits.start_date =
-          date_for_now(scenario_of({options_.seed})).value_or(options_.limits.start_date);
+          engine::date_for_now(scenario_of({options_.seed})).value_or(options_.limits.start_date);
     campaign_.shard = options.shard;
     if (!options.seeds && !options.until_fail && !time_) time_ = kSoakTime;
   }
 
   int run_all() {
     make_folders_of_outputs();
-    if (const auto problem = output_problem(options_.coverage)) {
+    if (const auto problem = engine::output_problem(options_.coverage)) {
       console_.warn("--coverage: " + problem->text);
       return problem->exit_code;
     }
     if (const int exit_code = prepare_reports(options_.reports, console_)) return exit_code;
-    if (options_.resume && !resume()) return kUsage;
+    if (options_.resume && !resume()) return engine::kUsage;
     if (!options_.resume) set_failures_aside();
     campaign_.planned = options_.seeds.value_or(0);
-    outcome_.title =
-        fmt::format("soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
-                    setting_text(system_of(scenario_of({options_.seed})), options_.simulate));
+    outcome_.title = fmt::format(
+        "soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
+        engine::setting_text(engine::system_of(scenario_of({options_.seed})), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
     console_.prose(long_run_text(grammar_, options_.limits));
     if (const int exit_code = fit_to_time_scale()) {
@@ -109,41 +109,43 @@ class Soak {
       report_once();
       return exit_code;
     }
-    if (const int signal = run_seeds()) exit_code_ = kSignalled + signal;
+    if (const int signal = run_seeds()) exit_code_ = engine::kSignalled + signal;
     make_folders_of_outputs();  // a run removes its folder if it is empty
     status_.erase();
-    campaign_.finished = used_up_ && seeds_.empty() && exit_code_ == kPass;
+    campaign_.finished = used_up_ && seeds_.empty() && exit_code_ == engine::kPass;
     save();
-    if (!last_kept_.empty()) update_latest(options_.out, last_kept_, console_);
-    if (exit_code_ >= kSignalled) note_trouble(exit_code_, "A signal interrupted the soak.");
+    if (!last_kept_.empty()) engine::update_latest(options_.out, last_kept_, console_);
+    if (exit_code_ >= engine::kSignalled)
+      note_trouble(exit_code_, "A signal interrupted the soak.");
     if (campaign_.finished && campaign_.seeds == 0)
-      note_trouble(kUnknown, "This shard has no seeds.");
+      note_trouble(engine::kUnknown, "This shard has no seeds.");
     for (const auto& [scenario, trial] : to_shrink_) {
-      if (exit_code_ >= kSignalled) break;
+      if (exit_code_ >= engine::kSignalled) break;
       report_once();  // shrinking takes minutes, and a job may be killed at its time limit
       if (const int signal = investigate(scenario, trial, options_, console_))
-        exit_code_ = kSignalled + signal;
+        exit_code_ = engine::kSignalled + signal;
     }
     const int verdict =
         summarize(campaign_, options_.coverage, console_, campaign_.seeds > 0 || !is_one_run());
-    if (is_one_run() && campaign_.seeds > 0 && verdict != kFail)
+    if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
       console_.prose(reading_text(last_kept_));
     report_once();
     console_.prose(options_.known.unused_text(campaign_.broken_rules()));
     for (const std::uint64_t seed : failed_out_of_turn_)
-      console_.prose(fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
-                                 exit_code_ >= kSignalled ? "the signal came" : "the soak ended"));
-    if (exit_code_ >= kSignalled && !campaign_.finished && !is_one_run())
+      console_.prose(
+          fmt::format("Seed {} failed as {}, and is not counted.\n", seed,
+                      exit_code_ >= engine::kSignalled ? "the signal came" : "the soak ended"));
+    if (exit_code_ >= engine::kSignalled && !campaign_.finished && !is_one_run())
       console_.prose("Interrupted. The same command with --resume continues it.\n");
     if (campaign_.finished && campaign_.seeds == 0) console_.warn("This shard has no seeds.");
     const int code = exit_code_with(verdict);
-    return code == kPass && reports_written_ == false ? kHarnessError : code;
+    return code == engine::kPass && reports_written_ == false ? engine::kHarnessError : code;
   }
 
  private:
   // From its request to its report.
   struct OpenSeed {
-    search::Lineage lineage;
+    Lineage lineage;
     raft::Duration expected{};
     bool is_shown = false;  // before its turn
   };
@@ -152,22 +154,22 @@ class Soak {
   int run_seeds() {
     const std::uint64_t first = campaign_.seeds;
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
-    if (options_.guided) series.window = search::Campaign::kLag;
+    if (options_.guided) series.window = Campaign::kLag;
     series.request = [&](std::uint64_t place) { return request(first + place); };
-    series.report = [&](std::uint64_t, search::Trial trial) { return on_finished(trial); };
-    series.report_early = [&](std::uint64_t place, const search::Trial& trial) {
+    series.report = [&](std::uint64_t, Trial trial) { return on_finished(trial); };
+    series.report_early = [&](std::uint64_t place, const Trial& trial) {
       on_failure_out_of_turn(seeds_.at(first + place), trial);
     };
     series.progress = [&](const TrialProgress& running) { show_status(running, first); };
     series.status = [&](std::uint64_t place, raft::Duration age) {
       return status_of(first + place, age);
     };
-    series.preview = [&](std::uint64_t place, const search::Trial& trial) {
+    series.preview = [&](std::uint64_t place, const Trial& trial) {
       preview(first + place, trial);
     };
     if (options_.limits.length) {
       cluster::Interrupts::set_patience(kTimeToJudge);
-      series.report_interrupted = [&](std::uint64_t place, const search::Trial& trial) {
+      series.report_interrupted = [&](std::uint64_t place, const Trial& trial) {
         on_interrupted(seeds_.at(first + place).lineage.back(), trial);
       };
     }
@@ -178,7 +180,7 @@ class Soak {
 
   bool is_one_run() const { return options_.limits.length && options_.seeds == 1; }
 
-  void on_interrupted(std::uint64_t seed, const search::Trial& trial) {
+  void on_interrupted(std::uint64_t seed, const Trial& trial) {
     status_.erase();
     console_.prose(interrupted_text(seed, trial));
     console_.json(soaked_json(seed, trial));
@@ -187,24 +189,25 @@ class Soak {
 
   void make_folders_of_outputs() const {
     for (const auto& file : {options_.coverage, options_.reports.junit, options_.reports.markdown})
-      make_folder_among_runs(file, options_.out);
+      engine::make_folder_among_runs(file, options_.out);
   }
 
   int exit_code_with(int verdict) const {
-    const int code = worse(exit_code_, verdict);
-    return has_mistake_ && (code == kPass || code == kUnknown) ? kUsage : code;
+    const int code = engine::worse(exit_code_, verdict);
+    return has_mistake_ && (code == engine::kPass || code == engine::kUnknown) ? engine::kUsage
+                                                                               : code;
   }
 
   void note_trouble(int exit_code, const std::string& text) {
     outcome_.trouble += (outcome_.trouble.empty() ? "" : "\n") + text;
-    if (outcome_.trouble_code == kPass) outcome_.trouble_code = exit_code;
+    if (outcome_.trouble_code == engine::kPass) outcome_.trouble_code = exit_code;
   }
 
   // A reader of a FIFO takes only one text.
   void report_once() {
     if (reports_written_.has_value()) return;
     outcome_.exit_code = exit_code_with(exit_code_of(campaign_));
-    if (outcome_.exit_code == kUsage) outcome_.exit_code = kHarnessError;
+    if (outcome_.exit_code == engine::kUsage) outcome_.exit_code = engine::kHarnessError;
     if (const std::string flags = drawing_flags(options_); !flags.empty())
       outcome_.title += "\noptions: " + flags.substr(0, flags.size() - 1);
     reports_written_ = write_reports(options_.reports, outcome_, console_);
@@ -217,7 +220,7 @@ class Soak {
     const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
     if (kind == nullptr || !kind->program.has_disk) return;
-    const std::string why = why_no_disk_faults(*kind, options_.simulate);
+    const std::string why = engine::why_no_disk_faults(*kind, options_.simulate);
     // In the simulator the kind decides this, not the machine.
     if (!options_.simulate) options_.disk_faults = why.empty();
     if (why.empty()) return;
@@ -240,20 +243,20 @@ class Soak {
   }
 
   std::filesystem::path file() const {
-    const search::Shard& shard = options_.shard;
+    const Shard& shard = options_.shard;
     const std::string part =
         shard.count == 1 ? "" : fmt::format("-{}-of-{}", shard.index, shard.count);
     return options_.out / fmt::format("campaign-{}{}.json", campaign_.id, part);
   }
 
   bool resume() {
-    const auto text = text_of_file(file());
+    const auto text = engine::text_of_file(file());
     if (!text) {
       console_.warn(
           "No earlier soak has these options and this commit, so this one starts from scratch.");
       return true;
     }
-    const auto earlier = search::campaign_from(*text);
+    const auto earlier = campaign_from(*text);
     if (!earlier) {
       console_.warn(fmt::format("cannot resume {}: {}", file().string(), earlier.error()));
       return false;
@@ -265,37 +268,37 @@ class Soak {
         std::chrono::duration<double>(campaign_.seconds));
     console_.warn(fmt::format("Resuming after {}. --seeds and --for include that work.",
                               evidence::count(campaign_.seeds, "seed")));
-    for (const search::Group& group : campaign_.groups) {
+    for (const Group& group : campaign_.groups) {
       shown_.insert(group.signature);
       resume_shrinking(group);
     }
     return true;
   }
 
-  void resume_shrinking(const search::Group& group) {
+  void resume_shrinking(const Group& group) {
     if (group.broken.empty() || group.is_known || !may_shrink(group.folder)) return;
-    if (search::find_rate(text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
+    if (find_rate(engine::text_of_file(group.folder + "/shrunk.yaml").value_or(""))) return;
     const auto scenario = read_or_explain(evidence::RunFolder{group.folder}.scenario(), console_);
     if (!scenario) return;
-    search::Trial trial;
+    Trial trial;
     trial.check = group.check;
     trial.broken = group.broken;
     trial.folder = group.folder;
-    StuckNodes stuck;
+    engine::StuckNodes stuck;
     evidence::RunReader(group.folder).read(stuck);
     trial.stuck = stuck.waits();
     plan_to_shrink(*scenario, trial);
   }
 
   bool is_too_long_to_shrink() const {
-    return search::is_long(options_.limits.length) && !options_.shrink_for;
+    return is_long(options_.limits.length) && !options_.shrink_for;
   }
 
   bool may_shrink(const std::string& folder) const {
     return !options_.no_shrink && !is_too_long_to_shrink() && !folder.empty();
   }
 
-  void plan_to_shrink(const scenario::Scenario& scenario, const search::Trial& trial) {
+  void plan_to_shrink(const scenario::Scenario& scenario, const Trial& trial) {
     if (std::ssize(to_shrink_) < kGroupsShrunk) to_shrink_.emplace_back(scenario, trial);
   }
 
@@ -303,8 +306,8 @@ class Soak {
   bool is_saved() const { return options_.seeds != 1 || options_.shard.count > 1; }
 
   void set_failures_aside() {
-    const auto earlier = search::campaign_from(text_of_file(file()).value_or(""));
-    if (!is_saved() || !earlier || earlier->count(search::TrialVerdict::fail) == 0) return;
+    const auto earlier = campaign_from(engine::text_of_file(file()).value_or(""));
+    if (!is_saved() || !earlier || earlier->count(TrialVerdict::fail) == 0) return;
     std::error_code error;
     std::filesystem::rename(file(), file().string() + ".old", error);
     if (!error)
@@ -318,7 +321,7 @@ class Soak {
     if (!is_saved()) return;
     try {
       std::filesystem::create_directories(options_.out);
-      evidence::write_file(file().string() + ".new", search::to_json(campaign_));
+      evidence::write_file(file().string() + ".new", to_json(campaign_));
       std::filesystem::rename(file().string() + ".new", file());
     } catch (const std::exception& error) {
       if (!std::exchange(warned_, true))
@@ -359,7 +362,7 @@ class Soak {
     status_.show(lines);
   }
 
-  search::SeedStatus status_of(std::uint64_t place, raft::Duration age) const {
+  SeedStatus status_of(std::uint64_t place, raft::Duration age) const {
     std::optional<raft::Duration> overtime;
     const raft::Duration since_start = proxy::monotonic_now() - began_;
     if (time_ && since_start >= *time_) overtime = since_start - *time_;
@@ -367,31 +370,31 @@ class Soak {
   }
 
   // A machine without disk faults would otherwise draw another scenario from the same command.
-  bool insists_on_disk_faults(const search::Lineage& lineage) const {
+  bool insists_on_disk_faults(const Lineage& lineage) const {
     if (options_.disk_faults != true) return false;
-    search::Limits spared = options_.limits;
+    Limits spared = options_.limits;
     spared.spares_disks = true;
     try {
-      return search::generate(grammar_, lineage, spared) != scenario_of(lineage);
-    } catch (const search::GrammarError&) {  // the grammar has only disk faults
+      return generate(grammar_, lineage, spared) != scenario_of(lineage);
+    } catch (const GrammarError&) {  // the grammar has only disk faults
       return true;
     }
   }
 
-  std::string run_again(const search::Lineage& lineage) const {
+  std::string run_again(const Lineage& lineage) const {
     const std::string grammar =
-        options_.grammar.empty() ? "" : shell_quoted_path(options_.grammar) + ' ';
+        options_.grammar.empty() ? "" : engine::shell_quoted_path(options_.grammar) + ' ';
     const std::string vary =
         lineage.size() == 1
             ? ""
             : fmt::format("--vary {} ", fmt::join(lineage.begin(), lineage.end() - 1, ","));
     return fmt::format(
-        "{} soak {}{}{}{}--seed {} --seeds 1", program(), grammar, drawing_flags(options_),
+        "{} soak {}{}{}{}--seed {} --seeds 1", engine::program(), grammar, drawing_flags(options_),
         insists_on_disk_faults(lineage) ? "--disk-faults yes " : "", vary, lineage.back());
   }
 
-  scenario::Scenario scenario_of(const search::Lineage& lineage) const {
-    return search::generate(grammar_, lineage, options_.limits);
+  scenario::Scenario scenario_of(const Lineage& lineage) const {
+    return generate(grammar_, lineage, options_.limits);
   }
 
   std::optional<TrialRequest> request(std::uint64_t place) {
@@ -401,7 +404,7 @@ class Soak {
     used_up_ = seed < options_.seed || (options_.seeds && offset >= *options_.seeds) ||
                (time_ && place > 0 && proxy::monotonic_now() >= began_ + *time_);
     if (used_up_) return std::nullopt;
-    search::Lineage lineage = options_.vary;
+    Lineage lineage = options_.vary;
     lineage.push_back(seed);
     if (options_.guided) lineage = campaign_.guide(place, seed);
     seeds_[place] = {lineage};
@@ -409,38 +412,39 @@ class Soak {
       TrialRequest request{scenario_of(lineage), run_options(options_, run_again(lineage)),
                            &options_.known};
       // Without files, a signal would leave nothing, and a failure would have to run twice.
-      request.options.needs_files = search::is_long(options_.limits.length);
+      request.options.needs_files = is_long(options_.limits.length);
       seeds_[place].expected = run::expected_time(scenario::in_real_time(request.scenario));
       return request;
-    } catch (const search::GrammarError& error) {
+    } catch (const GrammarError& error) {
       if (place == 0) throw;
       status_.erase();
       const std::string text =
           fmt::format("{} (seed {})", error.text(grammar_source(options_)), seed);
       console_.warn(text);
-      note_trouble(kHarnessError, text);
+      note_trouble(engine::kHarnessError, text);
       has_mistake_ = true;
       return std::nullopt;  // the earlier seeds keep their verdicts
     }
   }
 
   // Returns false if the soak ends with this run.
-  bool on_finished(search::Trial& trial) {
+  bool on_finished(Trial& trial) {
     const OpenSeed seed = seeds_.extract(campaign_.seeds).mapped();
-    const search::Lineage& lineage = seed.lineage;
-    if (trial.verdict == search::TrialVerdict::harness_error ||
-        trial.verdict == search::TrialVerdict::interrupted) {
+    const Lineage& lineage = seed.lineage;
+    if (trial.verdict == TrialVerdict::harness_error ||
+        trial.verdict == TrialVerdict::interrupted) {
       status_.erase();
       console_.json(soaked_json(lineage.back(), trial));
       console_.warn(fmt::format("seed {}: {}", lineage.back(), trial.reason));
-      console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
-                                    run_again(lineage), options_.commit));
-      note_trouble(kHarnessError, fmt::format("seed {}: {}\n{}", lineage.back(), trial.reason,
-                                              run_again(lineage)));
-      exit_code_ = kHarnessError;
+      console_.prose(
+          engine::run_again_text(engine::reproduces(scenario_of(lineage), options_.simulate),
+                                 run_again(lineage), options_.commit));
+      note_trouble(engine::kHarnessError, fmt::format("seed {}: {}\n{}", lineage.back(),
+                                                      trial.reason, run_again(lineage)));
+      exit_code_ = engine::kHarnessError;
       return false;
     }
-    search::Group* group = campaign_.add(lineage, trial);
+    Group* group = campaign_.add(lineage, trial);
     if (group && group->count == 1) on_new_group(*group, lineage, trial);
     if (group && group->count > kFoldersPerGroup && !seed.is_shown &&
         is_dispensable(lineage, trial)) {
@@ -455,13 +459,13 @@ class Soak {
     return !ends_soak(trial);
   }
 
-  bool ends_soak(const search::Trial& trial) const {
-    return trial.verdict == search::TrialVerdict::fail && !trial.is_known && !options_.keep_going;
+  bool ends_soak(const Trial& trial) const {
+    return trial.verdict == TrialVerdict::fail && !trial.is_known && !options_.keep_going;
   }
 
   // Once for each seed with a verdict.
-  void show(const search::Lineage& lineage, const search::Trial& trial) {
-    if (trial.check == search::kUnfinished) {
+  void show(const Lineage& lineage, const Trial& trial) {
+    if (trial.check == kUnfinished) {
       status_.erase();
       console_.prose(fmt::format("\nseed {} is {}\nrun it again: {}\n", lineage.back(),
                                  trial.reason, run_again(lineage)));
@@ -469,7 +473,7 @@ class Soak {
       patience_.on_finished(std::chrono::duration_cast<raft::Duration>(
           std::chrono::duration<double>(trial.wall_seconds)));
     }
-    if (trial.verdict == search::TrialVerdict::fail) {
+    if (trial.verdict == TrialVerdict::fail) {
       last_violation_ = fmt::format("{}, seed {}", trial.check, lineage.back());
       if (shown_.insert(trial.signatures.at(0)).second) show_failure(lineage, trial);
     }
@@ -477,8 +481,8 @@ class Soak {
   }
 
   // The campaign counts the seed only in its turn, so that it has no gaps.
-  void preview(std::uint64_t place, const search::Trial& trial) {
-    if (exit_code_of(trial.verdict) == kHarnessError) return;
+  void preview(std::uint64_t place, const Trial& trial) {
+    if (exit_code_of(trial.verdict) == engine::kHarnessError) return;
     OpenSeed& seed = seeds_.at(place);
     seed.is_shown = true;
     show(seed.lineage, trial);
@@ -486,15 +490,15 @@ class Soak {
   }
 
   // A failure in real time may never come again.
-  bool is_dispensable(const search::Lineage& lineage, const search::Trial& trial) const {
-    if (options_.keep != Keep::failed) return false;
-    return trial.verdict != search::TrialVerdict::fail ||
-           reproduces(scenario_of(lineage), options_.simulate);
+  bool is_dispensable(const Lineage& lineage, const Trial& trial) const {
+    if (options_.keep != engine::Keep::failed) return false;
+    return trial.verdict != TrialVerdict::fail ||
+           engine::reproduces(scenario_of(lineage), options_.simulate);
   }
 
   // A campaign has no gaps, so that it can be resumed. It then runs this seed again.
-  void on_failure_out_of_turn(const OpenSeed& seed, const search::Trial& trial) {
-    const search::Lineage& lineage = seed.lineage;
+  void on_failure_out_of_turn(const OpenSeed& seed, const Trial& trial) {
+    const Lineage& lineage = seed.lineage;
     if (!seed.is_shown) {
       show_failure(lineage, trial);
       console_.json(soaked_json(lineage.back(), trial));
@@ -506,7 +510,7 @@ class Soak {
       last_kept_ = trial.folder;
   }
 
-  void show_failure(const search::Lineage& lineage, const search::Trial& trial) {
+  void show_failure(const Lineage& lineage, const Trial& trial) {
     status_.erase();
     if (trial.is_known) {
       return console_.prose('\n' +
@@ -517,38 +521,38 @@ class Soak {
     console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
                                      fmt::format("\nseed {} fails\n", lineage.back())));
     console_.prose(failure_text(trial, options_) + options_.known.unlisted_text(trial.broken));
-    console_.prose(run_again_text(reproduces(scenario_of(lineage), options_.simulate),
-                                  run_again(lineage), options_.commit));
-    if (!options_.no_shrink && options_.keep == Keep::never)
+    console_.prose(
+        engine::run_again_text(engine::reproduces(scenario_of(lineage), options_.simulate),
+                               run_again(lineage), options_.commit));
+    if (!options_.no_shrink && options_.keep == engine::Keep::never)
       console_.prose("With --keep never, squall does not shrink.\n");
     if (!options_.no_shrink && is_too_long_to_shrink())
       console_.prose(
           "squall shrinks a long run only with --shrink-for: each attempt takes as long.\n");
   }
 
-  void on_new_group(search::Group& group, const search::Lineage& lineage,
-                    const search::Trial& trial) {
+  void on_new_group(Group& group, const Lineage& lineage, const Trial& trial) {
     group.run_again = run_again(lineage);
-    if (trial.verdict != search::TrialVerdict::fail || trial.is_known) return;
+    if (trial.verdict != TrialVerdict::fail || trial.is_known) return;
     if (may_shrink(trial.folder)) plan_to_shrink(scenario_of(lineage), trial);
   }
 
   SoakOptions options_;
-  const search::Grammar& grammar_;
+  const Grammar& grammar_;
   report::ConsoleLog& console_;
   std::optional<scenario::Duration> time_ = options_.for_duration;
   cluster::Interrupts interrupts_;  // between two series of trials, too
   StatusLines status_{options_.json};
   raft::Time began_ = proxy::monotonic_now();
   raft::Time saved_at_ = began_;
-  search::Campaign campaign_;
+  Campaign campaign_;
   SoakOutcome outcome_{campaign_, ""};
   std::optional<bool> reports_written_;      // nothing before the attempt
   std::map<std::uint64_t, OpenSeed> seeds_;  // by place
-  search::SeedTimeouts patience_{options_.grace};
+  SeedTimeouts patience_{options_.grace};
   std::optional<std::uint64_t> last_slow_seed_;
   std::set<std::string> shown_;  // the signatures of failures
-  std::vector<std::pair<scenario::Scenario, search::Trial>> to_shrink_;
+  std::vector<std::pair<scenario::Scenario, Trial>> to_shrink_;
   std::vector<std::uint64_t> failed_out_of_turn_;  // seeds
   std::string last_kept_;
   std::string last_violation_ = "none";
@@ -556,7 +560,7 @@ class Soak {
   bool is_ending_ = false;    // a failure that ends the soak waits for its turn
   bool has_mistake_ = false;  // a seed has drawn an invalid scenario
   bool warned_ = false;
-  int exit_code_ = kPass;  // apart from the verdicts
+  int exit_code_ = engine::kPass;  // apart from the verdicts
 };
 
 }  // namespace
@@ -565,9 +569,8 @@ std::string grammar_source(const SoakOptions& options) {
   return options.grammar.empty() ? "squall soak" : options.grammar;
 }
 
-int run_soak(const SoakOptions& options, const search::Grammar& grammar,
-             report::ConsoleLog& console) {
+int run_soak(const SoakOptions& options, const Grammar& grammar, report::ConsoleLog& console) {
   return Soak(options, grammar, console).run_all();
 }
 
-}  // namespace commands
+}  // namespace search

@@ -10,22 +10,22 @@
 #include "orchestrator/search/campaign/report_files.h"
 #include "orchestrator/search/campaign/search_options.h"
 
-namespace commands {
+namespace search {
 
 struct SoakOptions : SearchOptions {
   std::string grammar;  // its file; empty: the default one
-  search::Limits limits;
+  Limits limits;
   std::uint64_t seed = 1;                          // the first one
   std::optional<std::uint64_t> seeds;              // their number, in all shards together
   std::optional<scenario::Duration> for_duration;  // start no further seed after this time
   std::optional<scenario::Duration> grace;         // for the seeds that run then
   std::optional<bool> disk_faults;                 // nullopt: if the machine allows them
-  KnownFailures known;
+  engine::KnownFailures known;
   bool until_fail = false;
   bool keep_going = false;  // after a failure
   bool guided = false;      // by coverage
-  search::Lineage vary;     // each seed varies the scenario of these seeds
-  search::Shard shard;
+  Lineage vary;             // each seed varies the scenario of these seeds
+  Shard shard;
   bool resume = false;
   bool no_shrink = false;
   std::filesystem::path coverage;  // the file to write it to
@@ -36,7 +36,6 @@ struct SoakOptions : SearchOptions {
 std::string grammar_source(const SoakOptions& options);
 
 // Returns the exit code. Throws GrammarError if the first seed draws an invalid scenario.
-int run_soak(const SoakOptions& options, const search::Grammar& grammar,
-             report::ConsoleLog& console);
+int run_soak(const SoakOptions& options, const Grammar& grammar, report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

@@ -7,7 +7,7 @@
 #include "orchestrator/engine/suite/suite_report.h"
 #include "orchestrator/search/campaign/campaign.h"
 
-namespace commands {
+namespace search {
 
 // Seeds that are known one by one. A campaign only counts them.
 class SeedRecords {
@@ -16,29 +16,29 @@ class SeedRecords {
   static constexpr std::uint64_t kMaxRecords = 1000;
 
   // For a seed that the campaign counts. `group` is null if it passed.
-  void add(RunRecord record, const search::Group* group);
+  void add(engine::RunRecord record, const Group* group);
   // For a failure that it does not count, because earlier seeds had not ended.
-  void add_uncounted(RunRecord record) { uncounted_.push_back(std::move(record)); }
+  void add_uncounted(engine::RunRecord record) { uncounted_.push_back(std::move(record)); }
 
-  const RunRecords& records() const { return records_; }
-  const RunRecords& uncounted() const { return uncounted_; }
-  std::uint64_t count(const search::Group* group) const;
+  const engine::RunRecords& records() const { return records_; }
+  const engine::RunRecords& uncounted() const { return uncounted_; }
+  std::uint64_t count(const Group* group) const;
 
  private:
-  RunRecords records_;
-  RunRecords uncounted_;
+  engine::RunRecords records_;
+  engine::RunRecords uncounted_;
   std::map<std::string, std::uint64_t> counts_;  // by verdict and signature
 };
 
-RunRecord record_of(std::uint64_t seed, const search::Trial& trial, std::string run_again);
+engine::RunRecord record_of(std::uint64_t seed, const Trial& trial, std::string run_again);
 
 struct SoakOutcome {
-  const search::Campaign& campaign;
+  const Campaign& campaign;
   std::string title;  // "soak of the grammar 'servers' from seed 1, on processes"
-  int exit_code = kPass;
+  int exit_code = engine::kPass;
   // Why the soak did not do all that was asked, and the exit code for that; empty if it did.
   std::string trouble{};
-  int trouble_code = kPass;
+  int trouble_code = engine::kPass;
   SeedRecords seeds{};
 };
 
@@ -48,4 +48,4 @@ std::string soak_junit(const SoakOutcome& outcome);
 // GitHub's Markdown, within the 1 MiB that the summary of a step may have.
 std::string soak_markdown(const SoakOutcome& outcome);
 
-}  // namespace commands
+}  // namespace search

@@ -14,7 +14,7 @@
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 using Colour = report::ConsoleLog::Colour;
@@ -36,13 +36,13 @@ std::string per_minute(std::uint64_t number, double seconds) {
 }
 
 // Empty without operations, and for the campaigns of releases that did not measure it.
-std::string outage_clause(std::string_view before, search::Activity activity) {
-  if (activity["operations"] == 0 || !activity.contains(search::kLongestOutage)) return {};
+std::string outage_clause(std::string_view before, Activity activity) {
+  if (activity["operations"] == 0 || !activity.contains(kLongestOutage)) return {};
   return fmt::format("{}longest outage {:.1f} s", before,
-                     static_cast<double>(activity[search::kLongestOutage]) / 1000);
+                     static_cast<double>(activity[kLongestOutage]) / 1000);
 }
 
-std::array<std::string, 2> activity_lines(search::Activity activity) {
+std::array<std::string, 2> activity_lines(Activity activity) {
   const auto of = [&](const std::string& noun) {
     const std::uint64_t number = activity[noun + 's'];
     return evidence::grouped(number) + ' ' + evidence::plural(number, noun);
@@ -61,7 +61,7 @@ std::array<std::string, 2> activity_lines(search::Activity activity) {
           fmt::format("{}{} checked", reported, of("operation"))};
 }
 
-std::vector<std::string> under_faults_facts(search::Activity activity) {
+std::vector<std::string> under_faults_facts(Activity activity) {
   constexpr std::uint64_t kFewPercent = 5;
   // The campaigns of 158627f lack the counts.
   if (activity["faults"] == 0 || !activity.contains("ended_under_faults")) return {};
@@ -76,14 +76,14 @@ std::vector<std::string> under_faults_facts(search::Activity activity) {
           "than the faults last, give it a larger time_scale."};
 }
 
-std::string workloads_fact(const search::Campaign& campaign) {
+std::string workloads_fact(const Campaign& campaign) {
   std::vector<std::string> counts;
   for (const auto& [workload, seeds] : campaign.workloads)
     counts.push_back(fmt::format("{} {}", workload, evidence::grouped(seeds)));
   return fmt::format("seeds by workload: {}", fmt::join(counts, ", "));
 }
 
-std::string documented_fact(const search::Documented& sum, std::uint64_t seeds) {
+std::string documented_fact(const Documented& sum, std::uint64_t seeds) {
   const std::string text = fmt::format("documented: {} of {} {}", evidence::grouped(sum.count),
                                        evidence::grouped(sum.of), sum.what);
   if (sum.count == 0) return text;
@@ -92,33 +92,33 @@ std::string documented_fact(const search::Documented& sum, std::uint64_t seeds) 
 }
 
 // The reason has only the first sentences of the message.
-std::string finding_of(const search::Group& group) {
+std::string finding_of(const Group& group) {
   std::string whole = group.message.substr(0, group.message.find('\n'));
   if (!whole.empty() && whole.size() <= 6 * report::kPageWidth) return whole;
   return group.reason.substr(group.reason.find(' ') + 1);
 }
 
-std::string rules_and_faults(const search::Group& group) {
-  if (group.verdict != search::TrialVerdict::fail) return {};
+std::string rules_and_faults(const Group& group) {
+  if (group.verdict != TrialVerdict::fail) return {};
   std::string text = report::indented(group.signature, 2);
   for (std::size_t i = 1; i < group.broken.size(); ++i)
-    text += report::indented("also: " + signature_of(group.broken[i]), 2);
+    text += report::indented("also: " + engine::signature_of(group.broken[i]), 2);
   if (group.faults.empty()) return text;
   return text + report::indented(
                     fmt::format("faults in every seed: {}", fmt::join(group.faults, ", ")), 2);
 }
 
-bool is_new_failure(const search::Group& group) {
-  return group.verdict == search::TrialVerdict::fail && !group.is_known;
+bool is_new_failure(const Group& group) {
+  return group.verdict == TrialVerdict::fail && !group.is_known;
 }
 
-std::string coverage_table(const search::Campaign& campaign) {
+std::string coverage_table(const Campaign& campaign) {
   constexpr std::size_t kShown = 6;
   // Every cluster times out. If no seed shows that, the kind does not report all transitions.
   const bool reports_all = campaign.coverage.contains("transition: timed_out");
   std::string text = fmt::format("\ncoverage      reached  never reached{}\n",
                                  reports_all ? "" : ", or not reported by the kind");
-  for (const std::string_view family : search::kFamilies) {
+  for (const std::string_view family : kFamilies) {
     const auto reached =
         std::count_if(campaign.coverage.begin(), campaign.coverage.end(),
                       [&](const auto& point) { return point.first.starts_with(family); });
@@ -140,16 +140,16 @@ std::string coverage_table(const search::Campaign& campaign) {
   return text;
 }
 
-std::string groups_table(std::vector<search::Group> groups, const report::ConsoleLog& console) {
+std::string groups_table(std::vector<Group> groups, const report::ConsoleLog& console) {
   if (groups.empty()) return "";
   // Failures come last, where the reader's eye is.
-  std::sort(groups.begin(), groups.end(), [](const search::Group& a, const search::Group& b) {
-    if (a.verdict != b.verdict) return b.verdict == search::TrialVerdict::fail;
+  std::sort(groups.begin(), groups.end(), [](const Group& a, const Group& b) {
+    if (a.verdict != b.verdict) return b.verdict == TrialVerdict::fail;
     if (a.is_known != b.is_known) return a.is_known;
     return std::tie(a.check, a.seeds) < std::tie(b.check, b.seeds);
   });
   std::string text = fmt::format("\n{:<9}{:<29}{:>6}  seeds\n", "verdict", "check", "runs");
-  for (const search::Group& group : groups) {
+  for (const Group& group : groups) {
     text += console.coloured(
         is_new_failure(group) ? Colour::bad : Colour::plain,
         report::printable(fmt::format("{:<9}{:<29}{:>6}  ",
@@ -157,20 +157,20 @@ std::string groups_table(std::vector<search::Group> groups, const report::Consol
                                       group.check, group.count)));
     text += report::hanging(seeds_text(group), 46) + '\n';
     text += report::indented(finding_of(group), 2) + rules_and_faults(group);
-    if (!group.folder.empty()) text += "  " + shell_quoted_path(group.folder) + '\n';
+    if (!group.folder.empty()) text += "  " + engine::shell_quoted_path(group.folder) + '\n';
     text += "  " + report::printable(group.run_again) + '\n';
   }
   return text;
 }
 
-std::string totals_json(const search::Campaign& campaign) {
+std::string totals_json(const Campaign& campaign) {
   std::string json;
   proxy::JsonLine line(json);
   line.field("event", "summary")
       .field("seeds", campaign.seeds)
-      .field("passed", campaign.count(search::TrialVerdict::pass))
-      .field("failed", campaign.count(search::TrialVerdict::fail))
-      .field("unknown", campaign.count(search::TrialVerdict::unknown))
+      .field("passed", campaign.count(TrialVerdict::pass))
+      .field("failed", campaign.count(TrialVerdict::fail))
+      .field("unknown", campaign.count(TrialVerdict::unknown))
       .field("known", campaign.known_failures())
       .field("unfinished", campaign.unfinished())
       .field("points", campaign.coverage.size())
@@ -182,14 +182,14 @@ std::string totals_json(const search::Campaign& campaign) {
   }
   line.end_object();
   line.begin_array("failures");
-  for (const search::Group& group : campaign.groups) {
-    if (group.verdict != search::TrialVerdict::fail) continue;
+  for (const Group& group : campaign.groups) {
+    if (group.verdict != TrialVerdict::fail) continue;
     line.begin_object().field("signature", group.signature).field("count", group.count);
-    add_rules(line, group.broken, group.is_known);
+    engine::add_rules(line, group.broken, group.is_known);
     line.end_object();
   }
   line.end_array();
-  search::write_documented(line, campaign.documented);
+  write_documented(line, campaign.documented);
   line.end_line();
   return json;
 }
@@ -220,11 +220,11 @@ void StatusLines::erase() const {
   if (redraws_) report::standard_error().print("\r\x1b[J");
 }
 
-std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgress& running,
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation) {
-  search::Activity activity = running.activity;
-  search::add_activity(activity, campaign.activity);
+  Activity activity = running.activity;
+  add_activity(activity, campaign.activity);
   const std::array<std::string, 2> counts = activity_lines(activity);
   const std::set<std::string>& faults = running.faults;
   const std::uint64_t done = campaign.seeds + running.finished;
@@ -237,7 +237,7 @@ std::vector<std::string> soak_status(const search::Campaign& campaign, const Tri
 }
 
 std::string one_run_status(const TrialProgress& running, raft::Duration length) {
-  search::Activity activity = running.activity;
+  Activity activity = running.activity;
   return fmt::format(
       "{} of {}, {}, {}{}", stopwatch(std::chrono::duration<double>(running.elapsed).count()),
       stopwatch(std::chrono::duration<double>(length).count()),
@@ -245,7 +245,7 @@ std::string one_run_status(const TrialProgress& running, raft::Duration length) 
       evidence::count(activity["operations"], "operation"), outage_clause(", ", running.activity));
 }
 
-std::string interrupted_text(std::uint64_t seed, const search::Trial& trial) {
+std::string interrupted_text(std::uint64_t seed, const Trial& trial) {
   std::string text = fmt::format("\nseed {} was interrupted after {}{}\n", seed,
                                  stopwatch(trial.seconds), outage_clause(", ", trial.activity));
   for (const std::string& line : activity_lines(trial.activity))
@@ -257,8 +257,8 @@ std::string interrupted_text(std::uint64_t seed, const search::Trial& trial) {
 
 std::string reading_text(const std::string& folder) {
   if (folder.empty()) return {};
-  return fmt::format("\nits logs: {0} logs {1}\nits page: {0} report {1}\n", program(),
-                     shell_quoted_path(folder));
+  return fmt::format("\nits logs: {0} logs {1}\nits page: {0} report {1}\n", engine::program(),
+                     engine::shell_quoted_path(folder));
 }
 
 std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages) {
@@ -270,7 +270,7 @@ std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages)
   return fmt::format("  slow: {}", fmt::join(seeds, ", "));
 }
 
-std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
+std::string soaked_json(std::uint64_t seed, const Trial& trial) {
   std::string text;
   proxy::JsonLine line(text);
   line.field("event", "soaked").field("seed", seed).field("nodes", trial.nodes);
@@ -282,10 +282,10 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   for (const std::string& signature : trial.signatures)
     line.element(signature);
   line.end_array().field("seconds", trial.seconds).field("folder", trial.folder);
-  const int exit_code =
-      trial.signal != 0 ? kSignalled + static_cast<int>(trial.signal) : exit_code_of(trial.verdict);
-  add_rules(line, trial.broken, trial.is_known);
-  line.field("exit_code", trial.is_known ? kPass : exit_code)
+  const int exit_code = trial.signal != 0 ? engine::kSignalled + static_cast<int>(trial.signal)
+                                          : exit_code_of(trial.verdict);
+  engine::add_rules(line, trial.broken, trial.is_known);
+  line.field("exit_code", trial.is_known ? engine::kPass : exit_code)
       .field("workload", trial.workload)
       .begin_array("faults_before");
   for (const std::string& fault : trial.faults)
@@ -294,28 +294,31 @@ std::string soaked_json(std::uint64_t seed, const search::Trial& trial) {
   for (const auto& [resource, growth] : trial.growth)
     line.element(resource);
   line.end_array();
-  search::write_documented(line, trial.documented);
+  write_documented(line, trial.documented);
   line.end_line();
   return text;
 }
 
-std::string failure_text(const search::Trial& trial, const SearchOptions& options) {
+std::string failure_text(const Trial& trial, const SearchOptions& options) {
   std::string text = trial.account + '\n';
   if (trial.folder.empty()) return text;
-  const std::string folder = shell_quoted_path(trial.folder);
-  text += fmt::format("folder: {}\nits scenario: {} run {}{}\n", folder, program(),
-                      cluster_flags(options.simulate, options.encoded),
-                      shell_quoted_path(evidence::RunFolder{trial.folder}.scenario().string()));
+  const std::string folder = engine::shell_quoted_path(trial.folder);
+  text +=
+      fmt::format("folder: {}\nits scenario: {} run {}{}\n", folder, engine::program(),
+                  engine::cluster_flags(options.simulate, options.encoded),
+                  engine::shell_quoted_path(evidence::RunFolder{trial.folder}.scenario().string()));
   if (const std::string page = trial.folder + "/report.html"; std::filesystem::exists(page))
-    text += fmt::format("picture: {}\n", shell_quoted_path(page));
+    text += fmt::format("picture: {}\n", engine::shell_quoted_path(page));
   if (!trial.where.empty())
-    text += fmt::format("timeline: {} logs {} --around {}\n", program(), folder, trial.where);
-  if (options.simulate) text += fmt::format("look inside: {} debug {}\n", program(), folder);
+    text +=
+        fmt::format("timeline: {} logs {} --around {}\n", engine::program(), folder, trial.where);
+  if (options.simulate)
+    text += fmt::format("look inside: {} debug {}\n", engine::program(), folder);
   return text;
 }
 
-std::string totals_text(const search::Campaign& campaign) {
-  const auto with = [&](search::TrialVerdict verdict) {
+std::string totals_text(const Campaign& campaign) {
+  const auto with = [&](TrialVerdict verdict) {
     return evidence::grouped(campaign.count(verdict));
   };
   const auto part = [](std::uint64_t number, std::string_view word) {
@@ -323,13 +326,12 @@ std::string totals_text(const search::Campaign& campaign) {
   };
   return fmt::format("{} in {} ({} a minute): {} passed, {} failed{}, {} unknown{}",
                      evidence::count(campaign.seeds, "seed"), stopwatch(campaign.seconds),
-                     per_minute(campaign.seeds, campaign.seconds), with(search::TrialVerdict::pass),
-                     with(search::TrialVerdict::fail), part(campaign.known_failures(), "known"),
-                     with(search::TrialVerdict::unknown),
-                     part(campaign.unfinished(), search::kUnfinished));
+                     per_minute(campaign.seeds, campaign.seconds), with(TrialVerdict::pass),
+                     with(TrialVerdict::fail), part(campaign.known_failures(), "known"),
+                     with(TrialVerdict::unknown), part(campaign.unfinished(), kUnfinished));
 }
 
-std::vector<std::string> facts_of(const search::Campaign& campaign) {
+std::vector<std::string> facts_of(const Campaign& campaign) {
   if (campaign.seeds == 0) return {};
   const std::array<std::string, 2> activity = activity_lines(campaign.activity);
   std::vector<std::string> facts = under_faults_facts(campaign.activity);
@@ -337,24 +339,24 @@ std::vector<std::string> facts_of(const search::Campaign& campaign) {
   if (std::string outage = outage_clause("", campaign.activity); !outage.empty())
     facts.push_back(std::move(outage));
   if (!campaign.workloads.empty()) facts.push_back(workloads_fact(campaign));
-  for (const search::Documented& sum : campaign.documented)
+  for (const Documented& sum : campaign.documented)
     facts.push_back(documented_fact(sum, campaign.seeds));
   for (const auto& [resource, growth] : campaign.growth)
     facts.push_back(growth);
   return facts;
 }
 
-std::string seeds_text(const search::Group& group) {
+std::string seeds_text(const Group& group) {
   return fmt::format("{}{}", fmt::join(group.seeds, " "),
                      group.count > group.seeds.size() ? " ..." : "");
 }
 
-int exit_code_of(const search::Campaign& campaign) {
-  if (std::ranges::any_of(campaign.groups, is_new_failure)) return kFail;
-  return campaign.count(search::TrialVerdict::unknown) > 0 ? kUnknown : kPass;
+int exit_code_of(const Campaign& campaign) {
+  if (std::ranges::any_of(campaign.groups, is_new_failure)) return engine::kFail;
+  return campaign.count(TrialVerdict::unknown) > 0 ? engine::kUnknown : engine::kPass;
 }
 
-int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
+int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
               report::ConsoleLog& console, bool shows_totals) {
   if (shows_totals) {
     console.prose(
@@ -367,9 +369,9 @@ int summarize(const search::Campaign& campaign, const std::filesystem::path& cov
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;
-  const squall::Result<void> written = write_output(coverage, search::coverage_json(campaign));
+  const squall::Result<void> written = engine::write_output(coverage, coverage_json(campaign));
   if (!written) console.warn("--coverage: " + written.error());
-  return written || verdict != kPass ? verdict : kHarnessError;
+  return written || verdict != engine::kPass ? verdict : engine::kHarnessError;
 }
 
-}  // namespace commands
+}  // namespace search

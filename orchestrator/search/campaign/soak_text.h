@@ -6,7 +6,7 @@
 #include "orchestrator/search/campaign/trials.h"
 #include "orchestrator/search/shrink/investigation.h"
 
-namespace commands {
+namespace search {
 
 // Progress on stderr. On a terminal each text replaces the last one.
 // Elsewhere it is printed at growing intervals.
@@ -26,38 +26,38 @@ class StatusLines {
 };
 
 // The campaign together with the seeds that are running. Times are in seconds.
-std::vector<std::string> soak_status(const search::Campaign& campaign, const TrialProgress& running,
+std::vector<std::string> soak_status(const Campaign& campaign, const TrialProgress& running,
                                      double elapsed, std::optional<double> left,
                                      const std::string& last_violation);
 
 // "0:12:07 of 8:00:00, 85 restarts, 7,210 operations, longest outage 1.2 s", for a single seed.
 std::string one_run_status(const TrialProgress& running, raft::Duration length);
 // What a run survived until a signal ended it.
-std::string interrupted_text(std::uint64_t seed, const search::Trial& trial);
+std::string interrupted_text(std::uint64_t seed, const Trial& trial);
 // The commands that show a kept run.
 std::string reading_text(const std::string& folder);
 
 // "  slow: seed 7 for 0:45". The ages are by seed.
 std::string slow_seeds_line(const std::map<std::uint64_t, raft::Duration>& ages);
 
-std::string soaked_json(std::uint64_t seed, const search::Trial& trial);
+std::string soaked_json(std::uint64_t seed, const Trial& trial);
 
 // The account of a run that did not pass, and where its evidence is.
-std::string failure_text(const search::Trial& trial, const SearchOptions& options);
+std::string failure_text(const Trial& trial, const SearchOptions& options);
 
 // "16 seeds in 1:00 (16 a minute): 15 passed, 1 failed, 0 unknown"
-std::string totals_text(const search::Campaign& campaign);
+std::string totals_text(const Campaign& campaign);
 // A sentence each: what the seeds did, their workloads, and the documented behaviour.
-std::vector<std::string> facts_of(const search::Campaign& campaign);
+std::vector<std::string> facts_of(const Campaign& campaign);
 // "3 7 8 12 20 ..."
-std::string seeds_text(const search::Group& group);
+std::string seeds_text(const Group& group);
 
 // The exit code for the seeds that the campaign counts. Known failures do not change it.
-int exit_code_of(const search::Campaign& campaign);
+int exit_code_of(const Campaign& campaign);
 
 // Prints the totals, the coverage and the groups, and writes the coverage to a file unless its path
 // is empty. Returns the exit code.
-int summarize(const search::Campaign& campaign, const std::filesystem::path& coverage,
+int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
               report::ConsoleLog& console, bool shows_totals = true);
 
-}  // namespace commands
+}  // namespace search

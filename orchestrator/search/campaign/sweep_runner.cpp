@@ -15,7 +15,7 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr std::string_view kNotReached = "not reached";
@@ -26,7 +26,7 @@ bool has_halted(const std::filesystem::path& folder) {
   evidence::EventReader<evidence::FaultEvent> faults(folder, evidence::Where::kFaults);
   while (const evidence::FaultEvent* event = faults.next()) {
     const auto* started = std::get_if<evidence::FaultStarted>(&event->detail);
-    if (started != nullptr && started->id == search::kSweepFault) return true;
+    if (started != nullptr && started->id == kSweepFault) return true;
   }
   return false;
 }
@@ -46,7 +46,7 @@ class Sweep {
   }
 
   int run_all() {
-    if (const int code = find_points(); code != kPass) return code;
+    if (const int code = find_points(); code != engine::kPass) return code;
     console_.prose(
         fmt::format("sweep of '{}': {}, {}\n", report::printable(scenario_.name),
                     evidence::count(points_.size(), "point"),
@@ -54,34 +54,35 @@ class Sweep {
     TrialSeries series{.jobs = jobs_for_search(options_.jobs, options_.simulate)};
     series.request = [this](std::uint64_t place) -> std::optional<TrialRequest> {
       if (place == points_.size()) return std::nullopt;
-      return request(search::with_power_loss(scenario_, points_[place]));
+      return request(with_power_loss(scenario_, points_[place]));
     };
-    series.report = [this](std::uint64_t place, const search::Trial& trial) {
+    series.report = [this](std::uint64_t place, const Trial& trial) {
       return on_finished(points_[place], trial);
     };
     series.report_early = series.report;
-    if (const int signal = run_trials(series)) exit_code_ = kSignalled + signal;
+    if (const int signal = run_trials(series)) exit_code_ = engine::kSignalled + signal;
     status_.erase();
     print_table();
     if (failure_) print_failure(*failure_);
-    if (totals_[search::TrialVerdict::pass] == 0) exit_code_ = worse(exit_code_, kUnknown);
+    if (totals_[TrialVerdict::pass] == 0) exit_code_ = engine::worse(exit_code_, engine::kUnknown);
     return exit_code_;
   }
 
  private:
   // Empty if the run passed without reaching its point.
-  using PointVerdict = std::optional<search::TrialVerdict>;
+  using PointVerdict = std::optional<TrialVerdict>;
   using Counts = std::map<PointVerdict, std::uint64_t>;
 
   TrialRequest request(scenario::Scenario scenario) const {
     TrialRequest one{std::move(scenario), run_options(options_, "")};
-    one.options.keep = Keep::always;  // this command reads the folder before it removes it
+    one.options.keep = engine::Keep::always;  // this command reads the folder before it removes it
     one.options.is_latest = false;
     return one;
   }
 
-  void discard(const search::Trial& trial, bool is_wanted) {
-    const bool kept = options_.keep == Keep::always || (is_wanted && options_.keep != Keep::never);
+  void discard(const Trial& trial, bool is_wanted) {
+    const bool kept = options_.keep == engine::Keep::always ||
+                      (is_wanted && options_.keep != engine::Keep::never);
     std::error_code ignored;
     if (!kept) std::filesystem::remove_all(trial.folder, ignored);
     if (kept) last_kept_ = trial.folder;
@@ -91,52 +92,51 @@ class Sweep {
   int find_points() {
     if (scenario::runs_while_starting(scenario_.steps.at(0))) {
       console_.warn("A sweep begins when the cluster has formed: remove the step while_starting.");
-      return kUsage;
+      return engine::kUsage;
     }
-    search::Trial plain;
+    Trial plain;
     TrialSeries series;
     series.request = [this](std::uint64_t place) {
       return place == 0 ? std::optional(request(scenario_)) : std::nullopt;
     };
-    series.report = [&plain](std::uint64_t, search::Trial trial) {
+    series.report = [&plain](std::uint64_t, Trial trial) {
       plain = std::move(trial);
       return true;
     };
-    if (const int signal = run_trials(series)) return kSignalled + signal;
-    if (plain.verdict != search::TrialVerdict::pass) {
+    if (const int signal = run_trials(series)) return engine::kSignalled + signal;
+    if (plain.verdict != TrialVerdict::pass) {
       console_.warn("Without any power loss, the scenario does not pass: " + plain.reason);
       if (!plain.check.empty()) console_.prose(failure_text(plain, options_));
       return exit_code_of(plain.verdict);
     }
-    search::SweepPoints points;
+    SweepPoints points;
     evidence::RunReader(plain.folder).read(points);
     discard(plain, false);
     points_ = options_.simulate ? points.all() : points.sample();
-    if (!points_.empty()) return kPass;
+    if (!points_.empty()) return engine::kPass;
     console_.warn("The steps of the scenario change no file in a state folder: nothing to sweep.");
-    return kUnknown;
+    return engine::kUnknown;
   }
 
-  bool on_finished(const search::SweepPoint& point, const search::Trial& trial) {
+  bool on_finished(const SweepPoint& point, const Trial& trial) {
     const int code = exit_code_of(trial.verdict);
-    const bool missed = code == kPass && !has_halted(trial.folder);
+    const bool missed = code == engine::kPass && !has_halted(trial.folder);
     const PointVerdict verdict = missed ? std::nullopt : PointVerdict(trial.verdict);
     const bool is_first = ++classes_[point.type][verdict] == 1;
     ++totals_[verdict];
     ++finished_;
-    discard(trial, code != kPass && is_first);
+    discard(trial, code != engine::kPass && is_first);
     print_json(point, verdict, trial);
-    if (worse(exit_code_, code) != exit_code_) failure_ = trial;
-    exit_code_ = worse(exit_code_, code);
+    if (engine::worse(exit_code_, code) != exit_code_) failure_ = trial;
+    exit_code_ = engine::worse(exit_code_, code);
     if (status_.is_due()) {
       status_.show({fmt::format("{} of {} points, {} failed", finished_, points_.size(),
-                                totals_[search::TrialVerdict::fail])});
+                                totals_[TrialVerdict::fail])});
     }
-    return code != kHarnessError;
+    return code != engine::kHarnessError;
   }
 
-  void print_json(const search::SweepPoint& point, PointVerdict verdict,
-                  const search::Trial& trial) {
+  void print_json(const SweepPoint& point, PointVerdict verdict, const Trial& trial) {
     std::string line;
     proxy::JsonLine(line)
         .field("event", "point")
@@ -162,26 +162,25 @@ class Sweep {
       std::uint64_t points = 0;
       for (const auto& [verdict, count] : counts)
         points += count;
-      table +=
-          fmt::format(kSweepRow, first_column(search::moment_text(type)), type.role,
-                      type.all_nodes ? "all" : "it", points, counts[search::TrialVerdict::pass],
-                      counts[search::TrialVerdict::fail], counts[search::TrialVerdict::unknown]);
+      table += fmt::format(kSweepRow, first_column(moment_text(type)), type.role,
+                           type.all_nodes ? "all" : "it", points, counts[TrialVerdict::pass],
+                           counts[TrialVerdict::fail], counts[TrialVerdict::unknown]);
     }
-    console_.prose(
-        fmt::format("{}\n{} of {} passed, {} failed, {} unknown, {} {}\n", table,
-                    totals_[search::TrialVerdict::pass], evidence::count(points_.size(), "point"),
-                    totals_[search::TrialVerdict::fail], totals_[search::TrialVerdict::unknown],
-                    totals_[std::nullopt], kNotReached));
+    console_.prose(fmt::format(
+        "{}\n{} of {} passed, {} failed, {} unknown, {} {}\n", table, totals_[TrialVerdict::pass],
+        evidence::count(points_.size(), "point"), totals_[TrialVerdict::fail],
+        totals_[TrialVerdict::unknown], totals_[std::nullopt], kNotReached));
   }
 
-  void print_failure(const search::Trial& trial) {
-    if (exit_code_of(trial.verdict) == kHarnessError) return console_.warn(trial.reason);
+  void print_failure(const Trial& trial) {
+    if (exit_code_of(trial.verdict) == engine::kHarnessError) return console_.warn(trial.reason);
     console_.prose('\n' + failure_text(trial, options_));
-    if (options_.keep == Keep::never) return;
-    update_latest(options_.out, trial.folder, console_);
+    if (options_.keep == engine::Keep::never) return;
+    engine::update_latest(options_.out, trial.folder, console_);
     const std::filesystem::path file = evidence::RunFolder{trial.folder}.scenario();
-    console_.prose(run_again_text(reproduces(scenario_, options_.simulate),
-                                  run_command(options_, file, scenario_.seed), options_.commit));
+    console_.prose(engine::run_again_text(engine::reproduces(scenario_, options_.simulate),
+                                          run_command(options_, file, scenario_.seed),
+                                          options_.commit));
   }
 
   const SearchOptions& options_;
@@ -189,13 +188,13 @@ class Sweep {
   report::ConsoleLog& console_;
   cluster::Interrupts interrupts_;  // between the two series of trials, too
   StatusLines status_{options_.json};
-  std::vector<search::SweepPoint> points_;
-  std::map<search::PointClass, Counts> classes_;
+  std::vector<SweepPoint> points_;
+  std::map<PointClass, Counts> classes_;
   Counts totals_;
   std::uint64_t finished_ = 0;
-  std::optional<search::Trial> failure_;  // the first one with the worst verdict
+  std::optional<Trial> failure_;  // the first one with the worst verdict
   std::string last_kept_;
-  int exit_code_ = kPass;
+  int exit_code_ = engine::kPass;
 };
 
 }  // namespace
@@ -205,4 +204,4 @@ int run_sweep(const SearchOptions& options, scenario::Scenario scenario,
   return Sweep(options, std::move(scenario), console).run_all();
 }
 
-}  // namespace commands
+}  // namespace search

@@ -5,10 +5,10 @@
 
 #include "orchestrator/search/campaign/search_options.h"
 
-namespace commands {
+namespace search {
 
 // Returns the exit code of the worst point.
 int run_sweep(const SearchOptions& options, scenario::Scenario scenario,
               report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

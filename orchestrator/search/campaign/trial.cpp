@@ -18,7 +18,7 @@
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/utf8.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 // A simulated node in an infinite loop stops virtual time, so time_limit alone would never end it.
@@ -33,17 +33,16 @@ void limit_cpu_time(const scenario::Scenario& scenario) {
   ::setrlimit(RLIMIT_CPU, &limit);
 }
 
-search::TrialVerdict trial_verdict_of(checks::Verdict verdict) {
-  if (verdict == checks::Verdict::pass) return search::TrialVerdict::pass;
-  return verdict == checks::Verdict::fail ? search::TrialVerdict::fail
-                                          : search::TrialVerdict::unknown;
+TrialVerdict trial_verdict_of(checks::Verdict verdict) {
+  if (verdict == checks::Verdict::pass) return TrialVerdict::pass;
+  return verdict == checks::Verdict::fail ? TrialVerdict::fail : TrialVerdict::unknown;
 }
 
-std::vector<search::Documented> documented_sums(const checks::Result& result) {
-  std::vector<search::Documented> all;
+std::vector<Documented> documented_sums(const checks::Result& result) {
+  std::vector<Documented> all;
   for (const checks::Amount& amount : report::documented_in(result)) {
-    const auto known = std::ranges::find(all, amount.what, &search::Documented::what);
-    search::Documented& sum = known == all.end() ? all.emplace_back() : *known;
+    const auto known = std::ranges::find(all, amount.what, &Documented::what);
+    Documented& sum = known == all.end() ? all.emplace_back() : *known;
     const std::uint64_t count = sum.count + amount.count;
     sum = {amount.what, count, sum.of + amount.of, count > 0 ? 1U : 0U, count, result.seed};
   }
@@ -53,7 +52,7 @@ std::vector<search::Documented> documented_sums(const checks::Result& result) {
 // A run has room for one observer.
 class TrialObservers final : public evidence::Observer {
  public:
-  explicit TrialObservers(search::Coverage* coverage) : coverage_(coverage) {}
+  explicit TrialObservers(Coverage* coverage) : coverage_(coverage) {}
   void on_node(const evidence::NodeEvent& event) override {
     stuck_.on_node(event);
     if (coverage_) coverage_->on_node(event);
@@ -70,11 +69,11 @@ class TrialObservers final : public evidence::Observer {
   void on_caught_up() override {
     if (coverage_) coverage_->on_caught_up();
   }
-  const StuckNodes& stuck() const { return stuck_; }
+  const engine::StuckNodes& stuck() const { return stuck_; }
 
  private:
   evidence::Observer* coverage_;
-  StuckNodes stuck_;
+  engine::StuckNodes stuck_;
 };
 
 // No rule is broken, so only the first words tell the reasons of one check apart.
@@ -88,7 +87,8 @@ std::string signature_of_unknown(const checks::CheckResult& check) {
 }
 
 // A run with known and new failures counts, and is shrunk, as the first of the new ones.
-report::Reason reason_to_report(const FinishedRun& run, const KnownFailures& known) {
+report::Reason reason_to_report(const engine::FinishedRun& run,
+                                const engine::KnownFailures& known) {
   checks::Result news = run.result;
   std::erase_if(news.checks, [&](const checks::CheckResult& check) {
     return check.verdict != checks::Verdict::fail || known.covers(check.broken);
@@ -111,26 +111,25 @@ std::string account_of_interrupted(const checks::Result& result) {
                      evidence::count(static_cast<std::uint64_t>(passed), "check"), text);
 }
 
-search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
+Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& known) {
   constexpr std::size_t kMessageBytes = 2000;
-  search::Trial trial;
+  Trial trial;
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
   const bool is_cut_short =
-      run.exit_code >= kSignalled && run.result.verdict != checks::Verdict::fail;
+      run.exit_code >= engine::kSignalled && run.result.verdict != checks::Verdict::fail;
   if (is_cut_short || !run.error.empty()) {
-    trial.verdict =
-        run.error.empty() ? search::TrialVerdict::interrupted : search::TrialVerdict::harness_error;
+    trial.verdict = run.error.empty() ? TrialVerdict::interrupted : TrialVerdict::harness_error;
     trial.reason = run.error.empty() ? "a signal interrupted the run" : run.error;
-    trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - kSignalled, 0));
+    trial.signal = static_cast<std::uint64_t>(std::max(run.exit_code - engine::kSignalled, 0));
     if (run.error.empty()) trial.account = account_of_interrupted(run.result);
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
   trial.documented = documented_sums(run.result);
-  if (run.exit_code == kPass) return trial;
+  if (run.exit_code == engine::kPass) return trial;
   trial.random_offsets = run.tally.random_offsets;
   if (run.faults) trial.faults = *run.faults;
   const report::Reason reason = reason_to_report(run, known);
@@ -138,12 +137,12 @@ search::Trial trial_of(const FinishedRun& run, const KnownFailures& known) {
   trial.reason = reason.line;
   trial.where = reason.where;
   trial.account = report::short_account(run.result, run.folder, false) + run.stuck + run.caveats;
-  trial.broken = rules_broken_in(run.result, trial.check);
+  trial.broken = engine::rules_broken_in(run.result, trial.check);
   trial.is_known = known.covers(trial.broken);
   std::stable_partition(trial.broken.begin(), trial.broken.end(),
                         [&](const auto& rule) { return !known.lists(rule); });
   for (const checks::BrokenRule& rule : trial.broken)
-    trial.signatures.push_back(signature_of(rule));
+    trial.signatures.push_back(engine::signature_of(rule));
   for (const checks::CheckResult& check : run.result.checks) {
     if (check.verdict != run.result.verdict) continue;
     const bool decides = check.name == trial.check;
@@ -171,19 +170,19 @@ std::string abandoned_folder(const TrialRequest& request, bool is_signalled = fa
 
 }  // namespace
 
-search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage) {
+Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   if (request.options.simulate) limit_cpu_time(request.scenario);
-  ScenarioRunOptions options = request.options;
+  engine::ScenarioRunOptions options = request.options;
   TrialObservers observers(coverage);
   options.observer = &observers;
   options.reads_ahead = !options.simulate;  // other trials use the other CPUs
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   const raft::Time began = proxy::monotonic_now();
-  search::Trial trial = trial_of(run_scenario(request.scenario, options, silent),
-                                 request.known ? *request.known : KnownFailures{});
+  Trial trial = trial_of(engine::run_scenario(request.scenario, options, silent),
+                         request.known ? *request.known : engine::KnownFailures{});
   trial.wall_seconds = std::chrono::duration<double>(proxy::monotonic_now() - began).count();
   trial.workload = workload_of(request.scenario);
-  if (trial.verdict == search::TrialVerdict::fail) {
+  if (trial.verdict == TrialVerdict::fail) {
     trial.stuck = observers.stuck().waits();
   }
   trial.nodes = request.scenario.cluster.nodes;
@@ -200,25 +199,25 @@ std::string workload_of(const scenario::Scenario& scenario) {
                                                  : scenario::name_of(workload->type));
 }
 
-int exit_code_of(search::TrialVerdict verdict) {
+int exit_code_of(TrialVerdict verdict) {
   switch (verdict) {
-    case search::TrialVerdict::pass:
-      return kPass;
-    case search::TrialVerdict::fail:
-      return kFail;
-    case search::TrialVerdict::unknown:
-      return kUnknown;
-    case search::TrialVerdict::harness_error:
-    case search::TrialVerdict::interrupted:
+    case TrialVerdict::pass:
+      return engine::kPass;
+    case TrialVerdict::fail:
+      return engine::kFail;
+    case TrialVerdict::unknown:
+      return engine::kUnknown;
+    case TrialVerdict::harness_error:
+    case TrialVerdict::interrupted:
       break;
   }
-  return kHarnessError;
+  return engine::kHarnessError;
 }
 
 // The worker is squall's process, so its crash implicates only squall's own Raft, which runs in it.
 // The host of a library catches the crashes within that, and programs have processes of their own.
-search::Trial trial_without_result(const TrialRequest& request, const WorkerEnd& end) {
-  search::Trial trial;
+Trial trial_without_result(const TrialRequest& request, const engine::WorkerEnd& end) {
+  Trial trial;
   trial.folder = abandoned_folder(request);
   trial.workload = workload_of(request.scenario);
   const auto by = [&](int signal) { return end.signal == signal; };
@@ -228,43 +227,43 @@ search::Trial trial_without_result(const TrialRequest& request, const WorkerEnd&
   if (request.options.simulate &&
       std::ranges::all_of(scenario::kinds_of(request.scenario), is_own) &&
       std::ranges::any_of(std::array{SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}, by)) {
-    trial.verdict = search::TrialVerdict::fail;
+    trial.verdict = TrialVerdict::fail;
     trial.check = "no_crash";
     trial.reason = fmt::format("no_crash: {} ended the process of the nodes", end.text());
     trial.broken = {
         {std::string(checks::kCrashed.id), node::identity_of_crash({}, end.exit_code, end.signal)}};
     trial.is_known = request.known && request.known->covers(trial.broken);
   } else if (by(SIGXCPU)) {
-    trial.verdict = search::TrialVerdict::unknown;
+    trial.verdict = TrialVerdict::unknown;
     trial.check = "evidence";
     trial.reason = "evidence: the run used up its processor time; a node may loop for ever";
   } else {
-    trial.verdict = search::TrialVerdict::harness_error;
+    trial.verdict = TrialVerdict::harness_error;
     trial.reason = "a run ended without a result" +
                    (end.is_normal() ? "" : ": squall's own process ended with " + end.text());
   }
   trial.account = report::indented(trial.reason, 2);
-  trial.signatures = {trial.broken.empty() ? trial.reason : signature_of(trial.broken.front())};
-  if (request.options.keep == Keep::never && !trial.folder.empty()) {
+  trial.signatures = {trial.broken.empty() ? trial.reason
+                                           : engine::signature_of(trial.broken.front())};
+  if (request.options.keep == engine::Keep::never && !trial.folder.empty()) {
     std::filesystem::remove_all(std::exchange(trial.folder, ""));
   }
   return trial;
 }
 
-search::Trial unjudged_trial(const TrialRequest& request, int signal) {
-  search::Trial trial;
-  trial.verdict = search::TrialVerdict::interrupted;
+Trial unjudged_trial(const TrialRequest& request, int signal) {
+  Trial trial;
+  trial.verdict = TrialVerdict::interrupted;
   trial.signal = static_cast<std::uint64_t>(signal);
   trial.account = "  the checks did not finish in time; 'squall check' judges the folder\n";
-  if (!begins_in_memory(request.scenario, request.options))
+  if (!engine::begins_in_memory(request.scenario, request.options))
     trial.folder = abandoned_folder(request, true);
   return trial;
 }
 
-search::Trial unfinished_trial(const TrialRequest& request, const std::string& folder,
-                               double seconds) {
-  search::Trial trial;
-  trial.check = search::kUnfinished;
+Trial unfinished_trial(const TrialRequest& request, const std::string& folder, double seconds) {
+  Trial trial;
+  trial.check = kUnfinished;
   trial.message = fmt::format("the time was up, and squall ended the run after {:.0f} s", seconds);
   trial.reason = fmt::format("{}: {}", trial.check, trial.message);
   trial.signatures = {trial.check};
@@ -275,4 +274,4 @@ search::Trial unfinished_trial(const TrialRequest& request, const std::string& f
   return trial;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -6,28 +6,27 @@
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/search/campaign/campaign.h"
 
-namespace commands {
+namespace search {
 
 struct TrialRequest {
   scenario::Scenario scenario;
-  ScenarioRunOptions options;
-  const KnownFailures* known = nullptr;
+  engine::ScenarioRunOptions options;
+  const engine::KnownFailures* known = nullptr;
 };
 
 // Call it in a worker. `coverage` may be null.
-search::Trial run_trial(const TrialRequest& request, search::Coverage* coverage);
+Trial run_trial(const TrialRequest& request, Coverage* coverage);
 
 // Of the workloads; empty if the scenario has no clients.
 std::string workload_of(const scenario::Scenario& scenario);
 
-int exit_code_of(search::TrialVerdict verdict);
+int exit_code_of(TrialVerdict verdict);
 
 // For a worker that ended within this trial.
-search::Trial trial_without_result(const TrialRequest& request, const WorkerEnd& end);
+Trial trial_without_result(const TrialRequest& request, const engine::WorkerEnd& end);
 // For a worker that a signal ended before it had judged its run.
-search::Trial unjudged_trial(const TrialRequest& request, int signal);
+Trial unjudged_trial(const TrialRequest& request, int signal);
 // For a trial that was aborted because it timed out. `folder` is empty if it did not report one.
-search::Trial unfinished_trial(const TrialRequest& request, const std::string& folder,
-                               double seconds);
+Trial unfinished_trial(const TrialRequest& request, const std::string& folder, double seconds);
 
-}  // namespace commands
+}  // namespace search

@@ -19,7 +19,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/load_meter.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr std::chrono::milliseconds kTrialProgressInterval{200};
@@ -31,8 +31,8 @@ class ProgressPipe {
 
   // "7 900 2 kills 3 terms 1 delay pause": the place, the elapsed microseconds, so many counts, and
   // the faults in force.
-  void send(std::uint64_t place, const search::Coverage& coverage) const {
-    const search::Activity activity = coverage.activity();
+  void send(std::uint64_t place, const Coverage& coverage) const {
+    const Activity activity = coverage.activity();
     std::string text = fmt::format("{} {} {}", place, coverage.elapsed().count(), activity.size());
     for (const auto& [name, number] : activity)
       text += fmt::format(" {} {}", name, number);
@@ -83,7 +83,7 @@ class SharedFlag {
   proxy::Descriptor event_{::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC), "eventfd"};
 };
 
-class CoverageInProgress final : public search::Coverage {
+class CoverageInProgress final : public Coverage {
  public:
   CoverageInProgress(const ProgressPipe& pipe, std::uint64_t place) : pipe_(pipe), place_(place) {}
   void on_caught_up() override {
@@ -103,7 +103,7 @@ TrialProgress sum_of(const std::map<std::uint64_t, TrialProgress>& trials) {
   TrialProgress sum;
   if (!trials.empty()) sum.elapsed = trials.begin()->second.elapsed;
   for (const auto& [place, trial] : trials) {
-    search::add_activity(sum.activity, trial.activity);
+    add_activity(sum.activity, trial.activity);
     sum.faults.insert(trial.faults.begin(), trial.faults.end());
   }
   return sum;
@@ -122,7 +122,7 @@ class SeriesRun {
   int run() {
     for (start_batches(); workers_.busy() > 0; start_batches()) {
       const raft::Time due = proxy::monotonic_now() + kTrialProgressInterval;
-      const std::optional<Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
+      const std::optional<engine::Workers::Done> done = workers_.wait_for(kTrialProgressInterval);
       keep_pace(proxy::monotonic_now() - due);
       pipe_.receive(unreported_);
       if (done) on_done(*done);
@@ -132,12 +132,12 @@ class SeriesRun {
     for (const auto& [place, trial] : finished_) {
       const bool may_be_unique = is_in_real_time_ && series_.report_early;
       if ((workers_.signal() != 0 || may_be_unique || previewed_.contains(place)) &&
-          trial.verdict == search::TrialVerdict::fail) {
+          trial.verdict == TrialVerdict::fail) {
         if (series_.report_early) series_.report_early(place, trial);
         continue;
       }
       if (previewed_.contains(place)) continue;
-      if (workers_.signal() != 0 && trial.verdict != search::TrialVerdict::interrupted) continue;
+      if (workers_.signal() != 0 && trial.verdict != TrialVerdict::interrupted) continue;
       if (workers_.signal() != 0 && series_.report_interrupted) {
         series_.report_interrupted(place, trial);
         continue;
@@ -175,13 +175,13 @@ class SeriesRun {
     std::optional<TrialRequest> request = series_.request(requested_);
     has_more_ = request.has_value();
     if (!request) return std::nullopt;
-    prepare_kinds(request->scenario);
+    engine::prepare_kinds(request->scenario);
     if (series_.jobs == kJobsByLoad && !pace_) {
       pace_.emplace(jobs_for({}, true), warm_up_of(request->scenario));
       meter_.emplace();
     }
     // A run in real time may take minutes, for which the end of the series must not wait.
-    is_in_real_time_ = !reproduces(request->scenario, request->options.simulate);
+    is_in_real_time_ = !engine::reproduces(request->scenario, request->options.simulate);
     if (is_in_real_time_) {
       request->options.is_unwanted = [this, own = std::move(request->options.is_unwanted)] {
         return ended_.is_raised() || (own && own());
@@ -194,7 +194,7 @@ class SeriesRun {
 
   bool is_in_memory(std::uint64_t place) const {
     const TrialRequest& request = requests_.at(place);
-    return begins_in_memory(request.scenario, request.options);
+    return engine::begins_in_memory(request.scenario, request.options);
   }
 
   // A new process costs as much as a short run. But the results of a batch arrive only at its end,
@@ -233,10 +233,9 @@ class SeriesRun {
           return overdue->is_raised() || (own && own());
         };
       }
-      const search::Trial trial =
-          run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
-      Workers::send_early(search::to_json(trial));
-      if (trial.verdict != search::TrialVerdict::pass) break;
+      const Trial trial = run_trial(requests_.at(place), series_.progress ? &coverage : nullptr);
+      engine::Workers::send_early(to_json(trial));
+      if (trial.verdict != TrialVerdict::pass) break;
     }
     return {};
   }
@@ -249,9 +248,9 @@ class SeriesRun {
           static_cast<std::size_t>(std::ranges::count(workers_.early_output(task), '\n'));
       if (done >= batch.places.size()) continue;
       const raft::Duration age = proxy::monotonic_now() - batch.began;
-      const search::SeedStatus status = series_.status(batch.places[done], age);
-      if (status != search::SeedStatus::in_time) slow_[batch.places[done]] = age;
-      if (status != search::SeedStatus::overdue) continue;
+      const SeedStatus status = series_.status(batch.places[done], age);
+      if (status != SeedStatus::in_time) slow_[batch.places[done]] = age;
+      if (status != SeedStatus::overdue) continue;
       const raft::Time now = proxy::monotonic_now();
       batch.stopped_at = batch.stopped_at.value_or(now);
       batch.overdue->raise();
@@ -261,7 +260,7 @@ class SeriesRun {
     }
   }
 
-  void on_done(const Workers::Done& done) {
+  void on_done(const engine::Workers::Done& done) {
     const Batch batch = std::move(batches_.extract(done.task).mapped());
     std::istringstream lines(done.output);
     auto place = batch.places.begin();
@@ -271,23 +270,22 @@ class SeriesRun {
       return unfinished_trial(requests_.at(at), folder, age.count());
     };
     for (std::string line; place != batch.places.end() && std::getline(lines, line); ++place) {
-      auto trial = search::trial_from(line);
+      auto trial = trial_from(line);
       if (!trial) break;
-      ended_early = trial->verdict != search::TrialVerdict::pass;
-      const bool is_unfinished =
-          batch.stopped_at && (trial->verdict == search::TrialVerdict::interrupted ||
-                               trial->verdict == search::TrialVerdict::unknown);
+      ended_early = trial->verdict != TrialVerdict::pass;
+      const bool is_unfinished = batch.stopped_at && (trial->verdict == TrialVerdict::interrupted ||
+                                                      trial->verdict == TrialVerdict::unknown);
       finish(*place, is_unfinished ? unfinished(*place, trial->folder) : *std::move(trial));
     }
     if (place != batch.places.end() && !ended_early) {
-      search::Trial trial = trial_without_result(requests_.at(*place), done.end);
+      Trial trial = trial_without_result(requests_.at(*place), done.end);
       if (workers_.signal() != 0 && series_.report_interrupted &&
-          trial.verdict == search::TrialVerdict::harness_error) {
+          trial.verdict == TrialVerdict::harness_error) {
         trial = unjudged_trial(requests_.at(*place), workers_.signal());
         trial.activity = unreported_[*place].activity;
         trial.seconds = std::chrono::duration<double>(unreported_[*place].elapsed).count();
       }
-      const bool is_unfinished = batch.stopped_at && trial.verdict != search::TrialVerdict::fail;
+      const bool is_unfinished = batch.stopped_at && trial.verdict != TrialVerdict::fail;
       finish(*place, is_unfinished ? unfinished(*place, trial.folder) : std::move(trial));
       ++place;
     }
@@ -296,8 +294,8 @@ class SeriesRun {
     waiting_.insert(place, batch.places.end());
   }
 
-  void finish(std::uint64_t place, search::Trial trial) {
-    if (pace_ && trial.verdict == search::TrialVerdict::unknown)
+  void finish(std::uint64_t place, Trial trial) {
+    if (pace_ && trial.verdict == TrialVerdict::unknown)
       pace_->on_unknown_verdict(proxy::monotonic_now());
     unreported_[place] = {trial.activity, {}};
     finished_[place] = std::move(trial);
@@ -333,7 +331,7 @@ class SeriesRun {
   std::map<std::uint64_t, Batch> batches_;
   std::map<std::uint64_t, raft::Duration> slow_;
   std::set<std::uint64_t> previewed_;
-  std::map<std::uint64_t, search::Trial> finished_;
+  std::map<std::uint64_t, Trial> finished_;
   std::map<std::uint64_t, TrialProgress> unreported_;
   std::uint64_t requested_ = 0;
   std::uint64_t reported_ = 0;
@@ -341,11 +339,11 @@ class SeriesRun {
   bool is_wanted_ = true;
   bool is_in_real_time_ = false;  // or in lockstep, where a seed may not repeat its run either
   raft::Duration time_per_trial_ = kBatchTime;
-  std::optional<search::ConcurrencyLimiter> pace_;
+  std::optional<ConcurrencyLimiter> pace_;
   std::optional<LoadMeter> meter_;
   const ProgressPipe pipe_;
   const SharedFlag ended_;
-  Workers workers_{[this](std::uint64_t task) { return work(task); }};
+  engine::Workers workers_{[this](std::uint64_t task) { return work(task); }};
 };
 
 }  // namespace
@@ -365,4 +363,4 @@ unsigned jobs_for(std::optional<unsigned> jobs, bool simulate) {
   return static_cast<unsigned>(CPU_COUNT(&processors));
 }
 
-}  // namespace commands
+}  // namespace search

@@ -11,10 +11,10 @@
 #include "orchestrator/search/campaign/slow_seeds.h"
 #include "orchestrator/search/campaign/trial.h"
 
-namespace commands {
+namespace search {
 
 struct TrialProgress {
-  search::Activity activity;
+  Activity activity;
   std::set<std::string> faults;                    // in force
   std::uint64_t finished = 0;                      // they wait for an earlier one
   std::map<std::uint64_t, raft::Duration> slow{};  // the age of each slow trial, by its place
@@ -32,20 +32,20 @@ struct TrialSeries {
   std::function<std::optional<TrialRequest>(std::uint64_t place)> request{};
   // Gets the results in the order of their places. Returns false to end the series: later trials
   // then stop, and leave no folders, as if they had never run.
-  std::function<bool(std::uint64_t place, search::Trial trial)> report{};
+  std::function<bool(std::uint64_t place, Trial trial)> report{};
   // Gets the failures that `report` did not, because it was not their turn: all after a signal, and
   // otherwise those that their seed may not repeat. Their folders remain.
-  std::function<void(std::uint64_t place, const search::Trial& trial)> report_early{};
+  std::function<void(std::uint64_t place, const Trial& trial)> report_early{};
   // If set, it gets the trials that a signal has cut short, and their folders remain.
-  std::function<void(std::uint64_t place, const search::Trial& trial)> report_interrupted{};
+  std::function<void(std::uint64_t place, const Trial& trial)> report_interrupted{};
   // If set, the trials measure their coverage and activity. It is called several times a second
   // with the sum of those that are not reported yet.
   std::function<void(const TrialProgress&)> progress{};
   // If set, it is asked about each running trial. An overdue one ends as `unknown`.
-  std::function<search::SeedStatus(std::uint64_t place, raft::Duration age)> status{};
+  std::function<SeedStatus(std::uint64_t place, raft::Duration age)> status{};
   // Gets, once, each result that waits behind a slow trial. `report` gets it later, if at all, and
   // its folder remains.
-  std::function<void(std::uint64_t place, const search::Trial& trial)> preview{};
+  std::function<void(std::uint64_t place, const Trial& trial)> preview{};
 };
 
 // Returns the signal that interrupted the series, or 0.
@@ -56,4 +56,4 @@ unsigned jobs_for(std::optional<unsigned> jobs, bool simulate);
 // The same, but kJobsByLoad for clusters of processes.
 unsigned jobs_for_search(std::optional<unsigned> jobs, bool simulate);
 
-}  // namespace commands
+}  // namespace search

@@ -10,7 +10,7 @@
 #include "orchestrator/search/shrink/shrinking.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 // Returns whether the run reproduces.
@@ -42,16 +42,16 @@ bool show_how_often_it_fails(const Reruns& reruns, const scenario::Scenario& sce
     inquiry.begin(Stage::guided_search);
     return show_repetition(reruns, scenario);
   }
-  if (reruns.is_simulated() && !reproduces(scenario, true)) {
+  if (reruns.is_simulated() && !engine::reproduces(scenario, true)) {
     constexpr unsigned kRepeats = 4;
-    if (const search::Rate own = reruns.with_own_seed(scenario, kRepeats); own.runs > 0)
-      inquiry.say(fmt::format("With its own seed it {}.", search::rate_text(own)));
+    if (const Rate own = reruns.with_own_seed(scenario, kRepeats); own.runs > 0)
+      inquiry.say(fmt::format("With its own seed it {}.", rate_text(own)));
   }
-  const search::Rate rate = reruns.with_other_seeds(scenario);
+  const Rate rate = reruns.with_other_seeds(scenario);
   inquiry.say(rate.runs == 0 ? "--shrink-for leaves no time to try other seeds."
                              : fmt::format("With other seeds the scenario of seed {} {}.",
-                                           scenario.seed, search::rate_text(rate)));
-  return reproduces(scenario, reruns.is_simulated());
+                                           scenario.seed, rate_text(rate)));
+  return engine::reproduces(scenario, reruns.is_simulated());
 }
 
 // The simulator, if the scenario fails there. The scenario then gets a seed with which it does.
@@ -83,14 +83,14 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
   inquiry.begin(Stage::choosing_cluster);
   const Reruns reruns = fastest_failing_cluster(found_on, scenario);
   Shrinking shrinking(reruns);
-  const search::Shrinker shrunk = shrinking.shrink(scenario);
-  inquiry.print(caveats_text(shrunk.best()));
+  const Shrinker shrunk = shrinking.shrink(scenario);
+  inquiry.print(engine::caveats_text(shrunk.best()));
   const FinalRuns& runs = shrinking.final_runs();
   TrackerReport for_tracker(inquiry, shrunk, runs);
   for_tracker.write();
   if (!reruns.is_simulated()) return;
   // A program in lockstep takes no new seed.
-  if (reproduces(scenario, true)) {
+  if (engine::reproduces(scenario, true)) {
     inquiry.begin(Stage::no_return);
     show_no_return(reruns, shrunk.best());
   } else if (needs_guided_shrinking(reruns, scenario) && runs.own &&
@@ -104,7 +104,7 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
 
 }  // namespace
 
-int investigate(const scenario::Scenario& scenario, const search::Trial& failure,
+int investigate(const scenario::Scenario& scenario, const Trial& failure,
                 const SearchOptions& options, report::ConsoleLog& console) {
   try {
     InvestigationContext inquiry(failure, options, console);
@@ -117,4 +117,4 @@ int investigate(const scenario::Scenario& scenario, const search::Trial& failure
   return 0;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -7,11 +7,11 @@
 #include "orchestrator/search/campaign/campaign.h"
 #include "orchestrator/search/campaign/search_options.h"
 
-namespace commands {
+namespace search {
 
 // Writes its files into the folder of `failure`, a run of this scenario. Returns the signal that
 // interrupted it, or 0.
-int investigate(const scenario::Scenario& scenario, const search::Trial& failure,
+int investigate(const scenario::Scenario& scenario, const Trial& failure,
                 const SearchOptions& options, report::ConsoleLog& console);
 
-}  // namespace commands
+}  // namespace search

@@ -9,7 +9,7 @@
 #include "orchestrator/report/wrap.h"
 #include "proxy/edge/descriptor.h"
 
-namespace commands {
+namespace search {
 
 InvestigationContext::~InvestigationContext() {
   status_.erase();
@@ -52,4 +52,4 @@ void InvestigationContext::say(const std::string& text) {
   print(report::indented(text, 0));
 }
 
-}  // namespace commands
+}  // namespace search

@@ -8,7 +8,7 @@
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/shrink/same_bug.h"
 
-namespace commands {
+namespace search {
 
 // The steps of an investigation, each with the percent of --shrink-for after which it ends. A step
 // inherits the time that those before it have left.
@@ -28,7 +28,7 @@ enum class Stage : std::uint8_t {
 
 class InvestigationContext {
  public:
-  InvestigationContext(const search::Trial& failure, const SearchOptions& options,
+  InvestigationContext(const Trial& failure, const SearchOptions& options,
                        report::ConsoleLog& console)
       : failure_(failure), options_(options), console_(console), status_(options.json) {}
   // Removes the folders of the runs.
@@ -38,12 +38,10 @@ class InvestigationContext {
 
   // As the user gave them. `simulate` says where the failure was found.
   const SearchOptions& options() const { return options_; }
-  const search::Trial& failure() const { return failure_; }
+  const Trial& failure() const { return failure_; }
   const std::string& check() const { return failure_.check; }
-  std::string signature() const { return signature_of(failure_.broken.at(0)); }
-  bool fails_alike(const search::Trial& trial) const {
-    return search::is_same_bug(failure_, trial);
-  }
+  std::string signature() const { return engine::signature_of(failure_.broken.at(0)); }
+  bool fails_alike(const Trial& trial) const { return is_same_bug(failure_, trial); }
   // Of the run that failed. The results go there.
   std::filesystem::path folder() const { return failure_.folder; }
   std::filesystem::path folder_of_runs() const { return folder() / "trials"; }
@@ -65,7 +63,7 @@ class InvestigationContext {
   void print_json(const std::string& line) { console_.json(line); }
 
  private:
-  const search::Trial& failure_;
+  const Trial& failure_;
   const SearchOptions& options_;
   report::ConsoleLog& console_;
   cluster::Interrupts interrupts_;  // between two series of trials, too
@@ -76,4 +74,4 @@ class InvestigationContext {
   raft::Time stage_ends_ = raft::Time::max();
 };
 
-}  // namespace commands
+}  // namespace search

@@ -12,14 +12,14 @@
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr unsigned kFutures = 10;
 constexpr unsigned kSlowFutures = 4;
 constexpr const char* kNoTime = "\n--shrink-for leaves no time to find the moment of no return.\n";
 
-std::string futures_json(scenario::Duration at, std::size_t step, const search::Rate& rate) {
+std::string futures_json(scenario::Duration at, std::size_t step, const Rate& rate) {
   std::string json;
   proxy::JsonLine(json)
       .field("event", "futures")
@@ -65,7 +65,7 @@ std::string point_text(const ForkPoint& point) {
 
 // A loop gives the failure new chances, so a continuation must fail about as soon as the run did.
 void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenario,
-                      const search::Trial& run) {
+                      const Trial& run) {
   InvestigationContext& inquiry = simulated.inquiry();
   const auto story = story_of(run);
   const auto ended =
@@ -78,8 +78,7 @@ void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenari
   while (first < certain) {
     const std::size_t middle = (first + certain) / 2;
     const ForkPoint& point = points[middle];
-    const search::Rate rate =
-        simulated.forked_until_one_escapes(scenario, point.at, horizon, kSlowFutures);
+    const Rate rate = simulated.forked_until_one_escapes(scenario, point.at, horizon, kSlowFutures);
     if (rate.failed == rate.runs && rate.runs < kSlowFutures) break;
     rate.failed < rate.runs ? first = middle + 1 : certain = middle;
     table += report::shortened(
@@ -115,7 +114,7 @@ void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario)
       fmt::format("\nsquall continued the run {} times from each moment. Failures:\n", kFutures);
   std::string certain;
   for (const scenario::Duration at : story->fork_times()) {
-    const search::Rate rate = simulated.forked_at(scenario, at, kFutures);
+    const Rate rate = simulated.forked_at(scenario, at, kFutures);
     if (rate.runs < kFutures) return inquiry.print(kNoTime);
     const auto& starts = story->step_times();
     const auto step = static_cast<std::size_t>(std::upper_bound(starts.begin(), starts.end(), at) -
@@ -140,4 +139,4 @@ void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario)
                               : certain);
 }
 
-}  // namespace commands
+}  // namespace search

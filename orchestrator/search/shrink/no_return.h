@@ -4,7 +4,7 @@
 
 #include "orchestrator/search/shrink/reruns.h"
 
-namespace commands {
+namespace search {
 
 // Prints a table of the moments, or nothing if the scenario passes this time. Precondition: its
 // seed reproduces its run.
@@ -13,6 +13,6 @@ void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario)
 // For runs that take seconds: bisects the faults and steps of `run`, a failure of this scenario,
 // and prints the two between which it becomes certain.
 void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenario,
-                      const search::Trial& run);
+                      const Trial& run);
 
-}  // namespace commands
+}  // namespace search

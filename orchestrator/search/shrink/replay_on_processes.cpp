@@ -8,25 +8,25 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr std::size_t kMaxNamedMessages = 60;
 
 // Replaces message faults with steps that name each message, and keeps those that matter.
-void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
+void name_messages(const Reruns& simulated, Shrinker& shrinker) {
   const scenario::Scenario before = shrinker.best();
   for (std::size_t step = before.steps.size(); step-- > 0;) {
-    const search::Tree original = shrinker.tree().find("steps")->children[step];
+    const Tree original = shrinker.tree().find("steps")->children[step];
     const auto story =
         original.find("fault") ? story_of(simulated.follow(shrinker.best())) : nullptr;
     for (const bool exact : {true, false}) {
       if (!story) break;
-      std::vector<search::Tree> named = story->named_messages(step, exact);
+      std::vector<Tree> named = story->named_messages(step, exact);
       if (named.empty() || named.size() > kMaxNamedMessages) continue;
-      if (original.find("when")) search::put(named.front(), "when", *original.find("when"));
-      search::Tree candidate = shrinker.tree();
-      std::vector<search::Tree>& steps = search::entry(candidate, "steps").children;
+      if (original.find("when")) put(named.front(), "when", *original.find("when"));
+      Tree candidate = shrinker.tree();
+      std::vector<Tree>& steps = entry(candidate, "steps").children;
       steps.insert(steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(step)), named.begin(),
                    named.end());
       if (shrinker.attempt(std::move(candidate), 8)) break;
@@ -35,7 +35,7 @@ void name_messages(const Reruns& simulated, search::Shrinker& shrinker) {
   if (shrinker.best() != before) shrinker.remove_steps();
 }
 
-void add_to_result(const InvestigationContext& inquiry, const search::Rate& rate) {
+void add_to_result(const InvestigationContext& inquiry, const Rate& rate) {
   if (!inquiry.options().simulate || !report::read_result(inquiry.folder())) return;
   checks::Result result = checks::judge(inquiry.folder());
   result.confirmation = {static_cast<unsigned>(rate.failed), static_cast<unsigned>(rate.runs)};
@@ -44,10 +44,10 @@ void add_to_result(const InvestigationContext& inquiry, const search::Rate& rate
 
 }  // namespace
 
-search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
-                                 search::Shrinker shrunk, std::uint64_t seed) {
+Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking, Shrinker shrunk,
+                         std::uint64_t seed) {
   InvestigationContext& inquiry = simulated.inquiry();
-  search::Shrinker named = shrunk;
+  Shrinker named = shrunk;
   const bool are_runs_cheap = !scenario::has_scheduled_kind(shrunk.best());
   if (are_runs_cheap)
     shrinking.within(shrinking.allowed_time() / 4, [&] { name_messages(simulated, named); });
@@ -59,15 +59,15 @@ search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
     });
   }
   const Reruns processes = Reruns::on_processes(inquiry);
-  const search::Shrinker* best = &named;
-  search::Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
+  const Shrinker* best = &named;
+  Rate rate = processes.with_own_seed(named.best(), inquiry.options().confirm);
   if (rate.runs == 0) {
     inquiry.print("\n--shrink-for leaves no time for a replay on processes.\n");
     return rate;
   }
   // The names fit only if the same nodes win the elections.
   if (rate.failed == 0 && named.best() != shrunk.best()) {
-    const search::Rate other = processes.with_own_seed(shrunk.best(), inquiry.options().confirm);
+    const Rate other = processes.with_own_seed(shrunk.best(), inquiry.options().confirm);
     if (other.failed > 0) {
       best = &shrunk;
       rate = other;
@@ -76,8 +76,8 @@ search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
   const std::filesystem::path file = inquiry.folder() / "replay.yaml";
   shrinking.save(file, *best, "its seed", rate,
                  are_runs_cheap ? simulated.follow(best->best()) : shrinking.final_runs().own);
-  inquiry.print(fmt::format("\nThe replay {}.\nreplay: {} run {}\n", search::rate_text(rate),
-                            program(), shell_quoted_path(file.string())));
+  inquiry.print(fmt::format("\nThe replay {}.\nreplay: {} run {}\n", rate_text(rate),
+                            engine::program(), engine::shell_quoted_path(file.string())));
   std::string json;
   proxy::JsonLine(json)
       .field("event", "confirmed")
@@ -91,4 +91,4 @@ search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
   return rate;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -4,12 +4,12 @@
 
 #include "orchestrator/search/shrink/shrinking.h"
 
-namespace commands {
+namespace search {
 
 // Writes replay.yaml, and adds the rate to the result of a run that failed in the simulator.
 // `shrunk` comes from `shrinking`, which uses `simulated`. `seed` is that of the run that failed.
 // The rate has no runs if the time was up.
-search::Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking,
-                                 search::Shrinker shrunk, std::uint64_t seed);
+Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking, Shrinker shrunk,
+                         std::uint64_t seed);
 
-}  // namespace commands
+}  // namespace search

@@ -8,7 +8,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/campaign/trials.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 void take_next_seed(std::uint64_t place, TrialRequest& request) {
@@ -22,31 +22,30 @@ void take_distant_seed(std::uint64_t place, TrialRequest& request) {
 
 // Two runs are compared to their ends.
 void keep_whole_run(std::uint64_t /*place*/, TrialRequest& request) {
-  request.options.keep = Keep::always;
+  request.options.keep = engine::Keep::always;
   request.options.stops_at.reset();
 }
 
 void keep_numbered_run(std::uint64_t /*place*/, TrialRequest& request) {
-  request.scenario = search::with_numbered_steps(request.scenario);
-  request.options.keep = Keep::always;
+  request.scenario = with_numbered_steps(request.scenario);
+  request.options.keep = engine::Keep::always;
 }
 
 }  // namespace
 
-std::unique_ptr<search::Story> story_of(const std::optional<search::Trial>& run) {
+std::unique_ptr<Story> story_of(const std::optional<Trial>& run) {
   if (!run) return nullptr;
   // A drawing after the first line would not survive in a comment.
-  auto story =
-      std::make_unique<search::Story>(run->where, run->message.substr(0, run->message.find('\n')));
+  auto story = std::make_unique<Story>(run->where, run->message.substr(0, run->message.find('\n')));
   evidence::RunReader(run->folder).read(*story);
   return story;
 }
 
-search::Rate Reruns::with_own_seed(const scenario::Scenario& scenario, unsigned times) const {
+Rate Reruns::with_own_seed(const scenario::Scenario& scenario, unsigned times) const {
   return count_failures(scenario, times, [](std::uint64_t, TrialRequest&) {});
 }
 
-search::Rate Reruns::with_other_seeds(const scenario::Scenario& scenario) const {
+Rate Reruns::with_other_seeds(const scenario::Scenario& scenario) const {
   return count_failures(scenario, sample_size(scenario, is_simulated_), take_distant_seed);
 }
 
@@ -56,7 +55,7 @@ FinalRuns Reruns::with_own_and_other_seeds(const scenario::Scenario& scenario) c
     place == 0 ? keep_numbered_run(place, request) : take_distant_seed(place - 1, request);
   };
   bool is_own = true;
-  const auto count = [&](const search::Trial& trial) {
+  const auto count = [&](const Trial& trial) {
     const bool fails = inquiry_.fails_alike(trial);
     if (std::exchange(is_own, false)) {
       if (fails) runs.own = trial;
@@ -77,17 +76,16 @@ void Reruns::try_each(const std::vector<scenario::Scenario>& scenarios,
   const bool had_time = repeat(
       scenarios.front(), static_cast<unsigned>(scenarios.size()),
       [&](std::uint64_t place, TrialRequest& request) { request.scenario = scenarios[place]; },
-      [&](const search::Trial& trial) {
+      [&](const Trial& trial) {
         return wants_more(inquiry_.fails_alike(trial), trial.wall_seconds);
       },
       HarnessErrors::reported);
   if (!had_time) throw ShrinkTimeIsUp{};
 }
 
-search::Rate Reruns::forked_until_one_escapes(const scenario::Scenario& scenario,
-                                              scenario::Duration at, scenario::Duration horizon,
-                                              unsigned times) const {
-  RunProgress progress;  // each worker has its own copy
+Rate Reruns::forked_until_one_escapes(const scenario::Scenario& scenario, scenario::Duration at,
+                                      scenario::Duration horizon, unsigned times) const {
+  engine::RunProgress progress;  // each worker has its own copy
   const auto change = [&](std::uint64_t place, TrialRequest& request) {
     request.options.fork = run::Fork{at, raft::mix(request.scenario.seed + place)};
     request.options.progress = &progress;
@@ -95,8 +93,8 @@ search::Rate Reruns::forked_until_one_escapes(const scenario::Scenario& scenario
       return inquiry_.is_time_up() || std::chrono::duration<double>(progress.seconds) > horizon;
     };
   };
-  search::Rate rate;
-  repeat(scenario, times, change, [&](const search::Trial& trial) {
+  Rate rate;
+  repeat(scenario, times, change, [&](const Trial& trial) {
     ++rate.runs;
     if (inquiry_.fails_alike(trial)) ++rate.failed;
     return rate.failed == rate.runs;
@@ -104,8 +102,8 @@ search::Rate Reruns::forked_until_one_escapes(const scenario::Scenario& scenario
   return rate;
 }
 
-search::Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Duration at,
-                               unsigned times) const {
+Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Duration at,
+                       unsigned times) const {
   return count_failures(scenario, times, [at](std::uint64_t place, TrialRequest& request) {
     request.options.fork = run::Fork{at, raft::mix(request.scenario.seed + place)};
   });
@@ -114,7 +112,7 @@ search::Rate Reruns::forked_at(const scenario::Scenario& scenario, scenario::Dur
 std::optional<std::uint64_t> Reruns::first_failing_seed(const scenario::Scenario& scenario,
                                                         unsigned seeds) const {
   std::uint64_t passed = 0;
-  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const Trial& trial) {
     return !inquiry_.fails_alike(trial) && ++passed < seeds;
   });
   if (!had_time) throw ShrinkTimeIsUp{};
@@ -125,7 +123,7 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
                                                  unsigned least) const {
   std::vector<std::uint64_t> failing;
   std::uint64_t done = 0;
-  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const search::Trial& trial) {
+  const bool had_time = repeat(scenario, seeds, take_next_seed, [&](const Trial& trial) {
     if (inquiry_.fails_alike(trial)) failing.push_back(scenario.seed + done);
     return failing.size() + (seeds - ++done) >= least;
   });
@@ -135,9 +133,9 @@ std::vector<std::uint64_t> Reruns::failing_seeds(const scenario::Scenario& scena
 
 std::optional<Repetition> Reruns::compare_with_failure(const scenario::Scenario& scenario) const {
   std::optional<Repetition> second;
-  repeat(scenario, 1, keep_whole_run, [&](const search::Trial& trial) {
+  repeat(scenario, 1, keep_whole_run, [&](const Trial& trial) {
     second = {inquiry_.fails_alike(trial),
-              compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes)};
+              engine::compare_runs(inquiry_.folder(), trial.folder, scenario.cluster.nodes)};
     return false;
   });
   return second;
@@ -148,17 +146,18 @@ std::string Reruns::find_differing_call(scenario::Scenario scenario) const {
   scenario.log_syscalls = true;
   std::filesystem::path first;
   std::string sentence;
-  repeat(scenario, kMaxRuns, keep_whole_run, [&](const search::Trial& trial) {
+  repeat(scenario, kMaxRuns, keep_whole_run, [&](const Trial& trial) {
     if (first.empty()) first = trial.folder;
-    sentence = compare_runs(first, trial.folder, scenario.cluster.nodes).first_differing_call;
+    sentence =
+        engine::compare_runs(first, trial.folder, scenario.cluster.nodes).first_differing_call;
     return sentence.empty();
   });
   return sentence;
 }
 
-std::optional<search::Trial> Reruns::follow(const scenario::Scenario& scenario) const {
-  std::optional<search::Trial> run;
-  repeat(scenario, 1, keep_numbered_run, [&](const search::Trial& trial) {
+std::optional<Trial> Reruns::follow(const scenario::Scenario& scenario) const {
+  std::optional<Trial> run;
+  repeat(scenario, 1, keep_numbered_run, [&](const Trial& trial) {
     if (inquiry_.fails_alike(trial) && trial.seconds > 0) run = trial;
     return false;
   });
@@ -166,14 +165,14 @@ std::optional<search::Trial> Reruns::follow(const scenario::Scenario& scenario) 
 }
 
 bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
-                    const std::function<bool(const search::Trial&)>& wants_more,
+                    const std::function<bool(const Trial&)>& wants_more,
                     HarnessErrors errors) const {
   bool has_time = !inquiry_.is_time_up();
   if (!has_time) return false;
-  ScenarioRunOptions options = run_options(inquiry_.options(), "");
+  engine::ScenarioRunOptions options = run_options(inquiry_.options(), "");
   options.simulate = is_simulated_;
   options.out = inquiry_.folder_of_runs();
-  options.keep = Keep::never;
+  options.keep = engine::Keep::never;
   options.needs_account = false;
   if (scenario::has_scheduled_kind(scenario)) options.stops_at = inquiry_.failure().broken.at(0);
   if (inquiry_.has_limit()) options.is_unwanted = [this] { return inquiry_.is_time_up(); };
@@ -184,8 +183,8 @@ bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Ch
     change(place, request);
     return request;
   };
-  series.report = [&](std::uint64_t, const search::Trial& trial) {
-    if (trial.verdict == search::TrialVerdict::harness_error && errors == HarnessErrors::thrown)
+  series.report = [&](std::uint64_t, const Trial& trial) {
+    if (trial.verdict == TrialVerdict::harness_error && errors == HarnessErrors::thrown)
       throw evidence::HarnessError(trial.reason);
     has_time = !inquiry_.is_time_up();
     if (!has_time) return false;  // the run may have been stopped, so its verdict says nothing
@@ -196,10 +195,10 @@ bool Reruns::repeat(const scenario::Scenario& scenario, unsigned times, const Ch
   return has_time;
 }
 
-search::Rate Reruns::count_failures(const scenario::Scenario& scenario, unsigned times,
-                                    const Change& change) const {
-  search::Rate rate{0, 0, is_simulated_};
-  repeat(scenario, times, change, [&](const search::Trial& trial) {
+Rate Reruns::count_failures(const scenario::Scenario& scenario, unsigned times,
+                            const Change& change) const {
+  Rate rate{0, 0, is_simulated_};
+  repeat(scenario, times, change, [&](const Trial& trial) {
     ++rate.runs;
     if (inquiry_.fails_alike(trial)) ++rate.failed;
     return true;
@@ -207,4 +206,4 @@ search::Rate Reruns::count_failures(const scenario::Scenario& scenario, unsigned
   return rate;
 }
 
-}  // namespace commands
+}  // namespace search

@@ -12,7 +12,7 @@
 #include "orchestrator/search/shrink/investigation_context.h"
 #include "orchestrator/search/shrink/story.h"
 
-namespace commands {
+namespace search {
 
 struct ShrinkInterrupted {
   int signal = 0;
@@ -22,13 +22,13 @@ struct ShrinkTimeIsUp {};
 
 struct Repetition {
   bool fails_alike = false;
-  RunComparison twins;
+  engine::RunComparison twins;
 };
 
 // The result of shrinking, with its own seed and with others.
 struct FinalRuns {
-  search::Rate rate;                   // with other seeds
-  std::optional<search::Trial> own{};  // with its folder; nullopt as for Reruns::follow()
+  Rate rate;                   // with other seeds
+  std::optional<Trial> own{};  // with its folder; nullopt as for Reruns::follow()
 };
 
 class Reruns {
@@ -39,26 +39,25 @@ class Reruns {
   bool is_simulated() const { return is_simulated_; }
   InvestigationContext& inquiry() const { return inquiry_; }
 
-  search::Rate with_own_seed(const scenario::Scenario& scenario, unsigned times) const;
+  Rate with_own_seed(const scenario::Scenario& scenario, unsigned times) const;
   // The scenario was chosen because it fails with its own seed and the next ones, so these do not
   // count.
-  search::Rate with_other_seeds(const scenario::Scenario& scenario) const;
+  Rate with_other_seeds(const scenario::Scenario& scenario) const;
   // The runs are equal up to this moment, and each goes on with another seed.
-  search::Rate forked_at(const scenario::Scenario& scenario, scenario::Duration at,
-                         unsigned times) const;
+  Rate forked_at(const scenario::Scenario& scenario, scenario::Duration at, unsigned times) const;
 
   // The same, until a run is not failing yet at the time `horizon`.
-  search::Rate forked_until_one_escapes(const scenario::Scenario& scenario, scenario::Duration at,
-                                        scenario::Duration horizon, unsigned times) const;
+  Rate forked_until_one_escapes(const scenario::Scenario& scenario, scenario::Duration at,
+                                scenario::Duration horizon, unsigned times) const;
   // In one series, which keeps all processors busy.
   FinalRuns with_own_and_other_seeds(const scenario::Scenario& scenario) const;
 
-  // As search::SlowRuns::try_each. A scenario that the nodes cannot run does not fail. It throws
+  // As SlowRuns::try_each. A scenario that the nodes cannot run does not fail. It throws
   // ShrinkTimeIsUp.
   void try_each(const std::vector<scenario::Scenario>& scenarios,
                 const std::function<bool(bool fails, double seconds)>& wants_more) const;
 
-  // As search::FindFailure and search::FindFailures. Both throw ShrinkTimeIsUp.
+  // As FindFailure and FindFailures. Both throw ShrinkTimeIsUp.
   std::optional<std::uint64_t> first_failing_seed(const scenario::Scenario& scenario,
                                                   unsigned seeds) const;
   std::vector<std::uint64_t> failing_seeds(const scenario::Scenario& scenario, unsigned seeds,
@@ -70,7 +69,7 @@ class Reruns {
   std::string find_differing_call(scenario::Scenario scenario) const;
   // Runs it with numbered steps, and keeps the folder. Nullopt if the run passes this time, crashes
   // before it has written its evidence, or has no time.
-  std::optional<search::Trial> follow(const scenario::Scenario& scenario) const;
+  std::optional<Trial> follow(const scenario::Scenario& scenario) const;
 
  private:
   using Change = std::function<void(std::uint64_t place, TrialRequest&)>;
@@ -82,16 +81,16 @@ class Reruns {
   // Runs the scenario `times` times, each with its own change, until `wants_more` returns false.
   // Returns false if the time was up first.
   bool repeat(const scenario::Scenario& scenario, unsigned times, const Change& change,
-              const std::function<bool(const search::Trial&)>& wants_more,
+              const std::function<bool(const Trial&)>& wants_more,
               HarnessErrors errors = HarnessErrors::thrown) const;
-  search::Rate count_failures(const scenario::Scenario& scenario, unsigned times,
-                              const Change& change) const;
+  Rate count_failures(const scenario::Scenario& scenario, unsigned times,
+                      const Change& change) const;
 
   InvestigationContext& inquiry_;
   const bool is_simulated_;
 };
 
 // Of a run that Reruns has followed; null without one.
-std::unique_ptr<search::Story> story_of(const std::optional<search::Trial>& run);
+std::unique_ptr<Story> story_of(const std::optional<Trial>& run);
 
-}  // namespace commands
+}  // namespace search

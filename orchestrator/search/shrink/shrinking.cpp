@@ -15,29 +15,29 @@
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr scenario::Duration kShrinkTime{90'000'000};
 constexpr scenario::Duration kGuidedShrinkTime = std::chrono::minutes(5);
 
-std::string size_of_scenario(const search::Shrinker& shrinker) {
+std::string size_of_scenario(const Shrinker& shrinker) {
   const scenario::Scenario& best = shrinker.best();
   // The result for a server is usually one loop.
   const std::size_t steps = scenario::has_scheduled_kind(best)
                                 ? scenario::all_steps(best.steps).size()
                                 : best.steps.size();
   return fmt::format("{}, {}, {}, {}", evidence::count(steps, "step"),
-                     evidence::count(search::fault_steps(shrinker.tree()), "fault"),
+                     evidence::count(fault_steps(shrinker.tree()), "fault"),
                      evidence::count(best.cluster.nodes, "node"),
                      evidence::count(best.workload ? best.workload->clients : 0, "client"));
 }
 
-search::Clues clues_of(const InvestigationContext& inquiry, const scenario::Scenario& failing) {
+Clues clues_of(const InvestigationContext& inquiry, const scenario::Scenario& failing) {
   const checks::Result result = checks::judge(inquiry.folder());
   const auto failed = std::ranges::find(result.checks, inquiry.check(), &checks::CheckResult::name);
-  search::Clues clues = search::read_clues(
-      inquiry.folder(), failing, failed != result.checks.end() ? *failed : checks::CheckResult{});
+  Clues clues = read_clues(inquiry.folder(), failing,
+                           failed != result.checks.end() ? *failed : checks::CheckResult{});
   if (inquiry.options().simulate) clues.random_offsets = inquiry.failure().random_offsets;
   return clues;
 }
@@ -48,12 +48,12 @@ bool needs_guided_shrinking(const Reruns& reruns, const scenario::Scenario& scen
   return reruns.is_simulated() && scenario::has_scheduled_kind(scenario);
 }
 
-search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
-  search::Shrinker shrinker = shrinker_for(failing);
+Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
+  Shrinker shrinker = shrinker_for(failing);
   const std::filesystem::path file = inquiry_.folder() / "shrunk.yaml";
   const std::string before = size_of_scenario(shrinker);
-  const unsigned faults_before = search::fault_steps(shrinker.tree());
-  const search::Rate& rate = final_runs_.rate;
+  const unsigned faults_before = fault_steps(shrinker.tree());
+  const Rate& rate = final_runs_.rate;
   try {
     const bool complete = needs_guided_shrinking(reruns_, failing)
                               ? search_by_clues(failing, shrinker)
@@ -66,23 +66,23 @@ search::Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
         '\n' + report::printable_lines(save(file, shrinker, "other seeds", rate, final_runs_.own)) +
         '\n');
   } catch (...) {
-    evidence::write_file(file,
-                         search::commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
+    evidence::write_file(file, commented_yaml(shrinker.tree(), "Shrinking was interrupted.", {}));
     inquiry_.say("The smallest scenario so far is " + file.string());
     throw;
   }
-  const std::string path = shell_quoted_path(file.string());
-  inquiry_.print(fmt::format("shrunk: {} run {}{}\n", program(),
-                             cluster_flags(reruns_.is_simulated(), inquiry_.options().encoded),
-                             path));
+  const std::string path = engine::shell_quoted_path(file.string());
+  inquiry_.print(
+      fmt::format("shrunk: {} run {}{}\n", engine::program(),
+                  engine::cluster_flags(reruns_.is_simulated(), inquiry_.options().encoded), path));
   // `confirm` reads the rate from the file.
-  if (rate.runs > 0) inquiry_.print(fmt::format("after a fix: {} confirm {}\n", program(), path));
+  if (rate.runs > 0)
+    inquiry_.print(fmt::format("after a fix: {} confirm {}\n", engine::program(), path));
   std::string json;
   proxy::JsonLine(json)
       .field("event", "shrunk")
       .field("file", file.string())
       .field("faults_before", faults_before)
-      .field("faults", search::fault_steps(shrinker.tree()))
+      .field("faults", fault_steps(shrinker.tree()))
       .field("steps", shrinker.best().steps.size())
       .field("all_steps", scenario::all_steps(shrinker.best().steps).size())
       .field("trials", inquiry_.runs())
@@ -109,9 +109,9 @@ bool Shrinking::within(scenario::Duration time, const std::function<void()>& wor
   return is_complete;
 }
 
-std::string Shrinking::save(const std::filesystem::path& file, const search::Shrinker& shrinker,
-                            std::string_view seeds, const search::Rate& rate,
-                            const std::optional<search::Trial>& run) const {
+std::string Shrinking::save(const std::filesystem::path& file, const Shrinker& shrinker,
+                            std::string_view seeds, const Rate& rate,
+                            const std::optional<Trial>& run) const {
   const auto story = story_of(run);
   std::vector<std::string> comments;
   for (std::size_t step = 0; story && step < shrinker.best().steps.size(); ++step)
@@ -119,44 +119,43 @@ std::string Shrinking::save(const std::filesystem::path& file, const search::Shr
   if (story) comments.push_back(story->ending());
   std::string heading =
       fmt::format("Breaks the check {} at commit {}.", inquiry_.check(), inquiry_.options().commit);
-  if (rate.runs > 0) heading += fmt::format("\nWith {} it {}.", seeds, search::rate_text(rate));
+  if (rate.runs > 0) heading += fmt::format("\nWith {} it {}.", seeds, rate_text(rate));
   if (inquiry_.check() == "expectations") {
     heading +=
         "\nA correct cluster may fail this scenario too. Check that the remaining steps justify "
         "the expectation.";
   }
-  std::string text = search::signature_comment(inquiry_.signature()) + search::rate_comment(rate) +
-                     search::commented_yaml(shrinker.tree(), heading, comments);
+  std::string text = signature_comment(inquiry_.signature()) + rate_comment(rate) +
+                     commented_yaml(shrinker.tree(), heading, comments);
   evidence::write_file(file, text);
   return text;
 }
 
-search::Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
-  const unsigned fewest = search::min_nodes_for(failing);
-  search::Shrinker shrinker(
-      failing,
-      [this, fewest](const scenario::Scenario& candidate,
-                     unsigned seeds) -> std::optional<std::uint64_t> {
-        throw_if_time_is_up();
-        if (candidate.cluster.nodes < fewest) return std::nullopt;
-        try {
-          return reruns_.first_failing_seed(candidate, seeds);
-        } catch (const evidence::HarnessError&) {
-          return std::nullopt;  // a server may refuse a setting, or to run alone
-        }
-      });
+Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
+  const unsigned fewest = min_nodes_for(failing);
+  Shrinker shrinker(failing,
+                    [this, fewest](const scenario::Scenario& candidate,
+                                   unsigned seeds) -> std::optional<std::uint64_t> {
+                      throw_if_time_is_up();
+                      if (candidate.cluster.nodes < fewest) return std::nullopt;
+                      try {
+                        return reruns_.first_failing_seed(candidate, seeds);
+                      } catch (const evidence::HarnessError&) {
+                        return std::nullopt;  // a server may refuse a setting, or to run alone
+                      }
+                    });
   // Only the simulator can afford many seeds for each candidate.
-  if (reproduces(failing, reruns_.is_simulated()) && may_raise_frequency())
+  if (engine::reproduces(failing, reruns_.is_simulated()) && may_raise_frequency())
     shrinker.prefer_frequent_failures(finder_of_failing_seeds());
   return shrinker;
 }
 
-bool Shrinking::search_with(search::Shrinker& shrinker) {
+bool Shrinking::search_with(Shrinker& shrinker) {
   inquiry_.begin(Stage::searching);
   return within(time_for(shrinker.best()), [&] { shrinker.shrink(); });
 }
 
-bool Shrinking::search_by_clues(const scenario::Scenario& failing, search::Shrinker& shrinker) {
+bool Shrinking::search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker) {
   using Seconds = std::chrono::duration<double>;
   inquiry_.limit_by_default(kGuidedShrinkTime);
   inquiry_.begin(Stage::guided_search);
@@ -168,9 +167,9 @@ bool Shrinking::search_by_clues(const scenario::Scenario& failing, search::Shrin
       return wants_more({fails, Seconds(seconds) / time});
     });
   };
-  search::GuidedShrinker guided(failing, shrinker.tree(), clues_of(inquiry_, failing),
-                                {try_each, [&] { return 1 - inquiry_.time_left() / time; }},
-                                [&](const search::Tree& better) { shrinker.adopt(better); });
+  GuidedShrinker guided(failing, shrinker.tree(), clues_of(inquiry_, failing),
+                        {try_each, [&] { return 1 - inquiry_.time_left() / time; }},
+                        [&](const Tree& better) { shrinker.adopt(better); });
   try {
     may_raise_frequency() ? guided.shrink() : guided.shrink_without_amplifying();
   } catch (const ShrinkTimeIsUp&) {
@@ -191,7 +190,7 @@ void Shrinking::run_result(const scenario::Scenario& shrunk) {
   final_runs_.own = reruns_.follow(shrunk);
 }
 
-search::FindFailures Shrinking::finder_of_failing_seeds() const {
+FindFailures Shrinking::finder_of_failing_seeds() const {
   return [this](const scenario::Scenario& candidate, unsigned seeds, unsigned least) {
     throw_if_time_is_up();
     try {
@@ -213,4 +212,4 @@ void Shrinking::throw_if_time_is_up() const {
   if (proxy::monotonic_now() > deadline_) throw ShrinkTimeIsUp{};
 }
 
-}  // namespace commands
+}  // namespace search

@@ -5,7 +5,7 @@
 #include "orchestrator/search/shrink/reruns.h"
 #include "orchestrator/search/shrink/shrinker.h"
 
-namespace commands {
+namespace search {
 
 class Shrinking {
  public:
@@ -15,7 +15,7 @@ class Shrinking {
 
   // Writes shrunk.yaml, also if a signal interrupts it. The result and its copies run their
   // candidates through this object.
-  search::Shrinker shrink(const scenario::Scenario& failing);
+  Shrinker shrink(const scenario::Scenario& failing);
 
   // Of the result of shrink().
   const FinalRuns& final_runs() const { return final_runs_; }
@@ -28,17 +28,16 @@ class Shrinking {
 
   // Writes the best scenario with a comment on each step, and returns the text. `seeds` says with
   // which ones the rate was measured: "its seed". The comments describe `run`.
-  std::string save(const std::filesystem::path& file, const search::Shrinker& shrinker,
-                   std::string_view seeds, const search::Rate& rate,
-                   const std::optional<search::Trial>& run) const;
+  std::string save(const std::filesystem::path& file, const Shrinker& shrinker,
+                   std::string_view seeds, const Rate& rate, const std::optional<Trial>& run) const;
 
  private:
-  search::Shrinker shrinker_for(const scenario::Scenario& failing) const;
+  Shrinker shrinker_for(const scenario::Scenario& failing) const;
   // These return false if the time was up before the scenario was as small as possible.
-  bool search_with(search::Shrinker& shrinker);
-  bool search_by_clues(const scenario::Scenario& failing, search::Shrinker& shrinker);
+  bool search_with(Shrinker& shrinker);
+  bool search_by_clues(const scenario::Scenario& failing, Shrinker& shrinker);
   void run_result(const scenario::Scenario& shrunk);
-  search::FindFailures finder_of_failing_seeds() const;
+  FindFailures finder_of_failing_seeds() const;
   // A scenario that is made to miss an expectation more often may just have become unfair.
   bool may_raise_frequency() const { return inquiry_.check() != "expectations"; }
   scenario::Duration time_for(const scenario::Scenario& scenario) const;
@@ -53,4 +52,4 @@ class Shrinking {
 // Whether the runs take seconds, and yet repeat: those of a server or program in the simulator.
 bool needs_guided_shrinking(const Reruns& reruns, const scenario::Scenario& scenario);
 
-}  // namespace commands
+}  // namespace search

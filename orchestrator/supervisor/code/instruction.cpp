@@ -6,7 +6,7 @@
 
 #include <Zydis/Zydis.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 Instruction::Kind kind_of(const ZydisDecodedInstruction& decoded) {
@@ -60,4 +60,4 @@ std::optional<Instruction> decode_instruction(std::string_view code) {
   return instruction;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct Instruction {
   static constexpr std::size_t kMaxBytes = 15;
@@ -42,4 +42,4 @@ struct Instruction {
 // Nothing if the bytes do not begin with a whole instruction.
 std::optional<Instruction> decode_instruction(std::string_view code);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

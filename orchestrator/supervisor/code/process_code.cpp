@@ -10,7 +10,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 std::vector<CodeMapping> code_mappings(const Caller& caller) {
   std::vector<CodeMapping> mappings;
@@ -106,4 +106,4 @@ bool ProcessCode::replace(std::string_view file, std::string_view found,
   return false;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -12,7 +12,7 @@
 
 #include "orchestrator/supervisor/caller.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // This kernel or CPU does not allow it. what() says why.
 class PatchRefused : public std::runtime_error {
@@ -56,4 +56,4 @@ class ProcessCode {
   proxy::Descriptor memory_;  // unlike process_vm_writev, it can write to code pages
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -9,7 +9,7 @@
 
 #include "orchestrator/supervisor/code/instruction.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using Kind = Instruction::Kind;
@@ -121,4 +121,4 @@ std::optional<std::vector<TscSite>> find_tsc_sites(std::string_view elf) {
   return sites;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

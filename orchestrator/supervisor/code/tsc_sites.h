@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 inline constexpr std::size_t kJumpBytes = 5;
 
@@ -24,4 +24,4 @@ std::vector<std::string_view> functions_of(std::string_view elf);
 // Nothing if one of them cannot be moved.
 std::optional<std::vector<TscSite>> find_tsc_sites(std::string_view elf);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

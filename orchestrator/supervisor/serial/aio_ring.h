@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct AioRing {
   std::uint32_t completed_since(std::uint32_t place) const { return (tail + size - place) % size; }
@@ -16,4 +16,4 @@ struct AioRing {
   std::uint32_t tail = 0;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

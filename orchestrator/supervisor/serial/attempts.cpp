@@ -6,7 +6,7 @@
 
 #include <sys/syscall.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 NonBlocking::NonBlocking(const SharedOpenFile& file) {
   if (!file || file->handle.is_regular()) return;
@@ -102,4 +102,4 @@ Blocking wait_to_retry(Thread& thread, const TimedCall& call, int on_signal, int
   return blocking;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // Makes an open file non-blocking for a moment, in which no other thread of the node runs.
 class NonBlocking {
@@ -56,4 +56,4 @@ Blocking wait_for_file(Thread& thread, const TimedCall& call, const SharedOpenFi
 // The wait of a call that is tried again after ever longer pauses, and times out at `deadline`.
 Blocking wait_to_retry(Thread& thread, const TimedCall& call, int on_signal, int timeout_error = 0);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -5,7 +5,7 @@
 #include <csignal>
 #include <set>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // Debuggers stop threads with SIGSTOP. On Ctrl-C, gdb sends SIGINT and Delve sends SIGTRAP.
@@ -71,4 +71,4 @@ std::vector<SerialSupervisor::LiveProcess> live_processes_of(Tasks& tasks) {
   return live;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

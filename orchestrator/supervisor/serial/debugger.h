@@ -9,7 +9,7 @@
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // Returns when no thread is stopped or about to stop, apart from one whose turn it is. Nothing else
 // runs meanwhile, so virtual time stands still.
@@ -20,4 +20,4 @@ bool has_debugger(const Tasks& tasks, const Thread& thread);
 
 std::vector<SerialSupervisor::LiveProcess> live_processes_of(Tasks& tasks);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -20,7 +20,7 @@
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr std::uint64_t kMemory = std::uint64_t{8} << 30;
@@ -240,4 +240,4 @@ void seed_new_program(const Caller& caller, raft::Random& random) {
   store_random_bytes(caller, auxiliary_value(caller, AT_RANDOM), kBytes, random);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

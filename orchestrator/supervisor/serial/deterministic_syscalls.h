@@ -9,7 +9,7 @@
 #include "orchestrator/supervisor/time/timed_call.h"
 #include "raft/random.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // For the calls of Handler::machine.
 Answer serve_machine_call(const TimedCall& call, raft::Random& random);
@@ -23,4 +23,4 @@ void seed_new_program(const Caller& caller, raft::Random& random);
 // Keeps std::random_device from using rdseed. Call it when a program sets up its first thread.
 void mask_cpu_vendor(const Caller& caller);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

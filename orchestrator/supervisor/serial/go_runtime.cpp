@@ -5,7 +5,7 @@
 
 #include <linux/futex.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // Sysmon polls at intervals between these two, and begins with the shortest.
@@ -105,4 +105,4 @@ void end_go_idleness(HeldCalls& held, const Thread& thread, Nanos now) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

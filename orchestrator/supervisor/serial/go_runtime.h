@@ -7,7 +7,7 @@
 #include "orchestrator/supervisor/serial/tasks.h"
 #include "orchestrator/supervisor/time/held_calls.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // Call it for each call of a Go program that is about to be held.
 void adjust_go_waits(const Tasks& tasks, HeldCalls& held, const Thread& thread,
@@ -15,4 +15,4 @@ void adjust_go_waits(const Tasks& tasks, HeldCalls& held, const Thread& thread,
 // Call it for each thread that becomes ready.
 void end_go_idleness(HeldCalls& held, const Thread& thread, Nanos now);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -7,7 +7,7 @@
 
 #include "orchestrator/supervisor/serial/watchdog.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 Answer ProcessCalls::serve(Thread& thread, const TimedCall& call) {
   switch (call.syscall) {
@@ -127,4 +127,4 @@ bool ProcessCalls::settle() {
   return has_ended;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

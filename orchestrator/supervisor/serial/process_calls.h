@@ -9,7 +9,7 @@
 #include "orchestrator/supervisor/serial/tasks.h"
 #include "orchestrator/supervisor/time/node_clock.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class ProcessCalls {
  public:
@@ -42,4 +42,4 @@ class ProcessCalls {
   std::optional<ThreadId> traced_;  // by the latest call
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

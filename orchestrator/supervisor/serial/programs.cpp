@@ -10,7 +10,7 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // "9120 trapped calls (futex 5002, read 2950, write 1011)"
@@ -125,4 +125,4 @@ void Programs::tend(Program& program) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

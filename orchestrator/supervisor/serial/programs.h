@@ -11,7 +11,7 @@
 #include "orchestrator/supervisor/serial/process_calls.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class Programs {
  public:
@@ -52,4 +52,4 @@ class Programs {
   int started_ = 0;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -15,7 +15,7 @@
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/time/file_times.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using Outcome = std::optional<std::int64_t>;
@@ -257,4 +257,4 @@ std::optional<Served> serve_fifo_open(Thread& thread, const TimedCall& call) {
   return result_of(call.request.inject_fd(opened->get(), (flags & O_CLOEXEC) != 0));
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -6,7 +6,7 @@
 #include "orchestrator/supervisor/serial/tasks.h"
 #include "orchestrator/supervisor/time/held_calls.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // For the calls of Handler::retried. Serve a wait for a child again whenever one may have changed.
 Served serve_retried_call(Tasks& tasks, HeldCalls& held, Thread& thread, const TimedCall& call);
@@ -14,4 +14,4 @@ Served serve_retried_call(Tasks& tasks, HeldCalls& held, Thread& thread, const T
 // For open and openat. Nothing unless the call waits for the other end of a FIFO.
 std::optional<Served> serve_fifo_open(Thread& thread, const TimedCall& call);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -5,7 +5,7 @@
 
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr Nanos kMinCpuCost{2'000};
@@ -134,4 +134,4 @@ std::optional<Nanos> Scheduler::next_turn() const {
   return next;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -10,7 +10,7 @@
 #include "orchestrator/supervisor/time/wait_queue.h"
 #include "raft/random.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class Scheduler {
  public:
@@ -69,4 +69,4 @@ class Scheduler {
   std::set<ThreadId> suspended_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -13,7 +13,7 @@
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using std::chrono::microseconds;
@@ -185,4 +185,4 @@ void SerialCalls::await_kernel() try {
 } catch (const Unreachable&) {  // the process has ended
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 #include "orchestrator/supervisor/time/file_times.h"
 #include "raft/random.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct DiskOptions {
   std::chrono::microseconds sync_latency{};  // a sync takes from half of it to all of it
@@ -70,4 +70,4 @@ class SerialCalls {
   std::optional<Completions> submitted_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -16,13 +16,13 @@
 #include "orchestrator/supervisor/time/vdso.h"
 #include "orchestrator/supervisor/wait_alarm.h"
 
-namespace cluster {
+namespace supervisor {
 namespace {
 
-using supervision::Answer;
-using supervision::Nanos;
-using supervision::Thread;
-using supervision::ThreadId;
+using Answer;
+using Nanos;
+using Thread;
+using ThreadId;
 
 // Programs take a monotonic time near 0 for "never".
 constexpr std::chrono::seconds kUptime{1000};
@@ -32,25 +32,23 @@ constexpr Nanos kClockReadCost{50};
 constexpr Nanos kClockReadCostInSpin{10'000};
 
 bool spins_on_clock(const Thread& thread) {
-  return thread.syscall() == supervision::Syscall::from_vdso &&
-         thread.request.notification.data.args[0] ==
-             static_cast<std::uint64_t>(supervision::VdsoRequest::yield);
+  return thread.syscall() == Syscall::from_vdso &&
+         thread.request.notification.data.args[0] == static_cast<std::uint64_t>(VdsoRequest::yield);
 }
 
 // Every call that can make a descriptor ready is trapped, apart from those that only inotify sees.
 bool may_change_descriptors(const Thread& thread) {
-  return thread.rule->handler != supervision::Handler::clock &&
-         thread.rule->handler != supervision::Handler::machine;
+  return thread.rule->handler != Handler::clock && thread.rule->handler != Handler::machine;
 }
 
 bool is_plain_call(const Thread& thread) {
   const seccomp_data& call = thread.request.notification.data;
-  const supervision::PlainSockets& sockets = thread.process->plain_sockets;
+  const PlainSockets& sockets = thread.process->plain_sockets;
   return (call.nr == SYS_read || call.nr == SYS_write || call.nr == SYS_writev) &&
          call.args[0] < sockets.size() && sockets.test(call.args[0]);
 }
 
-supervision::ClockReading reading_of(node::Instant now) {
+ClockReading reading_of(node::Instant now) {
   return {now.mono + kUptime, now.wall - now.mono - kUptime};
 }
 
@@ -59,9 +57,9 @@ raft::Time node_time_of(Nanos mono) {
 }
 
 Nanos stamp_of(const std::filesystem::path& file) {
-  supervision::FileStatus status{};
-  if (::stat(file.c_str(), &status) != 0) return supervision::coarse_true_wall();
-  return supervision::nanos_of(status.st_mtim).value();
+  FileStatus status{};
+  if (::stat(file.c_str(), &status) != 0) return coarse_true_wall();
+  return nanos_of(status.st_mtim).value();
 }
 
 // A failure of the supervisor is never one of the node.
@@ -71,7 +69,7 @@ auto supervising(const Act& act) {
     return act();
   } catch (const evidence::HarnessError&) {
     throw;
-  } catch (const supervision::Unreachable& error) {
+  } catch (const Unreachable& error) {
     throw evidence::HarnessError(
         std::string("squall cannot inspect a process, which the simulator needs: ") + error.what());
   } catch (const std::exception& error) {
@@ -83,14 +81,14 @@ auto supervising(const Act& act) {
 
 // All that outlives the node's processes.
 struct SerialSupervisor::Machine {
-  supervision::Filter filter{supervision::kScheduled};
-  supervision::DiskCalls disk;
-  supervision::DiskOptions disk_options;
-  supervision::Timestamps timestamps;
-  supervision::Unmodelled unmodelled{};
+  Filter filter{kScheduled};
+  DiskCalls disk;
+  DiskOptions disk_options;
+  Timestamps timestamps;
+  Unmodelled unmodelled{};
   bool sysmon_doze = true;
-  std::unique_ptr<supervision::SyscallTrace> trace;
-  std::shared_ptr<supervision::WaitAlarm> alarm = supervision::WaitAlarm::of_this_thread();
+  std::unique_ptr<SyscallTrace> trace;
+  std::shared_ptr<WaitAlarm> alarm = WaitAlarm::of_this_thread();
 };
 
 // All that ends with them.
@@ -101,7 +99,7 @@ class SerialSupervisor::Session {
         scheduler(seed, max_starvation),
         tasks(machine.filter, machine.unmodelled,
               {[this](Thread& thread) { make_ready(thread); }, [this](ThreadId id) { forget(id); },
-               [this](const supervision::Process& process) { clock.timers.on_exec(process.pid); },
+               [this](const Process& process) { clock.timers.on_exec(process.pid); },
                [this](ThreadId id, bool is_suspended) { scheduler.suspend(id, is_suspended); }}),
         processes(tasks, clock),
         programs(tasks, processes),
@@ -111,7 +109,7 @@ class SerialSupervisor::Session {
                      raft::mix(seed)),
         machine_(machine) {}
 
-  bool run(supervision::ClockReading now, bool has_input) {
+  bool run(ClockReading now, bool has_input) {
     clock.page.advance_to(now);
     end_of_slice_ = now.mono + kSlice;
     clock.page.end_turn_at(end_of_slice_ + kSlice);
@@ -131,9 +129,8 @@ class SerialSupervisor::Session {
   void retry_disk_calls(bool delay_has_changed) {
     for (const ThreadId id : tasks.thread_ids()) {
       Thread& thread = *tasks.find(id);
-      const supervision::Handler handler = thread.rule->handler;
-      if (handler != supervision::Handler::disk && handler != supervision::Handler::transfers)
-        continue;
+      const Handler handler = thread.rule->handler;
+      if (handler != Handler::disk && handler != Handler::transfers) continue;
       thread.request.needs_delay = thread.request.needs_delay || delay_has_changed;
       clock.held.serve_again(id);
     }
@@ -141,13 +138,13 @@ class SerialSupervisor::Session {
 
   Nanos mono() const { return clock.page.read().mono; }
 
-  supervision::NodeClock clock;
-  supervision::Scheduler scheduler;
-  supervision::Tasks tasks;
-  supervision::ProcessCalls processes;
-  supervision::Programs programs;
-  supervision::SocketCalls sockets;
-  supervision::SerialCalls serial_calls;
+  NodeClock clock;
+  Scheduler scheduler;
+  Tasks tasks;
+  ProcessCalls processes;
+  Programs programs;
+  SocketCalls sockets;
+  SerialCalls serial_calls;
 
  private:
   std::vector<pid_t> live_processes() {
@@ -178,7 +175,7 @@ class SerialSupervisor::Session {
   void note_io() { must_poll_ = has_output_ = true; }
 
   void notice_events() {
-    const supervision::Timers::Fired fired = clock.timers.fire(clock.page.read());
+    const Timers::Fired fired = clock.timers.fire(clock.page.read());
     if (sockets.retransmit_syns(mono()) || fired.any) must_poll_ = true;
     if (fired.signal || (must_poll_ && serial_calls.may_signal_on_io())) {
       processes.expect_signals();
@@ -202,17 +199,12 @@ class SerialSupervisor::Session {
       if (!answer) notice_own_signals(thread);
       if (!answer || answer->kind != Answer::Kind::hold) return answer;
     }
-    const supervision::TimedCall call{thread.request,
-                                      thread.syscall(),
-                                      thread.caller(),
-                                      thread.process->pid,
-                                      supervision::ClockUse::virtual_time,
-                                      clock.page.read(),
-                                      thread.rule->handler,
-                                      thread.process->memory};
-    supervision::Served served = serial_calls.serve(thread, call);
+    const TimedCall call{thread.request,       thread.syscall(),       thread.caller(),
+                         thread.process->pid,  ClockUse::virtual_time, clock.page.read(),
+                         thread.rule->handler, thread.process->memory};
+    Served served = serial_calls.serve(thread, call);
     if (const auto* answer = std::get_if<Answer>(&served)) return *answer;
-    auto& blocking = std::get<supervision::Blocking>(served);
+    auto& blocking = std::get<Blocking>(served);
     must_poll_ = must_poll_ || blocking.takes_events;
     clock.held.hold(thread.id, call, std::move(blocking));
     notice_own_signals(thread);
@@ -222,7 +214,7 @@ class SerialSupervisor::Session {
   // Plain calls that bypass the filter are accounted as if they had been trapped, so a trace, which
   // needs the traps, does not change the run.
   bool run_thread(Thread& thread, const Answer& answer, bool is_plain) {
-    const bool needs_no_settling = is_plain || thread.rule->handler == supervision::Handler::clock;
+    const bool needs_no_settling = is_plain || thread.rule->handler == Handler::clock;
     const Nanos begin = mono();
     const std::uint64_t allowed =
         needs_no_settling && !machine_.trace && !thread.parked && !thread.may_have_signal
@@ -241,14 +233,14 @@ class SerialSupervisor::Session {
     const ThreadId id = thread.id;
     while (true) {
       const bool is_plain = is_plain_call(thread) && !thread.progress.file;
-      const bool exits = thread.syscall() == supervision::Syscall::exit;
+      const bool exits = thread.syscall() == Syscall::exit;
       if (is_plain) note_io();
       std::optional<Answer> answer = is_plain ? Answer::pass() : answer_for(thread);
       if (!answer) return;
       if (machine_.trace)
         answer = machine_.trace->add(tasks, thread, *answer, node_time_of(mono()));
       take_woken();
-      clock.page.advance_by(is_plain ? supervision::kPlainCallCost : scheduler.draw_cost());
+      clock.page.advance_by(is_plain ? kPlainCallCost : scheduler.draw_cost());
       const bool has_called = run_thread(thread, *answer, is_plain);
       // What the attempt has found must still be true when the call waits.
       if (has_called && thread.progress.is_restarting) continue;
@@ -270,15 +262,14 @@ class SerialSupervisor::Session {
 SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
     : machine_(supervising([&settings] {
         return new Machine{
-            .disk = {supervision::StateFolder(settings.folder, settings.alias),
+            .disk = {StateFolder(settings.folder, settings.alias),
                      node::Disk(settings.disk_seed, settings.reports_calls)},
             .disk_options = {settings.sync_latency, settings.sees_reads},
-            .timestamps = supervision::Timestamps(supervision::ClockUse::virtual_time,
-                                                  stamp_of(settings.first_file)),
+            .timestamps = Timestamps(ClockUse::virtual_time, stamp_of(settings.first_file)),
             .sysmon_doze = settings.sysmon_doze,
             .trace = settings.syscall_trace.empty()
                          ? nullptr
-                         : std::make_unique<supervision::SyscallTrace>(settings.syscall_trace)};
+                         : std::make_unique<SyscallTrace>(settings.syscall_trace)};
       })) {}
 
 SerialSupervisor::~SerialSupervisor() = default;
@@ -324,7 +315,7 @@ int SerialSupervisor::start(const std::function<pid_t(const Enter& enter)>& spaw
     const pid_t pid = spawn([this] {
       // The exec waits for its turn, and must not keep the files of other programs open meanwhile.
       if (!machine_->filter.enter()) return false;
-      ::syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0, 0, 0, supervision::kFilterBypass);
+      ::syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0, 0, 0, kFilterBypass);
       ::syscall(SYS_getpid, 0, 0, 0, 0, 0, 0);  // the register would keep the mark for later calls
       return true;
     });
@@ -355,7 +346,7 @@ std::uint64_t SerialSupervisor::listener_changes() const {
 
 std::optional<std::vector<sockaddr_in6>> SerialSupervisor::listeners() const try {
   return session_->sockets.listeners();
-} catch (const supervision::Unreachable&) {  // the first thread of a process may have ended
+} catch (const Unreachable&) {  // the first thread of a process may have ended
   return std::nullopt;
 }
 
@@ -376,7 +367,7 @@ std::optional<raft::Time> SerialSupervisor::wake_at() const {
 }
 
 std::vector<SerialSupervisor::LiveProcess> SerialSupervisor::processes() const {
-  return session_ ? supervision::live_processes_of(session_->tasks) : std::vector<LiveProcess>();
+  return session_ ? live_processes_of(session_->tasks) : std::vector<LiveProcess>();
 }
 
 void SerialSupervisor::notice_signals() {
@@ -394,4 +385,4 @@ void SerialSupervisor::attend_debugger() {
   });
 }
 
-}  // namespace cluster
+}  // namespace supervisor

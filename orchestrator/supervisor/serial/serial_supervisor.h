@@ -19,7 +19,7 @@
 #include "node/disk/disk.h"
 #include "node/server/evidence.h"
 
-namespace cluster {
+namespace supervisor {
 
 struct SerialSettings {
   std::filesystem::path folder{};      // for the disk model; the supervisor creates it
@@ -112,4 +112,4 @@ class SerialSupervisor {
   std::unique_ptr<Session> session_;  // from boot() until halt()
 };
 
-}  // namespace cluster
+}  // namespace supervisor

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using std::chrono::microseconds;
@@ -42,4 +42,4 @@ void lengthen_sleep(const TimedCall& call, Blocking& blocking) {
   end = std::max(end, call.now.mono + kMinSleep);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

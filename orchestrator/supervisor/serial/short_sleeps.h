@@ -5,7 +5,7 @@
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // For sched_yield, and for a parked thread.
 Blocking pause_after_yield(Thread& thread, const TimedCall& call);
@@ -15,4 +15,4 @@ void end_yields(Thread& thread, const Served& served);
 // Call it for each call that is about to be held.
 void lengthen_sleep(const TimedCall& call, Blocking& blocking);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -12,7 +12,7 @@
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/socket_messages.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // As signalfd(2) lists the fields, by the origin of the signal.
@@ -157,4 +157,4 @@ bool SignalFiles::is_any_readable() const {
   return std::ranges::any_of(files_, [](const auto& entry) { return entry.second.shown != 0; });
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class SignalFiles {
  public:
@@ -43,4 +43,4 @@ class SignalFiles {
   std::map<node::FileId, File> files_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -12,7 +12,7 @@
 
 #include "orchestrator/supervisor/serial/attempts.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr std::chrono::seconds kSynInterval{1};
@@ -301,4 +301,4 @@ Answer SocketCalls::serve_getsockopt(const TimedCall& call, const OpenFile& sock
   return result_of(is_stored ? 0 : -EFAULT);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

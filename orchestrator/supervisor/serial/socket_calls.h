@@ -13,7 +13,7 @@
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class SocketCalls {
  public:
@@ -82,4 +82,4 @@ class SocketCalls {
   bool may_stamp_packets_ = false;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

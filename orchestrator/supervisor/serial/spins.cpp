@@ -13,7 +13,7 @@
 #include "orchestrator/supervisor/time/vdso.h"
 #include "raft/random.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 #ifdef __x86_64__
 namespace {
 
@@ -153,4 +153,4 @@ Registers park(Tracee& tracee, const seccomp_data& /*last_call*/) {
 }
 #endif
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -7,7 +7,7 @@
 
 #include "orchestrator/supervisor/tracee.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The functions throw Unreachable.
 
@@ -29,4 +29,4 @@ bool is_entering_syscall(const Tracee& tracee);
 // before. Returns the registers with which it must continue.
 Registers park(Tracee& tracee, const seccomp_data& last_call);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

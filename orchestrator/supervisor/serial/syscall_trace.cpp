@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/socket_messages.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // Others depend on the thread's signals, never return, or have no result of interest.
@@ -125,4 +125,4 @@ Answer SyscallTrace::add(Tasks& tasks, Thread& thread, const Answer& answer,
   return known;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 
 #include "orchestrator/supervisor/serial/tasks.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class SyscallTrace {
  public:
@@ -29,4 +29,4 @@ class SyscallTrace {
   std::string unwritten_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -16,7 +16,7 @@
 #include "orchestrator/supervisor/wait_alarm.h"
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 constexpr int kMaxKernelWaitMs = 30'000;  // for a process to start or to end
@@ -437,4 +437,4 @@ std::vector<ThreadId> Tasks::thread_ids() const {
   return ids;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -15,7 +15,7 @@
 #include "orchestrator/supervisor/tracee.h"
 #include "orchestrator/supervisor/unmodelled.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // A process that the host has started, with its descendants.
 struct Family {
@@ -184,4 +184,4 @@ class Tasks {
   pid_t cloned_memory_ = 0;  // if a new process would share it
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -10,7 +10,7 @@
 
 #include "orchestrator/supervisor/serial/attempts.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 bool sends(Syscall call) {
@@ -312,4 +312,4 @@ std::optional<Served> TransferCalls::serve_copy(Thread& thread, const TimedCall&
   return wait_or_retry(thread, call, to, POLLOUT);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

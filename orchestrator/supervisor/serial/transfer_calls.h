@@ -6,7 +6,7 @@
 #include "orchestrator/supervisor/serial/socket_calls.h"
 #include "orchestrator/supervisor/socket_messages.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class TransferCalls {
  public:
@@ -32,4 +32,4 @@ class TransferCalls {
   const Timestamps& timestamps_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

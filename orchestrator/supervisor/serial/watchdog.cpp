@@ -9,7 +9,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/filter.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // Single steps are slow, so ordinary computations are left alone for a while. A preemption outside
@@ -73,4 +73,4 @@ Watchdog::Advice Watchdog::poll_thread(pid_t tid, pid_t process, Record record) 
   return Advice::wait;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

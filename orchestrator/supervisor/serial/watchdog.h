@@ -9,7 +9,7 @@
 
 #include "orchestrator/supervisor/caller.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class Watchdog {
  public:
@@ -40,4 +40,4 @@ class Watchdog {
 // Throws the HarnessError for a thread that does something which squall cannot simulate.
 [[noreturn]] void refuse_to_simulate(const Caller& caller, const std::string& what);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

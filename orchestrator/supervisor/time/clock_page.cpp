@@ -10,7 +10,7 @@
 
 #include "orchestrator/supervisor/handle.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 __extension__ using WideInteger = __int128;
@@ -80,4 +80,4 @@ Nanos ClockPage::true_time_of(Nanos mono) const {
   return Nanos(static_cast<std::int64_t>(std::clamp<WideInteger>(at, 0, INT64_MAX / 2)));
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -10,7 +10,7 @@
 #include "orchestrator/supervisor/time/wait_queue.h"
 #include "proxy/edge/descriptor.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 enum class ClockUse : std::uint8_t { real_time, virtual_time };
 
@@ -76,4 +76,4 @@ class ClockPage {
   ClockData* data_ = nullptr;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <utime.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using Change = Timestamps::Change;
@@ -265,4 +265,4 @@ void FileChanges::after(Nanos wall) {
   names_.clear();
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -8,7 +8,7 @@
 #include "orchestrator/supervisor/time/timed_call.h"
 #include "orchestrator/supervisor/time/timestamps.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // For the calls of Handler::file_times.
 Answer serve_file_times(const TimedCall& call, Timestamps& timestamps);
@@ -43,4 +43,4 @@ class FileChanges {
 // Caller::locate(). It finds no file of the system's libraries, which no run changes.
 std::optional<Handle> peek_at(const Caller& caller, int folder, std::uint64_t path, bool follows);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

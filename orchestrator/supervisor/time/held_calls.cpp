@@ -7,7 +7,7 @@
 
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 Caller caller_of(const Request& request) {
@@ -193,4 +193,4 @@ std::optional<Answer> HeldCalls::release(ThreadId thread, ClockReading now) {
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -10,7 +10,7 @@
 
 #include "orchestrator/supervisor/time/timed_call.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The functions throw Unreachable.
 class HeldCalls {
@@ -66,4 +66,4 @@ class HeldCalls {
   std::vector<pollfd> polled_;  // keeps its memory
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

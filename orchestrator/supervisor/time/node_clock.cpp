@@ -5,7 +5,7 @@
 #include "orchestrator/supervisor/time/file_times.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 Served NodeClock::serve(const TimedCall& call) {
   if (call.handler == Handler::timers) return timers.serve(call);
@@ -38,4 +38,4 @@ std::optional<Nanos> NodeClock::next_deadline() const {
   return of_wait ? of_wait : of_timer;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -7,7 +7,7 @@
 #include "orchestrator/supervisor/time/timers.h"
 #include "orchestrator/supervisor/time/timestamps.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 struct NodeClock {
   // Passes a call that has nothing to do with time. Throws Unreachable.
@@ -21,4 +21,4 @@ struct NodeClock {
   HeldCalls held{};
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using std::chrono::milliseconds;
@@ -270,4 +270,4 @@ std::chrono::microseconds RealTimeClock::wake_at() const {
   return at == Nanos::max() ? node::kHangs : std::max(in_microseconds(at), raft::Time(1));
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

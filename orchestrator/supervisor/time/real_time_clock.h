@@ -12,7 +12,7 @@
 #include "node/server/machine.h"
 #include "orchestrator/supervisor/time/node_clock.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class RealTimeClock {
  public:
@@ -71,4 +71,4 @@ class RealTimeClock {
   std::set<pid_t> with_signalfd_;  // processes
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

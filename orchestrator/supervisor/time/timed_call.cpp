@@ -11,7 +11,7 @@
 #include <sys/time.h>
 #include <sys/timex.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using std::chrono::seconds;
@@ -351,4 +351,4 @@ void store_time_left(const Caller& caller, const Request& request, Syscall sysca
   if (address != 0) caller.store(address, timespec_of(left));
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

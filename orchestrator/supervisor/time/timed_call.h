@@ -13,7 +13,7 @@
 #include "orchestrator/supervisor/call.h"
 #include "orchestrator/supervisor/time/clock_page.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 constexpr std::uint64_t bit_of_signal(int signal) {
   return signal >= 1 && signal <= 64 ? std::uint64_t{1} << (signal - 1) : 0;
@@ -97,4 +97,4 @@ std::int64_t take_epoll_events(const Caller& caller, const Request& request, con
 void store_empty_sets(const Caller& caller, const Request& request, Syscall syscall);
 void store_time_left(const Caller& caller, const Request& request, Syscall syscall, Nanos left);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

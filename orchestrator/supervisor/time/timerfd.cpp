@@ -12,7 +12,7 @@
 #include "node/process/proc_fs.h"
 #include "orchestrator/supervisor/caller.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // TFD_IOC_SET_TICKS. Its header collides with those of the C library.
@@ -89,4 +89,4 @@ bool add_ticks(std::int64_t mark, TimerfdPlace& place,
   return true;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 
 #include "orchestrator/supervisor/handle.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // Where a timerfd was last seen.
 struct TimerfdPlace {
@@ -33,4 +33,4 @@ std::optional<MarkedTimerfd> reset_timerfd(const Handle& file);
 bool add_ticks(std::int64_t mark, TimerfdPlace& place,
                const std::function<std::vector<pid_t>()>& processes, std::int64_t ticks);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

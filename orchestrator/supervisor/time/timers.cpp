@@ -9,7 +9,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 // A time of 0 disarms a timer.
@@ -243,4 +243,4 @@ void Timers::on_exit(pid_t process) {
   std::erase_if(timers_, [process](const Timer& one) { return one.name.process == process; });
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -12,7 +12,7 @@
 #include "orchestrator/supervisor/time/timerfd.h"
 #include "orchestrator/supervisor/unmodelled.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 class Timers {
  public:
@@ -78,4 +78,4 @@ class Timers {
   std::vector<Timer> timers_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

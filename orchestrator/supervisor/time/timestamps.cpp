@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <ctime>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 Nanos coarse_true_wall() {
   timespec now{};
@@ -60,4 +60,4 @@ Nanos Timestamps::of_packet(Nanos stamp, Nanos wall_now) const {
   return use_ == ClockUse::virtual_time ? wall_now : along_segments(stamp);
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -11,7 +11,7 @@
 #include "node/disk/medium.h"
 #include "orchestrator/supervisor/time/clock_page.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The machine's wall time with which the kernel would stamp a file now, or an earlier one.
 Nanos coarse_true_wall();
@@ -67,4 +67,4 @@ class Timestamps {
   std::set<Nanos> set_by_programs_;
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -21,7 +21,7 @@
 
 extern "C" const char squall_tsc_begin[], squall_tsc_read[], squall_tsc_end[];
 
-namespace cluster::supervision {
+namespace supervisor {
 namespace {
 
 using Kind = Instruction::Kind;
@@ -224,7 +224,7 @@ void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelle
   }
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor
 
 asm(R"(
   .pushsection .rodata
@@ -256,7 +256,7 @@ squall_tsc_end:
   .popsection
 )");
 #else
-void cluster::supervision::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
-                                             Unmodelled& /*unmodelled*/,
-                                             const std::function<Tracee*()>& /*stop*/) {}
+void cluster::replace_tsc_reads(const Caller& /*caller*/, ClockUse /*use*/,
+                                Unmodelled& /*unmodelled*/,
+                                const std::function<Tracee*()>& /*stop*/) {}
 #endif

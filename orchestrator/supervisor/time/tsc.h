@@ -9,7 +9,7 @@
 #include "orchestrator/supervisor/tracee.h"
 #include "orchestrator/supervisor/unmodelled.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // In virtual time the counter ticks once per nanosecond.
 inline constexpr int kVirtualCpuMegahertz = 1000;
@@ -20,4 +20,4 @@ inline constexpr int kVirtualCpuMegahertz = 1000;
 void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelled,
                        const std::function<Tracee*()>& stop);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

@@ -19,7 +19,7 @@ extern "C" const char squall_vdso_begin[], squall_vdso_now[], squall_vdso_clock_
     squall_vdso_go_ticks[], squall_vdso_go_syscall[], squall_vdso_end[];
 #endif
 
-namespace cluster::supervision {
+namespace supervisor {
 
 std::uint64_t auxiliary_value(const Caller& caller, std::uint64_t type) {
   const std::string bytes = caller.text_of("auxv");
@@ -139,4 +139,4 @@ std::optional<Runtime> patch_vdso(const Caller& /*caller*/, ClockUse /*use*/) {
 }
 #endif
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

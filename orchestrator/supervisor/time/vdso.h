@@ -10,7 +10,7 @@
 #include "orchestrator/supervisor/code/process_code.h"
 #include "orchestrator/supervisor/time/clock_page.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 // The first argument of Syscall::from_vdso.
 enum class VdsoRequest : std::uint8_t {
@@ -33,4 +33,4 @@ std::uint64_t clock_function_of(const Caller& caller);
 // From the auxiliary vector of the process; 0 if it has no such entry.
 std::uint64_t auxiliary_value(const Caller& caller, std::uint64_t type);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

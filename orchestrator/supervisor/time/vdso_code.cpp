@@ -7,7 +7,7 @@
 #include "orchestrator/supervisor/time/vdso.h"
 
 #ifdef __x86_64__
-namespace cluster::supervision {
+namespace supervisor {
 
 static_assert(offsetof(ClockData, rate) == 8 && offsetof(ClockData, mono) == 16 &&
               offsetof(ClockData, wall_offset) == 24 && offsetof(ClockData, since) == 32 &&
@@ -18,7 +18,7 @@ static_assert(offsetof(ClockData, free_calls) == 56 && offsetof(ClockData, free_
               kPlainCallCost == Nanos(5000));
 static_assert(kFilterBypass == 0x537175616c6c2121 && static_cast<int>(VdsoRequest::yield) == 1);
 
-}  // namespace cluster::supervision
+}  // namespace supervisor
 
 asm(R"(
   .pushsection .rodata

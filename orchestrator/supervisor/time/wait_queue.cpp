@@ -5,7 +5,7 @@
 
 #include "raft/assert.h"
 
-namespace cluster::supervision {
+namespace supervisor {
 
 void WaitQueue::add(ThreadId thread, const Wait& wait) {
   RAFT_ASSERT(std::ranges::count(waiting_, thread, &Waiting::thread) == 0);
@@ -53,4 +53,4 @@ std::optional<Nanos> WaitQueue::next_deadline(ClockReading now) const {
   return next;
 }
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

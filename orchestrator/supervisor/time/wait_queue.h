@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-namespace cluster::supervision {
+namespace supervisor {
 
 using Nanos = std::chrono::nanoseconds;
 using ThreadId = int;
@@ -69,4 +69,4 @@ class WaitQueue {
   std::vector<Waiting> waiting_;  // the oldest first
 };
 
-}  // namespace cluster::supervision
+}  // namespace supervisor

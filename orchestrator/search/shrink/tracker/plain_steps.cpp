@@ -128,7 +128,7 @@ class PlainWords final : public run::Vocabulary {
       return fmt::format("request the maintenance operation {:?}", action.request);
     std::string command;
     for (const std::string& word : action.command)
-      command += ' ' + commands::shell_quoted(word);
+      command += ' ' + engine::shell_quoted(word);
     return "run the command" + command + " (in a shell)";
   }
 
@@ -162,7 +162,7 @@ class StepList {
   void add_sentence(const std::string& sentence) {
     // Markdown nests an item that is indented to the text of its parent.
     text_ += fmt::format("{:{}}{}. {}\n", "", 4 * (numbers_.size() - 1), ++numbers_.back(),
-                         commands::without_markup(sentence, 1000));
+                         without_markup(sentence, 1000));
   }
 
   void add(scenario::Step step) {

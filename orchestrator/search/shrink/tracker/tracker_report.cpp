@@ -23,7 +23,7 @@
 #include "orchestrator/search/shrink/tracker/plain_steps.h"
 #include "raft/assert.h"
 
-namespace commands {
+namespace search {
 namespace {
 
 constexpr std::size_t kMaxBlockBytes = 20'000;
@@ -41,7 +41,7 @@ std::string command_line(const node::Placeholders& values,
   std::string text;
   std::size_t line_start = 0;
   for (const std::string& word : command) {
-    const std::string quoted = shell_quoted(values.fill(word));
+    const std::string quoted = engine::shell_quoted(values.fill(word));
     if (!text.empty() && text.size() - line_start + quoted.size() > kWidth) {
       text += " \\\n ";
       line_start = text.size();
@@ -66,8 +66,9 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
   std::string text = fmt::format("# {}, at {}\n", name, node::address_of(node));
   for (const auto& [file, content] : server.files) {
     if (is_first)
-      text += fmt::format("cat >{} <<'EOF'\n{}{}EOF\n", shell_quoted(values.config + '/' + file),
-                          values.fill(content), content.ends_with('\n') ? "" : "\n");
+      text += fmt::format("cat >{} <<'EOF'\n{}{}EOF\n",
+                          engine::shell_quoted(values.config + '/' + file), values.fill(content),
+                          content.ends_with('\n') ? "" : "\n");
   }
   for (const auto& command :
        is_first && !server.setup_of_first.empty() ? server.setup_of_first : server.setup)
@@ -117,8 +118,8 @@ std::string setup_section(const scenario::Scenario& scenario) {
   commands.pop_back();
   std::string text = fmt::format(
       "\n## Setup\n\n{} on {}. The other nodes differ only in their names and addresses.\n{}",
-      without_markup(system_of(scenario)),
-      without_markup(provenance_of(scenario, false).value().kernel),
+      without_markup(engine::system_of(scenario)),
+      without_markup(engine::provenance_of(scenario, false).value().kernel),
       fenced_block(commands, kMaxBlockBytes));
   std::vector<std::string> variables;
   for (const auto& [name, value] : kind.server.environment)
@@ -126,7 +127,7 @@ std::string setup_section(const scenario::Scenario& scenario) {
   if (variables.empty()) return text;
   const std::string listed =
       fmt::format("{}.{}", fmt::join(variables, " "),
-                  comments_on(variables, text_of_file(kind.file).value_or("")));
+                  comments_on(variables, engine::text_of_file(kind.file).value_or("")));
   return text + fmt::format("\nThe servers and the test client have these variables: {}\n",
                             without_markup(listed, 1000));
 }
@@ -140,10 +141,11 @@ bool TrackerReport::is_of_server() const {
 void TrackerReport::write() const {
   if (!is_of_server()) return;
   evidence::write_file(file(), text());
-  inquiry_.print(fmt::format("for the server's tracker: {}\n", shell_quoted_path(file().string())));
+  inquiry_.print(
+      fmt::format("for the server's tracker: {}\n", engine::shell_quoted_path(file().string())));
 }
 
-void TrackerReport::add_real_time(const search::Rate& rate) {
+void TrackerReport::add_real_time(const Rate& rate) {
   if (!is_of_server() || rate.runs == 0) return;
   in_real_time_ = rate;
   evidence::write_file(file(), text());
@@ -155,17 +157,17 @@ std::string TrackerReport::text() const {
   const checks::Rule* rule = checks::find_rule(broken.rule);
   RAFT_ASSERT(rule != nullptr);
   const std::string title =
-      fmt::format("{}: {}", system_of(scenario),
+      fmt::format("{}: {}", engine::system_of(scenario),
                   broken.detail.empty() ? fmt::format("it is not true that {}", rule->statement)
                                         : broken.detail);
   return fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
-                     without_markup(title, 160), setup_section(scenario),
-                     search::plain_steps(scenario), expected_by(*rule), results(), how_to_repeat());
+                     without_markup(title, 160), setup_section(scenario), plain_steps(scenario),
+                     expected_by(*rule), results(), how_to_repeat());
 }
 
 // Without a run of the shrunk scenario, the original one is all the evidence there is.
 std::string TrackerReport::results() const {
-  const search::Trial& run = runs_.own ? *runs_.own : inquiry_.failure();
+  const Trial& run = runs_.own ? *runs_.own : inquiry_.failure();
   std::string text = "\n## Observed\n";
   if (!runs_.own) text += "\nThis is from the longer run that first showed the failure.\n";
   const checks::Result result = checks::judge(run.folder);
@@ -174,7 +176,7 @@ std::string TrackerReport::results() const {
   if (failed == result.checks.end()) return text + fenced_block(run.message);
   text += fmt::format("\n{}\n",
                       without_markup(failed->message.substr(0, failed->message.find('\n')), 1000));
-  const search::DecisiveLines lines = search::decisive_lines(run.folder, *failed);
+  const DecisiveLines lines = decisive_lines(run.folder, *failed);
   if (!lines.events.empty()) {
     text +=
         "\nThe last faults, and with `>` the events that prove it. `c2/7` is request 7 of client "
@@ -190,20 +192,20 @@ std::string TrackerReport::results() const {
 }
 
 std::string TrackerReport::how_to_repeat() const {
-  const search::Rate& rate = runs_.rate;
+  const Rate& rate = runs_.rate;
   std::string text = fmt::format(
       "\n## How to repeat it\n\nThe test tool squall (commit {}) runs these steps against the "
       "unmodified binary{}.",
       without_markup(inquiry_.options().commit), rate.simulated ? ", in simulated time" : "");
   if (rate.runs > 0)
-    text += fmt::format(" With other random seeds, the scenario {}.", search::rate_text(rate));
+    text += fmt::format(" With other random seeds, the scenario {}.", rate_text(rate));
   if (in_real_time_)
     text += fmt::format(" In real time, it failed in {} of {} runs.", in_real_time_->failed,
                         in_real_time_->runs);
   std::string yaml = scenario::write_yaml(shrunk_.tree());
   yaml.pop_back();
   text += " Save it as `shrunk.yaml`:\n" + fenced_block(yaml, 3 * kMaxBlockBytes);
-  const char* flags = cluster_flags(rate.simulated, false);
+  const char* flags = engine::cluster_flags(rate.simulated, false);
   std::string commands = fmt::format("squall run {}--until-fail shrunk.yaml", flags);
   if (rate.failed > 0)
     commands += fmt::format("\nsquall confirm {}--failed {}/{} --binary FIXED_BINARY shrunk.yaml",
@@ -211,4 +213,4 @@ std::string TrackerReport::how_to_repeat() const {
   return text + fenced_block(commands);
 }
 
-}  // namespace commands
+}  // namespace search

@@ -5,18 +5,17 @@
 #include "orchestrator/search/shrink/reruns.h"
 #include "orchestrator/search/shrink/shrinker.h"
 
-namespace commands {
+namespace search {
 
 class TrackerReport {
  public:
   // shrunk.yaml must have been written. The arguments must outlive the report.
-  TrackerReport(InvestigationContext& inquiry, const search::Shrinker& shrunk,
-                const FinalRuns& runs)
+  TrackerReport(InvestigationContext& inquiry, const Shrinker& shrunk, const FinalRuns& runs)
       : inquiry_(inquiry), shrunk_(shrunk), runs_(runs) {}
 
   // Both do nothing unless the nodes are servers. The first also prints the path of the file.
   void write() const;
-  void add_real_time(const search::Rate& rate);
+  void add_real_time(const Rate& rate);
 
  private:
   bool is_of_server() const;
@@ -26,9 +25,9 @@ class TrackerReport {
   std::string how_to_repeat() const;
 
   InvestigationContext& inquiry_;
-  const search::Shrinker& shrunk_;
+  const Shrinker& shrunk_;
   const FinalRuns& runs_;
-  std::optional<search::Rate> in_real_time_;
+  std::optional<Rate> in_real_time_;
 };
 
-}  // namespace commands
+}  // namespace search

@@ -36,7 +36,7 @@ class PackedState : public testing::Test {
   }
   void expect_untouched() const {
     EXPECT_EQ(names(), Names{"log"});
-    EXPECT_TRUE(commands::text_of_file(work_ / "log") == content_);
+    EXPECT_TRUE(engine::text_of_file(work_ / "log") == content_);
     EXPECT_FALSE(fs::exists(run_.root / "packed.txt"));
   }
 

@@ -54,9 +54,9 @@ fs::path simulate(const fs::path& out, const char* text) {
   if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
     throw std::runtime_error(errors->front().text());
   }
-  const commands::FinishedRun run =
-      commands::run_scenario(std::get<scenario::Scenario>(read),
-                             {true, false, out, commands::Keep::always, "again"}, silent);
+  const engine::FinishedRun run =
+      engine::run_scenario(std::get<scenario::Scenario>(read),
+                           {true, false, out, engine::Keep::always, "again"}, silent);
   if (run.exit_code != 0) throw std::runtime_error("the run did not pass: " + run.error);
   return run.folder;
 }

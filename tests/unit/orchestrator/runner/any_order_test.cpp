@@ -86,8 +86,9 @@ TEST_P(AnyOrder, of_the_files_gives_the_same_verdicts) {
   auto read = scenario::read_scenario(GetParam());
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  const FinishedRun run = run_scenario(std::get<scenario::Scenario>(read),
-                                       {true, false, folder.path(), Keep::always, "again"}, silent);
+  const engine::FinishedRun run =
+      engine::run_scenario(std::get<scenario::Scenario>(read),
+                           {true, false, folder.path(), engine::Keep::always, "again"}, silent);
   ASSERT_EQ(run.error, "");
 
   const Files files(run.folder);

@@ -19,8 +19,8 @@ using testing::Not;
 
 class ConfirmTest : public testing::Test {
  protected:
-  ScenarioRunOptions processes() const {
-    return {false, false, folder_.path(), Keep::failed, "on processes"};
+  engine::ScenarioRunOptions processes() const {
+    return {false, false, folder_.path(), engine::Keep::failed, "on processes"};
   }
 
   cluster::TemporaryFolder folder_;
@@ -41,12 +41,12 @@ steps:
   - sleep: 2s
   - expect: {term_at_most: 1}
 )";
-  ASSERT_EQ(shrink(options), kFail);
-  EXPECT_THAT(text_of_file(options.out / "latest/replay.yaml").value_or(""),
+  ASSERT_EQ(shrink(options), engine::kFail);
+  EXPECT_THAT(engine::text_of_file(options.out / "latest/replay.yaml").value_or(""),
               AllOf(HasSubstr("src: n"), HasSubstr("dst: n"), HasSubstr("count: "),
                     HasSubstr(" of 3 runs on processes")));
   EXPECT_THAT(
-      text_of_file(options.out / "latest/result.json").value_or(""),
+      engine::text_of_file(options.out / "latest/result.json").value_or(""),
       AllOf(HasSubstr(R"("on_processes":{"confirmed":)"), Not(HasSubstr(R"("confirmed":0)"))));
 }
 
@@ -58,7 +58,7 @@ TEST_F(ConfirmTest, a_lease_on_a_late_clock_reads_stale_values_on_processes_too)
       "lease_on_a_late_clock.yaml"));
   bool found = false;
   for (scenario.seed = 1; scenario.seed <= 3 && !found; ++scenario.seed) {
-    const FinishedRun run = run_scenario(scenario, processes(), console_);
+    const engine::FinishedRun run = engine::run_scenario(scenario, processes(), console_);
     ASSERT_EQ(run.error, "");
     for (const checks::CheckResult& check : run.result.checks) {
       found |= check.name == "no_stale_read" && check.verdict == checks::Verdict::fail;

@@ -61,9 +61,10 @@ steps:
       steps: [{fault: kill, target: first+1}, {restart: all}, {sleep: 5ms}]
 )"),
                                             "busy.yaml");
-  const FinishedRun run = run_scenario(std::get<scenario::Scenario>(read),
-                                       {true, false, folder.path(), Keep::always, "again"}, silent);
-  EXPECT_EQ(run.exit_code, kPass) << run.error << run.reason.line;
+  const engine::FinishedRun run =
+      engine::run_scenario(std::get<scenario::Scenario>(read),
+                           {true, false, folder.path(), engine::Keep::always, "again"}, silent);
+  EXPECT_EQ(run.exit_code, engine::kPass) << run.error << run.reason.line;
   Restarts restarts;
   for (const auto& [name, text] : files_in(run.folder)) {
     if (name.starts_with("nodes/")) count(text, restarts);

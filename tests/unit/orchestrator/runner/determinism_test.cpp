@@ -38,16 +38,16 @@ scenario::Scenario scenario_at(const fs::path& path) {
 enum class Travel { values, encoded };
 
 struct Left {
-  FinishedRun run;
+  engine::FinishedRun run;
   Contents files;
 };
 Left run_once(const scenario::Scenario& scenario, Travel travel = Travel::values) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  const ScenarioRunOptions options{true, travel == Travel::encoded, folder.path(), Keep::always,
-                                   "again"};
+  const engine::ScenarioRunOptions options{true, travel == Travel::encoded, folder.path(),
+                                           engine::Keep::always, "again"};
   Left left;
-  left.run = run_scenario(scenario, options, silent);
+  left.run = engine::run_scenario(scenario, options, silent);
   left.files = files_in(left.run.folder);
   return left;
 }
@@ -69,7 +69,7 @@ class Shipped : public testing::TestWithParam<fs::path> {};
 TEST_P(Shipped, scenario_writes_the_same_bytes_twice_and_encoded) {
   const scenario::Scenario scenario = scenario_at(GetParam());
   const Left first = run_once(scenario);
-  EXPECT_EQ(first.run.exit_code, kPass) << first.run.error;
+  EXPECT_EQ(first.run.exit_code, engine::kPass) << first.run.error;
   ASSERT_GE(first.files.size(), 5u);
   const auto between = std::make_unique<char[]>(100'003);
   EXPECT_EQ(first_difference(first.files, run_once(scenario).files), "");
@@ -165,7 +165,8 @@ TEST(Determinism, the_printed_command_reproduces_a_failure) {
   const auto squall = [&](const std::string& arguments, const char* out) {
     return squall_in(folder.path(), arguments, out);
   };
-  ASSERT_EQ(squall(fmt::format("run --simulate --seed 2 '{}'", failing.string()), "first"), kFail);
+  ASSERT_EQ(squall(fmt::format("run --simulate --seed 2 '{}'", failing.string()), "first"),
+            engine::kFail);
   const fs::path first = fs::canonical(folder.path() / "first/latest");
   // A commit, perhaps with "-dirty", or "unknown", but never empty.
   EXPECT_THAT(files_in(first).at("result.json"),
@@ -177,7 +178,7 @@ TEST(Determinism, the_printed_command_reproduces_a_failure) {
   const std::string program = SQUALL_BINARY " ";
   ASSERT_EQ(again.substr(0, program.size()), program);
   ASSERT_THAT(again, HasSubstr("--seed 2"));
-  ASSERT_EQ(squall(again.substr(program.size()), "second"), kFail);
+  ASSERT_EQ(squall(again.substr(program.size()), "second"), engine::kFail);
   const fs::path second = fs::canonical(folder.path() / "second/latest");
   EXPECT_EQ(first_difference(files_in(first), files_in(second)), "");
 }
@@ -187,7 +188,7 @@ TEST(Determinism, the_printed_command_reproduces_a_failure) {
 TEST(MustFail, lease_on_a_late_clock) {
   const Left left =
       run_once(scenario_at(kSource / "tests/scenarios/must_fail/lease_on_a_late_clock.yaml"));
-  EXPECT_EQ(left.run.exit_code, kFail);
+  EXPECT_EQ(left.run.exit_code, engine::kFail);
   for (const checks::CheckResult& check : left.run.result.checks) {
     const bool stale = check.name == "no_stale_read" || check.name == "monotonic_sessions" ||
                        check.name == "linearizable";
@@ -198,7 +199,7 @@ TEST(MustFail, lease_on_a_late_clock) {
 TEST(ManyNodes, a_cluster_of_101_nodes_elects_and_commits) {
   const Left left =
       run_once(scenario_at(kSource / "tests/scenarios/simulated/hundred_and_one.yaml"));
-  EXPECT_EQ(left.run.exit_code, kPass) << left.run.error;
+  EXPECT_EQ(left.run.exit_code, engine::kPass) << left.run.error;
   EXPECT_EQ(left.run.result.numbers.peers, 101u);
   EXPECT_GE(left.run.result.numbers.committed, 20u);
 }

@@ -27,11 +27,11 @@ TEST(EveryCheck, applies_to_some_shipped_scenario) {
        fs::recursive_directory_iterator(fs::path(SQUALL_SOURCE_DIR) / "scenarios")) {
     if (entry.path().extension() != ".yaml" || scenario::is_grammar(entry)) continue;
     const auto read = scenario::read_scenario(entry.path());
-    if (!reproduces(std::get<scenario::Scenario>(read), true)) continue;  // a server
-    const FinishedRun run =
-        run_scenario(std::get<scenario::Scenario>(read),
-                     {true, false, folder.path(), Keep::never, "again"}, silent);
-    EXPECT_EQ(run.exit_code, kPass) << entry.path() << run.error;
+    if (!engine::reproduces(std::get<scenario::Scenario>(read), true)) continue;  // a server
+    const engine::FinishedRun run =
+        engine::run_scenario(std::get<scenario::Scenario>(read),
+                             {true, false, folder.path(), engine::Keep::never, "again"}, silent);
+    EXPECT_EQ(run.exit_code, engine::kPass) << entry.path() << run.error;
     for (const checks::CheckResult& check : run.result.checks) {
       if (check.verdict == checks::Verdict::pass) judged.insert(check.name);
     }
@@ -44,9 +44,9 @@ TEST(EveryCheck, liveness_applies_to_most_generated_scenarios) {
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
   unsigned judged = 0;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-    const FinishedRun run =
-        run_scenario(search::generate_scenario(seed),
-                     {true, false, folder.path(), Keep::never, "again"}, silent);
+    const engine::FinishedRun run =
+        engine::run_scenario(search::generate_scenario(seed),
+                             {true, false, folder.path(), engine::Keep::never, "again"}, silent);
     for (const checks::CheckResult& check : run.result.checks) {
       if (check.name == "liveness" && check.verdict == checks::Verdict::pass) ++judged;
     }

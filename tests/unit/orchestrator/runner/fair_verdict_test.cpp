@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 class FairVerdict : public testing::Test {
  protected:
-  FinishedRun run(const std::string& text, std::uint64_t seed = 1) {
+  engine::FinishedRun run(const std::string& text, std::uint64_t seed = 1) {
     auto read = scenario::read_scenario("version: 1\nname: fair\n" + text, "fair.yaml");
     if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
       throw std::runtime_error(errors->front().text());
@@ -23,7 +23,8 @@ class FairVerdict : public testing::Test {
     auto& scenario = std::get<scenario::Scenario>(read);
     scenario.seed = seed;
     report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-    return run_scenario(scenario, {true, false, folder_.path(), Keep::never, ""}, silent);
+    return engine::run_scenario(scenario, {true, false, folder_.path(), engine::Keep::never, ""},
+                                silent);
   }
 
   cluster::TemporaryFolder folder_;
@@ -33,7 +34,7 @@ class FairVerdict : public testing::Test {
 // thousands of events wait when the nodes become fast again.
 TEST_F(FairVerdict, the_backlog_of_a_slow_cluster_is_part_of_the_fault) {
   for (const std::uint64_t seed : {1u, 2u, 3u}) {
-    const FinishedRun slow = run(R"(cluster: {nodes: 3}
+    const engine::FinishedRun slow = run(R"(cluster: {nodes: 3}
 workload: {clients: 20, rate: 400, request_timeout: 50ms}
 steps:
   - wait_for: {leader: stable}
@@ -41,15 +42,15 @@ steps:
   - sleep: 8s
 finish: {timeout: 60s}
 )",
-                                 seed);
-    EXPECT_EQ(slow.exit_code, kPass) << seed << slow.error;
+                                         seed);
+    EXPECT_EQ(slow.exit_code, engine::kPass) << seed << slow.error;
   }
 }
 
 // An election follows the probe. Figure 2 leaves the entries of the old term uncommitted until
 // somebody proposes another.
 TEST_F(FairVerdict, a_new_leader_of_figure_2_gets_a_probe) {
-  const FinishedRun figure2 = run(R"(cluster: {nodes: 3, profile: figure2}
+  const engine::FinishedRun figure2 = run(R"(cluster: {nodes: 3, profile: figure2}
 workload: {clients: 20, rate: 0, mix: {put: 1}, request_timeout: 20ms, give_up_after: 100ms}
 steps:
   - sleep: 500ms
@@ -58,32 +59,32 @@ steps:
   - sleep: 1s
 finish: {timeout: 30s}
 )",
-                                  22);
-  EXPECT_EQ(figure2.exit_code, kPass) << figure2.error;
+                                          22);
+  EXPECT_EQ(figure2.exit_code, engine::kPass) << figure2.error;
 }
 
 TEST_F(FairVerdict, nobody_is_to_blame_for_a_leader_that_cannot_exist) {
-  const FinishedRun vain = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun vain = run(R"(cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
   - {fault: kill, target: [n1, n2]}
   - {fault: kill, target: leader}
 )");
-  EXPECT_EQ(vain.exit_code, kUnknown) << vain.error;
+  EXPECT_EQ(vain.exit_code, engine::kUnknown) << vain.error;
   EXPECT_THAT(vain.reason.line,
               HasSubstr("expectations: impossible step: no connected node leads"));
-  const FinishedRun in_vain_too = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun in_vain_too = run(R"(cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
   - {fault: kill, target: [n1, n2]}
   - agree: {nodes: 1, timeout: 3s}
 )");
-  EXPECT_EQ(in_vain_too.exit_code, kUnknown) << in_vain_too.error;
+  EXPECT_EQ(in_vain_too.exit_code, engine::kUnknown) << in_vain_too.error;
 }
 
 // A snapshot in parts of one byte needs more time than the scenario gives.
 TEST_F(FairVerdict, a_member_that_still_receives_a_snapshot_is_not_to_blame) {
-  const FinishedRun slow = run(
+  const engine::FinishedRun slow = run(
       R"(cluster: {nodes: 3, snapshot_threshold: 50, trailing_entries: 0, snapshot_chunk_bytes: 1}
 workload: {clients: 4, rate: 200, value_size: 4000}
 steps:
@@ -92,7 +93,7 @@ steps:
   - sleep: 2s
 finish: {timeout: 3s}
 )");
-  EXPECT_EQ(slow.exit_code, kUnknown) << slow.error;
+  EXPECT_EQ(slow.exit_code, engine::kUnknown) << slow.error;
   for (const checks::CheckResult& check : slow.result.checks) {
     if (check.name != "convergence") continue;
     EXPECT_THAT(check.message, HasSubstr("still catching up"));
@@ -101,23 +102,23 @@ finish: {timeout: 3s}
 
 // Each attempt of a read makes a follower ask its leader.
 TEST_F(FairVerdict, impatient_clients_explain_the_messages_that_they_cause) {
-  const FinishedRun impatient = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun impatient = run(R"(cluster: {nodes: 3}
 workload: {clients: 4, rate: 50, mix: {read: 9, put: 1}, request_timeout: 1ms}
 steps:
   - wait_for: {leader: stable}
   - {fault: delay, latency: 30ms}
   - sleep: 2s
 )");
-  EXPECT_EQ(impatient.exit_code, kPass) << impatient.reason.line;
+  EXPECT_EQ(impatient.exit_code, engine::kPass) << impatient.reason.line;
 }
 
 TEST_F(FairVerdict, the_final_reads_of_many_keys_do_not_use_up_the_time_to_converge) {
-  const FinishedRun many = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun many = run(R"(cluster: {nodes: 3}
 workload: {keys: 100000}
 steps: [{sleep: 1s}]
 finish: {timeout: 200ms}
 )");
-  EXPECT_EQ(many.exit_code, kPass) << many.reason.line;
+  EXPECT_EQ(many.exit_code, engine::kPass) << many.reason.line;
 }
 
 TEST_F(FairVerdict, nobody_is_to_blame_for_a_demand_that_the_scenario_makes_impossible) {
@@ -133,70 +134,74 @@ TEST_F(FairVerdict, nobody_is_to_blame_for_a_demand_that_the_scenario_makes_impo
         usual + "steps: [{fault: kill, target: n1}, {put: {key: x, at: n1}}]",
         usual + "steps: [{fault: loss, percent: 100}, {agree: {nodes: 3}}]",
         usual + "steps: [{parallel: [{elect: n1}, {elect: n3}]}]"}) {
-    const FinishedRun vain = run(text);
-    EXPECT_EQ(vain.exit_code, kUnknown) << text;
+    const engine::FinishedRun vain = run(text);
+    EXPECT_EQ(vain.exit_code, engine::kUnknown) << text;
     EXPECT_THAT(vain.reason.line, HasSubstr("impossible step")) << text;
   }
 }
 
 TEST_F(FairVerdict, a_probe_may_wait_behind_a_backlog) {
-  const FinishedRun narrow = run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
+  const engine::FinishedRun narrow =
+      run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
 steps: [{wait_for: {leader: stable}}, {start: {target: leader, count: 3000}}]
 finish: {timeout: 700ms}
 )");
-  EXPECT_EQ(narrow.exit_code, kUnknown) << narrow.reason.line;
+  EXPECT_EQ(narrow.exit_code, engine::kUnknown) << narrow.reason.line;
 }
 
 TEST_F(FairVerdict, one_node_or_one_voter_can_pass) {
-  EXPECT_EQ(run("cluster: {nodes: 1}\nworkload: {}\nsteps: [{sleep: 1s}]").exit_code, kPass);
-  EXPECT_EQ(run("cluster: {nodes: 3, voters: [n1]}\nsteps: [{sleep: 1s}]").exit_code, kPass);
+  EXPECT_EQ(run("cluster: {nodes: 1}\nworkload: {}\nsteps: [{sleep: 1s}]").exit_code,
+            engine::kPass);
+  EXPECT_EQ(run("cluster: {nodes: 3, voters: [n1]}\nsteps: [{sleep: 1s}]").exit_code,
+            engine::kPass);
 }
 
 // One entry per round trip of 10 ms: the last command waits for five seconds.
 TEST_F(FairVerdict, a_leader_that_works_off_a_backlog_is_alive) {
-  const FinishedRun narrow = run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
+  const engine::FinishedRun narrow =
+      run(R"(cluster: {nodes: 3, max_append_entries: 1, max_in_flight: 1}
 steps:
   - wait_for: {leader: stable}
   - {fault: delay, latency: 5ms}
   - start: {target: leader, count: 500}
   - sleep: 6s
 )");
-  EXPECT_EQ(narrow.exit_code, kPass) << narrow.reason.line;
+  EXPECT_EQ(narrow.exit_code, engine::kPass) << narrow.reason.line;
 }
 
 TEST_F(FairVerdict, nobody_owes_an_answer_to_a_clerk_that_asks_only_a_follower) {
-  const FinishedRun stubborn = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun stubborn = run(R"(cluster: {nodes: 3}
 steps: [{wait_for: {leader: stable}}, {put: {key: x, at: follower, may_fail: true}}]
 )");
-  EXPECT_EQ(stubborn.exit_code, kPass) << stubborn.reason.line;
+  EXPECT_EQ(stubborn.exit_code, engine::kPass) << stubborn.reason.line;
 }
 
 // The follower gets only heartbeats. It rejects them while the leader believes that it has more.
 TEST_F(FairVerdict, rejections_explain_entries_that_are_sent_again) {
-  const FinishedRun lossy = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun lossy = run(R"(cluster: {nodes: 3}
 steps:
   - wait_for: {leader: stable}
   - {fault: loss, percent: 100, dst: follower, kind: request, entries: some}
   - start: {target: leader, count: 100}
   - sleep: 20s
 )");
-  EXPECT_EQ(lossy.exit_code, kPass) << lossy.reason.line;
+  EXPECT_EQ(lossy.exit_code, engine::kPass) << lossy.reason.line;
 }
 
 TEST_F(FairVerdict, a_read_from_any_node_finds_the_last_member) {
-  const FinishedRun alone = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun alone = run(R"(cluster: {nodes: 3}
 workload: {clients: 8, reads_from: any}
 steps: [{elect: n2}, {remove: {nodes: [n1, n3]}}, {sleep: 30s}]
 )");
-  EXPECT_EQ(alone.exit_code, kPass) << alone.reason.line;
+  EXPECT_EQ(alone.exit_code, engine::kPass) << alone.reason.line;
 }
 
 TEST_F(FairVerdict, a_patient_client_may_wait_for_a_lost_answer) {
-  const FinishedRun lost = run(R"(cluster: {nodes: 3}
+  const engine::FinishedRun lost = run(R"(cluster: {nodes: 3}
 workload: {through_proxy: true, request_timeout: 4s}
 steps: [{fault: loss, percent: 5}, {sleep: 10s}]
 )");
-  EXPECT_EQ(lost.exit_code, kPass) << lost.reason.line;
+  EXPECT_EQ(lost.exit_code, engine::kPass) << lost.reason.line;
 }
 
 }  // namespace

@@ -46,8 +46,9 @@ class FilesTest : public testing::Test {
   FilesTest() {
     report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
     const auto read = scenario::read_scenario(std::string(kText), "test.yaml");
-    const ScenarioRunOptions options{true, false, out_.path(), Keep::always, "again"};
-    folder_ = run_scenario(std::get<scenario::Scenario>(read), options, silent).folder;
+    const engine::ScenarioRunOptions options{true, false, out_.path(), engine::Keep::always,
+                                             "again"};
+    folder_ = engine::run_scenario(std::get<scenario::Scenario>(read), options, silent).folder;
   }
 
   checks::CheckResult judge() {

@@ -22,8 +22,8 @@ class Forgetting : public testing::Test {
  protected:
   std::filesystem::path run(const scenario::Scenario& scenario) {
     report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-    const FinishedRun finished =
-        run_scenario(scenario, {true, false, folder_.path(), Keep::always, "again"}, silent);
+    const engine::FinishedRun finished = engine::run_scenario(
+        scenario, {true, false, folder_.path(), engine::Keep::always, "again"}, silent);
     EXPECT_EQ(finished.error, "");
     return finished.folder;
   }

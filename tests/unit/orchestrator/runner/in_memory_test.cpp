@@ -17,10 +17,10 @@ class InMemory : public testing::Test {
  protected:
   void TearDown() override { std::filesystem::remove_all(out_); }
 
-  FinishedRun run(const scenario::Scenario& scenario, Keep keep,
-                  evidence::Observer* observer = nullptr) {
+  engine::FinishedRun run(const scenario::Scenario& scenario, engine::Keep keep,
+                          evidence::Observer* observer = nullptr) {
     report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-    return run_scenario(
+    return engine::run_scenario(
         scenario,
         {.simulate = true, .out = out_, .keep = keep, .run_again = "", .observer = observer},
         silent);
@@ -50,8 +50,8 @@ TEST_F(InMemory, every_check_sees_the_same) {
     const scenario::Scenario drawn = search::generate_scenario(seed);
     search::Coverage in_memory;
     search::Coverage in_files;
-    EXPECT_EQ(text_of(run(drawn, Keep::never, &in_memory).result),
-              text_of(run(drawn, Keep::always, &in_files).result))
+    EXPECT_EQ(text_of(run(drawn, engine::Keep::never, &in_memory).result),
+              text_of(run(drawn, engine::Keep::always, &in_files).result))
         << seed;
     EXPECT_EQ(in_memory.points(), in_files.points()) << seed;
     EXPECT_EQ(in_memory.activity(), in_files.activity()) << seed;
@@ -59,20 +59,23 @@ TEST_F(InMemory, every_check_sees_the_same) {
 }
 
 TEST_F(InMemory, a_pass_makes_no_file_and_a_failure_gets_its_folder) {
-  EXPECT_EQ(run(scenario_from("steps: [{agree: {nodes: 3}}]"), Keep::failed).exit_code, kPass);
+  EXPECT_EQ(run(scenario_from("steps: [{agree: {nodes: 3}}]"), engine::Keep::failed).exit_code,
+            engine::kPass);
   EXPECT_FALSE(std::filesystem::exists(out_));
-  const FinishedRun failed =
-      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"), Keep::failed);
-  EXPECT_EQ(failed.exit_code, kFail);
+  const engine::FinishedRun failed =
+      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"),
+          engine::Keep::failed);
+  EXPECT_EQ(failed.exit_code, engine::kFail);
   EXPECT_EQ(text_of(checks::judge(failed.folder)), text_of(failed.result));
 }
 
 TEST_F(InMemory, a_failure_stands_if_its_files_cannot_be_written) {
   std::filesystem::create_directory(out_);
   std::ofstream(out_ / "s") << "no folder";
-  const FinishedRun failed =
-      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"), Keep::failed);
-  EXPECT_EQ(failed.exit_code, kFail);
+  const engine::FinishedRun failed =
+      run(scenario_from("steps: [{agree: {nodes: 3}}, {expect: {leader: none}}]"),
+          engine::Keep::failed);
+  EXPECT_EQ(failed.exit_code, engine::kFail);
   EXPECT_NE(failed.stuck.find("no folder"), std::string::npos);
 }
 
@@ -85,19 +88,20 @@ TEST_F(InMemory, an_event_names_its_node) {
   - expect: {down: old}
   - expect: {count: {of: down, at_most: 1}}
 )"),
-                Keep::never)
+                engine::Keep::never)
                 .exit_code,
-            kPass);
+            engine::kPass);
 }
 
 TEST_F(InMemory, an_election_may_fail) {
   const std::string start = "steps: [{agree: {nodes: 3}}, {disconnect: n1}, {sleep: 1s}, ";
-  EXPECT_EQ(run(scenario_from(start + "{elect: {node: n1, timeout: 1s}}]"), Keep::never).exit_code,
-            kUnknown);
-  EXPECT_EQ(
-      run(scenario_from(start + "{elect: {node: n1, timeout: 1s, may_fail: true}}]"), Keep::never)
-          .exit_code,
-      kPass);
+  EXPECT_EQ(run(scenario_from(start + "{elect: {node: n1, timeout: 1s}}]"), engine::Keep::never)
+                .exit_code,
+            engine::kUnknown);
+  EXPECT_EQ(run(scenario_from(start + "{elect: {node: n1, timeout: 1s, may_fail: true}}]"),
+                engine::Keep::never)
+                .exit_code,
+            engine::kPass);
 }
 
 TEST_F(InMemory, reading_all_keys_outlives_an_expired_session) {
@@ -105,9 +109,9 @@ TEST_F(InMemory, reading_all_keys_outlives_an_expired_session) {
 workload: {clients: 4, keys: 4}
 steps: [{repeat: {times: 3, steps: [{sleep: 1s}, {clients: read_all}]}}]
 )"),
-                Keep::never)
+                engine::Keep::never)
                 .exit_code,
-            kPass);
+            engine::kPass);
 }
 
 TEST_F(InMemory, a_removed_node_with_a_new_disk_may_vote_in_an_old_term) {
@@ -119,9 +123,9 @@ steps:
   - {fault: wipe, target: n3, restart_after: 0ms}
   - wait_for: {role: candidate, of: n3}
 )"),
-                Keep::never)
+                engine::Keep::never)
                 .exit_code,
-            kPass);
+            engine::kPass);
 }
 
 }  // namespace

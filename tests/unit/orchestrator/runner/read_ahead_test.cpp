@@ -26,18 +26,19 @@ struct LinesInOrder final : evidence::Observer {
   raft::Time latest{};
 };
 
-TEST(ReadAhead, changes_neither_the_order_of_events_nor_the_result) {
+TEST(engine::ReadAhead, changes_neither_the_order_of_events_nor_the_result) {
   const auto busy = scenario::read_scenario(
       "{version: 1, name: busy, seed: 1, workload: {clients: 8, rate: 1000}, steps: [sleep: 2s]}",
       "busy");
   const cluster::TemporaryFolder out;
   report::ConsoleLog silent({.prose = false, .colour = false, .json = false});
-  ScenarioRunOptions options;
+  engine::ScenarioRunOptions options;
   options.simulate = true;
   options.out = out.path();
-  options.keep = Keep::always;
-  const FinishedRun run = run_scenario(std::get<scenario::Scenario>(busy), options, silent);
-  ASSERT_EQ(run.exit_code, kPass) << run.error;
+  options.keep = engine::Keep::always;
+  const engine::FinishedRun run =
+      engine::run_scenario(std::get<scenario::Scenario>(busy), options, silent);
+  ASSERT_EQ(run.exit_code, engine::kPass) << run.error;
 
   const checks::Result afterwards = checks::judge(run.folder);
   ASSERT_EQ(afterwards.checks.size(), run.result.checks.size());

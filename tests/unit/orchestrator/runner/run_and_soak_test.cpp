@@ -38,14 +38,14 @@ class CommandsTest : public testing::Test {
     std::ofstream(folder_.path() / name) << text;
     return (folder_.path() / name).string();
   }
-  RunOptions options(std::vector<std::string> paths) {
-    RunOptions options;
+  engine::RunOptions options(std::vector<std::string> paths) {
+    engine::RunOptions options;
     options.paths = std::move(paths);
     options.simulate = true;
     options.out = folder_.path() / "runs";
     return options;
   }
-  int go(const RunOptions& options) {
+  int go(const engine::RunOptions& options) {
     return captured([&] { return run(options); });
   }
   template <class Command>
@@ -73,15 +73,15 @@ TEST_F(CommandsTest, run_returns_the_exit_code_of_the_worst_run) {
   EXPECT_EQ(go(options({good})), 0);
   EXPECT_EQ(go(options({failing, good})), 1);
   EXPECT_THAT(prose_, HasSubstr("1 of 2 passed"));
-  EXPECT_EQ(worse(2, 1), 1);
-  EXPECT_EQ(worse(1, 3), 3);
-  EXPECT_EQ(worse(130, 3), 130);
-  EXPECT_EQ(worse(0, 2), 2);
+  EXPECT_EQ(engine::worse(2, 1), 1);
+  EXPECT_EQ(engine::worse(1, 3), 3);
+  EXPECT_EQ(engine::worse(130, 3), 130);
+  EXPECT_EQ(engine::worse(0, 2), 2);
 }
 
 TEST_F(CommandsTest, a_failure_prints_the_command_that_repeats_it) {
   const std::string failing = write("a b.yaml", kFailing);
-  RunOptions seeded = options({failing});
+  engine::RunOptions seeded = options({failing});
   seeded.seed = 77;
   seeded.commit = "0a1b-dirty";
   go(seeded);
@@ -122,7 +122,7 @@ TEST_F(CommandsTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
 
 TEST_F(CommandsTest, filter_matches_the_beginning_of_a_word) {
   write("suite/availability.yaml", kGood);
-  RunOptions filtered = options({write("suite/lab_4a.yaml", kGood)});
+  engine::RunOptions filtered = options({write("suite/lab_4a.yaml", kGood)});
   filtered.paths = {(folder_.path() / "suite").string()};
   filtered.filter = "lab";
   EXPECT_EQ(go(filtered), 0);
@@ -134,7 +134,8 @@ TEST_F(CommandsTest, filter_matches_the_beginning_of_a_word) {
 }
 
 TEST_F(CommandsTest, tag_chooses_scenarios) {
-  RunOptions tagged = options({write("a.yaml", std::string(kGood) + "tags: [reads, quick]\n")});
+  engine::RunOptions tagged =
+      options({write("a.yaml", std::string(kGood) + "tags: [reads, quick]\n")});
   tagged.tags = {"slow", "reads"};
   EXPECT_EQ(go(tagged), 0);
   tagged.tags = {"read"};
@@ -145,7 +146,7 @@ TEST_F(CommandsTest, tag_chooses_scenarios) {
 TEST_F(CommandsTest, a_scenario_named_latest_keeps_its_verdict) {
   std::string failing = kFailing;
   failing.replace(failing.find("failing"), 7, "latest");
-  const RunOptions named = options({write("a.yaml", failing)});
+  const engine::RunOptions named = options({write("a.yaml", failing)});
   for (int i = 0; i < 2; ++i) {
     EXPECT_EQ(go(named), 1);
     const fs::path latest = folder_.path() / "runs" / "latest";
@@ -166,7 +167,7 @@ TEST_F(CommandsTest, a_folder_named_latest_is_only_a_warning) {
 }
 
 TEST_F(CommandsTest, repeat_ends_with_a_table_of_the_seeds_that_failed) {
-  RunOptions repeated = options({write("a.yaml", kFailing)});
+  engine::RunOptions repeated = options({write("a.yaml", kFailing)});
   repeated.repeat = 2;
   repeated.seed = 10;
   EXPECT_EQ(go(repeated), 1);
@@ -202,14 +203,14 @@ TEST_F(CommandsTest, run_finds_the_scenarios_in_a_folder) {
 }
 
 TEST_F(CommandsTest, run_has_an_exit_code_for_a_filter_without_match) {
-  RunOptions filtered = options({write("a.yaml", kGood)});
+  engine::RunOptions filtered = options({write("a.yaml", kGood)});
   filtered.filter = "nothing of the kind";
   EXPECT_EQ(go(filtered), 5);
   EXPECT_EQ(go(options({(folder_.path() / "not there").string()})), 4);
 }
 
 TEST_F(CommandsTest, repeat_counts_the_seed_up) {
-  RunOptions repeated = options({write("a.yaml", kGood)});
+  engine::RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 10;
   EXPECT_EQ(go(repeated), 0);
@@ -218,14 +219,14 @@ TEST_F(CommandsTest, repeat_counts_the_seed_up) {
 }
 
 TEST_F(CommandsTest, until_fail_ends_at_the_first_run_that_does_not_pass) {
-  RunOptions until = options({write("a.yaml", kFailing)});
+  engine::RunOptions until = options({write("a.yaml", kFailing)});
   until.until_fail = true;
   EXPECT_EQ(go(until), 1);
   EXPECT_THAT(prose_, HasSubstr("\n0 of 1 passed\n"));
 }
 
 TEST_F(CommandsTest, json_ends_with_the_result) {
-  RunOptions asked = options({write("a.yaml", kGood)});
+  engine::RunOptions asked = options({write("a.yaml", kGood)});
   asked.json = true;
   go(asked);
   EXPECT_THAT(json_, HasSubstr(R"("event":"run_started")"));
@@ -235,7 +236,7 @@ TEST_F(CommandsTest, json_ends_with_the_result) {
 }
 
 TEST_F(CommandsTest, repeat_ends_at_the_largest_seed) {
-  RunOptions repeated = options({write("a.yaml", kGood)});
+  engine::RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 18'446'744'073'709'551'614U;
   EXPECT_EQ(go(repeated), 0);
@@ -243,12 +244,12 @@ TEST_F(CommandsTest, repeat_ends_at_the_largest_seed) {
 }
 
 TEST(ShellQuoted, quotes_words_with_spaces_or_quotes_only) {
-  EXPECT_EQ(shell_quoted("scenarios/first_light.yaml"), "scenarios/first_light.yaml");
-  EXPECT_EQ(shell_quoted("a b"), "'a b'");
-  EXPECT_EQ(shell_quoted("it's"), "'it'\\''s'");
-  EXPECT_EQ(shell_quoted(""), "''");
-  EXPECT_EQ(shell_quoted_path("-rf.yaml"), "./-rf.yaml");
-  EXPECT_EQ(shell_quoted("a\nb'c.yaml"), "$'a\\012b\\'c.yaml'");
+  EXPECT_EQ(engine::shell_quoted("scenarios/first_light.yaml"), "scenarios/first_light.yaml");
+  EXPECT_EQ(engine::shell_quoted("a b"), "'a b'");
+  EXPECT_EQ(engine::shell_quoted("it's"), "'it'\\''s'");
+  EXPECT_EQ(engine::shell_quoted(""), "''");
+  EXPECT_EQ(engine::shell_quoted_path("-rf.yaml"), "./-rf.yaml");
+  EXPECT_EQ(engine::shell_quoted("a\nb'c.yaml"), "$'a\\012b\\'c.yaml'");
 }
 
 }  // namespace

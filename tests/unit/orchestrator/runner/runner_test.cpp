@@ -46,9 +46,11 @@ steps:
 
 class RunnerTest : public testing::Test {
  protected:
-  FinishedRun go(const scenario::Scenario& scenario, Keep keep = Keep::always,
-                 const std::string& out = "runs") {
-    return run_scenario(scenario, {true, false, out_ / out, keep, "./squall run it"}, console_);
+  engine::FinishedRun go(const scenario::Scenario& scenario,
+                         engine::Keep keep = engine::Keep::always,
+                         const std::string& out = "runs") {
+    return engine::run_scenario(scenario, {true, false, out_ / out, keep, "./squall run it"},
+                                console_);
   }
 
   TemporaryFolder folder_;
@@ -57,8 +59,8 @@ class RunnerTest : public testing::Test {
 };
 
 TEST_F(RunnerTest, a_good_run_passes_and_leaves_its_evidence) {
-  const FinishedRun run = go(crash_and_return());
-  EXPECT_EQ(run.exit_code, kPass) << run.error;
+  const engine::FinishedRun run = go(crash_and_return());
+  EXPECT_EQ(run.exit_code, engine::kPass) << run.error;
   EXPECT_EQ(run.result.verdict, checks::Verdict::pass);
   EXPECT_EQ(run.tally.kills, 1u);
   EXPECT_EQ(run.tally.restarts, 1u);
@@ -75,7 +77,7 @@ TEST_F(RunnerTest, a_good_run_passes_and_leaves_its_evidence) {
 
 // A lease read by a clock that runs too slow, in a scenario that would go on for a minute.
 TEST_F(RunnerTest, a_violation_stops_the_run_and_is_the_same_from_the_folder) {
-  const FinishedRun run = go(read(R"(version: 1
+  const engine::FinishedRun run = go(read(R"(version: 1
 name: stale read
 seed: 1
 cluster: {nodes: 3, reads: lease, max_clock_drift: 10, heartbeat_interval: 50ms}
@@ -88,18 +90,18 @@ steps:
   - {fault: partition, isolate: first, duration: 3s}
   - sleep: 60s
 )"));
-  EXPECT_EQ(run.exit_code, kFail) << run.error;
+  EXPECT_EQ(run.exit_code, engine::kFail) << run.error;
   EXPECT_LT(run.result.numbers.seconds, 10);
   EXPECT_EQ(run.result.run_again, "./squall run it");
   EXPECT_EQ(report::result_json(checks::judge(run.folder)), report::result_json(run.result));
 }
 
 TEST_F(RunnerTest, the_folder_alone_gives_the_same_verdict_and_the_same_run) {
-  const FinishedRun first = go(crash_and_return());
+  const engine::FinishedRun first = go(crash_and_return());
   EXPECT_EQ(checks::judge(first.folder).verdict, first.result.verdict);
   const auto again = scenario::read_scenario(first.folder / "scenario.yaml");
   ASSERT_TRUE(std::holds_alternative<scenario::Scenario>(again));
-  const FinishedRun second = go(std::get<scenario::Scenario>(again));
+  const engine::FinishedRun second = go(std::get<scenario::Scenario>(again));
   EXPECT_EQ(files_in(first.folder), files_in(second.folder));
 }
 
@@ -122,13 +124,13 @@ TEST_F(RunnerTest, another_seed_gives_another_run) {
 }
 
 TEST_F(RunnerTest, what_was_expected_in_vain_fails) {
-  const FinishedRun run = go(read(R"(version: 1
+  const engine::FinishedRun run = go(read(R"(version: 1
 name: impossible
 cluster: {nodes: 3}
 steps:
   - wait_for: {applied: {log_index: 99, at_least: 3}, timeout: 100ms}
 )"));
-  EXPECT_EQ(run.exit_code, kFail);
+  EXPECT_EQ(run.exit_code, engine::kFail);
   std::string message;
   for (const checks::CheckResult& check : run.result.checks) {
     if (check.name == "expectations") message = check.message;
@@ -137,32 +139,32 @@ steps:
 }
 
 TEST_F(RunnerTest, a_partition_that_cuts_nothing_makes_the_verdict_unknown) {
-  const FinishedRun run = go(read(R"(version: 1
+  const engine::FinishedRun run = go(read(R"(version: 1
 name: alone
 cluster: {nodes: 1}
 steps:
   - {fault: partition, isolate: leader}
 )"));
-  EXPECT_EQ(run.exit_code, kUnknown) << run.error;
+  EXPECT_EQ(run.exit_code, engine::kUnknown) << run.error;
 }
 
 TEST_F(RunnerTest, a_run_that_exceeds_its_time_limit_does_not_pass) {
   scenario::Scenario scenario = crash_and_return();
   scenario.time_limit = std::chrono::milliseconds(700);
-  const FinishedRun run = go(scenario);
-  EXPECT_EQ(run.exit_code, kUnknown);
+  const engine::FinishedRun run = go(scenario);
+  EXPECT_EQ(run.exit_code, engine::kUnknown);
   EXPECT_NEAR(run.result.numbers.seconds, 0.7, 0.3);
 }
 
 TEST_F(RunnerTest, steps_that_take_no_time_end_at_the_time_limit) {
-  const FinishedRun run = go(read(R"(version: 1
+  const engine::FinishedRun run = go(read(R"(version: 1
 name: endless
 time_limit: 1s
 cluster: {nodes: 3}
 steps:
   - repeat: {times: 1000000, steps: [{repeat: {times: 1000000, steps: [{heal: all}]}}]}
 )"));
-  EXPECT_EQ(run.exit_code, kUnknown) << run.error;
+  EXPECT_EQ(run.exit_code, engine::kUnknown) << run.error;
   EXPECT_NEAR(run.result.numbers.seconds, 1.0, 0.2);
 }
 
@@ -180,23 +182,23 @@ steps:
     changed.replace(changed.find(" MAY"), 4, may);
     return go(read(changed)).exit_code;
   };
-  EXPECT_EQ(with(""), kUnknown);
-  EXPECT_EQ(with(", may_not_match: true"), kPass);
+  EXPECT_EQ(with(""), engine::kUnknown);
+  EXPECT_EQ(with(", may_not_match: true"), engine::kPass);
 }
 
 TEST_F(RunnerTest, keep_decides_which_folders_remain) {
-  EXPECT_FALSE(fs::exists(go(crash_and_return(), Keep::failed).folder));
+  EXPECT_FALSE(fs::exists(go(crash_and_return(), engine::Keep::failed).folder));
   EXPECT_FALSE(fs::exists(out_ / "runs" / "latest"));
   scenario::Scenario slow = crash_and_return();
   slow.time_limit = std::chrono::milliseconds(300);
-  EXPECT_TRUE(fs::exists(go(slow, Keep::failed).folder));
-  EXPECT_FALSE(fs::exists(go(slow, Keep::never).folder));
+  EXPECT_TRUE(fs::exists(go(slow, engine::Keep::failed).folder));
+  EXPECT_FALSE(fs::exists(go(slow, engine::Keep::never).folder));
 }
 
 TEST_F(RunnerTest, a_folder_that_cannot_be_made_is_a_harness_error) {
   std::ofstream(out_ / "file") << "x";
-  const FinishedRun run = go(crash_and_return(), Keep::always, "file/runs");
-  EXPECT_EQ(run.exit_code, kHarnessError);
+  const engine::FinishedRun run = go(crash_and_return(), engine::Keep::always, "file/runs");
+  EXPECT_EQ(run.exit_code, engine::kHarnessError);
   EXPECT_THAT(run.error, HasSubstr("file/runs"));
   EXPECT_THAT(run.error, HasSubstr("Not a directory"));
 }
@@ -224,11 +226,11 @@ class FileSizeLimit {
 
 TEST_F(RunnerTest, a_full_disk_is_a_harness_error_that_names_the_file) {
   for (const rlim_t bytes : {100u, 2'000u, 20'000u}) {
-    const FinishedRun run = [&] {
+    const engine::FinishedRun run = [&] {
       const FileSizeLimit limit(bytes);
       return go(crash_and_return());
     }();
-    EXPECT_EQ(run.exit_code, kHarnessError) << bytes;
+    EXPECT_EQ(run.exit_code, engine::kHarnessError) << bytes;
     EXPECT_THAT(run.error, HasSubstr(run.folder.string())) << bytes;
     EXPECT_TRUE(fs::exists(run.folder)) << "it is kept";
     EXPECT_FALSE(fs::exists(out_ / "runs" / "latest")) << "it has no verdict";
@@ -246,8 +248,8 @@ TEST_F(RunnerTest, a_run_for_which_the_disk_has_no_room_does_not_start) {
   day.workload->rate = 1'000'000;
   day.steps.push_back({scenario::SleepStep{std::chrono::hours(23)}});
   EXPECT_GT(run::expected_size(day), std::uint64_t{1} << 40);
-  const FinishedRun run = go(day);
-  EXPECT_EQ(run.exit_code, kHarnessError);
+  const engine::FinishedRun run = go(day);
+  EXPECT_EQ(run.exit_code, engine::kHarnessError);
   EXPECT_THAT(run.error, HasSubstr("the run needs about"));
   EXPECT_FALSE(fs::exists(out_ / "runs"));
 }

@@ -66,7 +66,7 @@ TEST(Campaign, sums_documented_behaviour_and_workloads_over_its_shards) {
   Campaign all;
   for (const Campaign& shard : shards)
     all.merge(*campaign_from(to_json(shard)));
-  const std::string markdown = commands::soak_markdown({all, "title"});
+  const std::string markdown = search::soak_markdown({all, "title"});
   EXPECT_THAT(
       markdown,
       testing::HasSubstr(
@@ -81,22 +81,22 @@ TEST(Campaign, reads_a_file_without_the_newer_fields) {
       R"("seeds":[2],"reason":"c: X.","folder":"","run_again":""}],"coverage":{},"corpus":{},)"
       R"("planned":2})");
   ASSERT_TRUE(campaign);
-  EXPECT_THAT(commands::soak_junit({*campaign, "title"}), testing::HasSubstr("c: X.\nseeds: 2"));
+  EXPECT_THAT(search::soak_junit({*campaign, "title"}), testing::HasSubstr("c: X.\nseeds: 2"));
 }
 
 TEST(Campaign, the_reports_stay_small_and_count_every_seed) {
   Campaign campaign;
-  commands::SoakOutcome outcome{campaign, "title"};
+  search::SoakOutcome outcome{campaign, "title"};
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     Trial trial = trial_for(seed);
     trial.signatures = {std::to_string(seed)};
     trial.message = std::string(5000, '`');
-    outcome.seeds.add(commands::record_of(seed, trial, ""), campaign.add({seed}, trial));
+    outcome.seeds.add(search::record_of(seed, trial, ""), campaign.add({seed}, trial));
   }
-  const std::string junit = commands::soak_junit(outcome);
+  const std::string junit = search::soak_junit(outcome);
   EXPECT_THAT(junit, testing::HasSubstr(R"(tests="1201" failures="200")"));
   EXPECT_THAT(junit, testing::HasSubstr("800 seeds passed"));
-  EXPECT_LT(commands::soak_markdown(outcome).size(), 1U << 20);
+  EXPECT_LT(search::soak_markdown(outcome).size(), 1U << 20);
 }
 
 TEST(Campaign, guides_alike_however_many_seeds_are_still_running) {
@@ -130,7 +130,7 @@ TEST(Campaign, is_judged_by_the_list_of_its_reader) {
   campaign.add({2}, trial);
   auto stored = campaign_from(to_json(campaign));
   ASSERT_TRUE(stored);
-  commands::KnownFailures known;
+  engine::KnownFailures known;
   ASSERT_TRUE(known.add_rule(leaders.rule));
   stored->mark_known(known);
   EXPECT_EQ(stored->known_failures(), 0U);

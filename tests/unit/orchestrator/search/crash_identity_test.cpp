@@ -112,19 +112,19 @@ TEST(CrashIdentity, lacks_nodes_addresses_times_and_folders) {
 }
 
 TEST(CrashOfSquall, is_a_failure_of_its_own_raft_which_runs_in_that_process) {
-  commands::TrialRequest request;
+  search::TrialRequest request;
   request.options.simulate = true;
-  const search::Trial trial = commands::trial_without_result(request, {.signal = SIGABRT});
+  const search::Trial trial = search::trial_without_result(request, {.signal = SIGABRT});
   EXPECT_EQ(trial.verdict, search::TrialVerdict::fail);
   EXPECT_EQ(trial.check, "no_crash");
 }
 
 TEST(CrashOfSquall, accuses_no_node_of_another_kind) {
-  commands::TrialRequest request;
+  search::TrialRequest request;
   request.options.simulate = true;
   request.scenario.cluster.settings.kind = scenario::NodeKind{.source = "lab:solution"};
   for (const int signal : {SIGSEGV, SIGABRT})
-    EXPECT_EQ(commands::trial_without_result(request, {.signal = signal}).verdict,
+    EXPECT_EQ(search::trial_without_result(request, {.signal = signal}).verdict,
               search::TrialVerdict::harness_error);
 }
 

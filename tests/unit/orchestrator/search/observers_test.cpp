@@ -16,14 +16,14 @@ void observe(const scenario::Scenario& scenario, evidence::Observer& observer,
              std::optional<run::Fork> fork = {}) {
   const cluster::TemporaryFolder folder;
   report::ConsoleLog silent({.prose = false});
-  const commands::FinishedRun run = commands::run_scenario(scenario,
-                                                           {.simulate = true,
-                                                            .out = folder.path(),
-                                                            .run_again = "",
-                                                            .observer = &observer,
-                                                            .fork = fork},
-                                                           silent);
-  EXPECT_EQ(run.exit_code, commands::kPass) << run.error << run.reason.line;
+  const engine::FinishedRun run = engine::run_scenario(scenario,
+                                                       {.simulate = true,
+                                                        .out = folder.path(),
+                                                        .run_again = "",
+                                                        .observer = &observer,
+                                                        .fork = fork},
+                                                       silent);
+  EXPECT_EQ(run.exit_code, engine::kPass) << run.error << run.reason.line;
 }
 
 scenario::Scenario after_an_election(const std::string& steps) {

@@ -23,7 +23,7 @@ class Soaking : public testing::Test {
     options_.simulate = options_.json = options_.no_shrink = options_.keep_going = true;
     options_.seeds = 12;
     options_.confirm = 0;
-    options_.keep = Keep::never;
+    options_.keep = engine::Keep::never;
     options_.out = folder_.path() / "runs";
   }
   int captured(const std::function<int()>& command) {
@@ -46,7 +46,7 @@ class Soaking : public testing::Test {
   }
 
   cluster::TemporaryFolder folder_;
-  SoakOptions options_;
+  search::SoakOptions options_;
   std::string prose_;
   std::string json_;
 };
@@ -55,18 +55,18 @@ TEST_F(Soaking, prints_the_totals_and_the_coverage) {
   options_.grammar.clear();
   options_.coverage = folder_.path() / "coverage.json";
   ASSERT_TRUE(parse_seeds("5..6", options_));
-  EXPECT_EQ(go(), kPass);
+  EXPECT_EQ(go(), engine::kPass);
   EXPECT_THAT(json_, HasSubstr(R"("seed":6,)"));
   EXPECT_THAT(prose_, HasSubstr("2 passed, 0 failed"));
   EXPECT_THAT(prose_, HasSubstr("never reached"));
-  EXPECT_THAT(*text_of_file(options_.coverage), HasSubstr(R"("transition: timed_out":2)"));
+  EXPECT_THAT(*engine::text_of_file(options_.coverage), HasSubstr(R"("transition: timed_out":2)"));
 }
 
 TEST_F(Soaking, refuses_bad_options) {
   for (const char* text : {"", "0", "-1", "5..4", "1..", "0/2", "3/2", "1/"})
     EXPECT_FALSE(parse_seeds(text, options_) || parse_shard(text, options_)) << text;
   options_.limits.faults = {"kil"};
-  EXPECT_EQ(go(), kUsage);
+  EXPECT_EQ(go(), engine::kUsage);
   EXPECT_THAT(prose_, HasSubstr("did you mean 'kill'?"));
 }
 
@@ -79,25 +79,25 @@ TEST_F(Soaking, ends_at_the_largest_seed) {
 TEST_F(Soaking, stops_at_a_harness_error) {
   evidence::write_file(options_.out, "no folder");
   options_.limits.length = std::chrono::seconds(5);
-  EXPECT_EQ(go(), kHarnessError);
+  EXPECT_EQ(go(), engine::kHarnessError);
   EXPECT_THAT(prose_, HasSubstr("--simulate --length 5s --seed 1 --seeds 1"));
 }
 
 TEST_F(Soaking, stops_at_the_first_failure_and_keeps_only_its_folder) {
   options_.keep_going = false;
-  options_.keep = Keep::failed;
+  options_.keep = engine::Keep::failed;
   options_.jobs = 8;
-  EXPECT_EQ(go(), kFail);
+  EXPECT_EQ(go(), engine::kFail);
   EXPECT_THAT(prose_, HasSubstr(" 1 failed"));
   EXPECT_EQ(folders(), 1);
   EXPECT_TRUE(std::filesystem::exists(options_.out / "latest/result.json"));
 }
 
 TEST_F(Soaking, shows_alike_failures_once_and_keeps_few_of_them) {
-  options_.keep = Keep::failed;
+  options_.keep = engine::Keep::failed;
   options_.limits.checks = {"no_stale_read"};
   options_.limits.faults = {"delay", "clock", "partition"};
-  EXPECT_EQ(go(), kFail);
+  EXPECT_EQ(go(), engine::kFail);
   EXPECT_THAT(prose_, testing::ContainsRegex("fail +no_stale_read +1[0-2]  "));
   EXPECT_EQ(prose_.find("reproduce it"), prose_.rfind("reproduce it"));
   EXPECT_EQ(folders(), 3);
@@ -125,7 +125,7 @@ TEST_F(Soaking, merged_shards_equal_the_whole) {
   std::filesystem::remove_all(options_.out);
   for (options_.shard = {1, 3}; options_.shard.index <= 3; ++options_.shard.index)
     go();
-  EXPECT_EQ(merged(), kFail);
+  EXPECT_EQ(merged(), engine::kFail);
   EXPECT_EQ(summary(), whole);
 }
 
@@ -134,31 +134,31 @@ TEST_F(Soaking, merge_passes_only_all_shards_of_one_campaign) {
   options_.seeds = 2;
   options_.shard = {2, 2};
   go();
-  EXPECT_EQ(merged(), kUnknown);
+  EXPECT_EQ(merged(), engine::kUnknown);
   EXPECT_THAT(prose_, HasSubstr("missing or unfinished: shard 1"));
   options_.shard = {1, 2};
   go();
-  EXPECT_EQ(merged(), kPass);
+  EXPECT_EQ(merged(), engine::kPass);
   options_.commit = "another";
   go();
-  EXPECT_EQ(merged(), kUsage);
+  EXPECT_EQ(merged(), engine::kUsage);
 }
 
 TEST_F(Soaking, shrinks_a_failure_to_its_two_faults_and_confirms_the_fix) {
   options_.keep_going = options_.no_shrink = false;
-  options_.keep = Keep::failed;
-  ASSERT_EQ(go(), kFail);
+  options_.keep = engine::Keep::failed;
+  ASSERT_EQ(go(), engine::kFail);
   EXPECT_THAT(json_, HasSubstr(R"("faults":2,"steps")"));
   EXPECT_THAT(prose_, HasSubstr("The moment of no return"));
   ConfirmOptions again{options_, std::filesystem::canonical(options_.out / "latest/shrunk.yaml"),
                        ""};
-  std::string text = *text_of_file(again.file);
+  std::string text = *engine::text_of_file(again.file);
   EXPECT_THAT(text, HasSubstr("The partition fault hits n"));
-  EXPECT_EQ(captured([&] { return confirm(again); }), kFail);
+  EXPECT_EQ(captured([&] { return confirm(again); }), engine::kFail);
   text.replace(text.find("reads: lease"), 12, "reads: read_index");
   evidence::write_file(again.file, text);
-  EXPECT_EQ(captured([&] { return confirm(again); }), kPass) << prose_;
-  EXPECT_EQ(captured([&] { return shrink({options_, again.file}); }), kUnknown);
+  EXPECT_EQ(captured([&] { return confirm(again); }), engine::kPass) << prose_;
+  EXPECT_EQ(captured([&] { return shrink({options_, again.file}); }), engine::kUnknown);
 }
 
 }  // namespace

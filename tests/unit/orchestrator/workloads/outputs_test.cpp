@@ -52,12 +52,12 @@ TEST(WorkloadOutputs, an_amount_is_stored_and_shown) {
   EXPECT_THAT(json,
               HasSubstr(R"("excused":[{"rule":"set.lost_write","excuse":"power_loss","count":1,)"
                         R"("fault":"the power loss of n2","file":"faults.jsonl","line":)"));
-  commands::RunRecord record{"set.yaml", "set"};
-  record.figures.exit_code = commands::kPass;
+  engine::RunRecord record{"set.yaml", "set"};
+  record.figures.exit_code = engine::kPass;
   record.documented = report::documented_text(stored.value().documented);
   EXPECT_EQ(record.documented, report::documented_text(result.checks[0].documented));
-  EXPECT_THAT(commands::lab_line(record, false), HasSubstr(kAmount));
-  EXPECT_THAT(commands::junit_xml({record}), HasSubstr(std::string("<system-out>") + kAmount));
+  EXPECT_THAT(engine::lab_line(record, false), HasSubstr(kAmount));
+  EXPECT_THAT(engine::junit_xml({record}), HasSubstr(std::string("<system-out>") + kAmount));
 }
 
 TEST(WorkloadOutputs, the_page_gets_a_picture_and_readable_operations) {
