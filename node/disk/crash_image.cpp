@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "node/disk/file_image.h"
 #include "raft/assert.h"
 #include "raft/random.h"
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "node/disk/file_image.h"
-
 #include <algorithm>
 #include <map>
 #include <vector>
 
+#include "node/disk/crash_image.h"
 #include "raft/assert.h"
 
 namespace node {

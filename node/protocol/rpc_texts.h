@@ -17,4 +17,8 @@ inline constexpr std::string_view kTranscriptEnds =
 // Whether the text of a reply has a field such as `Success:false` or `"vote_granted":false`.
 bool shows_refusal(std::string_view reply);
 
+// How the host of a server reports the effect of the fault `reset`.
+// The beginning of a `printed` line. The number of connections follows.
+inline constexpr std::string_view kConnectionsReset = "squall: connections reset: ";
+
 }  // namespace node

@@ -8,7 +8,6 @@
 
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/checks/clients/from_clients.h"
-#include "orchestrator/checks/disk/faults_of_disks.h"
 #include "orchestrator/checks/ruling.h"
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/scenario/check_names.h"

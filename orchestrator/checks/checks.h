@@ -40,4 +40,8 @@ std::unique_ptr<Check> faults_took_effect();
 std::unique_ptr<Check> conservation();
 std::unique_ptr<Check> no_livelock();
 
+// Every disk fault had an effect, and every power loss hit written files and could see all writes.
+// Otherwise the verdict is unknown, unless the scenario allows it by `may_not_match`.
+std::unique_ptr<Check> disk_faults_took_effect();
+
 }  // namespace checks

@@ -15,7 +15,7 @@
 
 #include <fmt/format.h>
 
-#include "node/protocol/reset_report.h"
+#include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 

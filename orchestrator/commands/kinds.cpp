@@ -8,10 +8,10 @@
 
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/page.h"
-#include "orchestrator/engine/verify/verify_kind.h"
+#include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/promise_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/text/printable.h"
 

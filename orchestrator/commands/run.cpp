@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "orchestrator/engine/output/output_file.h"
-#include "orchestrator/engine/suite/rounds.h"
+#include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/console_log.h"
 #include "orchestrator/report/terminal.h"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/debugging/core_file.h"
-
+// Has gdb write the core file of a process that goes on living.
 #include <fstream>
 #include <system_error>
 
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "orchestrator/debugging/debugger.h"
 #include "orchestrator/inspect/gdb.h"
 #include "proxy/edge/descriptor.h"
 

@@ -2,6 +2,8 @@
 // gdb or Delve, attached to a process of a node, with the user at its prompt.
 #pragma once
 
+#include <filesystem>
+
 #include "orchestrator/debugging/debug_request.h"
 #include "orchestrator/inspect/inspector.h"
 #include "proxy/edge/descriptor.h"
@@ -33,5 +35,9 @@ class Debugger {
   const proxy::Descriptor pidfd_;
   raft::Time next_poll_{};  // in real time
 };
+
+// `file` must not exist. Throws std::runtime_error.
+void write_core_file(inspect::Inspector& inspector, raft::NodeId node, pid_t process,
+                     const std::filesystem::path& file);
 
 }  // namespace debugging

@@ -4,13 +4,12 @@
 #include <fmt/format.h>
 
 #include "node/process/debugging.h"
-#include "orchestrator/debugging/core_file.h"
 #include "orchestrator/debugging/debugger.h"
 #include "orchestrator/debugging/guardian.h"
 #include "orchestrator/debugging/node_command.h"
 #include "orchestrator/debugging/replay.h"
 #include "orchestrator/engine/exit_codes.h"
-#include "orchestrator/engine/monitor/cpu_pin.h"
+#include "orchestrator/engine/monitor/cpu.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/inspect/go_binary.h"
 #include "orchestrator/inspect/stacks.h"

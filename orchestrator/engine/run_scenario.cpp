@@ -18,7 +18,7 @@
 #include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/engine/explain/report_pages.h"
 #include "orchestrator/engine/kinds/resolve.h"
-#include "orchestrator/engine/monitor/cpu_pin.h"
+#include "orchestrator/engine/monitor/cpu.h"
 #include "orchestrator/engine/monitor/full_disk.h"
 #include "orchestrator/engine/monitor/resource_recorder.h"
 #include "orchestrator/engine/monitor/watcher.h"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/inspect/goroutines.h"
-
 #include <algorithm>
 #include <map>
 #include <span>
 
 #include <fmt/format.h>
+
+#include "orchestrator/inspect/stacks.h"
 
 namespace inspect {
 namespace {

@@ -11,7 +11,6 @@
 #include "node/process/proc_fs.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/inspect/gdb.h"
-#include "orchestrator/inspect/goroutines.h"
 #include "orchestrator/supervisor/caller.h"
 #include "orchestrator/supervisor/filter.h"
 #include "orchestrator/supervisor/time/timed_call.h"

@@ -3,8 +3,11 @@
 // for a thread dump, and uses gdb for all others. The processes go on unharmed.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <vector>
 
+#include "orchestrator/inspect/go_binary.h"
 #include "orchestrator/inspect/inspector.h"
 
 namespace inspect {
@@ -18,5 +21,17 @@ struct Stacks {
 Stacks stacks_of(Inspector& inspector, raft::NodeId node);
 
 bool is_jvm(const Process& process);
+
+// Reads the stacks of goroutines from the memory of a process. Delve would need debug information,
+// which distributions strip, and the dump on SIGQUIT ends the process.
+struct ThreadPosition {
+  std::uint64_t sp = 0;
+  std::uint64_t pc = 0;
+};
+
+// A paragraph for each different stack; empty if the runtime has none yet. The process must not
+// run. `threads` tell where its running goroutines are.
+std::string goroutine_stacks(pid_t process, const GoBinary& binary,
+                             const std::vector<ThreadPosition>& threads);
 
 }  // namespace inspect

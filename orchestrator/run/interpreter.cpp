@@ -11,7 +11,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/run/conditions/resource_limits.h"
 #include "orchestrator/run/steps/describe.h"
-#include "orchestrator/run/steps/forming.h"
+#include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/examples.h"
-
+// Valid examples for error messages. Most come from the pages of the reference.
 #include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/guesses.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/writer.h"
 

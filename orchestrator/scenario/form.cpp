@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/scenario/examples.h"
 #include "orchestrator/scenario/guesses.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "orchestrator/scenario/examples.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/writer.h"

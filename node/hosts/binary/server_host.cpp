@@ -13,7 +13,7 @@
 #include "node/hosts/binary/server_lifecycle.h"
 #include "node/hosts/binary/shared_memory.h"
 #include "node/hosts/host.h"
-#include "node/protocol/reset_report.h"
+#include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {

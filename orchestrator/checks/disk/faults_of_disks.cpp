@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/disk/faults_of_disks.h"
-
 #include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
 
 #include "node/protocol/requests.h"
+#include "orchestrator/checks/checks.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks {

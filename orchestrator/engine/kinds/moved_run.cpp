@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/kinds/moved_run.h"
-
+// Finds the files of a kept run on this machine, where they may have other paths.
 #include <algorithm>
 #include <utility>
 
 #include "orchestrator/cluster/plain_paths.h"
+#include "orchestrator/engine/kinds/resolve.h"
 
 namespace engine {
 namespace {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "orchestrator/cluster/scheduled/moved_paths.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
@@ -83,5 +84,14 @@ std::optional<std::string> date_for_now(const scenario::Scenario& scenario);
 // about a certificate. Otherwise it is empty.
 std::string certificate_hint(const scenario::Scenario& scenario,
                              const std::filesystem::path& folder);
+
+// The folders of unchanged kinds, the unchanged files and the folders of programs that were
+// elsewhere in the kept run.
+cluster::MovedPaths paths_moved_since(const evidence::Provenance& kept,
+                                      const evidence::Provenance& now);
+
+// With each path as the nodes see it.
+evidence::Provenance as_seen_by_nodes(evidence::Provenance provenance,
+                                      const cluster::MovedPaths& moved);
 
 }  // namespace engine

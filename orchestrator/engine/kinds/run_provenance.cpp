@@ -9,7 +9,6 @@
 #include <sys/utsname.h>
 
 #include "node/hosts/binary/server_machine.h"
-#include "orchestrator/engine/kinds/moved_run.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"

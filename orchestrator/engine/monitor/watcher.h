@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <ctime>
 
-#include "orchestrator/engine/monitor/cpu_budget.h"
+#include "orchestrator/engine/monitor/cpu.h"
 #include "orchestrator/engine/monitor/read_ahead.h"
 #include "orchestrator/engine/monitor/stack_saver.h"
 #include "orchestrator/engine/run_scenario.h"

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/suite/chosen_scenarios.h"
-
 #include <algorithm>
 #include <cctype>
 
 #include <fmt/format.h>
 
 #include "orchestrator/engine/kinds/resolve.h"
+#include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/report/terminal.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/files.h"

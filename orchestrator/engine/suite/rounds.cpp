@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/suite/rounds.h"
-
+// The runs of `squall run`: all files in rounds, each round with the next seed.
 #include <algorithm>
 #include <functional>
 #include <limits>
@@ -10,6 +9,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/engine/suite/suite.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"

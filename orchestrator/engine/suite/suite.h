@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/suite_report.h"
+#include "proxy/wire/result.h"
 
 namespace engine {
 
@@ -55,5 +58,23 @@ SuiteResult run_suite(const Suite& suite, const RunOptions& options,
 // Performs the first run in a process of its own, which prints as usual. If that process dies, the
 // run is a harness error.
 RunRecord run_in_worker(const Suite& suite, const report::ConsoleStyle& style);
+
+// Reads the files of `squall run`, and chooses the scenarios that its options ask for.
+struct ScenarioFile {
+  std::string path;
+  scenario::Scenario scenario;
+};
+
+// Whether --kind or --set replaces the scenarios' own kind.
+bool has_other_kind(const RunOptions& options);
+
+// Reads all files and returns the scenarios that were chosen. The error has a line for each
+// mistake in any of the files.
+squall::Result<std::vector<ScenarioFile>> read_scenarios(const RunOptions& options,
+                                                         std::vector<SkippedScenario>& skipped);
+
+// Prints each run, and then the caveats of the kinds that failed. Precondition: there is a file.
+SuiteResult run_rounds(const std::vector<ScenarioFile>& files, const RunOptions& options,
+                       const report::ConsoleStyle& style, report::ConsoleLog& console);
 
 }  // namespace engine

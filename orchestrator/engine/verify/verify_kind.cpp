@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/verify/verify_kind.h"
-
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
@@ -12,7 +10,7 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/stored/run_comparison.h"
-#include "orchestrator/engine/verify/verify_server.h"
+#include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/verify/verify_server.h"
-
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -10,6 +8,7 @@
 
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/engine/verify/verify.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"

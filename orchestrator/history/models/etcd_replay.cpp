@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/history/models/etcd_revisions.h"
 #include "orchestrator/history/models/etcd_schedule.h"
 #include "orchestrator/history/models/etcd_store.h"
 

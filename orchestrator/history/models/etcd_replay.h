@@ -23,4 +23,9 @@ struct ReplayResult {
 // `budget` bounds the steps of the search. The first execution of each request is free.
 ReplayResult replay(const Report& report, std::uint64_t budget);
 
+// One request makes each revision, revisions grow in real time, a compacted revision is gone, and
+// so is a revoked lease. Reads agree with each other and with the answered puts about what a
+// revision put. Returns the first violation.
+std::optional<Anomaly> check_revisions(const Report& report);
+
 }  // namespace linearizability::etcd

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/history/models/etcd_revisions.h"
-
+// The rules for the revisions in etcd's answers that need no search.
 #include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
 
+#include "orchestrator/history/models/etcd_replay.h"
 #include "orchestrator/text/printable.h"
 
 namespace linearizability::etcd {

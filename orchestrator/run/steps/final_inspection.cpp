@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/steps/final_inspection.h"
-
+// Looks inside the servers after the final reads: samples their replicas until they are level, and
+// runs the kind's final check.
 #include <algorithm>
 #include <filesystem>
 
 #include <fmt/format.h>
 
+#include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {

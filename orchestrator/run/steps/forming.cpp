@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/run/steps/forming.h"
-
+// Waits for a cluster of servers to bootstrap before the first step. A server opens its port long
+// before it has found its peers, and a fault in that time tests nothing. So squall waits for the
+// kind's `initiate` and `formed`, then writes one key, and reads it from every member. These
+// operations are not part of the history: no check may count them as its input.
 #include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
 
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/run/steps/running_step.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace run {

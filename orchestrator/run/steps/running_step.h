@@ -136,4 +136,17 @@ inline constexpr scenario::Duration kAnswerPatience{1'000'000};
 // The pause between two status requests while a step waits for a condition.
 inline constexpr scenario::Duration kLookInterval{20'000};
 
+// It is over at once for a kind that offers neither.
+Running begin_final_inspection(RunContext& context);
+
+// How long the cluster may take to serve clients; nullopt if its runs do not wait for that.
+std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
+
+// Sets RunContext::formed if its outcome is met. The nodes were `started` then.
+Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context);
+
+// For a step that has timed out: "; highest applied index: 7 on n1 n2, 4 on n3; n3 is not
+// connected". Empty if the kind does not report its applied entries.
+std::string applied_so_far(RunContext& context);
+
 }  // namespace run

@@ -7,10 +7,8 @@
 
 #include "orchestrator/run/conditions/conditions.h"
 #include "orchestrator/run/election_time.h"
-#include "orchestrator/run/steps/applied_so_far.h"
 #include "orchestrator/run/steps/catching_up.h"
 #include "orchestrator/run/steps/describe.h"
-#include "orchestrator/run/steps/final_inspection.h"
 #include "orchestrator/run/steps/final_reads.h"
 #include "orchestrator/run/steps/final_requests.h"
 #include "orchestrator/run/steps/running_step.h"

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/kinds/environment_keys.h"
-
 #include <algorithm>
 #include <cctype>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/values.h"
 

@@ -13,6 +13,7 @@
 #include "node/protocol/promises.h"
 #include "node/protocol/server_spec.h"
 #include "node/protocol/way_in.h"
+#include "proxy/wire/outlined.h"
 
 namespace scenario {
 
@@ -52,7 +53,7 @@ struct NodeKind {
   std::optional<Words> inherits{};  // patterns of variables; nullopt: all
   Words warns_about{};  // patterns of variables that it ignores, though a user may expect otherwise
   Words version_command{};
-  bool sysmon_doze = true;  // see supervisor/serial/go_runtime.h
+  bool sysmon_doze = true;  // see supervisor/serial/idle_waits.h
   Words options{};          // such as SYNC=always, for which the file has other keys
   std::map<std::string, Words> thresholds{};  // see thresholds.h
   std::string messages{};
@@ -91,5 +92,8 @@ struct NodeKind {
   bool has_clerks() const { return !program.clerks.empty(); }
   friend bool operator==(const NodeKind&, const NodeKind&) = default;
 };
+
+using OptionalKind = proxy::Outlined<std::optional<NodeKind>>;
+bool operator==(const OptionalKind& a, const OptionalKind& b);
 
 }  // namespace scenario

@@ -7,11 +7,9 @@
 #include <fmt/format.h>
 
 #include "default_kind.h"
-#include "orchestrator/scenario/kinds/environment_keys.h"
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
-#include "orchestrator/scenario/kinds/promise_keys.h"
-#include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/kinds/operator_keys.h"
-
 #include <csignal>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/meaning.h"
 #include "orchestrator/scenario/text_check.h"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/kinds/process_keys.h"
-
+// The keys of a server's kind that say which processes a node has, and when they are ready.
 #include <algorithm>
 #include <array>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/values.h"
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/kinds/promise_keys.h"
-
 #include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/workloads/workload.h"
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/scenario/kinds/replaced_keys.h"
-
+// Keys that replace those of a kind file: from its build, or from one of its `options`.
 #include <algorithm>
 #include <cctype>
 
 #include <fmt/format.h>
+
+#include "orchestrator/scenario/kinds/keys.h"
 
 namespace scenario {
 namespace {

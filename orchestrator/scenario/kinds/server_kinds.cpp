@@ -5,12 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/operator_keys.h"
-#include "orchestrator/scenario/kinds/process_keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
-#include "orchestrator/scenario/kinds/promise_keys.h"
-#include "orchestrator/scenario/kinds/replaced_keys.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/language.h"

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/scenario/kinds/replaced_keys.h"
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/text_check.h"
 
 namespace scenario {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/campaign/markdown.h"
-
+// Puts any text into GitHub's Markdown, so that it stays text.
 #include <fmt/format.h>
 
+#include "orchestrator/search/campaign/soak_reports.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"
 

@@ -9,7 +9,6 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/result.h"
-#include "orchestrator/search/campaign/markdown.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/utf8.h"

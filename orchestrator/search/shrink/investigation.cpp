@@ -5,8 +5,6 @@
 
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/search/shrink/no_return.h"
-#include "orchestrator/search/shrink/replay_on_processes.h"
 #include "orchestrator/search/shrink/shrinking.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
 

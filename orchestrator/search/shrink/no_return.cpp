@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrink/no_return.h"
-
+// The moment of no return: the one after which every continuation of a failing run fails.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -9,6 +8,7 @@
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/steps/describe.h"
+#include "orchestrator/search/shrink/shrinking.h"
 #include "orchestrator/text/printable.h"
 #include "proxy/wire/json.h"
 

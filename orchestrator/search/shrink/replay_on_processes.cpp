@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrink/replay_on_processes.h"
-
+// Repeats a failure that was shrunk in the simulator on real processes.
 #include <fmt/format.h>
 
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/search/shrink/shrinking.h"
 #include "proxy/wire/json.h"
 
 namespace search {

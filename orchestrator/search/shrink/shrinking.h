@@ -52,4 +52,19 @@ class Shrinking {
 // Whether the runs take seconds, and yet repeat: those of a server or program in the simulator.
 bool needs_guided_shrinking(const Reruns& reruns, const scenario::Scenario& scenario);
 
+// Prints a table of the moments, or nothing if the scenario passes this time. Precondition: its
+// seed reproduces its run.
+void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario);
+
+// For runs that take seconds: bisects the faults and steps of `run`, a failure of this scenario,
+// and prints the two between which it becomes certain.
+void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenario,
+                      const Trial& run);
+
+// Writes replay.yaml, and adds the rate to the result of a run that failed in the simulator.
+// `shrunk` comes from `shrinking`, which uses `simulated`. `seed` is that of the run that failed.
+// The rate has no runs if the time was up.
+Rate replay_on_processes(const Reruns& simulated, Shrinking& shrinking, Shrinker shrunk,
+                         std::uint64_t seed);
+
 }  // namespace search

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/supervisor/serial/go_runtime.h"
-
+// The polling of Go's runtime would make a third of a server's calls. Its sysmon thread has two
+// urgent jobs: to take the processor from a goroutine that blocks in a syscall, and to preempt one
+// that runs for long. So sysmon dozes unless one of them may be due. Linux may end any wait late.
 #include <algorithm>
 
 #include <linux/futex.h>
+
+#include "orchestrator/supervisor/serial/idle_waits.h"
 
 namespace supervisor {
 namespace {

@@ -11,7 +11,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "orchestrator/supervisor/serial/aio_ring.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/time/file_times.h"
 

@@ -3,12 +3,10 @@
 
 #include <algorithm>
 
-#include "orchestrator/supervisor/serial/aio_ring.h"
 #include "orchestrator/supervisor/serial/attempts.h"
 #include "orchestrator/supervisor/serial/deterministic_syscalls.h"
-#include "orchestrator/supervisor/serial/go_runtime.h"
+#include "orchestrator/supervisor/serial/idle_waits.h"
 #include "orchestrator/supervisor/serial/retried_calls.h"
-#include "orchestrator/supervisor/serial/short_sleeps.h"
 #include "orchestrator/supervisor/serial/watchdog.h"
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"

@@ -8,7 +8,7 @@
 
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/supervisor/serial/debugger.h"
-#include "orchestrator/supervisor/serial/go_runtime.h"
+#include "orchestrator/supervisor/serial/idle_waits.h"
 #include "orchestrator/supervisor/serial/programs.h"
 #include "orchestrator/supervisor/serial/scheduler.h"
 #include "orchestrator/supervisor/serial/serial_calls.h"
@@ -18,11 +18,6 @@
 
 namespace supervisor {
 namespace {
-
-using Answer;
-using Nanos;
-using Thread;
-using ThreadId;
 
 // Programs take a monotonic time near 0 for "never".
 constexpr std::chrono::seconds kUptime{1000};

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/supervisor/serial/short_sleeps.h"
-
 #include <algorithm>
+
+#include "orchestrator/supervisor/serial/idle_waits.h"
 
 namespace supervisor {
 namespace {

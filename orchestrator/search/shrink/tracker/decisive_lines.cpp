@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrink/tracker/decisive_lines.h"
-
 #include <algorithm>
 #include <map>
 
@@ -12,6 +10,7 @@
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/server_errors.h"
 #include "orchestrator/report/wrap.h"
+#include "orchestrator/search/shrink/tracker/tracker_report.h"
 
 namespace search {
 namespace {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrink/tracker/plain_steps.h"
-
+// The steps of a scenario as instructions for somebody who does not know squall.
 #include <cctype>
 #include <map>
 
@@ -9,7 +8,8 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/search/campaign/markdown.h"
+#include "orchestrator/search/campaign/soak_reports.h"
+#include "orchestrator/search/shrink/tracker/tracker_report.h"
 #include "orchestrator/workloads/workload.h"
 
 namespace search {

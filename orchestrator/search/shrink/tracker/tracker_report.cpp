@@ -18,9 +18,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"
-#include "orchestrator/search/campaign/markdown.h"
-#include "orchestrator/search/shrink/tracker/decisive_lines.h"
-#include "orchestrator/search/shrink/tracker/plain_steps.h"
+#include "orchestrator/search/campaign/soak_reports.h"
 #include "raft/assert.h"
 
 namespace search {

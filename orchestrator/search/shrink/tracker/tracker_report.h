@@ -2,6 +2,11 @@
 // issue.md: a shrunk failure of a server, as a bug report for that server's maintainers.
 #pragma once
 
+#include <filesystem>
+#include <string>
+
+#include "orchestrator/checks/verdict.h"
+#include "orchestrator/search/grammar/tree.h"
 #include "orchestrator/search/shrink/reruns.h"
 #include "orchestrator/search/shrink/shrinker.h"
 
@@ -29,5 +34,18 @@ class TrackerReport {
   const FinalRuns& runs_;
   std::optional<Rate> in_real_time_;
 };
+
+// The few lines of a failed run that a maintainer of its server needs.
+struct DecisiveLines {
+  std::string events;  // the last faults, and the lines that prove the failure, with their times
+  raft::NodeId node;   // the guilty one; NodeId{} if there is none
+  std::string output;  // its last lines before the violation
+};
+
+DecisiveLines decisive_lines(const std::filesystem::path& folder,
+                             const checks::CheckResult& failed);
+
+// A numbered list in Markdown, from the start of the cluster on.
+std::string plain_steps(const scenario::Scenario& scenario);
 
 }  // namespace search

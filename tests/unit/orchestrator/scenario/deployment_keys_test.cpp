@@ -5,8 +5,8 @@
 
 #include <gmock/gmock.h>
 
+#include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/kinds.h"
-#include "orchestrator/scenario/kinds/promise_keys.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
 #include "tests/unit/node/temporary_folder.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/engine/monitor/cpu_budget.h"
-
 #include <gtest/gtest.h>
+
+#include "orchestrator/engine/monitor/cpu.h"
 
 namespace commands {
 namespace {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/search/shrink/tracker/plain_steps.h"
-
 #include <gtest/gtest.h>
 
 #include "orchestrator/search/shrink/guided/draft.h"
+#include "orchestrator/search/shrink/tracker/tracker_report.h"
 
 namespace search {
 namespace {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the total CPU time of this process and its children.
+// Limits the CPU time of this process and its children, and pins them to one CPU.
 #pragma once
 
 #include <chrono>
 #include <functional>
+
+#include <sched.h>
 
 namespace engine {
 
@@ -29,6 +31,21 @@ class CpuBudget {
   Duration processor_until_;
   Duration real_until_;
   Duration next_look_;
+};
+
+// Pins this process and its children to one CPU for the lifetime of the object. Simulated programs
+// and servers take turns with the simulator, so a second CPU does no work for them. But waking a
+// process there costs more than most steps do.
+class CpuPin {
+ public:
+  CpuPin();
+  ~CpuPin();
+  CpuPin(const CpuPin&) = delete;
+  CpuPin& operator=(const CpuPin&) = delete;
+
+ private:
+  cpu_set_t allowed_{};
+  bool is_pinned_ = false;
 };
 
 }  // namespace engine

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `squall kinds --verify` for a server: tries the parts of its kind file one after the other.
+// `squall kinds --verify`: simulates a kind twice with one seed, and compares the evidence. A
+// server gets the steps of verify_server.h instead.
 #pragma once
 
 #include "orchestrator/engine/output/page.h"
@@ -8,6 +9,10 @@
 
 namespace engine {
 
+// Returns the exit code: kFail if the runs differ.
+int verify_kind(const scenario::NodeKind& kind, Page& page);
+
+// `squall kinds --verify` for a server: tries the parts of its kind file one after the other.
 struct VerifiedServer {
   int exit_code = kPass;  // of the first step that did not pass
   bool serves = false;    // it has written and read a key

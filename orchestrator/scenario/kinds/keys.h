@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// The groups of keys in a kind file. Each group has a source file of its own.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "orchestrator/scenario/form.h"
+#include "proxy/wire/result.h"
+
+namespace scenario {
+
+// The keys of a server's kind that say what its clients can do, and what it promises them.
+void promise_fields(Form& f, NodeKind& kind);
+
+// Each of `options` is the kind `plain` with one option. Gives `kind` the promises of all of them
+// together: whatever one of them changes is changed, and of two levels the weaker one holds.
+squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
+                                      const std::vector<NodeKind>& options);
+
+// The promises that are weaker than the strongest, in a few words each.
+NodeKind::Words weaker_promises(const node::Promises& promises);
+
+// The keys of a kind file about the machine on which its programs run: the variables that they
+// inherit, and their version. docs/reference/kinds.md explains them.
+void environment_fields(Form& f, NodeKind& kind);
+
+// The keys of a server's kind that describe an operator's work: maintenance actions, recoveries,
+// and the output and files that must look right.
+void operator_fields(Form& f, NodeKind& kind);
+
+// All but the `command` at the top of the file, which every program has.
+void process_fields(Form& f, NodeKind& kind);
+
+// An empty list only removes its key.
+void replace_keys(YamlNode& file, const YamlNode& keys);
+
+// Whether the word is NAME=VALUE.
+bool is_assignment(std::string_view word);
+
+// Reads the names of the options. Their keys are read as a part of with_options().
+Value options_value(NodeKind::Words& names);
+// The file with the keys of the options that `assignments` choose. Of several values for one
+// variable, the last one counts.
+YamlNode with_options(YamlNode file, const NodeKind::Words& assignments);
+// Whether the option is the last of the assignments to its variable.
+bool is_chosen(const std::string& option, const NodeKind::Words& assignments);
+
+}  // namespace scenario
