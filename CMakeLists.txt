@@ -20,7 +20,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # These passes cost much compile time, and gain the soak almost nothing.
   string(APPEND CMAKE_CXX_FLAGS_RELEASE " -fno-devirtualize-speculatively"
     " -fno-expensive-optimizations -fno-gcse -fno-ipa-icf -fno-ipa-modref"
-    " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-tree-pta -fno-tree-vectorize")
+    " -fno-rerun-cse-after-loop -fno-schedule-insns2 -fno-tree-pta -fno-tree-vectorize"
+    " -fno-inline-functions-called-once")
 endif()
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 if(SQUALL_SANITIZE)  # optimising instrumented code takes longer than the tests gain from it
@@ -40,10 +41,12 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Without this sloppiness, ccache refuses every unit that uses a precompiled header. The base
-# directory and the prefix map let a clone in another folder hit the same cache.
+# directory and the prefix map let a clone in another folder hit the same cache. The depend mode
+# saves a run of the preprocessor, and huge pages save the compiler many page faults.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
+    GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
 endif()
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
@@ -94,8 +97,8 @@ target_compile_options(squall_options INTERFACE
   # levels, and their passes are slow; the sanitizers find what they would.
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-maybe-uninitialized;-Wno-restrict>"
   "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>"
-  # g++ collects no garbage below 768 MB.
-  $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
+  # g++ collects no garbage below 1.25 GB.
+  $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1310720>)
 if(SQUALL_SANITIZE)
   target_compile_options(squall_options INTERFACE
     -fsanitize=${SQUALL_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)

@@ -114,8 +114,8 @@ target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
 squall_use_pch(model_pch squall)
-squall_optimize(-Og report engine inspect debugging web traces commands squall)
-squall_optimize(-O1 history scenario search)
+squall_optimize(-Og report engine workloads policy inspect debugging web traces commands squall)
+squall_optimize(-O1 history scenario search supervisor node_hosts)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

@@ -101,4 +101,10 @@ std::string identity_in_old_run(std::string_view reason, int exit_code, int sign
   return identity_of_crash(cause, exit_code, signal);
 }
 
+std::vector<std::string> matches_in(const std::string& text, const char* pattern) {
+  const std::regex compiled(pattern);
+  return {std::sregex_token_iterator(text.begin(), text.end(), compiled),
+          std::sregex_token_iterator()};
+}
+
 }  // namespace node

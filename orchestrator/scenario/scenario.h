@@ -32,7 +32,7 @@ struct NodeSettings {
   raft::Settings raft = raft::default_profile({});
   // A node takes a snapshot after this many applied entries; 0: never.
   std::uint64_t snapshot_threshold = 10'000;
-  std::optional<NodeKind> kind{};  // without one: squall-node
+  OptionalKind kind{};  // without one: squall-node
   friend bool operator==(const NodeSettings&, const NodeSettings&) = default;
 };
 

@@ -6,3 +6,8 @@
 template struct proxy::Outlined<scenario::Condition::Variant>;
 template struct proxy::Outlined<decltype(scenario::FaultStep::fault)::Variant>;
 template struct proxy::Outlined<decltype(scenario::Step::action)::Variant>;
+template struct proxy::Outlined<std::optional<scenario::NodeKind>>;
+
+bool scenario::operator==(const OptionalKind& a, const OptionalKind& b) {
+  return a && b ? *a == *b : !a && !b;
+}

@@ -4,12 +4,12 @@
 #include <cstdlib>
 #include <fstream>
 #include <map>
-#include <regex>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "node/protocol/crash_cause.h"
+#include "node/protocol/crash_identity.h"
 #include "orchestrator/engine/explain/explanation.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
@@ -159,9 +159,7 @@ std::vector<std::string> operations_in(const std::string& message,
     const auto name = seen.names.find(line.line);
     if (line.file == evidence::Where::kHistory && name != seen.names.end()) add(name->second);
   }
-  static const std::regex kName(R"([\w.-]+/\d+)");
-  for (std::sregex_iterator name(message.begin(), message.end(), kName), end; name != end; ++name)
-    add(name->str());
+  std::ranges::for_each(node::matches_in(message, R"([\w.-]+/\d+)"), add);
   std::ranges::sort(names, {}, [&](const auto& name) { return seen.calls.at(name).invoked_at; });
   return names;
 }

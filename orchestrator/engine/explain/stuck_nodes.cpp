@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/engine/explain/stuck_nodes.h"
 
-#include <regex>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -20,13 +19,13 @@ constexpr std::size_t kMaxNotes = 10;
 }  // namespace
 
 Waits waits_in(const std::string& report) {
-  static const std::regex kSourceLine(R"(\w+\.[a-z]+:\d+)");
   std::set<std::string> places;
   std::set<std::string> words;
   std::istringstream lines(report);
   for (std::string line; std::getline(lines, line);) {
     line = node::without_values(line);
-    places.insert(std::sregex_token_iterator(line.begin(), line.end(), kSourceLine), {});
+    for (const std::string& place : node::matches_in(line, R"(\w+\.[a-z]+:\d+)"))
+      places.insert(place);
     words.insert(line);
   }
   const std::set<std::string>& waits = places.empty() ? words : places;

@@ -34,7 +34,8 @@ std::vector<std::string> final_keys(RunContext& context, bool sees_store) {
   std::set<std::string> others = context.clerks().written_keys();
   for (const std::string& key : keys)
     others.erase(key);
-  keys.insert(keys.end(), others.begin(), others.end());
+  for (const std::string& key : others)
+    keys.push_back(key);
   keys.emplace_back("probe");
   return keys;
 }
