@@ -11,8 +11,7 @@ import subprocess
 import unittest
 
 from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE
-from operations_test import Operations
-from virtual_time_test import HERE, ClockCase
+from server_kit import HERE, ClockCase, Operations
 
 PROGRAMS = pathlib.Path(SQUALL).parent.parent / "tests/servers"
 BEHAVIOURS = str(PROGRAMS / "linux_behaviours")

@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, Case, needs_namespaces
-from processes_test import DRIVER
+from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
 # Prints its words when it is up. Then it notes the time a hundred times a second, in {here}.

@@ -12,7 +12,7 @@ import unittest
 from unittest import mock
 
 from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, USAGE, Case, needs_namespaces
-from processes_test import DRIVER
+from server_kit import DRIVER
 
 PYTHON = ["/usr/bin/python3", "-SB"]
 MODES = [[], ["--simulate"]]

@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 from kit import FAIL, ROOT, needs_namespaces
-from processes_test import ToyCase
+from server_kit import ToyCase
 
 # The server writes the same files into its state folder and into the test's folder.
 FILES = """

@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 from kit import FAIL, PASS, SQUALL, USAGE, Case
-from virtual_time_test import TOY, ClockCase
+from server_kit import TOY, ClockCase
 
 
 def result_in(folder):

@@ -1,36 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of a server or program: their children, ends, output, environment and paths."""
-import json
 import os
 import shutil
 import subprocess
 import unittest.mock
 
-from kit import FAIL, HARNESS_ERROR, HERE, PASS, SQUALL, UNKNOWN, USAGE, Case, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, SQUALL, UNKNOWN, USAGE, needs_namespaces
+from server_kit import ONLY_CRASHES, PYTHON, ToyCase
 
-PYTHON = ["/usr/bin/python3", "-SB"]
-SERVER = """
-import os, signal, socket, sys, threading
-def wait(seconds): threading.Event().wait(seconds)
-def on_term(act): signal.signal(signal.SIGTERM, lambda *_: act())
-{code}
-listener = socket.create_server(("", 7000))
-signal.pause()
-"""
 # All drivers of a run keep the data in one folder.
-DRIVER = """
-import json, os, pathlib, sys
-for line in sys.stdin:
-    op = json.loads(line)["body"]
-    reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"]}
-    file = pathlib.Path(sys.argv[1], "key_" + op.get("key", ""))
-    if op["type"] == "write":
-        file.write_text(op["value"])
-    if op["type"] == "read":
-        reply["value"] = file.read_text() if file.exists() else None
-    for _ in range(2 if op.get("key") == "twice" else 1):
-        print(json.dumps({"body": reply}), flush=True)
-"""
 # A daemon in a session of its own, whose parent is gone. It logs the time a hundred times a second.
 DAEMON = """
 import os, sys, threading, time
@@ -41,38 +19,7 @@ if os.fork() == 0:
     while not threading.Event().wait(0.01):
         print(time.monotonic_ns() // 1000, file=ticks)
 """
-ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
 TERMINATE = "{fault: terminate, target: n1}"
-
-
-class ToyCase(Case):
-    def server(self, code="", **keys):
-        self.write("server.py", SERVER.format(code=code))
-        self.write("driver.py", DRIVER)
-        usual = {"speaks": "ip", "command": [*PYTHON, "{here}/server.py"], "ready": {"port": 7000},
-                 "driver": [*PYTHON, "{here}/driver.py", "{here}"], "time_scale": 1,
-                 "operations": ["read", "put"], "ignores": ["all"]}
-        return self.kind(**usual | keys)
-
-    def program(self, script, **keys):
-        """The shell runs `script` before it becomes a node of Maelstrom."""
-        command = f"{script}; exec {' '.join(PYTHON)} '{HERE}/single.py'"
-        return self.kind(speaks="maelstrom", command=["sh", "-c", command], time_scale=1, **keys)
-
-    def play(self, kind, steps="sleep: 10ms", exit_code=PASS, says="", rest=ONLY_CRASHES):
-        scenario = self.scenario(kind, steps, rest, "nodes: 1")
-        return self.squall(exit_code, "run", scenario, says=says)
-
-    def text_of(self, name):
-        return (self.folder / "runs/latest" / name).read_text()
-
-    def events(self, name):
-        lines = map(json.loads, self.text_of("faults.jsonl").splitlines())
-        return [line for line in lines if line["event"] == name]
-
-    def first_exit(self):
-        line = self.events("node_exited")[0]
-        return line["exit_code"], line["signal"], line["reason"]
 
 
 @needs_namespaces

@@ -4,7 +4,7 @@ import csv
 import json
 
 from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
-from processes_test import ONLY_CRASHES, ToyCase
+from server_kit import ONLY_CRASHES, ToyCase
 
 LEAK = """
 def leak():

@@ -5,7 +5,7 @@ import os
 import unittest.mock
 
 from kit import PASS, USAGE, needs_namespaces
-from processes_test import ONLY_CRASHES, ToyCase
+from server_kit import ONLY_CRASHES, ToyCase
 
 LINES = [json.dumps({"level": "fatal", "msg": "flat\x1b[2J", "pad": "x " * 400,
                      "tyre": {"colour": "mauve", "bar": 0.5, "nuts": [4, 5]}}),

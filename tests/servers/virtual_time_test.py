@@ -2,7 +2,6 @@
 """Unmodified programs with a clock of squall's: in the simulator, and with clock faults."""
 import json
 import pathlib
-import platform
 import re
 import shutil
 import subprocess
@@ -11,34 +10,12 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "kinds"))
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, Case, needs_namespaces  # noqa: E402
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL  # noqa: E402
+from server_kit import TOY, ClockCase  # noqa: E402
 
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
          "timer", "shell"}
 PLAIN = ROOT / "tests/kinds/plain.py"
-TOY = HERE / "toy/toy.yaml"
-
-
-@needs_namespaces
-@unittest.skipUnless(platform.machine() == "x86_64", "squall patches the vDSO only on x86-64")
-class ClockCase(Case):
-    def waiting(self, *arguments, first="sleep: 1ms"):
-        """A scenario that lasts until the node has done its work."""
-        self.kind(speaks="maelstrom", time_scale=1,
-                  command=["env", "LD_PRELOAD=libstdc++.so.6", "/usr/bin/python3", "-B",
-                           str(HERE / "waiting_node.py"), *arguments])
-        return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
-                             "checks: [no_crash]\nfinish: {converge: false}", "nodes: 1")
-
-    def said(self, out="runs"):
-        text = (self.folder / out / "latest/nodes/n1.stderr").read_text()
-        self.assertNotIn("Traceback", text)
-        return dict(re.findall(r"^(\w+): (.*)$", text, re.MULTILINE))
-
-    def evidence(self, out):
-        run = self.folder / out / "latest"
-        logs = [run / "history.jsonl", run / "network.jsonl", *sorted(run.glob("nodes/*.jsonl"))]
-        return [log.read_bytes() for log in logs]
 
 
 class Waits(ClockCase):

@@ -3,7 +3,7 @@
 import subprocess
 
 from kit import PASS, SQUALL, Case, needs_namespaces
-from shipped_test import SERVERS
+from server_kit import SERVERS
 
 SERVED = ("mark: start, repeat: {duration: 20s, required: true, steps: [{sleep: 50ms}], "
           "until: {acknowledged: {by: all, since: start, at_least: 60}}}")

@@ -3,7 +3,7 @@
 import re
 import unittest
 
-from shipped_test import PASS, SERVERS, ServerCase
+from server_kit import PASS, SERVERS, ServerCase
 
 
 class ZooKeeper(ServerCase):

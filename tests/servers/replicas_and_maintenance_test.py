@@ -7,36 +7,15 @@ import subprocess
 import unittest
 
 from kit import FAIL, PASS, SQUALL, UNKNOWN, USAGE
-from virtual_time_test import TOY, ClockCase
+from server_kit import TOY, Operations
 
 DIVERGENCES = ["entry_skipped", "healed_by_snapshot", "replayed_twice", "snapshot_drops_entry",
                "local_clock_in_state"]
 LAG = "sleep: 500ms, {fault: partition, isolate: follower, duration: 600ms}, sleep: 2500ms"
-LOAD = "workload: {rate: 60}"
 
 
 def toy(plant=""):
     return f"{TOY}:OPERATED=yes" + f" PLANT={plant}" * bool(plant)
-
-
-class Operations(ClockCase):
-    def simulate(self, verdict, kind, steps, rest=LOAD, says=""):
-        return self.squall(verdict, "run", "--simulate",
-                           self.scenario(json.dumps(kind), steps, rest), says=says)
-
-    def check(self, name):
-        result = json.loads((self.folder / "runs/latest/result.json").read_text())
-        return next(check for check in result["checks"] if check["name"] == name)
-
-    def toy_with(self, *, before="true", **keys):
-        """The toy server, after a shell command."""
-        return self.kind(
-            speaks="ip", time_scale=1, ignores=["all"], ready={"text": "the toy is up"},
-            operations=["read", "put", "cas"],
-            command=["sh", "-c", before + '; exec "$@"', "sh", "/usr/bin/python3", "-SB",
-                     str(TOY.with_name("server.py")), "{name}", "{config}/../../ledger",
-                     "{peers:{address}}"],
-            driver=["/usr/bin/python3", "-SB", str(TOY.with_name("driver.py"))], **keys)
 
 
 class Replicas(Operations):

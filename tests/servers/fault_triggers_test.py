@@ -4,7 +4,7 @@ import json
 import unittest
 
 from kit import HARNESS_ERROR, PASS, USAGE
-from virtual_time_test import ClockCase
+from server_kit import ClockCase
 
 EARLY = "while_starting: [{fault: power_loss, target: n2, after: {call: create}}]"
 

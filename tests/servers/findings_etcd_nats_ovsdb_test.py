@@ -1,26 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """The shipped kinds of unmodified servers, with the findings of docs/findings.md."""
 import pathlib
-import subprocess
 import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "kinds"))
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces  # noqa: E402
-
-SERVERS = ROOT / "scenarios/servers"
-
-
-@needs_namespaces
-class ServerCase(Case):
-    def finds(self, check, *arguments, tries=1):
-        """A bug that depends on timing gets several tries."""
-        for _ in range(tries):
-            done = subprocess.run([SQUALL, "run", *map(str, arguments)], cwd=self.folder,
-                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            if done.returncode == FAIL and check in self.checks("fail"):
-                return " ".join(done.stdout.split())
-        self.fail(done.stdout)
+from kit import PASS, ROOT  # noqa: E402
+from server_kit import SERVERS, ServerCase  # noqa: E402
 
 
 class Etcd(ServerCase):

@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The base classes and small servers that the tests of this folder share."""
+import json
+import pathlib
+import platform
+import re
+import subprocess
+import unittest
+
+from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
+
+HERE = pathlib.Path(__file__).resolve().parent
+TOY = HERE / "toy/toy.yaml"
+PYTHON = ["/usr/bin/python3", "-SB"]
+SERVER = """
+import os, signal, socket, sys, threading
+def wait(seconds): threading.Event().wait(seconds)
+def on_term(act): signal.signal(signal.SIGTERM, lambda *_: act())
+{code}
+listener = socket.create_server(("", 7000))
+signal.pause()
+"""
+DRIVER = """
+import json, os, pathlib, sys
+for line in sys.stdin:
+    op = json.loads(line)["body"]
+    reply = {"type": op["type"] + "_ok", "in_reply_to": op["msg_id"]}
+    file = pathlib.Path(sys.argv[1], "key_" + op.get("key", ""))
+    if op["type"] == "write":
+        file.write_text(op["value"])
+    if op["type"] == "read":
+        reply["value"] = file.read_text() if file.exists() else None
+    for _ in range(2 if op.get("key") == "twice" else 1):
+        print(json.dumps({"body": reply}), flush=True)
+"""
+ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
+SERVERS = ROOT / "scenarios/servers"
+LOAD = "workload: {rate: 60}"
+
+
+@needs_namespaces
+@unittest.skipUnless(platform.machine() == "x86_64", "squall patches the vDSO only on x86-64")
+class ClockCase(Case):
+    def waiting(self, *arguments, first="sleep: 1ms"):
+        """A scenario that lasts until the node has done its work."""
+        self.kind(speaks="maelstrom", time_scale=1,
+                  command=["env", "LD_PRELOAD=libstdc++.so.6", "/usr/bin/python3", "-B",
+                           str(HERE / "waiting_node.py"), *arguments])
+        return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
+                             "checks: [no_crash]\nfinish: {converge: false}", "nodes: 1")
+
+    def said(self, out="runs"):
+        text = (self.folder / out / "latest/nodes/n1.stderr").read_text()
+        self.assertNotIn("Traceback", text)
+        return dict(re.findall(r"^(\w+): (.*)$", text, re.MULTILINE))
+
+    def evidence(self, out):
+        run = self.folder / out / "latest"
+        logs = [run / "history.jsonl", run / "network.jsonl", *sorted(run.glob("nodes/*.jsonl"))]
+        return [log.read_bytes() for log in logs]
+
+
+class ToyCase(Case):
+    def server(self, code="", **keys):
+        self.write("server.py", SERVER.format(code=code))
+        self.write("driver.py", DRIVER)
+        usual = {"speaks": "ip", "command": [*PYTHON, "{here}/server.py"], "ready": {"port": 7000},
+                 "driver": [*PYTHON, "{here}/driver.py", "{here}"], "time_scale": 1,
+                 "operations": ["read", "put"], "ignores": ["all"]}
+        return self.kind(**usual | keys)
+
+    def program(self, script, **keys):
+        """The shell runs `script` before it becomes a node of Maelstrom."""
+        command = f"{script}; exec {' '.join(PYTHON)} '{ROOT}/tests/kinds/single.py'"
+        return self.kind(speaks="maelstrom", command=["sh", "-c", command], time_scale=1, **keys)
+
+    def play(self, kind, steps="sleep: 10ms", exit_code=PASS, says="", rest=ONLY_CRASHES):
+        scenario = self.scenario(kind, steps, rest, "nodes: 1")
+        return self.squall(exit_code, "run", scenario, says=says)
+
+    def text_of(self, name):
+        return (self.folder / "runs/latest" / name).read_text()
+
+    def events(self, name):
+        lines = map(json.loads, self.text_of("faults.jsonl").splitlines())
+        return [line for line in lines if line["event"] == name]
+
+    def first_exit(self):
+        line = self.events("node_exited")[0]
+        return line["exit_code"], line["signal"], line["reason"]
+
+
+@needs_namespaces
+class ServerCase(Case):
+    def finds(self, check, *arguments, tries=1):
+        """A bug that depends on timing gets several tries."""
+        for _ in range(tries):
+            done = subprocess.run([SQUALL, "run", *map(str, arguments)], cwd=self.folder,
+                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            if done.returncode == FAIL and check in self.checks("fail"):
+                return " ".join(done.stdout.split())
+        self.fail(done.stdout)
+
+
+class Operations(ClockCase):
+    def simulate(self, verdict, kind, steps, rest=LOAD, says=""):
+        return self.squall(verdict, "run", "--simulate",
+                           self.scenario(json.dumps(kind), steps, rest), says=says)
+
+    def check(self, name):
+        result = json.loads((self.folder / "runs/latest/result.json").read_text())
+        return next(check for check in result["checks"] if check["name"] == name)
+
+    def toy_with(self, *, before="true", **keys):
+        """The toy server, after a shell command."""
+        return self.kind(
+            speaks="ip", time_scale=1, ignores=["all"], ready={"text": "the toy is up"},
+            operations=["read", "put", "cas"],
+            command=["sh", "-c", before + '; exec "$@"', "sh", "/usr/bin/python3", "-SB",
+                     str(TOY.with_name("server.py")), "{name}", "{config}/../../ledger",
+                     "{peers:{address}}"],
+            driver=["/usr/bin/python3", "-SB", str(TOY.with_name("driver.py"))], **keys)
