@@ -31,6 +31,8 @@ void add_debug(CLI::App& app, Command& chosen, const std::vector<std::string>& a
   command->add_flag("--dlv", o->dlv, "attach Delve")->excludes(gdb);
   add_set(*command, o->overrides);
   command->footer(
+      "This command executes the program or library of the kind that the run names,\n"
+      "with your privileges. Review an untrusted run folder first.\n\n"
       "Without --stacks, --core, --gdb and --dlv, it opens a shell on the node.\n"
       "Words after '--' are a command for the node, or arguments for the debugger.\n"
       "The exit code is that of the command or the debugger, or 2 if the replay\ndiverges.");

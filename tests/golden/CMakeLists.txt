@@ -15,7 +15,7 @@ set_tests_properties(golden.logs golden.commands golden.readme PROPERTIES LABELS
 
 squall_script_test(golden claims_test Claims quick)
 
-foreach(page reading-a-run tutorial)
+foreach(page reading-a-run scenarios tutorial)
   add_test(NAME golden.${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
     $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/${page}.md)
   set_tests_properties(golden.${page} PROPERTIES LABELS suite TIMEOUT 300 RESOURCE_LOCK gallery)
