@@ -3,6 +3,7 @@
 // weaker behaviour that the system documents. Each default is the strongest promise.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
@@ -44,6 +45,16 @@ struct Promises {
   // The period of the timer that finds expired leases.
   std::chrono::microseconds expiry_timer = std::chrono::milliseconds(500);
 
+  // A timer of the server that delays its recovery beyond the usual grace.
+  std::chrono::microseconds recovers_within{};
+  // These two come from the kind and the scenario together, and are false in older runs.
+  bool majority_serves = false;  // false: service is owed only while all nodes are healthy
+  bool members_may_change = false;
+
+  // Twice the ten election timeouts that Raft itself gets, since clients must also find the leader.
+  std::chrono::microseconds grace(std::chrono::microseconds election_timeout) const {
+    return std::max(20 * election_timeout + std::chrono::seconds(2), recovers_within);
+  }
   bool keeps_writes() const {
     return survives_power_loss && survives_failover && survives_recovery;
   }
@@ -55,7 +66,9 @@ struct Promises {
 };
 
 // The promises that are times, by their keys. A longer time is a weaker promise.
-inline constexpr std::array kPromisedTimes{std::pair{"deposed_within", &Promises::deposed_within},
-                                           std::pair{"expiry_timer", &Promises::expiry_timer}};
+inline constexpr std::array kPromisedTimes{
+    std::pair{"deposed_within", &Promises::deposed_within},
+    std::pair{"expiry_timer", &Promises::expiry_timer},
+    std::pair{"recovers_within", &Promises::recovers_within}};
 
 }  // namespace node

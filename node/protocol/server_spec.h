@@ -3,6 +3,7 @@
 // `speaks: ip`. docs/reference/kinds.md explains them. The texts still have their placeholders.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -58,6 +59,27 @@ struct ForbiddenOutput {
 
   friend bool operator==(const ForbiddenOutput&, const ForbiddenOutput&) = default;
 };
+
+// The facts about a server that only its host can see.
+enum class Notice : std::uint8_t {
+  stuck_starting,
+  ready_at_last,
+  emptied_disk,
+  awaits_assertions,
+  first_assertion,
+  unreadable_assertion
+};
+constexpr std::array<std::string_view, 6> words_of(Notice) {
+  return {"stuck_starting",    "ready_at_last",   "emptied_disk",
+          "awaits_assertions", "first_assertion", "unreadable_assertion"};
+}
+constexpr const char* sentence_of(Notice notice) {
+  constexpr std::array kSentences{
+      "is not ready in time after a restart", "is ready at last",
+      "empties its disk to join the cluster", "may write assertions",
+      "writes its first assertion",           "writes an assertion that is no JSON"};
+  return kSentences.at(static_cast<std::size_t>(notice));
+}
 
 // Overrides what a node remembers of its membership, for one start.
 struct StartAs {

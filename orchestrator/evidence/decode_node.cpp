@@ -263,6 +263,16 @@ MessageSent message_sent(Fields& f) {
 ReplicaSample replica_sample(Fields& f) {
   return {f.number("position"), f.text("content"), f.has("from_files") && f.flag("from_files")};
 }
+NamedMembers named_members(Fields& f) {
+  return {f.nodes("voters"), f.nodes("learners")};
+}
+
+Noticed noticed(Fields& f) {
+  Noticed e;
+  squall::read_value(f, "what", e.what);
+  return e;
+}
+
 NamedLeader named_leader(Fields& f) {
   return {f.node("leader"), f.term("leader_term")};
 }
@@ -332,6 +342,8 @@ const std::unordered_map<std::string_view, Reader>& events() {
       {"sent", read_into<message_sent>},
       {"replica", read_into<replica_sample>},
       {"named_leader", read_into<named_leader>},
+      {"named_members", read_into<named_members>},
+      {"noticed", read_into<noticed>},
       {"forbidden", read_into<forbidden>},
   };
   return all;

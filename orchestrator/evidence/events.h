@@ -13,6 +13,7 @@
 
 #include "node/protocol/frequent_events.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/server_spec.h"
 #include "orchestrator/evidence/cause.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/evidence/where.h"
@@ -160,6 +161,16 @@ struct NamedLeader {
   NodeId leader;
   Term term;
 };
+// The members that a server names have changed. No voters: it no longer names any.
+struct NamedMembers {
+  std::vector<NodeId> voters;
+  std::vector<NodeId> learners;
+  friend bool operator==(const NamedMembers&, const NamedMembers&) = default;
+};
+// What its host has noticed about a server.
+struct Noticed {
+  node::Notice what{};
+};
 // A server has produced output that its kind forbids.
 struct Forbidden {
   bool is_assertion = false;
@@ -193,11 +204,12 @@ struct NodeEvent {
   std::string name;  // `event` in the line
   Cause cause;
   std::optional<Before> before;
-  proxy::Outlined<std::variant<
-      Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted, VoteDenied,
-      EntriesAppended, LogTruncated, AppendRejected, ProgressChanged, ConfigChanged, Transfer,
-      CommitAdvanced, Applied, ReadServed, SnapshotTaken, SnapshotInstalled, Restored, Refused,
-      Discarded, Stalled, Stopped, Printed, MessageSent, ReplicaSample, NamedLeader, Forbidden>>
+  proxy::Outlined<
+      std::variant<Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted,
+                   VoteDenied, EntriesAppended, LogTruncated, AppendRejected, ProgressChanged,
+                   ConfigChanged, Transfer, CommitAdvanced, Applied, ReadServed, SnapshotTaken,
+                   SnapshotInstalled, Restored, Refused, Discarded, Stalled, Stopped, Printed,
+                   MessageSent, ReplicaSample, NamedLeader, Forbidden, NamedMembers, Noticed>>
       detail;
 
   // It repeats the output of a program, and no check relies on that.

@@ -107,6 +107,8 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("isolation",
              words_of(promises.isolation).at(static_cast<std::size_t>(promises.isolation)))
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
+  if (promises.majority_serves) line.field("majority_serves", true);
+  if (promises.members_may_change) line.field("members_may_change", true);
   if (!promises.survives_recovery) line.field("survives_recovery", false);
   for (const auto& [key, time] : node::kPromisedTimes) {
     if (promises.*time != node::Promises{}.*time)
@@ -136,6 +138,8 @@ node::Promises read_promises(Fields&& f) {
     if (const std::string name = std::string(key) + "_us"; f.has(name))
       promises.*time = f.time(name);
   }
+  promises.majority_serves = f.has("majority_serves") && f.flag("majority_serves");
+  promises.members_may_change = f.has("members_may_change") && f.flag("members_may_change");
   return promises;
 }
 
@@ -279,6 +283,7 @@ void write(JsonLine& line, const FaultStarted& e) {
   write_nodes(line, "targets", e.targets);
   if (!e.process.empty()) line.field("process", e.process);
   if (!e.action.empty()) line.field("action", e.action);
+  if (e.backed_up_at != Time{}) line.field("backed_up_us", e.backed_up_at.count());
   if (e.rule) {
     line.field("may_not_match", e.may_not_match);
     proxy::append_rule(line, *e.rule);
@@ -294,6 +299,7 @@ void read(Fields& f, FaultStarted& e) {
   e.fault = f.text("fault");
   if (f.has("targets")) e.targets = f.nodes("targets");
   if (f.has("process")) e.process = f.text("process");
+  if (f.has("backed_up_us")) e.backed_up_at = f.time("backed_up_us");
   if (f.has("action")) e.action = f.text("action");
   if (f.has("may_not_match")) e.may_not_match = f.flag("may_not_match");
   ParameterFields parameters(f);
@@ -306,9 +312,11 @@ void read(Fields& f, FaultStarted& e) {
 
 void write(JsonLine& line, const FaultEnded& e) {
   line.field("id", e.id);
+  if (!e.error.empty()) line.field("error", e.error);
 }
 void read(Fields& f, FaultEnded& e) {
   e.id = f.text("id");
+  if (f.has("error")) e.error = f.text("error");
 }
 
 constexpr std::array<std::string_view, 3> kAbout{"time", "safety", "scenario"};
@@ -320,6 +328,7 @@ void write(JsonLine& line, const Expectation& e) {
       .field("observed", e.observed)
       .field("about", kAbout.at(static_cast<std::size_t>(e.about)));
   if (!e.identity.empty()) line.field("identity", e.identity);
+  if (!e.rule.empty()) line.field("rule", e.rule).field("node", node::node_name(e.node));
   if (e.span_us != 0) line.field("span_us", e.span_us);
 }
 void read(Fields& f, Expectation& e) {
@@ -331,6 +340,8 @@ void read(Fields& f, Expectation& e) {
   if (f.has("identity")) e.identity = f.text("identity");
   if (e.identity.empty() && e.text == node::kClerksWork)
     e.identity = node::identity_in_old_run(e.observed, 1, 0);
+  if (f.has("rule")) e.rule = f.text("rule");
+  if (f.has("rule")) e.node = f.node("node");
   const auto* about = std::find(kAbout.begin(), kAbout.end(), f.view("about"));
   if (about == kAbout.end()) return f.fail("about is neither time, safety nor scenario");
   e.about = static_cast<Expectation::About>(about - kAbout.begin());

@@ -134,8 +134,9 @@ struct FaultStarted {
   std::optional<proxy::Rule> rule{};            // of a fault of the network
   bool may_not_match = false;                   // the rule may meet no message
   std::optional<node::MachineFault> machine{};  // of a fault of the nodes' machines
-  std::string process{};  // of a fault that hits only one process of each node
-  std::string action{};   // of a maintenance or a recovery: its name
+  std::string process{};      // of a fault that hits only one process of each node
+  std::string action{};       // of a maintenance or a recovery: its name
+  raft::Time backed_up_at{};  // of a recovery from a backup; else 0
 
   // A fault that this release does not know may do anything for as long as it lasts.
   squall::FaultTraits traits() const;
@@ -145,6 +146,7 @@ struct FaultStarted {
 struct FaultEnded {
   static constexpr std::string_view kName = "fault_ended";
   std::string id;
+  std::string error{};  // of a maintenance that did not succeed
 };
 // The outcome of a step that waits for or expects something. A failed expectation about time may be
 // the machine's fault, if processes ran late; one about safety never is. One about the scenario
@@ -160,6 +162,9 @@ struct Expectation {
   About about = About::time;
   std::int64_t span_us = 0;  // it judges this much time before it; 0: only the moment
   std::string identity{};    // of the failure of a kind's own clerks; else empty
+  // If the interpreter has waited in vain for what a server owes: the rule's id, and the node.
+  std::string rule{};
+  raft::NodeId node{};
 
   // Before the finish, it says that a cluster of servers serves its first clients.
   bool ends_forming() const { return number == 0 && met && about == About::scenario; }

@@ -31,6 +31,7 @@ void Incidents::on_fault(const evidence::FaultEvent& event) {
   } else if (const auto* fault = std::get_if<evidence::FaultStarted>(&detail)) {
     begin_fault(*fault, event);
   } else if (const auto* healed = std::get_if<evidence::FaultEnded>(&detail)) {
+    if (open_faults_.contains(healed->id)) faults_[open_faults_[healed->id]].error = healed->error;
     end_fault(healed->id, event.at);
   } else if (const auto* killed = std::get_if<evidence::NodeKilled>(&detail)) {
     begin_outage({{event.at}, event.where, killed->node, killed->how});
@@ -62,7 +63,9 @@ void Incidents::begin_fault(const evidence::FaultStarted& fault,
        clock == nullptr ? std::nullopt : std::optional(*clock),
        clock != nullptr || only_delays(fault),
        fault.rule ? std::vector<raft::NodeId>() : fault.targets,
-       fault.fault == evidence::FaultStarted::kRecovery});
+       fault.fault == evidence::FaultStarted::kRecovery,
+       fault.backed_up_at,
+       fault.fault == evidence::FaultStarted::kMaintenance});
 }
 
 void Incidents::end_fault(const std::string& id, raft::Time at) {
@@ -83,6 +86,15 @@ void Incidents::begin_outage(Outage outage) {
 void Incidents::on_node(const evidence::NodeEvent& event) {
   if (const auto* started = std::get_if<evidence::Started>(&event.detail))
     election_timeout_ = std::max(election_timeout_, started->election_timeout_max);
+  const auto insert = [&event]<class Detail>(std::vector<Report<Detail>>& all,
+                                             const Detail& detail) {
+    all.insert(std::ranges::upper_bound(all, event.at, {}, &Report<Detail>::at),
+               {event.at, event.where, event.node, detail});
+  };
+  if (const auto* named = std::get_if<evidence::NamedMembers>(&event.detail))
+    insert(member_lists_, *named);
+  if (const auto* noticed = std::get_if<evidence::Noticed>(&event.detail))
+    insert(notices_, noticed->what);
   if (event.role == raft::Role::leader &&
       std::holds_alternative<evidence::RoleChanged>(event.detail)) {
     elections_.insert(std::ranges::upper_bound(elections_, event.at, {}, &Election::at),

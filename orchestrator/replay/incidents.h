@@ -33,6 +33,9 @@ class Incidents {
     bool cuts_off_nobody = false;       // all nodes run, and all messages arrive
     std::vector<raft::NodeId> nodes{};  // that it is aimed at; empty: any
     bool is_recovery = false;           // a new cluster has replaced the old one
+    raft::Time backed_up_at{};          // if it came from a backup
+    bool is_maintenance = false;
+    std::string error{};  // of a maintenance
   };
   // From a process exit or a disk error until the next process is ready. A server may refuse writes
   // after such an error.
@@ -47,6 +50,15 @@ class Incidents {
     evidence::Where where;
     raft::NodeId winner;
     raft::Term term;
+  };
+
+  // A line of a server's host.
+  template <class Detail>
+  struct Report {
+    raft::Time at{};
+    evidence::Where where;
+    raft::NodeId node;
+    Detail detail;
   };
 
   void on_fault(const evidence::FaultEvent& event);
@@ -65,6 +77,11 @@ class Incidents {
   const std::vector<Outage>& outages() const { return outages_; }
   const std::vector<Election>& elections() const { return elections_; }
 
+  const std::vector<Report<evidence::NamedMembers>>& member_lists() const { return member_lists_; }
+  const std::vector<Report<node::Notice>>& notices() const { return notices_; }
+
+  // The time that a healthy cluster or member may need to serve again.
+  raft::Duration grace() const { return promises_.grace(election_timeout_); }
   // The start of the undisturbed time that ends at `at`. Before it, a correct cluster may be late.
   raft::Time stable_since(raft::Time at) const;
   // The latest recovery that had begun by then; null if there is none.
@@ -86,6 +103,8 @@ class Incidents {
   std::vector<Fault> faults_;
   std::vector<Outage> outages_;
   std::vector<Election> elections_;
+  std::vector<Report<evidence::NamedMembers>> member_lists_;
+  std::vector<Report<node::Notice>> notices_;
   std::map<std::string, std::size_t> open_faults_;  // by id
   std::map<raft::NodeId, std::vector<std::size_t>> open_outages_;
 };

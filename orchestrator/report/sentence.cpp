@@ -185,6 +185,10 @@ struct NodeSentence {
   std::string operator()(const evidence::ReplicaSample& e) const {
     return fmt::format("has the digest {} at position {}", e.content, e.position);
   }
+  std::string operator()(const evidence::NamedMembers& e) const {
+    return "names the voters " + evidence::names_of_nodes(e.voters);
+  }
+  std::string operator()(const evidence::Noticed& e) const { return sentence_of(e.what); }
   std::string operator()(const evidence::NamedLeader& e) const {
     return fmt::format("names {} as the leader of term {}", node::node_name(e.leader),
                        e.term.value);

@@ -251,6 +251,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_maintained(Maintained end) override { on_answer(std::move(end)); }
 
+  void on_notice(Notice notice) override {
+    line("noticed", sentence_of(notice)).field("what", squall::json_value(notice)).end_line();
+  }
   void on_forbidden(const Sighting& sighting) override {
     auto text = line("forbidden", "produces output that its kind forbids");
     text.field("assertion", sighting.rule->is_assertion).field("name", sighting.name);
@@ -263,6 +266,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_server_gone() override {
     driver_.drop();
     on_status({});
+    log_named_members({});
   }
 
   // From the driver
@@ -278,6 +282,21 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower,
              std::max(status_.term, status.term), {}, nullptr);
     if (spec_.tells_terms) log_named_leader(status.leader, status.term);
+    if (status.configuration || status.leader != raft::NodeId{})
+      log_named_members(status.configuration.value_or(raft::Configuration{}));
+  }
+
+  void log_named_members(const raft::Configuration& members) {
+    if (std::exchange(named_members_, members) == members) return;
+    auto text = line("named_members", "names its members");
+    for (const auto& [key, nodes] :
+         {std::pair("voters", &members.voters), {"learners", &members.learners}}) {
+      text.begin_array(key);
+      for (const raft::NodeId node : *nodes)
+        text.element(node_name(node));
+      text.end_array();
+    }
+    text.end_line();
   }
 
   void log_named_leader(raft::NodeId leader, raft::Term term) {
@@ -313,6 +332,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   OperatorCommands operator_;
   ClientDriver driver_;
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
+  raft::Configuration named_members_;
   raft::Time pulse_at_{};
   Transcript transcript_;
   std::exception_ptr failure_;

@@ -67,6 +67,7 @@ void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle) members_to_join_ = members;
   if (phase_ != Phase::idle || members.empty()) return;
   folder_.empty_work();
+  owner_.on_notice(Notice::emptied_disk);
   commands_.site().sync(folder_.work());
   const Standing standing{
       spec_.setup_to_join.empty() ? Standing::Stage::joining : Standing::Stage::invited, members};
@@ -231,6 +232,7 @@ void ServerLifecycle::reconcile_processes() {
       return order.second == &process;
     });
   }
+  if (are_ready && std::exchange(is_stuck_, false)) owner_.on_notice(Notice::ready_at_last);
   if (phase_ != Phase::awaiting_server || !are_ready) return;
   enter(Phase::awaiting_driver);
   owner_.on_server_open();
@@ -260,6 +262,12 @@ void ServerLifecycle::start_process(NodeProcess& process) {
 void ServerLifecycle::await_process(NodeProcess& process, raft::Duration elapsed) {
   if (process.await_readiness(elapsed) <= spec_.ready_timeout) return;
   if (tries_to_join()) return become_ready(phase_);
+  // A server that has started before is not misconfigured. It stays up, so that its stacks can be
+  // saved, and the checks decide whether a fault explains the delay.
+  if (!is_joining_ && (is_ready_ || settings_.incarnation > 1)) {
+    if (!std::exchange(is_stuck_, true)) owner_.on_notice(Notice::stuck_starting);
+    return become_ready(phase_);
+  }
   throw std::runtime_error(fmt::format("{} was not ready {}: {}", title_of(process.spec()),
                                        within_ready_timeout(spec_), process.why_not_ready()));
 }

@@ -35,6 +35,7 @@ class ServerLifecycle {
     virtual void on_process_set(std::uint64_t id) = 0;
     // After signal() with this id.
     virtual void on_maintained(Maintained end) = 0;
+    virtual void on_notice(Notice notice) = 0;
     virtual void on_forbidden(const Sighting& sighting) = 0;
   };
 
@@ -120,6 +121,8 @@ class ServerLifecycle {
   bool is_ready_ = false;    // it has reported so
   bool has_joined_ = false;  // it was added to a running cluster
   bool is_joining_ = false;
+  bool is_stuck_ = false;  // in a start
+  bool has_read_assertion_ = false;
   bool has_called_peers_ = false;
   std::vector<raft::NodeId> members_to_join_;  // once the running server has left
 };

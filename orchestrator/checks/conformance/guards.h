@@ -126,6 +126,9 @@ inline void guard(Rules&, const State&, const evidence::NodeEvent&, const eviden
 inline void guard(Rules&, const State&, const evidence::NodeEvent&,
                   const evidence::ReplicaSample&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::NamedLeader&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::NamedMembers&) {
+}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Noticed&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Forbidden&) {}
 // steps.cpp
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,

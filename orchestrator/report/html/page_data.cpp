@@ -128,11 +128,10 @@ void PageData::on(const evidence::NodeEvent& event) {
   NodePicture& picture = pictures_[event.node];
   const std::optional<raft::Duration> waited = picture.on_event(event);
   EventRow row;
-  row.is_detail =
-      has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed, AppendRejected,
-                 ProgressChanged, Discarded, Printed, MessageSent, ReplicaSample, NamedLeader>(
-          event) &&
-      !proof_.contains(event.where);
+  row.is_detail = has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed,
+                             AppendRejected, ProgressChanged, Discarded, Printed, MessageSent,
+                             ReplicaSample, NamedLeader, NamedMembers>(event) &&
+                  !proof_.contains(event.where);
   if (row.is_detail && details_to_) return;
   const auto* cause = std::get_if<MessageCause>(&event.cause);
   if (cause && !details_to_) row.message = messages_.on_received(now_, event.node, *cause);

@@ -104,6 +104,10 @@ struct ShortWords {
   std::string operator()(const evidence::ReplicaSample& e) const {
     return fmt::format("@{} {}", e.position, e.content);
   }
+  std::string operator()(const evidence::NamedMembers& e) const {
+    return "voters " + evidence::names_of_nodes(e.voters);
+  }
+  std::string operator()(const evidence::Noticed& e) const { return sentence_of(e.what); }
   std::string operator()(const evidence::NamedLeader& e) const {
     return fmt::format("{} leads {}", node::node_name(e.leader), e.term.value);
   }

@@ -68,6 +68,7 @@ struct NodeKind {
   node::Promises promises{};
   // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
   bool promises_by_default = true;
+  std::string available{};   // "majority" or "all"; empty: the former if it reports a leader
   Words tolerated_clocks{};  // the wrong clocks under which it keeps its promises: jump, rate
   Words data_files{};        // patterns within its state folder
   Words serves{};

@@ -383,6 +383,18 @@ node::Promises promises_of(const Scenario& scenario) {
     for (const NodeKind* kind : kinds)
       weakest.*time = std::max(weakest.*time, kind->promises.*time);
   }
+  // A kind that logs every step has a check of liveness that needs neither.
+  if (!offers(scenario, "causes")) {
+    weakest.majority_serves = std::ranges::all_of(kinds, [](const NodeKind* kind) {
+      return kind->available.empty() ? reports_roles(*kind) : kind->available == "majority";
+    });
+    weakest.members_may_change =
+        first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
+        std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
+          return std::holds_alternative<MembersStep>(step->action) ||
+                 std::holds_alternative<RecoverStep>(step->action);
+        });
+  }
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds) {
