@@ -30,6 +30,8 @@ class DiskHistory {
 
   void on_fault(const evidence::FaultEvent& event);
 
+  void on_emptied(raft::NodeId node, raft::Time at) { wipes_.emplace_back(node, at); }
+
   // The fault that had given the node this reason to stop by that time.
   std::optional<Effect> reason_to_stop(raft::NodeId node, node::DiskExcuse excuse,
                                        raft::Time by) const;

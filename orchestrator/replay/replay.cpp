@@ -22,11 +22,15 @@ void Replay::on_node(const evidence::NodeEvent& event) {
     committed_.on_applied(event, *applied);
   }
   incidents_.on_node(event);
+  const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
+  if (noticed && noticed->what == node::Notice::emptied_disk)
+    disks_.on_emptied(event.node, event.at);
   lateness_.on_node(event);
   now_ = std::max(now_, event.at);
 }
 
 void Replay::on_operation(const evidence::Operation& operation) {
+  service_.on_operation(operation);
   requests_.on_operation(operation);
   now_ = std::max(now_, operation.at);
 }
@@ -39,6 +43,8 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
   }
   course_.on_fault(event);
   incidents_.on_fault(event);
+  if (std::holds_alternative<evidence::AnsweredLate>(event.detail))
+    service_.on_late_answer(event.at);
   lateness_.on_fault(event);
   disks_.on_fault(event);
   end_.on_fault(event);

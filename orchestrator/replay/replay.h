@@ -30,6 +30,7 @@
 #include "orchestrator/replay/node_log.h"
 #include "orchestrator/replay/requests.h"
 #include "orchestrator/replay/run_end.h"
+#include "orchestrator/replay/service.h"
 
 namespace replay {
 
@@ -71,6 +72,7 @@ class Replay final : public evidence::Observer {
   bool offers(unsigned bits) const { return (offers_ & bits) == bits; }
   const Course& course() const { return course_; }
   const Incidents& incidents() const { return incidents_; }
+  const Service& service() const { return service_; }
   const Lateness& lateness() const { return lateness_; }
   const DiskHistory& disks() const { return disks_; }
   const RunEnd& end() const { return end_; }
@@ -102,6 +104,7 @@ class Replay final : public evidence::Observer {
   CommittedConfiguration configuration_;
   Course course_;
   Incidents incidents_;
+  Service service_;
   Lateness lateness_;
   DiskHistory disks_;
   RunEnd end_;

@@ -83,6 +83,21 @@ first:
       - while_starting: [{fault: power_loss, target: $frail, after: {call: {one_of: [sync, sync_folder]}, nth: 1..5}, timeout: 2T}]
   - $_await_service
 
+# The other faults end before the grace period does, so only this one shows a failover that never
+# comes. Few requests suffice for that.
+last:
+  - one_of:
+      - ~
+      - weight: 2
+        value:
+          - {name: a_minority_stays_away, heal: all}
+          - restart: all
+          - set: {rate: 10}
+          - $settle
+          - {mark: away, nodes: {one_of: [leader, leader, leader, follower]}}
+          - one_of: [{fault: kill, target: away}, {fault: pause, target: away}, {fault: partition, isolate: away}]
+          - sleep: 36T
+
 motifs:
   # One direction of a link waits while a node is away, and arrives just after a request to that
   # node. If its peer has lagged before, it holds retries and late replies too.

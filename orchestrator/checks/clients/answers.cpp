@@ -1,81 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
-// Liveness as clients see it: while all nodes run and no fault is in force, the workload does not
-// wait long without any operation succeeding. squall cannot know which faults a foreign kind
-// tolerates, so it asks nothing during a fault, or once the members have changed.
+// Liveness as clients see it: while the cluster owes service (liveness/obligations.h), and after a
+// grace period, its writes and reads succeed, and its elections end.
 #include <algorithm>
-#include <cctype>
-#include <map>
-#include <optional>
-#include <set>
-#include <span>
-#include <utility>
 
 #include <fmt/format.h>
 
 #include "orchestrator/checks/clients/from_clients.h"
+#include "orchestrator/checks/liveness/obligations.h"
+#include "orchestrator/evidence/describe.h"
 
 namespace checks::from_clients {
 namespace {
 
-const Rule kUnavailable{"liveness.unavailable", Rule::timing, "Section 2",
-                        "the cluster serves clients while no fault is in force."};
+const Rule kUnavailable{"liveness.unavailable", Rule::timing, "Availability (section 2)",
+                        "a cluster works as long as a majority of its servers can communicate."};
+const Rule kMostlyFails{"liveness.mostly_fails", Rule::timing, "Availability (section 2)",
+                        "a healthy cluster does not fail nearly all of its requests."};
+const Rule kEndlessElections{"liveness.endless_elections", Rule::timing, "Timing (section 5.6)",
+                             "a healthy cluster keeps a steady leader."};
 
 class AnswersCome final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
-    const bool was_calm = disturbances_.empty();
-    std::visit([this](const auto& detail) { note(detail); }, event.detail);
+    if (std::holds_alternative<evidence::StepFired>(event.detail)) steps_.push_back(event.at);
     note_start_up(event);
-    if (was_calm != disturbances_.empty()) changes_.push_back({event.at, was_calm ? 1 : -1});
-    if (std::holds_alternative<evidence::AnsweredLate>(event.detail))
-      changes_.push_back({event.at, 0, 0, true, event.where});
   }
 
   void on_node(const evidence::NodeEvent& event) override {
     if (std::holds_alternative<evidence::ConfigChanged>(event.detail))
-      changes_.push_back({event.at, 1});
+      reconfigured_at_ = std::min(reconfigured_at_, event.at);
   }
-
-  void on_operation(const evidence::Operation& event) override {
-    using Phase = evidence::Operation::Phase;
-    // Only the clients of the workload, c1 and so on, try every node.
-    if (!event.client.starts_with('c') ||
-        event.client.find_first_not_of("0123456789", 1) != std::string::npos)
-      return;
-    const bool served = event.phase == Phase::ok || event.error == node::ClientError::mismatch;
-    changes_.push_back({event.at, 0, event.phase == Phase::invoke ? 1 : -1, served, event.where});
-  }
-
-  // The newer half stays, because a line of another file may still fall between those changes.
-  void settle(const replay::Horizon& /*horizon*/) override { follow(changes_.size() / 2); }
 
  private:
-  struct LongWait {
-    raft::Duration length{};
-    raft::Time end{};
-    evidence::Where overdue;  // the line at which it became too long
-  };
-  struct Change {
-    raft::Time at{};
-    int disturbances = 0;
-    int open_operations = 0;
-    bool served = false;
-    evidence::Where where{};
-  };
+  using Service = replay::Service;
+  static constexpr std::array kNouns{"operation", "write", "read"};
 
-  void note(const evidence::FaultStarted& e) {
-    if (e.traits().lasts()) disturbances_.insert("fault " + e.id);
+  static double in_seconds(raft::Duration time) {
+    return std::chrono::duration<double>(time).count();
   }
-  void note(const evidence::FaultEnded& e) { disturbances_.erase("fault " + e.id); }
-  // A server may refuse writes after an error of its disk, until it is restarted.
-  void note(const evidence::DiskEvent& e) {
-    if (e.report.effect == node::DiskEffect::failed || e.report.effect == node::DiskEffect::full)
-      disturbances_.insert(node::node_name(e.node));
-  }
-  void note(const evidence::NodeExited& e) { disturbances_.insert(node::node_name(e.node)); }
-  void note(const evidence::NodeReady& e) { disturbances_.erase(node::node_name(e.node)); }
-  template <class Other>
-  void note(const Other&) {}
 
   void note_start_up(const evidence::FaultEvent& event) {
     if (std::holds_alternative<evidence::RunStarted>(event.detail)) all_ready_ = event.at;
@@ -90,63 +52,148 @@ class AnswersCome final : public Check {
     if (!ending.whole) return cannot_tell("the evidence is incomplete");
     const replay::ElectionSettings& settings = run().course().settings();
     if (settings.spread() < settings.heartbeat_interval) return {{}, {}, false};  // votes may split
-    follow(changes_.size());
-    end_wait();
-    for (const LongWait& wait : long_waits_)
-      if (wait.length > patience()) too_long(wait.length, patience(), wait.end, wait.overdue);
-    if (!sum_.served || longest_ == raft::Duration{}) return {{}, {}, false};
-    return having_seen(fmt::format("without a fault, clients waited at most {:.1f} s",
-                                   std::chrono::duration<double>(longest_).count()));
-  }
-
-  // Twice the ten timeouts of liveness.cpp, since clients must also find the leader. A server
-  // that was slow to serve after its first start may be as slow after each other one.
-  raft::Duration patience() const {
-    const raft::Duration start_up = first_step_.value_or(all_ready_) - all_ready_;
-    return 20 * run().course().settings().longest_timeout + std::chrono::seconds(2) + 2 * start_up;
-  }
-
-  // Measures the waits in the earliest `count` changes, and removes those.
-  void follow(std::size_t count) {
-    std::ranges::stable_sort(changes_, {}, &Change::at);
-    const raft::Duration limit = patience();
-    for (const Change& change : std::span(changes_).first(count)) {
-      if (sum_.disturbances == 0 && sum_.open_operations > 0) waited_ += change.at - sum_.at;
-      longest_ = std::max(longest_, waited_);
-      sum_ = {change.at, sum_.disturbances + change.disturbances,
-              sum_.open_operations + change.open_operations, sum_.served || change.served};
-      if (waited_ > limit && !overdue_) overdue_ = change.where;
-      if (change.served || sum_.disturbances > 0) end_wait();
+    raft::Duration degraded{};
+    for (Obligation owed : obligations_in(run())) {
+      owed.to = std::min(owed.to, reconfigured_at_);
+      if (!owed.is_of_all) degraded = std::max(degraded, owed.to - owed.from);
+      judge_elections(owed);
+      for (const Service::Requests requests : {Service::kAny, Service::kWrites, Service::kReads}) {
+        if (judge_gaps(owed, requests) || judge_failures(owed, requests)) break;
+      }
     }
-    changes_.erase(changes_.begin(), changes_.begin() + static_cast<std::ptrdiff_t>(count));
+    const auto succeeded = [](const Service::Outcome& one) { return one.successes > 0; };
+    if (std::ranges::none_of(run().service().outcomes(Service::kAny), succeeded))
+      return {{}, {}, false};
+    return having_seen(
+        fmt::format("while service was owed, clients waited at most {:.1f} s of the {:.1f} s "
+                    "allowed; a majority owed it for up to {:.1f} s",
+                    in_seconds(longest_), in_seconds(patience()), in_seconds(degraded)));
   }
 
-  void end_wait() {
-    if (overdue_) long_waits_.push_back({waited_, sum_.at, *overdue_});
-    overdue_.reset();
-    waited_ = {};
+  // A server that was slow to serve after its first start may be as slow after each other one.
+  raft::Duration patience() const {
+    return run().incidents().grace() + 2 * (first_step_.value_or(all_ready_) - all_ready_);
   }
 
-  void too_long(raft::Duration waited, raft::Duration patience, raft::Time end,
-                evidence::Where line) {
-    const std::string message = fmt::format(
-        "Availability (section 2): a cluster works as long as a majority of its servers can "
-        "communicate. For {:.1f} s no operation succeeded, although all nodes ran without a fault.",
-        std::chrono::duration<double>(waited).count());
-    report({.broken = {kUnavailable},
-            .account = message,
-            .lines = {line},
-            .seen = end,
-            .late = Timing{end - waited, waited - patience}});
+  // The healthy nodes are not to blame while a client waits for one of the others.
+  bool is_fair(const Obligation& owed, const Service::Outcome& outcome) const {
+    if (owed.is_of_all) return true;
+    if (outcome.attempts <= 1) return std::ranges::count(owed.nodes, outcome.node) > 0;
+    return (outcome.to - outcome.from) / static_cast<std::int64_t>(outcome.attempts) <
+           patience() / 8;
   }
 
-  std::set<std::string> disturbances_;  // faults in force, and nodes that are down
-  std::vector<Change> changes_;
-  Change sum_;  // of the changes that follow() has removed
-  raft::Duration waited_{};
+  // The longest part of the time without a late answer, which would show mere overload.
+  raft::Duration unanswered_part(replay::Interval time) const {
+    const std::vector<raft::Time>& late = run().service().late_answers();
+    raft::Duration longest{};
+    for (auto at = std::ranges::upper_bound(late, time.from); at != late.end() && *at < time.to;
+         ++at)
+      longest = std::max(longest, *at - std::exchange(time.from, *at));
+    return std::max(longest, time.to - time.from);
+  }
+
+  bool judge_gaps(const Obligation& owed, Service::Requests requests) {
+    constexpr std::uint64_t kMinFailures = 3;  // or one stuck read would be an outage of all reads
+    bool has_failed = false;
+    const auto fair = [&](const Service::Outcome& one) { return is_fair(owed, one); };
+    for (const Service::Gap& gap : run().service().gaps(requests, owed, patience() / 4, fair)) {
+      if (requests != Service::kAny && gap.failures < kMinFailures) continue;
+      const raft::Duration waited = std::min(gap.waited, unanswered_part(gap));
+      longest_ = std::max(longest_, waited);
+      if (waited <= patience()) continue;
+      has_failed = true;
+      found(kUnavailable, owed, gap, gap.where, waited - patience(),
+            fmt::format("For {:.1f} s no {} succeeded", in_seconds(waited), kNouns.at(requests)));
+    }
+    return has_failed;
+  }
+
+  // Judges windows that last for a grace period, and have enough operations to rule out chance.
+  bool judge_failures(const Obligation& owed, Service::Requests requests) {
+    constexpr std::uint64_t kMinOperations = 40;
+    constexpr std::uint64_t kFailuresPerSuccess = 8;
+    raft::Time since = owed.from + patience();
+    std::uint64_t failures = 0;
+    std::uint64_t successes = 0;
+    for (const Service::Outcome& one : run().service().outcomes(requests, since)) {
+      if (one.to > owed.to) break;
+      successes += one.successes;
+      failures += one.successes == 0 && std::ranges::count(owed.nodes, one.node) > 0 ? 1U : 0U;
+      if (one.to - since < patience() || failures + successes < kMinOperations) continue;
+      if (failures > kFailuresPerSuccess * successes &&
+          unanswered_part({since, one.to}) >= patience()) {
+        found(kMostlyFails, owed, {since, one.to}, one.where, {},
+              fmt::format("{} of {} {}s failed within {:.1f} s", failures, failures + successes,
+                          kNouns.at(requests), in_seconds(one.to - since)));
+        return true;
+      }
+      since = one.to;
+      failures = successes = 0;
+    }
+    return false;
+  }
+
+  void judge_elections(const Obligation& owed) {
+    constexpr std::ptrdiff_t kTooMany = 6;  // within a grace period
+    std::vector<raft::Time> times;
+    std::pair<raft::NodeId, raft::Term> latest;
+    for (const replay::Incidents::Election& election : run().incidents().elections()) {
+      // A status query that times out makes one leadership look like two.
+      const std::pair leadership(election.winner, election.term);
+      if (election.at > owed.to) break;
+      if (election.at < owed.from + patience() ||
+          std::ranges::count(owed.nodes, election.winner) == 0 ||
+          std::exchange(latest, leadership) == leadership)
+        continue;
+      times.push_back(election.at);
+      const raft::Time since = election.at - patience();
+      const auto elections = times.end() - std::ranges::lower_bound(times, since);
+      // Each step may have moved the leadership.
+      const auto steps =
+          std::ranges::upper_bound(steps_, election.at) - std::ranges::lower_bound(steps_, since);
+      if (elections - 2 * steps < kTooMany) continue;
+      return found(kEndlessElections, owed, {since, election.at}, election.where, {},
+                   fmt::format("{} leaders were elected within {:.1f} s", elections,
+                               in_seconds(patience())));
+    }
+  }
+
+  void found(const Rule& rule, const Obligation& owed, replay::Interval time, evidence::Where line,
+             raft::Duration margin, const std::string& what) {
+    const std::string who =
+        owed.is_of_all ? "all nodes" : evidence::names_of_nodes(owed.nodes) + ", a majority,";
+    Violation violation{
+        .broken = {rule},
+        .account = fmt::format("{} {}, although {} had been healthy and connected since {}.",
+                               rule.with_source(), what, who, run().incidents().clock(owed.from)),
+        .lines = {line},
+        .seen = time.to,
+        .late = Timing{time.from, margin}};
+    cite_harm_since_last_write(time.from, violation);
+    report(std::move(violation));
+  }
+
+  // A harm after which the cluster has served is no evidence of a cause.
+  void cite_harm_since_last_write(raft::Time outage, Violation& violation) const {
+    constexpr std::size_t kMaxLines = 4;
+    raft::Time served{};
+    for (const Service::Outcome& one : run().service().outcomes(Service::kWrites)) {
+      if (one.successes > 0 && one.to <= outage) served = one.last;
+    }
+    std::set<raft::NodeId> cited;
+    for (const replay::DiskHistory::Harm& harm : run().disks().harms()) {
+      if (harm.at + replay::Incidents::kLogDelay < served || !harm.is_before(outage) ||
+          violation.lines.size() == kMaxLines || !cited.insert(harm.node).second)
+        continue;
+      violation.account += fmt::format(" Just before, {}.", harm.sentence);
+      violation.lines.push_back(harm.where);
+    }
+  }
+
+  std::vector<raft::Time> steps_;
+  raft::Time reconfigured_at_ = raft::Time::max();  // by a kind that logs its configurations
   raft::Duration longest_{};
-  std::optional<evidence::Where> overdue_;
-  std::vector<LongWait> long_waits_;
   raft::Time all_ready_{};
   std::optional<raft::Time> first_step_;
 };

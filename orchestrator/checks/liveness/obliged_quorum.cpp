@@ -39,7 +39,7 @@ class Search {
   using Configured = replay::Surroundings::Configured;
 
   Nodes among(Nodes quorum, const evidence::Configuration& members) const {
-    keep_connected(quorum);
+    keep_connected(quorum, now_.network(), since_);
     keep_electable(quorum);
     const bool enough = std::all_of(
         now_.configurations().begin(), now_.configurations().end(), [&](const auto& configured) {
@@ -71,30 +71,6 @@ class Search {
   }
   bool was_committed(const Configured& configured) const {
     return configured.by == raft::NodeId{} && configured.until > since_;
-  }
-
-  // Leaves nodes of which any two are connected. Removes the node that lacks most connections until
-  // none does. This finds the larger side of a partition, though not the largest set in any
-  // network.
-  void keep_connected(Nodes& nodes) const {
-    std::vector<std::size_t> lacks(nodes.size());
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
-      for (std::size_t j = 0; j < i; ++j) {
-        if (are_connected(nodes[i], nodes[j])) continue;
-        ++lacks[i];
-        ++lacks[j];
-      }
-    }
-    while (!nodes.empty()) {
-      const auto worst = std::max_element(lacks.begin(), lacks.end());
-      if (*worst == 0) return;
-      const auto at = nodes.begin() + (worst - lacks.begin());
-      const raft::NodeId removed = *at;
-      nodes.erase(at);
-      lacks.erase(worst);
-      for (std::size_t i = 0; i < nodes.size(); ++i)
-        if (!are_connected(nodes[i], removed)) --lacks[i];
-    }
   }
 
   // Removes the nodes that can't win an election with the votes of these nodes, because they have
@@ -144,6 +120,30 @@ std::vector<raft::NodeId> obliged_quorum(const replay::Surroundings& now,
                                          const replay::ElectionSettings& settings, raft::Time since,
                                          const std::vector<raft::NodeId>& excused) {
   return Search(now, settings, since).run(excused);
+}
+
+void keep_connected(Nodes& nodes, const replay::Connectivity& network, raft::Time since) {
+  const auto are_connected = [&](raft::NodeId a, raft::NodeId b) {
+    return network.steady_since(a, b) <= since;
+  };
+  std::vector<std::size_t> lacks(nodes.size());
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    for (std::size_t j = 0; j < i; ++j) {
+      if (are_connected(nodes[i], nodes[j])) continue;
+      ++lacks[i];
+      ++lacks[j];
+    }
+  }
+  while (!nodes.empty()) {
+    const auto worst = std::max_element(lacks.begin(), lacks.end());
+    if (*worst == 0) return;
+    const auto at = nodes.begin() + (worst - lacks.begin());
+    const raft::NodeId removed = *at;
+    nodes.erase(at);
+    lacks.erase(worst);
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      if (!are_connected(nodes[i], removed)) --lacks[i];
+  }
 }
 
 }  // namespace checks

@@ -42,4 +42,10 @@ std::vector<raft::NodeId> obliged_quorum(const replay::Surroundings& now,
                                          const replay::ElectionSettings& settings, raft::Time since,
                                          const std::vector<raft::NodeId>& excused = {});
 
+// Leaves nodes of which any two are connected. Removes the node that lacks most connections until
+// none does. This finds the larger side of a partition, though not the largest set in any
+// network.
+void keep_connected(std::vector<raft::NodeId>& nodes, const replay::Connectivity& network,
+                    raft::Time since);
+
 }  // namespace checks

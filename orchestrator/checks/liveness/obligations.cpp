@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/liveness/obligations.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "orchestrator/checks/liveness/obliged_quorum.h"
+#include "raft/assert.h"
+
+namespace checks {
+namespace {
+
+// The state of the cluster, moved forward in time.
+class Health {
+ public:
+  using Incidents = replay::Incidents;
+  using NodeList = std::vector<raft::NodeId>;
+
+  explicit Health(const replay::Replay& run)
+      : run_(run),
+        incidents_(run.incidents()),
+        changes_(run.course().changes()),
+        network_(std::min(run.course().settings().shortest_timeout, incidents_.election_timeout()) /
+                 10) {
+    for (const Incidents::Fault& fault : incidents_.faults()) {
+      if (fault.is_maintenance && !fault.hits_one_process &&
+          fault.to - fault.from < incidents_.election_timeout())
+        instant_actions_.insert(fault.where.line);
+    }
+    std::ranges::copy_if(incidents_.outages(), std::back_inserter(disk_errors_),
+                         [](const Incidents::Outage& outage) { return !outage.process_ended; });
+  }
+
+  // The times at which the healthy nodes may change.
+  std::set<raft::Time> moments() const {
+    std::set<raft::Time> all;
+    for (const replay::Change* change : changes_)
+      all.insert(change->at);
+    for (const Incidents::Outage& error : disk_errors_)
+      all.insert(error.from);
+    for (const auto& list : incidents_.member_lists())
+      all.insert(list.at);
+    for (const auto& notice : incidents_.notices())
+      all.insert(notice.at);
+    return all;
+  }
+
+  // Returns whether connections were reset, which starts the grace period anew.
+  bool advance_to(raft::Time now) {
+    RAFT_ASSERT(now >= now_);
+    now_ = now;
+    was_reset_ = false;
+    for (; next_change_ < changes_.size() && changes_[next_change_]->at <= now; ++next_change_) {
+      if (const auto* fault =
+              std::get_if<const evidence::FaultEvent*>(&changes_[next_change_]->detail))
+        on_fault(**fault);
+    }
+    const auto& lists = incidents_.member_lists();
+    for (; next_list_ < lists.size() && lists[next_list_].at <= now; ++next_list_) {
+      const NodeList& named = voters_[lists[next_list_].node] = lists[next_list_].detail.voters;
+      if (!named.empty()) newest_voters_ = named;
+    }
+    const auto& notices = incidents_.notices();
+    for (; next_notice_ < notices.size() && notices[next_notice_].at <= now; ++next_notice_) {
+      const auto& notice = notices[next_notice_];
+      if (notice.detail == node::Notice::stuck_starting) stuck_.insert(notice.node);
+      if (notice.detail == node::Notice::ready_at_last) stuck_.erase(notice.node);
+    }
+    return was_reset_;
+  }
+
+  // Empty if nobody owes service.
+  NodeList obliged() const {
+    if (!beyond_nodes_.empty()) return {};
+    NodeList healthy = network_.nodes();
+    std::erase_if(healthy,
+                  [this](raft::NodeId node) { return !is_steady(node) || has_given_up(node); });
+    keep_connected(healthy, network_, replay::Connectivity::kNever - raft::Duration(1));
+    if (healthy.size() == network_.nodes().size()) return healthy;
+    const auto is_harmless = [&](raft::NodeId other) {
+      const auto is_apart = [&](raft::NodeId node) {
+        return network_.is_cut(node, other) && network_.is_cut(other, node);
+      };
+      const auto is_linked = [&](raft::NodeId node) {
+        return node == other || network_.steady_since(node, other) != replay::Connectivity::kNever;
+      };
+      return !network_.runs(other) || std::ranges::all_of(healthy, is_apart) ||
+             (is_steady(other) && std::ranges::all_of(healthy, is_linked));
+    };
+    const bool owes = incidents_.promises().majority_serves &&
+                      std::ranges::all_of(network_.nodes(), is_harmless) && is_majority(healthy);
+    return owes ? healthy : NodeList{};
+  }
+
+  // Messages that an earlier fault has delayed may arrive until then.
+  raft::Time settled_at(const NodeList& nodes) const {
+    raft::Time settled = now_;
+    for (const raft::NodeId a : nodes) {
+      for (const raft::NodeId b : nodes)
+        settled = std::max(settled, network_.steady_since(a, b));
+    }
+    return settled;
+  }
+
+ private:
+  void on_fault(const evidence::FaultEvent& event) {
+    if (instant_actions_.contains(event.where.line)) return;
+    if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail))
+      stuck_.erase(started->node);
+    if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail))
+      beyond_nodes_.erase(ended->id);
+    const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (fault != nullptr && fault->traits().acts_on == squall::ActsOn::connections)
+      was_reset_ = true;
+    if (fault != nullptr && (!fault->process.empty() || hits_clients(*fault))) {
+      beyond_nodes_.insert(fault->id);
+    } else {
+      network_.on_fault(event);
+    }
+  }
+
+  bool hits_clients(const evidence::FaultStarted& fault) const {
+    if (!fault.rule) return false;
+    const auto is_no_node = [this](proxy::Address end) {
+      return static_cast<std::uint64_t>(end) - 1 >= incidents_.nodes();
+    };
+    const proxy::Match& match = fault.rule->match;
+    return std::ranges::any_of(match.src, is_no_node) ||
+           std::ranges::any_of(match.dst, is_no_node) ||
+           std::ranges::any_of(match.links, [&](const proxy::Link& link) {
+             return is_no_node(link.src) || is_no_node(link.dst);
+           });
+  }
+
+  bool is_steady(raft::NodeId node) const { return network_.steady_since(node) <= now_; }
+
+  // After an error of its disk, a server may stop working until its restart. The others must then
+  // go on without it.
+  bool has_given_up(raft::NodeId node) const {
+    return stuck_.contains(node) || std::ranges::any_of(disk_errors_, [&](const auto& error) {
+             return error.node == node && error.from <= now_ && now_ < error.to;
+           });
+  }
+
+  // During a change the nodes name different voters, and each list needs its majority.
+  bool is_majority(NodeList nodes) const {
+    std::vector<NodeList> lists;
+    if (!newest_voters_.empty()) lists.push_back(newest_voters_);
+    const bool may_change = incidents_.promises().members_may_change;
+    std::erase_if(nodes, [&](raft::NodeId node) {
+      const NodeList named = voters_.contains(node) ? voters_.at(node) : NodeList{};
+      if (!named.empty()) lists.push_back(named);
+      return (may_change && std::ranges::count(named, node) == 0) ||
+             run_.disks().reason_to_stop(node, node::DiskExcuse::damage, now_);
+    });
+    if (lists.empty()) lists.push_back(network_.nodes());
+    return std::ranges::all_of(lists, [&nodes](const NodeList& voters) {
+      const auto votes = [&voters](raft::NodeId node) {
+        return std::ranges::count(voters, node) > 0;
+      };
+      return 2 * std::ranges::count_if(nodes, votes) > std::ssize(voters);
+    });
+  }
+
+  const replay::Replay& run_;
+  const Incidents& incidents_;
+  const std::vector<const replay::Change*> changes_;
+  replay::Connectivity network_;
+  std::set<std::uint32_t> instant_actions_;  // their lines
+  std::vector<Incidents::Outage> disk_errors_;
+  raft::Time now_ = raft::Time::min();
+  std::size_t next_change_ = 0;
+  std::size_t next_list_ = 0;
+  std::size_t next_notice_ = 0;
+  bool was_reset_ = false;
+  std::set<std::string> beyond_nodes_;  // active faults of clients, or of one process of a node
+  std::set<raft::NodeId> stuck_;
+  std::map<raft::NodeId, NodeList> voters_;  // as each node names them
+  NodeList newest_voters_;
+};
+
+}  // namespace
+
+std::vector<Obligation> obligations_in(const replay::Replay& run) {
+  std::vector<Obligation> all;
+  std::vector<raft::NodeId> before;
+  Health health(run);
+  for (const raft::Time now : health.moments()) {
+    const bool was_reset = health.advance_to(now);
+    const std::vector<raft::NodeId> nodes = health.obliged();
+    if (nodes == before && !was_reset) continue;
+    if (!before.empty()) all.back().to = now;
+    if (!nodes.empty())
+      all.push_back(
+          {{health.settled_at(nodes), run.now()}, nodes, nodes.size() >= run.incidents().nodes()});
+    before = nodes;
+  }
+  std::erase_if(all, [](const Obligation& one) { return one.to <= one.from; });
+  return all;
+}
+
+}  // namespace checks

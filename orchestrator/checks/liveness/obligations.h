@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the faults of a run into the periods in which its cluster owes service. It is the
+// counterpart of obliged_quorum.h for kinds whose elections squall cannot see, and so asks less:
+// either all nodes are healthy and connected, or a majority of the voters is, the kind promises
+// `available: majority`, and each other node is down, paused or cut off in both directions.
+// Small delays and instant actions are no faults.
+#pragma once
+
+#include "orchestrator/replay/replay.h"
+
+namespace checks {
+
+struct Obligation : replay::Interval {
+  std::vector<raft::NodeId> nodes;  // the healthy ones
+  bool is_of_all = false;
+};
+
+// In their order. A new one begins whenever the healthy nodes change.
+std::vector<Obligation> obligations_in(const replay::Replay& run);
+
+}  // namespace checks
