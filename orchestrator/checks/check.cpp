@@ -122,6 +122,19 @@ void Check::report(Violation violation) {
   violations_.push_back(std::move(violation));
 }
 
+void Check::report_overdue(std::string_view check, const evidence::FaultEvent& event) {
+  const auto* wait = std::get_if<evidence::Expectation>(&event.detail);
+  const Rule* rule = wait == nullptr || wait->rule.empty() ? nullptr : find_rule(wait->rule);
+  if (rule == nullptr || rule->check() != check) return;
+  const raft::Duration span(wait->span_us);
+  report({.broken = {*rule},
+          .account = fmt::format("{} But {}.", rule->with_source(), wait->observed),
+          .lines = {event.where},
+          .seen = event.at,
+          .nodes = {{wait->node, event.at}},
+          .late = Timing{event.at - span, span / 2}});
+}
+
 void Check::violated(Offence rule, std::string message, std::vector<evidence::Where> lines,
                      std::vector<Involved> involved) {
   if (failed_) return;

@@ -47,6 +47,8 @@ class Check : public evidence::Observer {
 
   // Call it for every violation, so that an excused one hides no other.
   void report(Violation violation);
+  // Reports it if the interpreter has waited in vain for what a rule of this check demands.
+  void report_overdue(std::string_view check, const evidence::FaultEvent& event);
   // For a check that can't go on after a violation: only the first call counts. `message` names the
   // rule with its section of the paper, and the nodes, terms and entries that break it. `lines`
   // prove it; an element with line number 0 is ignored. `involved` names other nodes whose logs the

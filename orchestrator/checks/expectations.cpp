@@ -19,8 +19,12 @@ Offence rule_of(const evidence::Expectation& unmet) {
 class Expectations final : public Check {
  public:
   void on_fault(const evidence::FaultEvent& event) override {
+    if (const auto* started = std::get_if<evidence::RunStarted>(&event.detail))
+      checks_ = started->checks;
     const auto* expectation = std::get_if<evidence::Expectation>(&event.detail);
     if (!expectation) return;
+    const Rule* own = expectation->rule.empty() ? nullptr : find_rule(expectation->rule);
+    if (own && (!checks_ || std::ranges::count(*checks_, own->check()) > 0)) return;
     ++seen_;
     if (expectation->met) return;
     Violation unmet{.broken = rule_of(*expectation),
@@ -52,7 +56,8 @@ class Expectations final : public Check {
   }
 
  private:
-  std::string impossible_;  // the first one about the scenario
+  std::string impossible_;                          // the first one about the scenario
+  std::optional<std::vector<std::string>> checks_;  // each reports the waits for its own rules
   std::uint64_t seen_ = 0;
 };
 

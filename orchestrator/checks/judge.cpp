@@ -83,6 +83,10 @@ class Judge::Impl final : public evidence::Observer {
     // After a convergence, the check compares the lines that nodes with squall's store log when
     // they stop.
     return std::ranges::any_of(checks_, [this](const NamedCheck& c) {
+      if (c.name == "no_crash") {
+        return std::ranges::any_of(c.check->finish(c.name, {true, {}}).broken,
+                                   [](const BrokenRule& one) { return one.rule != kCrashed.id; });
+      }
       const bool can_conclude = c.name == "liveness" || !replay_.end().converged() ||
                                 !replay_.offers(evidence::offer::kStore);
       return c.check->failed() ||
@@ -157,7 +161,7 @@ class Judge::Impl final : public evidence::Observer {
     }
     if (judges_only_progress_) {
       std::erase_if(checks_, [](const NamedCheck& c) {
-        return c.name != "liveness" && c.name != "convergence";
+        return c.name != "liveness" && c.name != "convergence" && c.name != "no_crash";
       });
       return;
     }

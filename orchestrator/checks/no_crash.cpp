@@ -16,8 +16,9 @@
 namespace checks {
 namespace {
 
-const Rule kHung{"no_crash.hung", Rule::timing, "Robustness", "a node stops when it is asked to.",
-                 by::kWipe | by::kDiskFault};
+const Rule kHungAtStart{"no_crash.hung_at_start", Rule::timing, "Recovery (section 2)",
+                        "a server gets ready after a restart.",
+                        by::kWipe | by::kSlowNode | by::kOwnDamage | by::kAbsentPeer};
 
 class NoCrash final : public Check {
  public:
@@ -27,6 +28,26 @@ class NoCrash final : public Check {
     if (std::holds_alternative<evidence::NodeStarted>(event.detail)) ++starts_;
     if (const auto* exited = std::get_if<evidence::NodeExited>(&event.detail))
       on_exit(event, *exited);
+    if (const auto* killed = std::get_if<evidence::NodeKilled>(&event.detail))
+      killed_at_[killed->node] = event.at;
+    if (const auto* started = std::get_if<evidence::NodeStarted>(&event.detail))
+      killed_at_.erase(started->node);
+    report_overdue("no_crash", event);
+  }
+
+  void on_node(const evidence::NodeEvent& event) override {
+    if (std::holds_alternative<evidence::Started>(event.detail)) started_at_[event.node] = event.at;
+    const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
+    if (noticed == nullptr || noticed->what != node::Notice::stuck_starting) return;
+    const raft::Time since = started_at_[event.node];
+    report({.broken = {kHungAtStart},
+            .account = fmt::format(
+                "{} But {} (incarnation {}) was not ready within its kind's `ready` timeout.",
+                kHungAtStart.with_source(), node::node_name(event.node), event.incarnation),
+            .lines = {event.where},
+            .seen = event.at,
+            .nodes = {{event.node, event.at}},
+            .late = Timing{since, (event.at - since) / 2}});
   }
 
   Conclusion conclude(const Ending&) override {
@@ -42,6 +63,7 @@ class NoCrash final : public Check {
  private:
   // After SIGTERM, servers end with the exit codes 0, 1 or 143, or raise a signal themselves.
   bool is_orderly(const evidence::NodeExited& exited) const {
+    if (is_foreign_ && (exited.hung || exited.crashed)) return false;
     if (exited.signal == 0) return is_foreign_ || exited.exit_code == node::kStopped;
     if (is_foreign_) return node::ended_by_environment(exited.exit_code, exited.signal);
     return exited.signal == SIGKILL || exited.signal == SIGTERM;
@@ -79,6 +101,8 @@ class NoCrash final : public Check {
         .server_said = exited.reason};
     if (exited.hung) {
       violation.broken = {kHung};
+      const raft::Time since = killed_at_.try_emplace(exited.node, event.at).first->second;
+      if (exited.expected) violation.late = Timing{since, (event.at - since) / 2};
       violation.account =
           fmt::format("No crash: {} did not stop when asked to, and was killed.", name);
     }
@@ -86,6 +110,8 @@ class NoCrash final : public Check {
   }
 
   bool is_foreign_ = false;
+  std::map<raft::NodeId, raft::Time> started_at_;
+  std::map<raft::NodeId, raft::Time> killed_at_;
   std::uint64_t starts_ = 0;
   std::uint64_t ends_ = 0;
   std::uint64_t unexpected_ = 0;

@@ -119,6 +119,7 @@ bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed
   exited.identity = own->identity;
   exited.crashed = !exited.expected;
   if (exited.crashed) return false;
+  exited.crashed = own->has_panicked;
   if (own->is_crash() || !killed_after) return own->is_crash();
   const auto waited = std::chrono::round<std::chrono::milliseconds>(*killed_after);
   exited.hung = waited >= stop_timeout;

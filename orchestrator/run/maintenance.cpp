@@ -15,6 +15,7 @@ namespace {
 
 // The host's own timeout comes first, since its answer quotes the command's output.
 constexpr raft::Duration kWaitForHostTimeout = std::chrono::milliseconds(500);
+constexpr raft::Duration kMaxTimeOfRequest = std::chrono::seconds(30);
 
 // Empty if the server keeps running. A kind may lose writes when a process exits.
 std::string process_stopped_by(const node::Maintain& order, const scenario::Scenario& scenario) {
@@ -35,10 +36,18 @@ std::uint64_t Maintenance::begin(raft::NodeId node, node::Maintain order, const 
   }
   Work work{node, run_.now() + order.timeout + kWaitForHostTimeout, {}};
   const std::string stopped = process_stopped_by(order, run_.scenario());
-  if (!stopped.empty()) {
-    const scenario::NodeKind& kind = scenario::kind_of(run_.scenario().cluster.settings);
+  const scenario::NodeKind& kind = scenario::kind_of(run_.scenario().cluster.settings);
+  const node::ServerAction action = kind.server.actions.contains(order.action)
+                                        ? kind.server.actions.at(order.action)
+                                        : node::ServerAction{order.command};
+  work.began = run_.now();
+  work.stops = action.stops;
+  if (action.stops)
     work.restart_due = work.deadline + kind.stop_timeout + kind.server.ready_timeout;
-  }
+  // Nothing cancels a request, so the server may still be busy with it when its step is over.
+  if (!action.request.empty()) work.restart_due = work.deadline + kMaxTimeOfRequest;
+  if (uses_shared_folder(action.command))
+    work.backup = fmt::format("{}", fmt::join(action.command, " "));
   if (!name.empty()) {
     work.fault_id = fmt::format("run.{}", ++logged_);  // a scenario cannot give an id with a dot
     run_.record(FaultStarted{.id = work.fault_id,
@@ -65,7 +74,11 @@ bool Maintenance::awaits_restart() const {
 void Maintenance::on_maintained(const node::Maintained& end) {
   const auto work = running_.extract(end.id);
   if (!work) return;
-  if (!work.mapped().fault_id.empty()) run_.record(FaultEnded{work.mapped().fault_id});
+  const Work& over = work.mapped();
+  const bool is_done = end.outcome == node::Maintained::Outcome::done;
+  const std::string error = is_done ? "" : end.text.empty() ? "it failed" : end.text;
+  if (!over.fault_id.empty()) run_.record(FaultEnded{over.fault_id, error});
+  if (is_done && !over.backup.empty()) backups_[over.backup] = over.began;
   ended_[end.id] = end;
 }
 
@@ -86,9 +99,12 @@ void Maintenance::run_due() {
   constexpr const char* kLate = "it did not end in time";
   for (auto& [id, work] : running_) {
     if (work.deadline > run_.now() || !work.restart_due) continue;
-    // As with `terminate`, a server that does not exit in time is killed, and has not failed.
-    if (work.deadline == *work.restart_due && !run_.view().at(work.node).ending)
+    if (work.stops && work.deadline == *work.restart_due && !run_.view().at(work.node).ending) {
+      run_.record_overdue(
+          checks::kHung, work.node, run_.now() - work.began,
+          "did not stop and start again within its kind's `stop_timeout` and `ready` timeout");
       run_.kill(work.node, raft::Duration{}, node::ProcessEnd::killed);
+    }
     ended_[id] = {id, node::Maintained::Outcome::aborted, kLate};
     work.deadline = *work.restart_due;
   }
@@ -100,6 +116,18 @@ std::optional<raft::Time> Maintenance::wake_at() const {
   for (const auto& [id, work] : running_)
     next = earlier(next, work.deadline);
   return next;
+}
+
+raft::Time Maintenance::oldest_backup() const {
+  std::optional<raft::Time> oldest;
+  for (const auto& [command, began] : backups_)
+    oldest = earlier(oldest, began);
+  return oldest.value_or(raft::Time{});
+}
+
+bool uses_shared_folder(const std::vector<std::string>& command) {
+  return std::ranges::any_of(
+      command, [](const std::string& word) { return word.find("{shared}") != std::string::npos; });
 }
 
 }  // namespace run

@@ -23,6 +23,9 @@ class Maintenance {
   // Whether a server is still shutting down or restarting, even if its step has timed out.
   bool awaits_restart() const;
 
+  // No file in the shared folder is older than this; 0 if no action has written there.
+  raft::Time oldest_backup() const;
+
   void on_maintained(const node::Maintained& end);
   void on_exited(raft::NodeId node);
   void run_due();
@@ -33,8 +36,12 @@ class Maintenance {
     raft::NodeId node;
     raft::Time deadline{};
     std::string fault_id;  // empty if it is not logged
-    // For an action that stops its server: the work goes on until then, even after `deadline`.
+    // For a request, and an action that stops its server: the work goes on until then, even after
+    // `deadline`.
     std::optional<raft::Time> restart_due{};
+    bool stops = false;
+    std::string backup{};  // its name, if it may write one
+    raft::Time began{};
   };
 
   template <class Predicate>
@@ -43,7 +50,10 @@ class Maintenance {
   RunContext& run_;
   std::map<std::uint64_t, Work> running_;
   std::map<std::uint64_t, node::Maintained> ended_;
+  std::map<std::string, raft::Time> backups_;  // by action: the start of its latest success
   unsigned logged_ = 0;
 };
+
+bool uses_shared_folder(const std::vector<std::string>& command);
 
 }  // namespace run

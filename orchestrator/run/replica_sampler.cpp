@@ -34,8 +34,15 @@ ReplicaSampler::Requests ReplicaSampler::run_due(raft::Time now,
   if (phase_ == Phase::past && open_.empty()) {
     phase_ = Phase::idle;
     Round& round = last_round_.emplace(Round{round_began_, distinct_positions().size() == 1});
-    for (const auto& [node, position] : positions_)
+    round.highest = positions_.empty() ? highest_ : *distinct_positions().rbegin();
+    // Positions fall in a recovery, and while the most advanced node is away.
+    if (round.highest != highest_) passed_ = round.highest > highest_ ? highest_ : 0;
+    highest_ = round.highest;
+    for (const auto& [node, position] : positions_) {
       round.sampled.insert(node);
+      if (position > 0) with_data_.insert(node);
+      if (position < passed_ && with_data_.contains(node)) round.behind[node] = position;
+    }
   }
   if (phase_ == Phase::idle && now >= next_at_) {
     round_began_ = now;

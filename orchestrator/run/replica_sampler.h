@@ -34,6 +34,9 @@ class ReplicaSampler {
     raft::Time began{};
     bool is_level = false;  // all nodes that gave a sample were at one position
     std::set<raft::NodeId> sampled{};
+    // The nodes that lack a position which the others have since passed, with their own.
+    std::map<raft::NodeId, std::uint64_t> behind{};
+    std::uint64_t highest = 0;
   };
   const std::optional<Round>& last_round() const { return last_round_; }
 
@@ -49,6 +52,9 @@ class ReplicaSampler {
   Phase phase_ = Phase::idle;
   raft::Time round_began_{};
   raft::Time answers_due_{};
+  std::uint64_t highest_ = 0;
+  std::uint64_t passed_ = 0;          // the highest position before that one
+  std::set<raft::NodeId> with_data_;  // the others may be arbiters
   std::uint64_t last_id_ = 0;
   std::map<std::uint64_t, raft::NodeId> open_;       // by id
   std::map<raft::NodeId, std::uint64_t> positions_;  // the present ones of this round

@@ -68,6 +68,16 @@ void RunContext::record(RunEvent event) {
   out_.actions.push_back(Record{std::move(event)});
 }
 
+void RunContext::record_overdue(const checks::Rule& rule, raft::NodeId node, raft::Duration waited,
+                                const std::string& observed) {
+  record(Expectation{.text = std::string(rule.statement.substr(0, rule.statement.size() - 1)),
+                     .observed = node::node_name(node) + ' ' + observed,
+                     .about = Expectation::About::scenario,
+                     .span_us = waited.count(),
+                     .rule = std::string(rule.id),
+                     .node = node});
+}
+
 void RunContext::send(raft::NodeId node, node::ToNode message) {
   out_.actions.push_back(SendToNode{node, std::move(message)});
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"
 #include "orchestrator/run/clients/submissions.h"
@@ -67,6 +68,10 @@ class RunContext {
   raft::Duration scaled(raft::Duration limit) const {
     return limit * scenario::factor_of_limits(scenario_);
   }
+
+  // The node has not done within `waited` what the rule demands. The checks judge that.
+  void record_overdue(const checks::Rule& rule, raft::NodeId node, raft::Duration waited,
+                      const std::string& observed);
 
   Formed formed;
   // A server that was slow to serve after its first start may be as slow after each other one.

@@ -24,10 +24,13 @@ bool daemonizes(const Program::End& end) {
 
 OwnExit exit_with_cause(const NodeProcess& process, const NodeProcess::End& end) {
   auto [words, context] = end.tail.cause_in_context();
+  // These are the exit codes with which the two runtimes end a panic.
+  const bool has_panicked = (end.how.exit_code == 2 && end.tail.has_go_crash()) ||
+                            (end.how.exit_code == 101 && words.starts_with("thread '"));
   if (!process.spec().name.empty())
     words.insert(0, title_of(process.spec()) + (words.empty() ? "" : ": "));
   return {end.how.exit_code, end.how.signal, words + context,
-          identity_of_crash(words, end.how.exit_code, end.how.signal)};
+          identity_of_crash(words, end.how.exit_code, end.how.signal), has_panicked};
 }
 
 OwnExit own_exit_of(const NodeProcess& process, const NodeProcess::End& end) {

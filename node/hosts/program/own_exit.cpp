@@ -14,7 +14,7 @@ constexpr const char* kOwnExitFile = "exit";
 }  // namespace
 
 bool OwnExit::is_crash() const {
-  return signal != 0 && !ended_by_environment(exit_code, signal);
+  return signal == 0 ? has_panicked : !ended_by_environment(exit_code, signal);
 }
 
 std::string before_ready(const std::string& reason) {
@@ -22,8 +22,9 @@ std::string before_ready(const std::string& reason) {
 }
 
 void leave_own_exit(const std::filesystem::path& state, const OwnExit& exit) {
-  std::ofstream(state / kOwnExitFile) << exit.exit_code << ' ' << exit.signal << ' '
-                                      << std::quoted(exit.identity) << ' ' << exit.reason;
+  std::ofstream(state / kOwnExitFile)
+      << exit.exit_code << ' ' << exit.signal << ' ' << exit.has_panicked << ' '
+      << std::quoted(exit.identity) << ' ' << exit.reason;
 }
 
 std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
@@ -31,7 +32,8 @@ std::optional<OwnExit> take_own_exit(const std::filesystem::path& state) {
   std::error_code ignored;
   std::filesystem::remove(state / kOwnExitFile, ignored);
   OwnExit exit;
-  if (!(file >> exit.exit_code >> exit.signal >> std::quoted(exit.identity))) return std::nullopt;
+  if (!(file >> exit.exit_code >> exit.signal >> exit.has_panicked >> std::quoted(exit.identity)))
+    return std::nullopt;
   std::getline(file >> std::ws, exit.reason);
   return exit;
 }

@@ -16,8 +16,9 @@ namespace node {
 struct OwnExit {
   int exit_code = -1;  // -1: ended by a signal
   int signal = 0;
-  std::string reason{};    // one line from its output
-  std::string identity{};  // see crash_identity.h
+  std::string reason{};       // one line from its output
+  std::string identity{};     // see crash_identity.h
+  bool has_panicked = false;  // its output ends with a panic of Go or Rust
 
   // After a request to stop. No exit code counts: servers end with 0, 1 or 143 after SIGTERM.
   bool is_crash() const;

@@ -32,6 +32,9 @@ const Rule kRepeatedWrite{"only_written_values.repeated_write", Rule::safety, "R
 const Rule kAnswersDiffer{"convergence.answers_differ", Rule::safety, "Section 2",
                           "in the end all nodes return the same value for a register.",
                           by::kLossOnNode};
+const Rule kMembersDiffer{"convergence.members_differ", Rule::timing, "Membership (section 6)",
+                          "in the end all members name the same members.",
+                          by::kWipe | by::kOwnDamage};
 const Rule kNoService{"convergence.no_service", Rule::timing, "Section 2",
                       "the cluster serves clients after the faults have ended."};
 
@@ -376,6 +379,45 @@ class SameEverywhere final : public ByValues {
     }
   }
 
+  void on_fault(const evidence::FaultEvent& event) override {
+    report_overdue("convergence", event);
+    if (std::holds_alternative<evidence::RunEnded>(event.detail)) ended_at_ = event.at;
+  }
+
+  // A removed node may never learn of its removal, so only those count that the others name.
+  void compare_member_lists() {
+    std::map<raft::NodeId, const replay::Incidents::Report<evidence::NamedMembers>*> latest;
+    for (const auto& list : run().incidents().member_lists())
+      if (list.at <= ended_at_) latest[list.node] = &list;
+    const auto names = [](const evidence::NamedMembers& list, raft::NodeId node) {
+      return std::ranges::count(list.voters, node) + std::ranges::count(list.learners, node) > 0;
+    };
+    const auto text = [](const evidence::NamedMembers& list) {
+      return "the voters " + evidence::names_of_nodes(list.voters) +
+             (list.learners.empty()
+                  ? ""
+                  : " and the learners " + evidence::names_of_nodes(list.learners));
+    };
+    for (const auto& [node, own] : latest) {
+      for (const auto& [peer, newer] : latest) {
+        const raft::Time since = std::max(newer->at, run().end().at());
+        if (own->at > newer->at || own->detail == newer->detail || !names(newer->detail, node) ||
+            !names(own->detail, peer) || !answering_.contains(node) || !answering_.contains(peer) ||
+            ended_at_ - since < run().incidents().grace())
+          continue;
+        return report(
+            {.broken = {kMembersDiffer},
+             .account = fmt::format("{} But {} names {}, and {} names {}.",
+                                    kMembersDiffer.with_source(), node::node_name(node),
+                                    text(own->detail), node::node_name(peer), text(newer->detail)),
+             .lines = {own->where, newer->where},
+             .seen = ended_at_,
+             .nodes = {{node, own->at}},
+             .late = Timing{since, (ended_at_ - since) / 2}});
+      }
+    }
+  }
+
   void compare(const Answer& before, const Answer& after) {
     if (before.read.value == after.read.value) return;
     // A write without an answer may take effect between two reads.
@@ -412,6 +454,7 @@ class SameEverywhere final : public ByValues {
     conclusion.tallies = {{kDiffer, reads_}};
     if (end.converged()) {
       compare_repeated_reads();
+      compare_member_lists();
       conclusion.saw = fmt::format("{}, answered by {}", evidence::count(reads_, "final read"),
                                    evidence::count(answering_.size(), "node"));
     } else if (!end.not_converged()) {
@@ -438,6 +481,7 @@ class SameEverywhere final : public ByValues {
     return {};
   }
 
+  raft::Time ended_at_{};
   Answer last_;
   std::map<std::string, std::map<raft::NodeId, Answer>> repeated_reads_;  // the last ones, by key
   std::set<raft::NodeId> answering_;

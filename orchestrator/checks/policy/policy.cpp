@@ -50,6 +50,31 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
   return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
 }
 
+// The deadline of a start or a stop holds only for a node that can run. A kind's `ready` should not
+// depend on the other nodes, but a correct server is not accused if it does.
+std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& incidents) {
+  const Rule& rule = *violation.broken.rule;
+  if (!rule.permits(by::kSlowNode) || !violation.late || violation.nodes.empty())
+    return std::nullopt;
+  const raft::NodeId late = violation.nodes.front().node;
+  const auto lasted = [&violation](const replay::Interval& time) {
+    return std::min(time.to, violation.seen) - std::max(time.from, violation.late->since) >=
+           violation.late->margin;
+  };
+  for (const Incidents::Fault& fault : incidents.faults()) {
+    const bool hinders = std::ranges::count(fault.nodes, late) > 0 ||
+                         (rule.permits(by::kAbsentPeer) && !fault.cuts_off_nobody);
+    if (hinders && !fault.is_maintenance && !fault.is_recovery && lasted(fault))
+      return Excuse{"hindered", "the fault `" + fault.name + "`", fault.where};
+  }
+  for (const Incidents::Outage& outage : incidents.outages()) {
+    const bool is_down = outage.to > violation.seen + incidents.election_timeout();
+    if (rule.permits(by::kAbsentPeer) && outage.node != late && is_down && lasted(outage))
+      return Excuse{"hindered", "the absence of " + node::node_name(outage.node), outage.where};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool may_be_documented(const Rule& rule, const Promises& promises) {
@@ -60,7 +85,7 @@ bool may_be_documented(const Rule& rule, const Promises& promises) {
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
   return !may_be_documented(*violation.broken.rule, run.incidents().promises()) &&
          violation.explained_by.empty() && violation.stopped_by == node::DiskExcuse::none &&
-         !stall_for(violation, run.lateness());
+         !stall_for(violation, run.lateness()) && !hindrance_of(violation, run.incidents());
 }
 
 // ---- Documented behaviour ----
@@ -155,6 +180,7 @@ Policy::Policy(const replay::Replay& run, Ending ending)
 std::optional<Excuse> Policy::excuse_for(const Violation& violation) const {
   if (auto excuse = weaknesses_.excuse_for(violation)) return excuse;
   if (auto excuse = stop_on_disk_fault(violation)) return excuse;
+  if (auto excuse = hindrance_of(violation, run_.incidents())) return excuse;
   if (auto excuse = unsound_evidence(violation)) return excuse;
   if (auto excuse = stall_for(violation, run_.lateness())) return excuse;
   if (auto excuse = lost_storage(violation)) return excuse;
@@ -204,6 +230,11 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
                   fmt::format("The scenario wiped {} while the cluster counted on its disk, and "
                               "Raft promises nothing then",
                               name)};
+  }
+  if (violation.broken.rule->permits(by::kOwnDamage) && !violation.nodes.empty()) {
+    if (const auto own = run_.disks().reason_to_stop(violation.nodes.front().node,
+                                                     node::DiskExcuse::damage, violation.seen))
+      return Excuse{"damage", "the damage to the files", own->where, own->sentence};
   }
   const std::size_t members = run_.members().size();
   const auto damage =

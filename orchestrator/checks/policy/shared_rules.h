@@ -29,4 +29,14 @@ inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",
                              "in another tool's trace, a node commits only within its log."};
 
+inline const Rule kHung{"no_crash.hung", Rule::timing, "Robustness",
+                        "a node stops when it is asked to.",
+                        by::kWipe | by::kDiskFault | by::kSlowNode};
+inline const Rule kMemberDown{"convergence.member_down", Rule::timing, "Recovery (section 2)",
+                              "a member that served clients before the faults does so after them.",
+                              by::kWipe | by::kOwnDamage};
+inline const Rule kMemberBehind{"convergence.member_behind", Rule::timing, "Recovery (section 2)",
+                                "a member that is healthy again catches up.",
+                                by::kWipe | by::kOwnDamage};
+
 }  // namespace checks

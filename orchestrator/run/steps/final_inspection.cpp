@@ -12,7 +12,7 @@
 namespace run {
 namespace {
 
-// Lag is no violation, so the finish does not wait long for a replica.
+// Positions may move without any client, so the finish does not wait long for equal ones.
 constexpr int kElectionsToLevel = 5;
 
 class FinalInspection final : public RunningStep {
@@ -20,15 +20,14 @@ class FinalInspection final : public RunningStep {
   explicit FinalInspection(RunContext& context)
       : command_(scenario::kind_of(context.scenario().cluster.settings).final_check),
         began_(context.now()),
-        sampling_until_(began_ +
-                        kElectionsToLevel *
-                            context.scenario().cluster.settings.raft.election_timeout_max) {
-    if (context.sampler() != nullptr) context.sampler()->hurry(began_);
-  }
+        interval_(context.scenario().cluster.settings.raft.election_timeout_max),
+        grace_(context.with_start_up(scenario::promises_of(context.scenario()).grace(interval_))),
+        poll_at_(began_),
+        progress_at_(began_) {}
 
   bool advance(RunContext& context) override {
     if (!check_) {
-      if (!has_sampled(context)) return false;
+      if (!has_settled(context)) return false;
       if (command_.empty()) return true;
       start_check(context);
     }
@@ -45,17 +44,54 @@ class FinalInspection final : public RunningStep {
   }
 
   std::optional<raft::Time> wake_at() const override {
-    return check_ ? std::nullopt : std::optional(sampling_until_);
+    return check_ ? std::nullopt : std::optional(poll_at_);
   }
 
  private:
-  bool has_sampled(RunContext& context) const {
-    if (context.sampler() == nullptr || context.now() >= sampling_until_) return true;
+  // Waits for the members' replicas and member lists to agree, for as long as a replica advances.
+  bool has_settled(RunContext& context) {
+    std::vector<raft::NodeId> members = context.view().configuration().members();
+    std::erase_if(members, [&](raft::NodeId node) { return !context.view().is_running(node); });
+    if (are_sampled(members, context) && name_same_members(members, context)) return true;
+    if (context.now() >= poll_at_) {
+      poll_at_ = context.now() + interval_;
+      if (context.sampler() != nullptr) context.sampler()->hurry(context.now());
+    }
+    if (context.now() < progress_at_ + grace_) return false;
+    for (const auto& [node, position] : behind_) {
+      context.record_overdue(
+          checks::kMemberBehind, node, grace_,
+          fmt::format("stayed at position {} of {} for {}", position,
+                      context.sampler()->last_round()->highest, scenario::duration_text(grace_)));
+    }
+    return true;
+  }
+
+  bool are_sampled(const std::vector<raft::NodeId>& members, RunContext& context) {
+    if (context.sampler() == nullptr) return true;
     const auto& round = context.sampler()->last_round();
-    if (!round || round->began < began_ || !round->is_level) return false;
-    const ClusterView& view = context.view();
-    return std::ranges::all_of(view.configuration().members(), [&](raft::NodeId node) {
-      return !view.is_running(node) || round->sampled.contains(node);
+    if (!round || round->began < began_) return false;
+    for (const raft::NodeId node : members) {
+      if (!round->sampled.contains(node)) continue;
+      if (!round->behind.contains(node)) {
+        behind_.erase(node);
+      } else if (!behind_.contains(node) || behind_[node] < round->behind.at(node)) {
+        behind_[node] = round->behind.at(node);
+        progress_at_ = context.now();
+      }
+    }
+    const auto is_sampled = [&round](raft::NodeId node) { return round->sampled.contains(node); };
+    return behind_.empty() && std::ranges::all_of(members, is_sampled) &&
+           (round->is_level || context.now() >= began_ + kElectionsToLevel * interval_);
+  }
+
+  static bool name_same_members(const std::vector<raft::NodeId>& members,
+                                const RunContext& context) {
+    if (!scenario::offers(context.scenario(), "leader")) return true;
+    const raft::Configuration& latest = context.view().configuration();
+    return std::ranges::all_of(members, [&](raft::NodeId node) {
+      const std::optional<node::Status>& status = context.view().at(node).status;
+      return !status || status->configuration == latest;
     });
   }
 
@@ -72,7 +108,11 @@ class FinalInspection final : public RunningStep {
 
   const std::vector<std::string>& command_;
   raft::Time began_;
-  raft::Time sampling_until_;
+  raft::Duration interval_;
+  raft::Duration grace_;
+  raft::Time poll_at_;
+  raft::Time progress_at_;
+  std::map<raft::NodeId, std::uint64_t> behind_;  // with their positions
   std::optional<std::uint64_t> check_;
 };
 

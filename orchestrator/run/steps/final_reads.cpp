@@ -208,23 +208,15 @@ void FinalReads::read(RunContext& context) {
 }
 
 void FinalReads::record_gaps(RunContext& context) const {
-  std::vector<raft::NodeId> gone(gone_.begin(), gone_.end());
-  std::erase_if(gone, [&](raft::NodeId node) { return context.view().is_given_up(node); });
-  if (!gone.empty()) {
-    record_outcome(impossible("each node that served clients before the faults does so after them",
-                              fmt::format("{} answered no final read within {}", describe(gone),
-                                          scenario::duration_text(context.finish_timeout()))),
-                   context);
+  const raft::Duration waited = context.finish_timeout();
+  const std::string within = " within " + scenario::duration_text(waited);
+  for (const raft::NodeId node : gone_) {
+    if (!context.view().is_given_up(node))
+      context.record_overdue(checks::kMemberDown, node, waited, "answered no final read" + within);
   }
-  if (!behind_.empty()) {
-    record_outcome(
-        impossible(
-            "each node catches up after the faults",
-            fmt::format("{} did not show the last write within {}, so the final reads may be stale",
-                        describe(std::vector(behind_.begin(), behind_.end())),
-                        scenario::duration_text(context.finish_timeout()))),
-        context);
-  }
+  for (const raft::NodeId node : behind_)
+    context.record_overdue(checks::kMemberBehind, node, waited,
+                           "did not show the last write" + within);
   if (context.formed.is_presumed && answering_.size() == nodes_) {
     record_outcome(
         impossible("the cluster has formed before the first step",

@@ -79,10 +79,15 @@ class RunningRecovery final : public RunningStep {
   RunningRecovery(const scenario::RecoverStep& step, const std::vector<raft::NodeId>& members,
                   RunContext& context)
       : id_(fmt::format("recover.{}", context.new_id())) {
-    context.record(FaultStarted{.id = id_,
-                                .fault = std::string(FaultStarted::kRecovery),
-                                .targets = members,
-                                .action = step.by});
+    const auto& recoveries =
+        scenario::kind_of(context.scenario().cluster.settings).server.recoveries;
+    const bool restores = std::ranges::any_of(recoveries.at(step.by).setup, uses_shared_folder);
+    context.record(FaultStarted{
+        .id = id_,
+        .fault = std::string(FaultStarted::kRecovery),
+        .targets = members,
+        .action = step.by,
+        .backed_up_at = restores ? context.maintenance().oldest_backup() : raft::Time{}});
     node::StartAs member{.recovery = step.by};
     for (const raft::NodeId node : members)
       member.members.push_back(node.value);

@@ -24,6 +24,9 @@ std::string excuses_of(const Rule& rule) {
                                                           {by::kMergedEvents, "merged events"},
                                                           {by::kUnseenWrite, "unseen write"},
                                                           {by::kFastClock, "fast clock"},
+                                                          {by::kSlowNode, "slow node"},
+                                                          {by::kOwnDamage, "own damage"},
+                                                          {by::kAbsentPeer, "absent peer"},
                                                           {by::kDiskFault, "disk fault"},
                                                           {by::kListedFault, "`explained_by`"}};
   std::string names;
