@@ -73,6 +73,16 @@ class HistoryComparison {
     return comparisons;
   }
 
+  // A permitted loss explains only a difference that heals.
+  void demand_agreement(const NodeSet& sampled_at_end) {
+    for (const auto& [node, place] : diverged_) {
+      if (!sampled_at_end.contains(node)) continue;
+      Violation& violation = analysis_.findings.violations.at(place);
+      if (std::exchange(violation.missing, std::nullopt))
+        violation.account += " The replicas still differed at the end.";
+    }
+  }
+
  private:
   // Null if nothing shows which side is odd. If only two sides were seen, the next majority tells.
   const Sample* reference_at(std::size_t place) const {
@@ -206,6 +216,8 @@ class ReplicasAgree final : public Check {
         findings.unknown = fmt::format("{} never answered `replica`, so not all were compared",
                                        evidence::names_of_nodes(silent));
       }
+      if (findings.unknown.empty())
+        findings.unknown = record_.gap_in_comparisons(run().incidents());
       return findings;
     }
     if (!record_.has_converged() || run().incidents().nodes() == 1 || record_.has_one_member())
@@ -289,6 +301,59 @@ std::vector<raft::NodeId> ReplicaRecord::silent_servers(const replay::Incidents&
   return {silent.begin(), silent.end()};
 }
 
+NodeSet ReplicaRecord::compared_after_faults(const replay::Incidents& incidents) const {
+  if (!converged_at_) return {};
+  raft::Time calm{};
+  const auto consider = [&](const replay::Interval& time) {
+    if (time.to <= *converged_at_) calm = std::max(calm, time.to);
+  };
+  std::ranges::for_each(incidents.faults(), consider);
+  std::ranges::for_each(incidents.outages(), consider);
+  std::map<std::uint64_t, NodeSet> reporters;  // by position
+  for (const Sample& sample : samples_)
+    reporters[sample.position].insert(sample.node);
+  NodeSet compared;
+  for (const Sample& sample : samples_) {
+    if (sample.at >= calm && sample.position > 0 && reporters[sample.position].size() > 1)
+      compared.insert(sample.node);
+  }
+  return compared;
+}
+
+std::string ReplicaRecord::gap_in_comparisons(const replay::Incidents& incidents) const {
+  constexpr std::size_t kEnoughPositions = 4;
+  if (!converged_at_) return {};
+  NodeSet due;  // an arbiter has no data
+  std::set<std::uint64_t> positions;
+  bool has_one_digest = true;
+  for (const Sample& sample : samples_) {
+    if (sample.position > 0 && !damaged_at_.contains(sample.node)) due.insert(sample.node);
+    positions.insert(sample.position);
+    has_one_digest = has_one_digest && sample.content == samples_.front().content;
+  }
+  if (has_one_digest && positions.size() >= kEnoughPositions)
+    return fmt::format("the drivers reported one digest for {} positions, which compares nothing",
+                       positions.size());
+  for (const replay::Incidents::Outage& outage : incidents.outages())
+    if (outage.from <= *converged_at_ && *converged_at_ < outage.to) due.erase(outage.node);
+  if (incidents.promises().members_may_change) {
+    // A node that any server no longer names has left.
+    std::map<raft::NodeId, std::vector<raft::NodeId>> named;
+    for (const auto& list : incidents.member_lists())
+      named[list.node] = list.detail.voters;
+    std::erase_if(due, [&named](raft::NodeId node) {
+      return named.empty() || std::ranges::any_of(named, [node](const auto& one) {
+               return !one.second.empty() && std::ranges::count(one.second, node) == 0;
+             });
+    });
+  }
+  std::vector<raft::NodeId> missing;
+  std::ranges::set_difference(due, compared_after_faults(incidents), std::back_inserter(missing));
+  if (missing.empty() || due.size() < 2) return {};
+  return fmt::format("after the last fault, no comparison included {}",
+                     evidence::names_of_nodes(missing));
+}
+
 workloads::Analysis ReplicaRecord::compare(const replay::Incidents& incidents) const {
   workloads::Analysis analysis;
   analysis.picture.title = "Samples of each replica, with their positions";
@@ -309,8 +374,10 @@ workloads::Analysis ReplicaRecord::compare(const replay::Incidents& incidents) c
   }
   std::uint64_t comparisons = 0;
   for (auto& [began, samples] : histories) {
-    comparisons +=
-        HistoryComparison(levels_of(std::move(samples)), began, incidents, analysis).judge();
+    HistoryComparison history(levels_of(std::move(samples)), began, incidents, analysis);
+    comparisons += history.judge();
+    if (began == histories.rbegin()->first)
+      history.demand_agreement(compared_after_faults(incidents));
   }
   analysis.findings.tallies = {{kEqualContent, comparisons}};
   if (comparisons > 0) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares the samples of servers' replicas: equal positions have equal content. Lag is no
-// violation. A recovery starts a new history, whose positions are compared only with each other.
+// Compares the samples of servers' replicas: equal positions have equal content. The finish
+// judges lag. A recovery starts a new history, whose positions are compared only with each other.
 #pragma once
 
 #include <map>
@@ -31,12 +31,15 @@ class ReplicaRecord final : public evidence::Observer {
   bool has_converged() const { return converged_at_.has_value(); }
   // The servers that were up at the finish, and have never reported their replica.
   std::vector<raft::NodeId> silent_servers(const replay::Incidents& incidents) const;
+  // Why the comparisons would have missed a replica that a fault had damaged; empty if not.
+  std::string gap_in_comparisons(const replay::Incidents& incidents) const;
   // The picture has a lane for each node, and its shapes have lines of that node's log.
   workloads::Analysis compare(const replay::Incidents& incidents) const;
 
  private:
   // Its files may then have bytes that its server would reject.
   bool is_of_damaged_files(const Sample& sample) const;
+  std::set<raft::NodeId> compared_after_faults(const replay::Incidents& incidents) const;
   std::vector<raft::NodeId> servers_without_samples() const;
   // The replicas that did not catch up during the finish. No client may have noticed that.
   std::string describe_final_lag() const;
