@@ -22,6 +22,7 @@
 #include "orchestrator/engine/monitor/full_disk.h"
 #include "orchestrator/engine/monitor/resource_recorder.h"
 #include "orchestrator/engine/monitor/watcher.h"
+#include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/packed_state.h"
 #include "orchestrator/evidence/run_folder.h"
@@ -197,6 +198,15 @@ void write_harness_error(const FinishedRun& run, const ResolvedScenario& resolve
   }
 }
 
+// A full disk can stop a server, but does not make a correct one lose or invent a write.
+bool breaks_safety(const checks::Result& result) {
+  return std::ranges::any_of(rules_broken_in(result, {}), [](const checks::BrokenRule& broken) {
+    const checks::Rule* rule = checks::find_rule(broken.rule);
+    return rule->rule_class == checks::Rule::safety && rule != &checks::kUnmet &&
+           !rule->permits(checks::by::kDiskFault | checks::by::kListedFault);
+  });
+}
+
 // Runs the scenario and writes result.json. A signal may end the process anywhere in here.
 void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
                    report::ConsoleLog& console, FinishedRun& run) {
@@ -205,10 +215,12 @@ void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& o
       error_json("squall was interrupted before it had judged the run", resolved, options));
   const int signal = play(resolved, options, console, run);
   const bool has_real_files = !options.simulate || resolved.has_scheduled_kind;
-  if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass) {
+  if (signal == 0 && has_real_files && run.result.verdict != checks::Verdict::pass &&
+      !breaks_safety(run.result)) {
     const bool is_supervised =
         options.simulate || options.player || scenario::disk_needs_of(resolved.written).changes;
-    throw_if_disk_was_full({run.folder}, resolved.written.cluster.nodes, is_supervised);
+    throw_if_disk_was_full({run.folder}, resolved.written.cluster.nodes,
+                           is_supervised || run.result.verdict == checks::Verdict::fail);
   }
   report::write_result(run.folder, run.result);
   run.exit_code = signal != 0 ? kSignalled + signal : exit_code_of(run.result.verdict);

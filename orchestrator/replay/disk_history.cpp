@@ -37,11 +37,12 @@ void DiskHistory::on_fault(const evidence::FaultEvent& event) {
 // that needs the syscall exits soon after the first refusal.
 void DiskHistory::note_difference(const evidence::FaultEvent& event) {
   constexpr std::chrono::seconds kSoon{2};
-  if (difference_) return;
   if (const auto* report = std::get_if<evidence::DiskEvent>(&event.detail)) {
     const node::DiskEffect effect = report->report.effect;
     if (effect == node::DiskEffect::differed)
-      difference_ = {report->sentence(), event.where, event.at};
+      differences_.push_back({{report->sentence(), event.where, event.at},
+                              report->node,
+                              !report->report.file.empty()});
     if (effect != node::DiskEffect::refused) return;
     Disk& disk = disks_[report->node];
     disk.refusals.try_emplace(report->report.text,
@@ -52,7 +53,7 @@ void DiskHistory::note_difference(const evidence::FaultEvent& event) {
   const Disk& disk = of(exited->node);
   for (const auto& [text, refusal] : disk.refusals) {
     if (refusal.round == disk.round && event.at - refusal.effect.at < kSoon)
-      difference_ = refusal.effect;
+      differences_.push_back({refusal.effect, exited->node});
   }
 }
 
@@ -107,17 +108,17 @@ std::optional<DiskHistory::Effect> DiskHistory::reason_to_stop(raft::NodeId node
   return latest;
 }
 
-bool DiskHistory::was_wiped(const Harm& harm, raft::Time by) const {
+bool DiskHistory::was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const {
   return std::ranges::any_of(wipes_, [&](const auto& wipe) {
-    return wipe.first == harm.node && harm.at < wipe.second && wipe.second <= by;
+    return wipe.first == node && after < wipe.second && wipe.second <= by;
   });
 }
 
-std::optional<DiskHistory::Effect> DiskHistory::fatal_damage(std::size_t members,
-                                                             raft::Time by) const {
+std::optional<DiskHistory::Effect> DiskHistory::fatal_damage(std::size_t members, raft::Time by,
+                                                             raft::Time since) const {
   std::map<raft::NodeId, const Harm*> damaged;
   for (const Harm& harm : harms_) {
-    if (!harm.is_damage() || !harm.is_before(by)) continue;
+    if (!harm.is_damage() || !harm.is_before(by) || was_wiped(harm, since)) continue;
     if (harm.effect == node::DiskEffect::torn) {
       return Effect{harm.sentence + ", and no log can distinguish that from a torn tail",
                     harm.where, harm.at};

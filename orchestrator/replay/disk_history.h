@@ -28,6 +28,12 @@ class DiskHistory {
     bool is_before(raft::Time time) const;
   };
 
+  // A behaviour of the supervisor that Linux does not have.
+  struct Difference : Effect {
+    raft::NodeId node;
+    bool is_of_files = false;  // else it can only upset timers, or the process itself
+  };
+
   void on_fault(const evidence::FaultEvent& event);
 
   void on_emptied(raft::NodeId node, raft::Time at) { wipes_.emplace_back(node, at); }
@@ -40,9 +46,11 @@ class DiskHistory {
   bool is_damaged(raft::NodeId node) const { return of(node).damage.has_value(); }
 
   // Why no Raft could have been expected to survive the damage until then; nullopt if it could.
-  std::optional<Effect> fatal_damage(std::size_t members, raft::Time by) const;
-  // The first behaviour of the supervisor that Linux does not have, and that may explain a failure.
-  const std::optional<Effect>& difference() const { return difference_; }
+  // Damage that was wiped by `since` does not count.
+  std::optional<Effect> fatal_damage(std::size_t members, raft::Time by,
+                                     raft::Time since = {}) const;
+  const std::vector<Difference>& differences() const { return differences_; }
+  bool was_wiped(raft::NodeId node, raft::Time after, raft::Time by) const;
   // Whether a fault explains why a node finds its disk full.
   bool was_filled_by(raft::Time time) const { return filled_at_ <= time; }
   const std::vector<Harm>& harms() const { return harms_; }  // in the order of their lines
@@ -68,14 +76,16 @@ class DiskHistory {
     return reason_to_stop(exited.node, exited.disk, at).has_value();
   }
   void on_report(const evidence::DiskEvent& report, const evidence::FaultEvent& event);
-  bool was_wiped(const Harm& harm, raft::Time by) const;
+  bool was_wiped(const Harm& harm, raft::Time by) const {
+    return was_wiped(harm.node, harm.at, by);
+  }
   void note_difference(const evidence::FaultEvent& event);
   const Disk& of(raft::NodeId node) const;
 
   std::map<raft::NodeId, Disk> disks_;
   std::vector<Harm> harms_;
   std::vector<std::pair<raft::NodeId, raft::Time>> wipes_;
-  std::optional<Effect> difference_;
+  std::vector<Difference> differences_;
   raft::Time filled_at_ = raft::Time::max();
 };
 

@@ -74,6 +74,12 @@ class RunContext {
                       const std::string& observed);
 
   Formed formed;
+  bool has_restarts() const {
+    return std::ranges::any_of(view_.all(), [this](raft::NodeId node) {
+      return view_.at(node).incarnation > 1 || restart_at_.contains(node) ||
+             restart_after_.contains(node);
+    });
+  }
   // A server that was slow to serve after its first start may be as slow after each other one.
   raft::Duration with_start_up(raft::Duration limit) const {
     return limit + 2 * std::chrono::floor<std::chrono::seconds>(formed.took);

@@ -19,7 +19,7 @@ std::string program_of(const Caller& thread) try {
 void Unmodelled::note(const Caller& user, std::string_view feature) {
   if (!noted_.emplace(feature).second) return;
   unreported_.push_back(
-      {node::DiskEffect::differed, node::DiskCall::any, ".",
+      {node::DiskEffect::differed, node::DiskCall::any, "",
        fmt::format("{} uses {}, which squall does not model", program_of(user), feature)});
 }
 

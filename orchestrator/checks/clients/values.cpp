@@ -265,6 +265,7 @@ class NothingMissed final : public ByValues {
                                  seen.invoked == 0 ? "" : ", the older value of " + seen.name),
                      {newest.where, seen.where});
     miss.missing = newest.as_write();
+    miss.misses_only_that = true;
     if (cause) {
       miss.account += fmt::format(" Between the two, {}.", cause->sentence);
       if (last.where != newest.where) miss.lines.push_back(last.where);

@@ -66,6 +66,9 @@ std::vector<Harm> disk_causes(const Violation& violation, const replay::DiskHist
   std::map<raft::NodeId, const Harm*> indirect;
   for (const Harm& harm : disks.harms()) {
     if (!harm.is_before(violation.seen)) continue;
+    if (harm.effect == node::DiskEffect::lost && violation.misses_only_that &&
+        !has_taken_write(harm, violation))
+      continue;
     // A second power loss finds nothing left of the write.
     const auto chosen = direct.find(harm.node);
     if (chosen != direct.end() && has_taken_write(*chosen->second, violation)) continue;

@@ -76,6 +76,17 @@ class LossFinder {
       if (!fault.is_recovery) continue;
       losses_.push_back({Cause::recovery, "the recovery by " + fault.name, fault.where, fault.from,
                          fault.to, raft::NodeId{}, fault.to});
+      // A backup may come from a follower. That has a write for sure only after a quiet time.
+      const raft::Time settled = fault.backed_up_at - kTimeToRejoin * incidents_.election_timeout();
+      const auto is_earlier = [&fault](const Interval& one) {
+        return one.from < fault.backed_up_at;
+      };
+      const raft::Time calm = incidents_.stable_since(fault.backed_up_at - raft::Duration(1));
+      const bool may_lag = std::ranges::any_of(incidents_.faults(), is_earlier) &&
+                           settled - calm < incidents_.grace();
+      if (fault.backed_up_at == raft::Time{}) continue;
+      losses_.back().backed_up =
+          may_lag ? incidents_.faults().front().from - (fault.backed_up_at - settled) : settled;
     }
   }
 

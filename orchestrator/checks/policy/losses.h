@@ -23,6 +23,7 @@ struct PermittedLoss {
   // A deposed leader may accept writes for longer. 0: any node may be that leader.
   raft::NodeId deposed{};
   raft::Time deposed_until{};
+  raft::Time backed_up = raft::Time::min();  // a recovery keeps the writes that began earlier
 
   // The deposed leader also lacks the writes that its successor has accepted meanwhile.
   bool has_deposed(const Involved& answer) const {

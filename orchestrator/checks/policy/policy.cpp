@@ -50,6 +50,26 @@ std::optional<Excuse> stall_for(const Violation& violation, const replay::Latene
   return Excuse{.id = "stall", .doubt = "The machine stalled: " + stall};
 }
 
+bool still_acts(const Incidents::Fault& fault, const Violation& violation,
+                const Incidents& incidents) {
+  const raft::NodeId node = violation.nodes.at(0).node;
+  // A damaged byte waits in its file until the server reads it.
+  bool has_damage = fault.name == "corrupt_file" && std::ranges::count(fault.nodes, node) > 0;
+  const auto is_between = [&](raft::Time at) { return fault.from < at && at < violation.seen; };
+  raft::Time over = fault.to;
+  for (const Incidents::Outage& outage : incidents.outages()) {
+    const bool concerns = outage.node == node || std::ranges::count(fault.nodes, outage.node) > 0;
+    if (concerns && outage.from - Incidents::kLogDelay <= over) over = std::max(over, outage.to);
+    if (outage.node == node && outage.how == node::ProcessEnd::wiped && is_between(outage.from))
+      has_damage = false;
+  }
+  for (const auto& notice : incidents.notices()) {
+    if (notice.node == node && notice.detail == node::Notice::emptied_disk && is_between(notice.at))
+      has_damage = false;
+  }
+  return has_damage || violation.seen - incidents.grace() <= over;
+}
+
 // The deadline of a start or a stop holds only for a node that can run. A kind's `ready` should not
 // depend on the other nodes, but a correct server is not accused if it does.
 std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& incidents) {
@@ -110,6 +130,8 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
   for (const PermittedLoss& loss : losses_) {
     if (loss.from > violation.seen || (cause && cause->from >= violation.missing->began)) break;
     if (loss.cause == PermittedLoss::Cause::recovery && !rule.permits(by::kRecovery)) continue;
+    const bool is_exact = violation.misses_only_that || !rule.permits(by::kDeposedLeader);
+    if (is_exact && violation.missing->began < loss.backed_up) continue;
     if (loss.can_take(*violation.missing) ||
         (is_of_one_node && loss.has_deposed(violation.nodes.front())))
       cause = &loss;
@@ -123,7 +145,7 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
 }
 
 // A fault explains only the output of the nodes that it has hit, unless it destroys data: the node
-// that notices the loss may be another one.
+// that notices the loss may be another one. It does so until the nodes have had time to recover.
 std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) const {
   constexpr std::array<std::string_view, 3> kDestroyData{"power_loss", "corrupt_file", "wipe"};
   if (!violation.broken.rule->permits(by::kListedFault)) return std::nullopt;
@@ -132,7 +154,8 @@ std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) c
     if (violation.nodes.empty() || fault.from - Incidents::kLogDelay > violation.seen) break;
     const bool has_hit = fault.nodes.empty() || std::ranges::count(kDestroyData, fault.name) > 0 ||
                          std::ranges::count(fault.nodes, violation.nodes.front().node) > 0;
-    if (has_hit && std::ranges::count(violation.explained_by, fault.name) > 0)
+    if (has_hit && std::ranges::count(violation.explained_by, fault.name) > 0 &&
+        still_acts(fault, violation, incidents_))
       latest = Excuse{"explained_output", "the fault `" + fault.name + "`", fault.where};
   }
   return latest;
@@ -237,8 +260,15 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
       return Excuse{"damage", "the damage to the files", own->where, own->sentence};
   }
   const std::size_t members = run_.members().size();
-  const auto damage =
-      run_.disks().fatal_damage(members == 0 ? run_.incidents().nodes() : members, violation.seen);
+  // A damaged node can lose a write before it is wiped, and the loss can show later. But it cannot
+  // lose later writes, and its own old copy is gone.
+  raft::Time since = violation.missing ? violation.missing->began : violation.subject_at;
+  if (violation.late && !violation.missing) since = violation.late->since;
+  if (violation.is_of_local_copy &&
+      run_.disks().was_wiped(violation.nodes.at(0).node, since, violation.seen))
+    since = violation.seen;
+  const auto damage = run_.disks().fatal_damage(members == 0 ? run_.incidents().nodes() : members,
+                                                violation.seen, since);
   if (!damage) return std::nullopt;
   return Excuse{"damage", "the damage to the files", damage->where, damage->sentence};
 }
@@ -246,9 +276,23 @@ std::optional<Excuse> Policy::lost_storage(const Violation& violation) const {
 std::optional<Excuse> Policy::harness_problem(const Violation& violation) const {
   const replay::DiskHistory& disks = run_.disks();
   const raft::Time logged_by = violation.seen + Incidents::kLogDelay;
-  if (const auto& difference = disks.difference(); difference && difference->at <= logged_by)
-    return Excuse{"supervisor", {}, difference->where, difference->sentence};
-  if (mentions_full_disk(violation.server_said) && !disks.was_filled_by(logged_by))
+  const Rule& rule = *violation.broken.rule;
+  const bool is_of_time = rule.rule_class != Rule::safety || (&rule == &kUnmet && violation.late) ||
+                          (rule.permits(by::kFastClock) && violation.early);
+  const bool is_of_process = rule.permits(by::kDiskFault | by::kListedFault);
+  for (const replay::DiskHistory::Difference& difference : disks.differences()) {
+    // Each later process of the node runs the same program, so only a wipe ends one, of files.
+    const bool is_own = std::ranges::count(violation.nodes, difference.node, &Involved::node) > 0;
+    const bool has_ended = violation.missing && disks.was_wiped(difference.node, difference.at,
+                                                                violation.missing->began);
+    const bool can_cause = difference.is_of_files ? !has_ended
+                           : is_of_process        ? is_own
+                                                  : is_of_time;
+    if (can_cause && difference.at <= logged_by)
+      return Excuse{"supervisor", {}, difference.where, difference.sentence};
+  }
+  if ((is_of_time || is_of_process) && mentions_full_disk(violation.server_said) &&
+      !disks.was_filled_by(logged_by))
     return Excuse{.id = "host_disk_full", .doubt = "The machine's own disk was full"};
   return std::nullopt;
 }

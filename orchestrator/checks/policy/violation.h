@@ -62,6 +62,8 @@ struct Violation {
   std::string server_said{};
   std::vector<std::string> explained_by{};  // the faults after which its kind allows it
   bool needs_whole_evidence = false;        // a line that is missing could refute it
+  bool misses_only_that = false;  // the loss of later writes than `missing` would not explain it
+  bool is_of_local_copy = false;  // of the first of `nodes`
 };
 
 // How often a rule could have been broken.

@@ -143,6 +143,7 @@ class HistoryComparison {
                         .counted = kEqualContent.counted,
                         .subject_at = since,
                         .missing = Write{since, first.node}};
+    violation.is_of_local_copy = reference != nullptr;
     if (before != nullptr) violation.lines.push_back(before->where);
     violation.account += text_of_faults("Faults in between", violation, incidents_);
     // After a permitted loss, the position may have had its other content long before.

@@ -30,7 +30,8 @@ std::string line_about_a_full_disk(const std::filesystem::path& output) {
 
 }  // namespace
 
-void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool is_supervised) {
+void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes,
+                            bool ignores_output) {
   constexpr std::uintmax_t kMinRoom = 1 << 20;
   const std::string full =
       fmt::format("the machine's own disk was too full for the run in {}", folder.root.string());
@@ -38,7 +39,7 @@ void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, b
   const std::filesystem::space_info space = std::filesystem::space(folder.root, error);
   if (!error && space.capacity > 0 && space.available < kMinRoom)
     throw evidence::HarnessError(full + ": no space left on device");
-  if (is_supervised) return;
+  if (ignores_output) return;
   for (raft::NodeId node{1}; node.value <= nodes; ++node.value) {
     const std::string line = line_about_a_full_disk(folder.node_output(node));
     if (line.empty()) continue;

@@ -7,8 +7,8 @@
 namespace engine {
 
 // Throws HarnessError if the disk of the run has no space left, or if a node has said so: a failed
-// allocation leaves the space free. Under a supervisor the nodes' messages may come from disk_full
-// and do not count; the supervisor notices a real ENOSPC itself.
-void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool is_supervised);
+// allocation leaves the space free. Their output may come from disk_full under a supervisor, and
+// never overrules a failure.
+void throw_if_disk_was_full(const evidence::RunFolder& folder, unsigned nodes, bool ignores_output);
 
 }  // namespace engine

@@ -96,7 +96,9 @@ class RunningOperation final : public RunningStep {
     const bool session =
         step_.session && (context.clerks().have_sessions() || step_.kind != node::OpKind::put);
     Conduct conduct{at_, known_leader(context), step_.retry, session,
-                    step_.may_fail ? step_.timeout : context.with_start_up(step_.timeout)};
+                    step_.may_fail || !context.has_restarts()
+                        ? step_.timeout
+                        : context.with_start_up(step_.timeout)};
     if (!context.clerks().have_sessions() && step_.session && step_.kind != node::OpKind::get) {
       // An attempt that is given up may take effect at any later time, so the clerk waits long.
       conduct.request_timeout = session ? step_.timeout : time_until_copy(step_.timeout, context);
