@@ -125,6 +125,19 @@ bool only_passes_panic_on(std::string_view function) {
          has_part(function, ").Panic") || has_part(function, ").Fatal");
 }
 
+// Programs in a GOPATH are below go/src too, so the first folder of the package decides.
+bool is_in_go_library(std::string_view path) {
+  constexpr std::string_view kRoot = "/go/src/";
+  constexpr std::string_view kFolders =
+      " archive bufio bytes cmp compress container context crypto database debug encoding errors "
+      "expvar flag fmt go hash html image index internal io iter log maps math mime net os path "
+      "reflect regexp runtime slices sort strconv strings sync syscall testing text time unicode "
+      "unique vendor weak ";
+  if (!has_part(path, kRoot)) return false;
+  path.remove_prefix(path.find(kRoot) + kRoot.size());
+  return has_part(kFolders, fmt::format(" {} ", path.substr(0, path.find('/'))));
+}
+
 // A build with -trimpath has no absolute paths.
 enum class GoPaths : std::uint8_t { absolute, any };
 
@@ -135,8 +148,8 @@ std::string own_go_place(const Lines& lines, std::size_t heading,
     std::string_view line = lines[at];
     if (begins_with_any(line, {"goroutine ", "Previous ", "Goroutine "})) break;
     line.remove_prefix(line.find_first_not_of(" \t"));
-    const bool is_library = has_part(line, "/go/src/") || has_part(line, "/lib/go-") ||
-                            only_passes_panic_on(lines[at - 1]);
+    const bool is_library =
+        is_in_go_library(line) || has_part(line, "/lib/go-") || only_passes_panic_on(lines[at - 1]);
     if ((paths == GoPaths::any || line.starts_with('/')) && has_part(line, ".go:") && !is_library)
       return std::string(line.substr(0, line.find(' ', line.rfind(".go:"))));
   }

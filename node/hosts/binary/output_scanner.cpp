@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/protocol/crash_identity.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -49,10 +50,41 @@ std::size_t find_report(std::string_view line, const ForbiddenOutput& report) {
   if (at == std::string_view::npos || report.text != kUndefinedBehaviour) return at;
   const std::string_view before = line.substr(0, at);
   const std::string_view file = before.substr(0, before.find_last_not_of(":0123456789") + 1);
-  const bool has_line = before.substr(file.size()).starts_with(':') && !file.ends_with('.') &&
-                        !file.ends_with(']') && !file.ends_with(".go");
+  const std::string_view numbers = before.substr(file.size());
+  const auto ends_file = [file](const char* suffix) { return file.ends_with(suffix); };
+  const bool has_column =
+      std::ranges::count(numbers, ':') == 2 && !ends_file(".go") && !ends_file(" ");
+  const bool has_line =
+      numbers.starts_with(':') &&
+      (has_column ||
+       std::ranges::any_of(std::array{".c", ".cc", ".cpp", ".cxx", ".h", ".hpp"}, ends_file));
   const bool is_place = has_line || before.ends_with("<unknown>");
   return is_place && before.find("panic") == std::string_view::npos ? at : std::string_view::npos;
+}
+
+// Tells the reports of one sanitizer apart: by the error's type, and by its place if the line has
+// it.
+std::string name_of_report(std::string_view line, std::size_t at) {
+  if (line.substr(at).starts_with(kUndefinedBehaviour)) {
+    const std::size_t begin = line.rfind(' ', at) + 1;
+    return without_values(
+        line.substr(begin, line.find(':', at + kUndefinedBehaviour.size()) - begin));
+  }
+  line.remove_prefix(at);
+  return without_values(line.substr(0, std::min(line.find(" on "), line.find(" (pid"))));
+}
+
+// The C++ SDK copies any bytes into its strings, and Python's writes NaN and Infinity.
+std::string as_strict_json(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return c < ' ' || c >= 0x80; }, '?');
+  for (const std::string_view word :
+       {"-Infinity", "Infinity", "NaN", "-nan", "nan", "-inf", "inf"}) {
+    for (std::size_t at = 1; (at = text.find(word, at)) != std::string::npos; ++at) {
+      if (text.find_first_of(",]}", at) == at + word.size()) text.replace(at, word.size(), "null");
+    }
+  }
+  return text;
 }
 
 }  // namespace
@@ -78,39 +110,59 @@ std::optional<Sighting> OutputScanner::on_line(std::string_view line) {
   // The kind's own rules come first, so that it can name faults that explain a report.
   for (const ForbiddenOutput& rule : forbidden_) {
     const std::size_t at = rule.is_assertion ? std::string_view::npos : line.find(rule.text);
-    if (at != std::string_view::npos) return sight(rule, line, at);
+    if (at != std::string_view::npos) return sight(rule, rule.text, line, at);
   }
   for (const ForbiddenOutput& report : sanitizer_reports()) {
     const std::size_t at = find_report(line, report);
-    if (at != std::string_view::npos) return sight(report, line, at);
+    if (at != std::string_view::npos) return sight(report, name_of_report(line, at), line, at);
   }
+  // Only the summary of a report names its place.
+  const std::size_t summary = line.find("SUMMARY: ");
+  if (open_report_ != nullptr && summary != std::string_view::npos &&
+      line.find("Sanitizer: ", summary) != std::string_view::npos)
+    return sight(*open_report_, without_values(line.substr(summary)), line, summary);
   return std::nullopt;
 }
 
-std::optional<Sighting> OutputScanner::sight(const ForbiddenOutput& rule, std::string_view line,
-                                             std::size_t at) {
-  if (!reported_.insert(rule.text).second) return std::nullopt;
+std::optional<Sighting> OutputScanner::sight(const ForbiddenOutput& rule, const std::string& name,
+                                             std::string_view line, std::size_t at) {
+  const bool is_headline =
+      rule.text.ends_with("Sanitizer") && name != rule.text && name.starts_with(rule.text);
+  open_report_ = is_headline ? &rule : nullptr;
+  if (!is_news(rule, name)) return std::nullopt;
   const std::string_view before = squall::last_bytes(line.substr(0, at), kBytesBeforeMatch);
   line.remove_prefix(at - before.size());
-  return Sighting{&rule, rule.text, std::string(squall::first_bytes(line, kMaxSightingBytes))};
+  return Sighting{&rule, name, std::string(squall::first_bytes(line, kMaxSightingBytes))};
 }
 
 std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) try {
   const auto shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) {
     return depth <= kMaxAssertionDepth;
   };
-  const nlohmann::json assertion = nlohmann::json::parse(line, shallow).at("antithesis_assert");
+  nlohmann::json record = nlohmann::json::parse(line, shallow, false);
+  if (record.is_discarded())
+    record = nlohmann::json::parse(as_strict_json(std::string(line)), shallow);
+  const nlohmann::json& assertion = record.at("antithesis_assert");
+  ++assertions_read_;
   if (!has_failed(assertion)) return std::nullopt;
   const std::string message = assertion.at("message");
   const auto rule = std::ranges::find_if(forbidden_, [&message](const ForbiddenOutput& one) {
     return one.is_assertion && (one.text == ForbiddenOutput::kAnyAssertion ||
                                 message.find(one.text) != std::string::npos);
   });
-  if (rule == forbidden_.end() || !reported_.insert(message).second) return std::nullopt;
+  if (rule == forbidden_.end() || !is_news(*rule, message)) return std::nullopt;
   return Sighting{&*rule, std::string(squall::first_bytes(message, kMaxSightingBytes)),
                   place_and_details(assertion)};
 } catch (const nlohmann::json::exception&) {
   return std::nullopt;
+}
+
+// An excused line must not hide a later one, which may have no excuse.
+bool OutputScanner::is_news(const ForbiddenOutput& rule, const std::string& name) {
+  constexpr std::uint64_t kMaxRepeats = 100;
+  const std::uint64_t count = ++reported_[name];
+  return count == 1 ||
+         (!rule.explained_by.empty() && (count < kMaxRepeats || count % kMaxRepeats == 0));
 }
 
 }  // namespace node

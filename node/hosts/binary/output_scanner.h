@@ -19,7 +19,7 @@ struct Sighting {
   std::string text;  // the line, or the assertion's place and details
 };
 
-// It reports each name once.
+// It reports each name once, unless a fault may explain it.
 class OutputScanner {
  public:
   // `forbidden` outlives this.
@@ -30,14 +30,19 @@ class OutputScanner {
   std::vector<Sighting> on_output(std::string_view bytes);
   // Ignores a line that is not a failed assertion.
   std::optional<Sighting> on_sdk_line(std::string_view line);
+  std::uint64_t assertions_read() const { return assertions_read_; }
 
  private:
   std::optional<Sighting> on_line(std::string_view line);
-  std::optional<Sighting> sight(const ForbiddenOutput& rule, std::string_view line, std::size_t at);
+  bool is_news(const ForbiddenOutput& rule, const std::string& name);
+  std::optional<Sighting> sight(const ForbiddenOutput& rule, const std::string& name,
+                                std::string_view line, std::size_t at);
 
   const std::vector<ForbiddenOutput>& forbidden_;
   std::string unfinished_;
-  std::set<std::string> reported_;
+  std::map<std::string, std::uint64_t> reported_;
+  const ForbiddenOutput* open_report_ = nullptr;  // until its summary
+  std::uint64_t assertions_read_ = 0;
 };
 
 }  // namespace node

@@ -60,6 +60,8 @@ ServerLifecycle::ServerLifecycle(Owner& owner, const ServerSpec& spec,
 }
 
 void ServerLifecycle::begin() {
+  if (!assertions_.empty() && settings_.incarnation == 1)
+    owner_.on_notice(Notice::awaits_assertions);
   const StartAs& as = spec_.start_as;
   if (!as.recovery.empty()) return recover(spec_.recoveries.at(as.recovery));
   if (as.is_outsider) folder_.store({Standing::Stage::left});
@@ -290,7 +292,12 @@ void ServerLifecycle::scan(std::string_view output) {
 void ServerLifecycle::read_assertions() {
   for (auto& [process, file] : assertions_) {
     for (const std::string& line : file.new_lines()) {
+      const std::uint64_t before = scanner_.assertions_read();
       if (const auto sighting = scanner_.on_sdk_line(line)) owner_.on_forbidden(*sighting);
+      if (before == 0 && scanner_.assertions_read() == 1) owner_.on_notice(Notice::first_assertion);
+      if (before == scanner_.assertions_read() &&
+          line.find("antithesis_assert") != std::string::npos)
+        owner_.on_notice(Notice::unreadable_assertion);
     }
   }
 }

@@ -122,7 +122,6 @@ class ServerLifecycle {
   bool has_joined_ = false;  // it was added to a running cluster
   bool is_joining_ = false;
   bool is_stuck_ = false;  // in a start
-  bool has_read_assertion_ = false;
   bool has_called_peers_ = false;
   std::vector<raft::NodeId> members_to_join_;  // once the running server has left
 };

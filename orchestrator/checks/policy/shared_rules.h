@@ -39,4 +39,9 @@ inline const Rule kMemberBehind{"convergence.member_behind", Rule::timing, "Reco
                                 "a member that is healthy again catches up.",
                                 by::kWipe | by::kOwnDamage};
 
+inline const Rule kForbiddenText{
+    "forbidden_output.printed", Rule::safety, "The kind",
+    "a server prints no sanitizer report, and no line that its kind forbids.",
+    by::kWipe | by::kListedFault};
+
 }  // namespace checks

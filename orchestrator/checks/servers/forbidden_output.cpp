@@ -9,9 +9,6 @@
 namespace checks::from_servers {
 namespace {
 
-const Rule kForbiddenText{"forbidden_output.printed", Rule::safety, "The kind",
-                          "a server prints no sanitizer report, and no line that its kind forbids.",
-                          by::kWipe | by::kListedFault};
 const Rule kFailedAssertion{"forbidden_output.assertion", Rule::safety, "The kind",
                             "a server fails no Antithesis assertion.",
                             by::kWipe | by::kListedFault};
@@ -42,6 +39,11 @@ class NoForbiddenOutput final : public Check {
 
  private:
   Conclusion conclude(const Ending& /*ending*/) override {
+    for (const auto& notice : run().incidents().notices()) {
+      if (notice.detail == node::Notice::unreadable_assertion)
+        return cannot_tell(node::node_name(notice.node) +
+                           " wrote an assertion that squall cannot read");
+    }
     return {.saw = evidence::count(seen_, "forbidden line"),
             .applies = seen_ > 0,
             .tallies = {{kNoForbiddenText, seen_}}};

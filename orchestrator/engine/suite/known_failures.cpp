@@ -21,7 +21,11 @@ namespace {
 constexpr std::string_view kPanicLine = "panic:";
 
 bool has_panic_as_detail(const checks::BrokenRule& broken) {
-  return broken.rule == checks::kCrashed.id || broken.rule == checks::kClerksFailed.id;
+  const bool is_of_sanitizer = broken.rule == checks::kForbiddenText.id &&
+                               (broken.detail.find("Sanitizer") != std::string::npos ||
+                                broken.detail.find(": runtime error") != std::string::npos);
+  return is_of_sanitizer || broken.rule == checks::kCrashed.id ||
+         broken.rule == checks::kClerksFailed.id;
 }
 
 bool is_digit_at(std::string_view text, std::size_t at) {
