@@ -124,6 +124,7 @@ class Judge::Impl final : public evidence::Observer {
     const std::string saw = fmt::format("{} read", evidence::count(damage.lines, "line"));
     if (!problem.empty()) add(result, {"evidence", Verdict::unknown, saw, problem, {}});
     facts_.fill(result);
+    result.operations = operations_of(replay_);
     return result;
   }
 

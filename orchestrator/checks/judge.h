@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "orchestrator/checks/growth.h"
+#include "orchestrator/checks/operations.h"
 #include "orchestrator/checks/verdict.h"
 #include "orchestrator/replay/horizon.h"
 
@@ -47,6 +48,7 @@ struct Result {
   std::string commit;     // the source commit of the squall that ran it; empty if unknown
   std::optional<Confirmation> confirmation{};
   std::vector<Growth> growth{};  // notes, on which the verdict does not depend
+  Operations operations{};
 };
 
 enum class Depth : std::uint8_t {

@@ -177,8 +177,10 @@ std::string numbers_text(const checks::Numbers& numbers) {
       2);
 }
 
-std::string growth_rows(const checks::Result& result) {
+std::string note_rows(const checks::Result& result) {
   std::string out;
+  for (const std::string& note : result.operations.notes())
+    out += padded("  note", kNameColumn) + hanging(note, kNameColumn) + '\n';
   for (const checks::Growth& growth : result.growth)
     out += padded("  note", kNameColumn) + hanging(growth.text, kNameColumn) + '\n';
   return out;
@@ -229,13 +231,13 @@ std::string short_account(const checks::Result& result, const std::filesystem::p
                           bool colour, std::size_t most) {
   const std::vector<Problem> found = problems(result, folder);
   if (found.empty())
-    return account_of_pass(result, colour) + growth_rows(result) + numbers_text(result.numbers);
+    return account_of_pass(result, colour) + note_rows(result) + numbers_text(result.numbers);
   const CheckResult& first = *found.front().check;
   std::string out = row(first.verdict, found.front().heading(), colour);
   std::string rest = consequences(found, colour);
   const std::size_t passed = with_verdict(result, Verdict::pass).size();
   if (passed > 0) rest += row(Verdict::pass, evidence::count(passed, "check"), colour);
-  rest += growth_rows(result) + numbers_text(result.numbers);
+  rest += note_rows(result) + numbers_text(result.numbers);
   const auto room = [&] { return std::max(most, kLeastAccount) - lines_in(out) - lines_in(rest); };
   out += abridged(first.message, room() - kLeastExcerpt, kLeastExcerpt);
   if (!folder.empty() && room() > 1) out += excerpt_in(room(), first, folder);
@@ -264,7 +266,7 @@ std::string full_account(const checks::Result& result, const std::filesystem::pa
   if (inapplicable > kMostInapplicable)
     out += row(Verdict::not_applicable, fmt::format("{} checks; --json names them", inapplicable),
                colour);
-  out += documented_rows(documented_in(result)) + growth_rows(result);
+  out += documented_rows(documented_in(result)) + note_rows(result);
   std::optional<Excerpts> excerpts;
   if (!folder.empty()) excerpts.emplace(folder, Context{});
   for (const Problem& problem : problems(result, folder)) {

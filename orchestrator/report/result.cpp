@@ -206,6 +206,13 @@ std::string result_json(const checks::Result& result) {
       .field("run_again", result.run_again)
       .field("commit", result.commit);
   add_growth(line, result.growth);
+  if (const auto& outage = result.operations.longest_outage) {
+    line.begin_object("longest_outage")
+        .field("seconds", outage->seconds)
+        .field("from", outage->from)
+        .field("fault", outage->fault)
+        .end_object();
+  }
   if (result.confirmation) {
     line.begin_object("on_processes")
         .field("confirmed", result.confirmation->confirmed)

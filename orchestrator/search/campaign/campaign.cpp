@@ -23,6 +23,8 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
   group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
   std::erase_if(group->faults,
                 [&](const auto& fault) { return std::ranges::count(more.faults, fault) == 0; });
+  std::erase_if(group->options,
+                [&](const auto& option) { return std::ranges::count(more.options, option) == 0; });
   for (const checks::BrokenRule& rule : more.broken) {
     if (std::ranges::count(group->broken, rule) == 0) group->broken.push_back(rule);
   }
@@ -53,6 +55,7 @@ bool Trial::fails_with(const checks::BrokenRule& rule) const {
 Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   const std::uint64_t place = seeds++;
   add_activity(activity, trial.activity);
+  recoveries.add(trial.recoveries);
   if (!trial.workload.empty()) ++workloads[trial.workload];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
@@ -76,7 +79,8 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
                                    trial.message,
                                    trial.faults,
                                    trial.broken,
-                                   trial.is_known});
+                                   trial.is_known,
+                                   trial.options});
   }
   if (coverage.size() > known) corpus[place] = lineage;
   if (corpus.size() > kRecentScenarios + kLag) corpus.erase(corpus.begin());
@@ -93,6 +97,7 @@ void Campaign::merge(const Campaign& other) {
     workloads[workload] += number;
   for (const Documented& amount : other.documented)
     add_to_documented(documented, amount);
+  recoveries.add(other.recoveries);
   growth.insert(other.growth.begin(), other.growth.end());
   for (const Group& group : other.groups)
     add_to_groups(groups, group);

@@ -11,6 +11,7 @@
 #include "orchestrator/engine/explain/stuck_nodes.h"
 #include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/search/campaign/coverage.h"
+#include "orchestrator/search/campaign/recoveries.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
@@ -64,6 +65,8 @@ struct Trial {
   double wall_seconds = 0;
   std::map<std::string, std::string> growth{};  // by resource: the text of its checks::Growth
   std::vector<std::uint64_t> random_offsets{};  // of a failure, see run::RunContext
+  Recoveries recoveries{};
+  std::vector<std::string> options{};  // of its kinds, after a failure
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };
@@ -87,6 +90,7 @@ struct Group {
   // That any of its runs broke, that of the signature first. The files of the releases have none.
   engine::BrokenRules broken{};
   bool is_known = false;
+  std::vector<std::string> options{};  // that all its seeds had
 };
 
 // Shard `index` of `count`, from 1, takes every count-th seed of a campaign.
@@ -116,6 +120,7 @@ struct Campaign {
   std::map<std::string, std::uint64_t> workloads;  // how many seeds each had
   std::vector<Documented> documented;              // sorted
   std::map<std::string, std::string> growth;  // by resource: its text in the first seed with one
+  Recoveries recoveries;
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);

@@ -13,7 +13,25 @@ namespace {
 
 template <class T>
 concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
-    std::is_same_v<T, checks::BrokenRule>;
+    std::is_same_v<T, checks::BrokenRule> || std::is_same_v<T, Recoveries> ||
+    std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount>;
+
+template <class Io>
+void list_fields(Io& io, RecoveryCount& r) {
+  io("fault", r.fault)("ms", r.ms)("count", r.count);
+}
+
+template <class Io>
+void list_fields(Io& io, checks::ActionCount& a) {
+  io("tried", a.tried)("worked", a.worked)("failed_unhindered", a.failed_unhindered)("error",
+                                                                                     a.error);
+}
+
+template <class Io>
+void list_fields(Io& io, Recoveries& r) {
+  io("seconds", r.longest.seconds)("from", r.longest.from)("fault", r.longest.fault);
+  io("seed", r.longest_seed)("counts", r.counts)("actions", r.actions);
+}
 
 template <class Io>
 void list_fields(Io& io, checks::BrokenRule& b) {
@@ -35,6 +53,7 @@ void list_fields(Io& io, Trial& t) {
   io("documented", t.documented)("wall_seconds", t.wall_seconds);
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
   io("random_offsets", t.random_offsets)("growth", t.growth);
+  io("recoveries", t.recoveries)("options", t.options);
 }
 
 template <class Io>
@@ -42,7 +61,7 @@ void list_fields(Io& io, Group& g) {
   io("verdict", g.verdict)("signature", g.signature)("check", g.check)("count", g.count);
   io("seeds", g.seeds)("reason", g.reason)("folder", g.folder)("run_again", g.run_again);
   io.optional("message", g.message).optional("faults", g.faults);
-  io.optional("broken", g.broken).optional("known", g.is_known);
+  io.optional("broken", g.broken).optional("known", g.is_known).optional("options", g.options);
 }
 
 template <class Io>
@@ -51,7 +70,7 @@ void list_fields(Io& io, Campaign& c) {
   io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
   io.optional("workloads", c.workloads).optional("documented", c.documented);
-  io.optional("growth", c.growth);
+  io.optional("growth", c.growth).optional("recoveries", c.recoveries);
 }
 
 struct FieldWriter {
@@ -60,6 +79,14 @@ struct FieldWriter {
   template <class T>
   FieldWriter& operator()(std::string_view name, const T& value) {
     line.field(name, value);
+    return *this;
+  }
+  template <Record T>
+  FieldWriter& operator()(std::string_view name, const T& value) {
+    line.begin_object(name);
+    T record = value;
+    list_fields(*this, record);
+    line.end_object();
     return *this;
   }
   template <class T>

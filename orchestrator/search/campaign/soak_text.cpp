@@ -336,8 +336,7 @@ std::vector<std::string> facts_of(const Campaign& campaign) {
   const std::array<std::string, 2> activity = activity_lines(campaign.activity);
   std::vector<std::string> facts = under_faults_facts(campaign.activity);
   facts.insert(facts.begin(), activity.begin(), activity.end());
-  if (std::string outage = outage_clause("", campaign.activity); !outage.empty())
-    facts.push_back(std::move(outage));
+  std::ranges::move(campaign.recoveries.facts(), std::back_inserter(facts));
   if (!campaign.workloads.empty()) facts.push_back(workloads_fact(campaign));
   for (const Documented& sum : campaign.documented)
     facts.push_back(documented_fact(sum, campaign.seeds));

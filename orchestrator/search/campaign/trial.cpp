@@ -116,6 +116,7 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& know
   Trial trial;
   trial.folder = run.folder.string();
   trial.seconds = run.result.numbers.seconds;
+  trial.recoveries = Recoveries::of_run(run.result.operations, run.result.seed);
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
   const bool is_cut_short =

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/operations.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/replay/replay.h"
+
+namespace checks {
+namespace {
+
+void measure_outages(const replay::Replay& run, Operations& operations) {
+  using Seconds = std::chrono::duration<double>;
+  using replay::Incidents, replay::Service;
+  const Incidents& incidents = run.incidents();
+  const std::vector<Incidents::Fault>& faults = incidents.faults();
+  std::vector<raft::Duration> longest(faults.size());
+  for (const Service::Requests requests : {Service::kWrites, Service::kReads}) {
+    const auto always = [](const Service::Outcome&) { return true; };
+    for (const Service::Gap& gap :
+         run.service().gaps(requests, {}, incidents.grace() / 4, always)) {
+      // Its first request may have been in flight when the fault struck.
+      const raft::Time struck_by = std::min(gap.to, gap.from + Incidents::kLogDelay);
+      const auto begun = static_cast<std::size_t>(
+          std::ranges::upper_bound(faults, struck_by, {}, &Incidents::Fault::from) -
+          faults.begin());
+      if (begun > 0) longest[begun - 1] = std::max(longest[begun - 1], gap.waited);
+      std::optional<Outage>& worst = operations.longest_outage;
+      if (worst && worst->seconds >= Seconds(gap.waited).count()) continue;
+      worst = {Seconds(gap.waited).count(), Seconds(gap.from - incidents.start()).count()};
+      if (begun == 0) continue;
+      const Incidents::Fault& fault = faults[begun - 1];
+      worst->fault = fault.name + (fault.targets.empty() ? "" : " of " + fault.targets);
+    }
+  }
+  for (std::size_t i = 0; operations.longest_outage && i < faults.size(); ++i)
+    operations.recoveries[faults[i].name].push_back(
+        static_cast<std::uint64_t>(longest[i] / std::chrono::milliseconds(1)));
+}
+
+void count_actions(const replay::Incidents& incidents, Operations& operations) {
+  for (const replay::Incidents::Fault& action : incidents.faults()) {
+    if (!action.is_maintenance || action.to == raft::Time::max()) continue;
+    ActionCount& count = operations.actions[action.name];
+    ++count.tried;
+    count.worked += action.error.empty() ? 1U : 0U;
+    if (action.error.empty()) continue;
+    count.error = action.error;
+    const auto hinders = [&](const replay::Interval& other) {
+      return &other != &action && other.from <= action.to &&
+             other.to >= action.from - incidents.grace();
+    };
+    if (std::ranges::none_of(incidents.faults(), hinders) &&
+        std::ranges::none_of(incidents.outages(), hinders))
+      ++count.failed_unhindered;
+  }
+}
+
+}  // namespace
+
+std::string Outage::text() const {
+  constexpr double kResolution = 0.1;
+  if (seconds < kResolution) return "under 0.1 s";
+  return fmt::format("{:.1f} s from {:.1f} s, {}", seconds, from,
+                     fault.empty() ? "before any fault" : "after " + fault);
+}
+
+std::string ActionCount::text(const std::string& name) const {
+  return fmt::format("the action {} worked {} of {} times; its last error: {}", name, worked, tried,
+                     error);
+}
+
+std::vector<std::string> Operations::notes() const {
+  std::vector<std::string> all;
+  if (longest_outage) all.push_back("longest outage: " + longest_outage->text());
+  for (const auto& [name, count] : actions)
+    if (count.worked < count.tried) all.push_back(count.text(name));
+  if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was judged");
+  return all;
+}
+
+Operations operations_of(const replay::Replay& run) {
+  Operations operations;
+  measure_outages(run, operations);
+  count_actions(run.incidents(), operations);
+  const auto has = [&run](node::Notice what) {
+    return std::ranges::any_of(run.incidents().notices(),
+                               [what](const auto& one) { return one.detail == what; });
+  };
+  operations.lacks_assertions =
+      has(node::Notice::awaits_assertions) && !has(node::Notice::first_assertion);
+  return operations;
+}
+
+}  // namespace checks

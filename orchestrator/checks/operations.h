@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an operator wants to know of any run, whatever its verdict.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace replay {
+class Replay;
+}  // namespace replay
+
+namespace checks {
+
+struct Outage {
+  double seconds = 0;
+  double from = 0;      // since the start of the run
+  std::string fault{};  // the last one that began before it; empty if there is none
+
+  std::string text() const;  // "2.1 s from 4.0 s, after kill of n2"
+};
+
+struct ActionCount {
+  std::uint64_t tried = 0;
+  std::uint64_t worked = 0;
+  std::uint64_t failed_unhindered = 0;  // while the cluster was undisturbed
+  std::string error{};                  // the latest one
+
+  std::string text(const std::string& name) const;
+};
+
+struct Operations {
+  std::optional<Outage> longest_outage{};  // nothing without a workload
+  // By the type of fault: for each one, the longest outage that followed it, in milliseconds.
+  std::map<std::string, std::vector<std::uint64_t>> recoveries{};
+  std::map<std::string, ActionCount> actions{};
+  bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
+
+  std::vector<std::string> notes() const;
+};
+
+Operations operations_of(const replay::Replay& run);
+
+}  // namespace checks

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/recoveries.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace search {
+namespace {
+
+void add_count(std::vector<RecoveryCount>& counts, const RecoveryCount& more) {
+  const auto key = [](const RecoveryCount& one) { return std::tie(one.fault, one.ms); };
+  const auto place = std::ranges::lower_bound(counts, key(more), {}, key);
+  if (place != counts.end() && key(*place) == key(more)) {
+    place->count += more.count;
+  } else {
+    counts.insert(place, more);
+  }
+}
+
+}  // namespace
+
+Recoveries Recoveries::of_run(const checks::Operations& operations, std::uint64_t seed) {
+  Recoveries run{
+      operations.longest_outage.value_or(checks::Outage{}), seed, {}, operations.actions};
+  for (const auto& [fault, times] : operations.recoveries) {
+    for (const std::uint64_t ms : times) {
+      std::uint64_t unit = 100;
+      while (ms / unit >= 100)
+        unit *= 10;
+      add_count(run.counts, {fault, (ms + unit / 2) / unit * unit, 1});
+    }
+  }
+  return run;
+}
+
+void Recoveries::add(const Recoveries& more) {
+  if (std::pair(more.longest.seconds, longest_seed) >
+      std::pair(longest.seconds, more.longest_seed)) {
+    longest = more.longest;
+    longest_seed = more.longest_seed;
+  }
+  for (const RecoveryCount& count : more.counts)
+    add_count(counts, count);
+  for (const auto& [name, count] : more.actions) {
+    checks::ActionCount& sum = actions[name];
+    sum = {sum.tried + count.tried, sum.worked + count.worked,
+           sum.failed_unhindered + count.failed_unhindered,
+           count.error.empty() ? sum.error : count.error};
+  }
+}
+
+bool Recoveries::has_broken_action() const {
+  constexpr std::uint64_t kChancesUnderFaults = 3;
+  return std::ranges::any_of(actions, [](const auto& action) {
+    const checks::ActionCount& count = action.second;
+    return count.worked == 0 && (count.failed_unhindered > 0 || count.tried >= kChancesUnderFaults);
+  });
+}
+
+std::vector<std::string> Recoveries::facts() const {
+  std::vector<std::string> all;
+  if (longest.seconds > 0)
+    all.push_back(fmt::format("longest outage: {} (seed {})", longest.text(), longest_seed));
+  std::string times;
+  for (auto first = counts.begin(), end = first; first != counts.end(); first = end) {
+    std::uint64_t total = 0;
+    for (; end != counts.end() && end->fault == first->fault; ++end)
+      total += end->count;
+    auto median = first;
+    for (std::uint64_t seen = median->count; 2 * seen < total; seen += median->count)
+      ++median;
+    times += fmt::format("{}{} {:g}/{:g}", times.empty() ? "" : ", ", first->fault,
+                         static_cast<double>(median->ms) / 1000,
+                         static_cast<double>((end - 1)->ms) / 1000);
+  }
+  if (!times.empty()) all.push_back("seconds to recover, median/worst: " + times);
+  for (const auto& [name, count] : actions)
+    if (count.worked == 0) all.push_back(count.text(name));
+  if (has_broken_action()) all.emplace_back("an action never worked, so the soak is no pass");
+  return all;
+}
+
+}  // namespace search

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The outages and maintenance actions of a campaign, summed over its seeds.
+#pragma once
+
+#include "orchestrator/checks/operations.h"
+
+namespace search {
+
+// How many faults of one type were followed by an outage of about one length.
+struct RecoveryCount {
+  std::string fault;
+  std::uint64_t ms = 0;  // to two digits, so that a long campaign has few of these
+  std::uint64_t count = 0;
+};
+
+struct Recoveries {
+  checks::Outage longest{};
+  std::uint64_t longest_seed = 0;
+  std::vector<RecoveryCount> counts{};  // sorted
+  std::map<std::string, checks::ActionCount> actions{};
+
+  static Recoveries of_run(const checks::Operations& operations, std::uint64_t seed);
+  void add(const Recoveries& more);
+  // Whether an action has never worked, although it had its chances.
+  bool has_broken_action() const;
+  // For the summary.
+  std::vector<std::string> facts() const;
+};
+
+}  // namespace search
