@@ -64,9 +64,10 @@ struct FinishedRun {
   std::filesystem::path folder;  // empty if it was deleted, or could not be made
   checks::Result result;
   report::Reason reason;  // why the run did not pass; empty after a pass or a harness error
-  // After a failure with files, see faults_before.h.
+  // After a failure with files, see explain/explanation.h.
   std::optional<std::vector<std::string>> faults;
-  std::string caveats;  // the kinds' notes on these faults, as lines
+  std::vector<std::string> options;  // after the colon of its kind
+  std::string caveats;               // the kinds' notes on these faults, as lines
   run::Tally tally;
   std::filesystem::path page;  // report.html of a failed run that is kept; else empty
   std::string stuck;           // see stuck_nodes.h and report/server_errors.h

@@ -58,6 +58,7 @@ void explain_error(const scenario::Scenario& scenario, bool simulate, FinishedRu
 
 void explain_verdict(const scenario::Scenario& scenario, bool simulate, FinishedRun& run) {
   run.reason = report::reason_for(run.result, run.folder);
+  run.options = scenario::kind_of(scenario.cluster.settings).chosen;
   find_faults_before_failure(scenario, run);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);

@@ -18,6 +18,7 @@
 namespace engine {
 namespace {
 
+constexpr std::string_view kWhen = "when ";
 constexpr std::string_view kPanicLine = "panic:";
 
 bool has_panic_as_detail(const checks::BrokenRule& broken) {
@@ -57,6 +58,7 @@ void add_rules(proxy::JsonLine& line, const BrokenRules& broken, bool is_known) 
 }
 
 squall::Result<void> KnownFailures::add_rule(std::string_view id) {
+  if (id.starts_with(kWhen)) return add_narrowed(id.substr(kWhen.size()));
   if (checks::find_rule(id) != nullptr) {
     entries_.push_back({std::string(id), false});
     return {};
@@ -111,6 +113,33 @@ squall::Result<void> KnownFailures::add_lines(std::string_view text) {
   return {};
 }
 
+squall::Result<void> KnownFailures::add_narrowed(std::string_view text) {
+  const std::size_t colon = text.find(": ");
+  std::istringstream words{std::string(text.substr(0, colon))};
+  const std::vector<std::string> needs{std::istream_iterator<std::string>(words), {}};
+  const std::size_t begin = colon == text.npos ? colon : text.find_first_not_of(' ', colon + 1);
+  if (begin == text.npos || needs.empty() || text.substr(begin).starts_with(kWhen))
+    return squall::Error{"write it as in 'when RANGES=past kill: set.lost_write'"};
+  text.remove_prefix(begin);
+  auto added = text.starts_with(kPanicLine)
+                   ? add_panic(text.substr(
+                         std::min(text.size(), text.find_first_not_of(' ', kPanicLine.size()))))
+                   : add_rule(text);
+  if (added) entries_.back().needs = needs;
+  return added;
+}
+
+KnownFailures KnownFailures::for_run(const std::vector<std::string>& options,
+                                     const std::vector<std::string>& faults) const {
+  KnownFailures known = *this;
+  for (Entry& entry : known.entries_) {
+    std::erase_if(entry.needs, [&](const std::string& word) {
+      return std::ranges::count(options, word) + std::ranges::count(faults, word) > 0;
+    });
+  }
+  return known;
+}
+
 bool KnownFailures::Entry::matches(const checks::BrokenRule& broken) const {
   if (!is_panic) return text == broken.rule;
   if (!has_panic_as_detail(broken)) return false;
@@ -123,7 +152,8 @@ bool KnownFailures::Entry::matches(const checks::BrokenRule& broken) const {
 }
 
 bool KnownFailures::lists(const checks::BrokenRule& broken) const {
-  return std::ranges::any_of(entries_, [&](const Entry& entry) { return entry.matches(broken); });
+  return std::ranges::any_of(
+      entries_, [&](const Entry& entry) { return entry.needs.empty() && entry.matches(broken); });
 }
 
 bool KnownFailures::covers(const BrokenRules& broken) const {

@@ -30,6 +30,11 @@ class KnownFailures {
   // Each line is an id, "panic: TEXT", a comment that begins with '#', or blank.
   squall::Result<void> add_lines(std::string_view text);
 
+  // An entry "when WORD ...: ENTRY" counts only in the result of this, and only if each of its
+  // words is an option or a fault of the run.
+  KnownFailures for_run(const std::vector<std::string>& options,
+                        const std::vector<std::string>& faults) const;
+
   bool empty() const { return entries_.empty(); }
   bool lists(const checks::BrokenRule& broken) const;
   // A known failure must not hide a new one, and nothing proves that one rule broke because another
@@ -44,9 +49,12 @@ class KnownFailures {
   struct Entry {
     std::string text;
     bool is_panic = false;
+    std::vector<std::string> needs{};
 
     bool matches(const checks::BrokenRule& broken) const;
   };
+  squall::Result<void> add_narrowed(std::string_view text);
+
   std::vector<Entry> entries_;
 };
 

@@ -145,7 +145,10 @@ class Rounds {
     const std::chrono::duration<double> wall = proxy::monotonic_now() - began;
     record.figures = {run.exit_code, run.unmet_line, wall.count(), run.result.numbers};
     record.broken = rules_broken_in(run.result, run.reason.check);
-    record.figures.is_known = run.exit_code == kFail && options_.known.covers(record.broken);
+    record.figures.is_known =
+        run.exit_code == kFail &&
+        options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}))
+            .covers(record.broken);
     print_end(run, scenario, record, options_, console);
     record.caveats = run.caveats;
     record.check = run.reason.check;

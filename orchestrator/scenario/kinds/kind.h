@@ -56,6 +56,7 @@ struct NodeKind {
   bool sysmon_doze = true;  // see supervisor/serial/idle_waits.h
   Words options{};          // such as SYNC=always, for which the file has other keys
   std::map<std::string, Words> thresholds{};  // see thresholds.h
+  Words chosen{};                             // the flags and variables after its colon
   std::string messages{};
   Words settings{};
   Words ignores{};

@@ -169,6 +169,7 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
   std::string whole;
   for (std::string& word : *words) {
     word = with_home(word);
+    if (is_assignment(word) || word.starts_with('-')) kind.chosen.push_back(word);
     if (is_assignment(word)) {
       const std::size_t sign = word.find('=');
       kind.server.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));

@@ -105,7 +105,7 @@ void Campaign::merge(const Campaign& other) {
 
 void Campaign::mark_known(const engine::KnownFailures& known) {
   for (Group& group : std::exchange(groups, {})) {
-    group.is_known = known.covers(group.broken);
+    group.is_known = known.for_run(group.options, group.faults).covers(group.broken);
     add_to_groups(groups, group);
   }
 }

@@ -520,7 +520,8 @@ class Soak {
     }
     console_.prose(console_.coloured(report::ConsoleLog::Colour::bad,
                                      fmt::format("\nseed {} fails\n", lineage.back())));
-    console_.prose(failure_text(trial, options_) + options_.known.unlisted_text(trial.broken));
+    console_.prose(failure_text(trial, options_) +
+                   options_.known.for_run(trial.options, trial.faults).unlisted_text(trial.broken));
     console_.prose(
         engine::run_again_text(engine::reproduces(scenario_of(lineage), options_.simulate),
                                run_again(lineage), options_.commit));

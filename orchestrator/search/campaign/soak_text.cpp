@@ -103,6 +103,9 @@ std::string rules_and_faults(const Group& group) {
   std::string text = report::indented(group.signature, 2);
   for (std::size_t i = 1; i < group.broken.size(); ++i)
     text += report::indented("also: " + engine::signature_of(group.broken[i]), 2);
+  if (!group.options.empty())
+    text += report::indented(
+        fmt::format("options in every seed: {}", fmt::join(group.options, " ")), 2);
   if (group.faults.empty()) return text;
   return text + report::indented(
                     fmt::format("faults in every seed: {}", fmt::join(group.faults, ", ")), 2);
@@ -352,6 +355,7 @@ std::string seeds_text(const Group& group) {
 
 int exit_code_of(const Campaign& campaign) {
   if (std::ranges::any_of(campaign.groups, is_new_failure)) return engine::kFail;
+  if (campaign.recoveries.has_broken_action()) return engine::kUnknown;
   return campaign.count(TrialVerdict::unknown) > 0 ? engine::kUnknown : engine::kPass;
 }
 

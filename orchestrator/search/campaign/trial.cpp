@@ -111,7 +111,7 @@ std::string account_of_interrupted(const checks::Result& result) {
                      evidence::count(static_cast<std::uint64_t>(passed), "check"), text);
 }
 
-Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& known) {
+Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& listed) {
   constexpr std::size_t kMessageBytes = 2000;
   Trial trial;
   trial.folder = run.folder.string();
@@ -133,6 +133,8 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& know
   if (run.exit_code == engine::kPass) return trial;
   trial.random_offsets = run.tally.random_offsets;
   if (run.faults) trial.faults = *run.faults;
+  trial.options = run.options;
+  const engine::KnownFailures known = listed.for_run(trial.options, trial.faults);
   const report::Reason reason = reason_to_report(run, known);
   trial.check = reason.check;
   trial.reason = reason.line;
