@@ -54,6 +54,11 @@ squall::Result<void> replace_binary(ConfirmOptions& options) {
 
 int confirm(ConfirmOptions options) {
   report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  // A run that fails moves the link.
+  if (std::error_code missing; options.file.parent_path().filename() == "latest") {
+    const std::filesystem::path stable = std::filesystem::proximate(options.file, missing);
+    if (!missing) options.file = stable;
+  }
   if (const auto replaced = replace_binary(options); !replaced) {
     console.warn("squall confirm: " + replaced.error());
     return engine::kUsage;

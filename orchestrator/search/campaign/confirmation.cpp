@@ -30,6 +30,14 @@ std::string comparison_with(const std::filesystem::path& file, const Trial& fail
       0);
 }
 
+// Empty if the run passed, and had what may have triggered the failure.
+std::string why_no_evidence(const Trial& trial) {
+  if (trial.verdict == TrialVerdict::unknown) return "it is unknown: " + trial.reason;
+  for (const auto& [name, count] : trial.recoveries.actions)
+    if (count.worked == 0) return count.text(name);
+  return {};
+}
+
 }  // namespace
 
 int run_until_confirmed(const SearchOptions& options, const std::filesystem::path& file,
@@ -46,6 +54,7 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
   };
   StatusLines status(options.json);
   std::uint64_t passed = 0;
+  std::uint64_t skipped = 0;
   int exit_code = engine::kUnknown;
   std::string last_kept;
   TrialSeries series{.jobs = jobs_for_search(options.jobs, options.simulate)};
@@ -59,9 +68,17 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
   series.report = [&](std::uint64_t place, const Trial& trial) {
     if (!trial.folder.empty()) last_kept = trial.folder;
     console.json(soaked_json(seed_at(place), trial));
-    if (trial.verdict == TrialVerdict::pass && ++passed > needed) exit_code = engine::kPass;
-    if (trial.verdict == TrialVerdict::pass || trial.verdict == TrialVerdict::unknown)
-      return exit_code != engine::kPass;
+    if (trial.verdict == TrialVerdict::pass || trial.verdict == TrialVerdict::unknown) {
+      const std::string why = why_no_evidence(trial);
+      if (why.empty() && ++passed > needed) exit_code = engine::kPass;
+      if (why.empty()) return exit_code != engine::kPass;
+      ++skipped;
+      status.erase();
+      console.prose(
+          report::indented(fmt::format("Seed {} confirms nothing: {}", seed_at(place), why), 0));
+      // In the simulator, no other run can stand in for the seed that failed.
+      return place > 0 || !options.simulate;
+    }
     exit_code = trial.verdict == TrialVerdict::fail ? engine::kFail : engine::kHarnessError;
     status.erase();
     console.prose('\n' + failure_text(trial, options));
@@ -79,9 +96,10 @@ int run_until_confirmed(const SearchOptions& options, const std::filesystem::pat
   if (!last_kept.empty()) engine::update_latest(options.out, last_kept, console);
   status.erase();
   const std::string system = report::printable(engine::system_of(scenario));
-  console.prose(fmt::format("{}: {} of {} runs passed{}.\n",
+  console.prose(fmt::format("{}: {} of {} runs passed{}{}.\n",
                             exit_code == engine::kPass ? "Confirmed" : "Not confirmed", passed,
-                            needed + 1, system.empty() ? "" : " with " + system));
+                            needed + 1, system.empty() ? "" : " with " + system,
+                            skipped == 0 ? "" : fmt::format(", and {} did not count", skipped)));
   return exit_code;
 }
 
