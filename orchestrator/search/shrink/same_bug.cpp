@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "orchestrator/checks/policy/rule.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace search {
@@ -21,6 +22,19 @@ bool is_stuck_alike(const std::vector<Waits>& nodes, const std::vector<Waits>& o
   });
 }
 
+// All steps up to the last recovery, apart from faults. They decide what the recovery may lose.
+std::vector<decltype(scenario::Step::action)> premises_of_recovery(
+    const scenario::Scenario& scenario) {
+  std::vector<decltype(scenario::Step::action)> steps;
+  std::size_t needed = 0;
+  for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
+    if (!std::holds_alternative<scenario::FaultStep>(step->action)) steps.push_back(step->action);
+    if (std::holds_alternative<scenario::RecoverStep>(step->action)) needed = steps.size();
+  }
+  steps.resize(needed);
+  return steps;
+}
+
 }  // namespace
 
 bool is_same_bug(const Trial& failure, const Trial& other) {
@@ -37,6 +51,19 @@ unsigned min_nodes_for(const scenario::Scenario& failing) {
   return std::ranges::any_of(scenario::kinds_of(failing), is_program)
              ? std::min(failing.cluster.nodes, kMinNodesOfProgram)
              : 1;
+}
+
+bool adds_a_cause(const Trial& failure, const scenario::Scenario& failing,
+                  const scenario::Scenario& candidate) {
+  const auto premises = premises_of_recovery(candidate);
+  if (!premises.empty() && premises != premises_of_recovery(failing)) return true;
+  // Any real process misses its deadlines under enough load.
+  const checks::Rule* rule = checks::find_rule(failure.broken.at(0).rule);
+  if (rule == nullptr || rule->rule_class == checks::Rule::safety ||
+      !scenario::has_scheduled_kind(failing) || !failing.workload || !candidate.workload)
+    return false;
+  return candidate.workload->rate > failing.workload->rate ||
+         candidate.workload->clients > failing.workload->clients;
 }
 
 }  // namespace search

@@ -16,4 +16,8 @@ bool is_same_bug(const Trial& failure, const Trial& other);
 // solutions of the lab do, and nothing asks it to work with fewer than three nodes.
 unsigned min_nodes_for(const scenario::Scenario& failing);
 
+// Whether the edits that led to `candidate` may make a correct system fail in the same way.
+bool adds_a_cause(const Trial& failure, const scenario::Scenario& failing,
+                  const scenario::Scenario& candidate);
+
 }  // namespace search

@@ -61,6 +61,9 @@ Shrinker Shrinking::shrink(const scenario::Scenario& failing) {
     inquiry_.say(fmt::format(
         "Shrunk from {}\nto {}, in {} runs.{}", before, size_of_scenario(shrinker), inquiry_.runs(),
         complete ? "" : "\nThe time was up first: --shrink-for gives it more."));
+    if (shrinker.best().seed != failing.seed)
+      inquiry_.say(fmt::format("The result has seed {} in place of seed {}.", shrinker.best().seed,
+                               failing.seed));
     run_result(shrinker.best());
     inquiry_.print(
         '\n' + report::printable_lines(save(file, shrinker, "other seeds", rate, final_runs_.own)) +
@@ -134,10 +137,12 @@ std::string Shrinking::save(const std::filesystem::path& file, const Shrinker& s
 Shrinker Shrinking::shrinker_for(const scenario::Scenario& failing) const {
   const unsigned fewest = min_nodes_for(failing);
   Shrinker shrinker(failing,
-                    [this, fewest](const scenario::Scenario& candidate,
-                                   unsigned seeds) -> std::optional<std::uint64_t> {
+                    [this, fewest, failing](const scenario::Scenario& candidate,
+                                            unsigned seeds) -> std::optional<std::uint64_t> {
                       throw_if_time_is_up();
-                      if (candidate.cluster.nodes < fewest) return std::nullopt;
+                      if (candidate.cluster.nodes < fewest ||
+                          adds_a_cause(inquiry_.failure(), failing, candidate))
+                        return std::nullopt;
                       try {
                         return reruns_.first_failing_seed(candidate, seeds);
                       } catch (const evidence::HarnessError&) {
@@ -168,7 +173,10 @@ bool Shrinking::search_by_clues(const scenario::Scenario& failing, Shrinker& shr
     });
   };
   GuidedShrinker guided(failing, shrinker.tree(), clues_of(inquiry_, failing),
-                        {try_each, [&] { return 1 - inquiry_.time_left() / time; }},
+                        {try_each, [&] { return 1 - inquiry_.time_left() / time; },
+                         [&](const scenario::Scenario& candidate) {
+                           return adds_a_cause(inquiry_.failure(), failing, candidate);
+                         }},
                         [&](const Tree& better) { shrinker.adopt(better); });
   try {
     may_raise_frequency() ? guided.shrink() : guided.shrink_without_amplifying();

@@ -201,7 +201,7 @@ auto GuidedShrinker::candidate_of(Draft draft) const -> std::optional<Candidate>
   if (limit != failing_.time_limit || draft.settings.find("time_limit"))
     put(draft.settings, "time_limit", scalar(scenario::duration_text(limit)));
   std::optional<scenario::Scenario> valid = scenario_of(draft.tree());
-  if (!valid) return std::nullopt;
+  if (!valid || (runs_.is_unfair && runs_.is_unfair(*valid))) return std::nullopt;
   return Candidate{std::move(draft), *std::move(valid)};
 }
 

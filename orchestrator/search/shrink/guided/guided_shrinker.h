@@ -26,7 +26,8 @@ struct SlowRuns {
   std::function<void(const std::vector<scenario::Scenario>&,
                      const std::function<bool(const TryResult&)>& wants_more)>
       try_each;
-  std::function<double()> time_used;  // from 0 to 1
+  std::function<double()> time_used;                           // from 0 to 1
+  std::function<bool(const scenario::Scenario&)> is_unfair{};  // such a scenario is not run
 };
 
 class GuidedShrinker {
