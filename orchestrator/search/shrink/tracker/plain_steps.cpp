@@ -129,7 +129,10 @@ class PlainWords final : public run::Vocabulary {
     std::string command;
     for (const std::string& word : action.command)
       command += ' ' + engine::shell_quoted(word);
-    return "run the command" + command + " (in a shell)";
+    return "run the command" + command +
+           (command.find('{') == std::string::npos
+                ? ""
+                : " (a word in braces stands for the node's own folder or address)");
   }
 
   const scenario::NodeKind& kind_;

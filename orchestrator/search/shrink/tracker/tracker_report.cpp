@@ -62,11 +62,16 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
   const bool is_first = node.value == 1;
   const node::ServerSpec& server = kind.server;
   std::string text = fmt::format("# {}, at {}\n", name, node::address_of(node));
+  for (const auto& [variable, value] : server.environment)
+    text += fmt::format("export {}={}\n", variable, engine::shell_quoted(values.fill(value)));
   for (const auto& [file, content] : server.files) {
-    if (is_first)
-      text += fmt::format("cat >{} <<'EOF'\n{}{}EOF\n",
-                          engine::shell_quoted(values.config + '/' + file), values.fill(content),
-                          content.ends_with('\n') ? "" : "\n");
+    const std::string filled = values.fill(content);
+    std::string end = "EOF";
+    while (filled.find(end) != std::string::npos)
+      end += '_';
+    text += fmt::format("cat >{0} <<'{1}'\n{2}{3}{1}\n",
+                        engine::shell_quoted(values.config + '/' + file), end, filled,
+                        content.ends_with('\n') ? "" : "\n");
   }
   for (const auto& command :
        is_first && !server.setup_of_first.empty() ? server.setup_of_first : server.setup)
@@ -77,6 +82,7 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
     text +=
         command_line(values, is_first && !process.bootstrap.empty() ? process.bootstrap : *command);
   }
+  if (is_first && !server.initiate.empty()) text += "# Only on n1, once all nodes have started:\n";
   for (const auto& command : server.initiate)
     text += is_first ? command_line(values, command) : "";
   return text;
@@ -88,7 +94,10 @@ std::string comments_on(const std::vector<std::string>& assignments, const std::
   std::istringstream lines(kind_file);
   for (std::string line; std::getline(lines, line);) {
     const std::size_t begin = line.find_first_not_of(' ');
-    comments += begin != std::string::npos && line[begin] == '#' ? line.substr(begin + 1) : ". ";
+    comments +=
+        begin != std::string::npos && line[begin] == '#' && line.find("SPDX-") == std::string::npos
+            ? line.substr(begin + 1)
+            : ". ";
   }
   std::string chosen;
   for (std::size_t begin = 0, end = 0; begin < comments.size(); begin = end + 2) {
@@ -111,14 +120,17 @@ std::string setup_section(const scenario::Scenario& scenario) {
                                 std::ranges::any_of(kind.server.processes, [](const auto& one) {
                                   return !one.bootstrap.empty() || !one.command_of_first.empty();
                                 });
-  if (is_first_special && scenario.cluster.nodes > 1)
-    commands += commands_of_node(scenario, raft::NodeId{2});
+  const bool is_mixed = !scenario.cluster.node_settings.empty();
+  for (raft::NodeId node{2}; node.value <= scenario.cluster.nodes; ++node) {
+    if (is_mixed || (is_first_special && node.value == 2))
+      commands += commands_of_node(scenario, node);
+  }
   commands.pop_back();
-  std::string text = fmt::format(
-      "\n## Setup\n\n{} on {}. The other nodes differ only in their names and addresses.\n{}",
-      without_markup(engine::system_of(scenario)),
-      without_markup(engine::provenance_of(scenario, false).value().kernel),
-      fenced_block(commands, kMaxBlockBytes));
+  std::string text =
+      fmt::format("\n## Setup\n\n{} on {}.{}\n{}", without_markup(engine::system_of(scenario)),
+                  without_markup(engine::provenance_of(scenario, false).value().kernel),
+                  is_mixed ? "" : " The other nodes differ only in their names and addresses.",
+                  fenced_block(commands, kMaxBlockBytes));
   std::vector<std::string> variables;
   for (const auto& [name, value] : kind.server.environment)
     variables.push_back(fmt::format("{}={}", name, value));
@@ -128,6 +140,37 @@ std::string setup_section(const scenario::Scenario& scenario) {
                   comments_on(variables, engine::text_of_file(kind.file).value_or("")));
   return text + fmt::format("\nThe servers and the test client have these variables: {}\n",
                             without_markup(listed, 1000));
+}
+
+// Nobody else has a kind that squall does not ship.
+std::string own_files_section(const scenario::Scenario& scenario) {
+  std::set<std::string> seen;
+  std::string text;
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+    if (!kind->source.starts_with('/') || !seen.insert(kind->file).second) continue;
+    text += fmt::format(
+        "\nIt needs the kind file {} in the same folder, with the driver and the other files that "
+        "it names. The reporter should attach them.\n",
+        without_markup(std::filesystem::path(kind->file).filename().string()));
+  }
+  return text;
+}
+
+// The reader runs the commands in the folder that has the kind's files.
+std::string without_local_paths(std::string text, const scenario::Scenario& scenario,
+                                const std::filesystem::path& run) {
+  std::vector<std::string> folders{std::filesystem::absolute(run)};
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
+    folders.push_back(kind->folder);
+  folders.push_back(std::filesystem::current_path());
+  for (const std::string& folder : folders) {
+    if (std::ranges::count(folder, '/') < 2) continue;  // such as /data, which the setup uses
+    for (const std::string& written : {folder + '/', without_markup(folder + '/', 1000)}) {
+      for (std::size_t at = 0; (at = text.find(written, at)) != std::string::npos;)
+        text.replace(at, written.size(), "./");
+    }
+  }
+  return text;
 }
 
 }  // namespace
@@ -158,9 +201,11 @@ std::string TrackerReport::text() const {
       fmt::format("{}: {}", engine::system_of(scenario),
                   broken.detail.empty() ? fmt::format("it is not true that {}", rule->statement)
                                         : broken.detail);
-  return fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}",
-                     without_markup(title, 160), setup_section(scenario), plain_steps(scenario),
-                     expected_by(*rule), results(), how_to_repeat());
+  const std::string whole =
+      fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}", without_markup(title, 160),
+                  setup_section(scenario), plain_steps(scenario), expected_by(*rule), results(),
+                  how_to_repeat());
+  return without_local_paths(whole, scenario, inquiry_.folder());
 }
 
 // Without a run of the shrunk scenario, the original one is all the evidence there is.
@@ -208,7 +253,7 @@ std::string TrackerReport::how_to_repeat() const {
   if (rate.failed > 0)
     commands += fmt::format("\nsquall confirm {}--failed {}/{} --binary FIXED_BINARY shrunk.yaml",
                             flags, rate.failed, rate.runs);
-  return text + fenced_block(commands);
+  return text + own_files_section(shrunk_.best()) + fenced_block(commands);
 }
 
 }  // namespace search
