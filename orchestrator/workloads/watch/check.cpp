@@ -411,6 +411,7 @@ class WatchDecision {
           std::max(lines.empty() ? 0 : lines.back(), key.write_of(arrival)->began.line));
     }
     const Silences silences(watcher.answers, record_.incidents);
+    judge_late_events(key, received, silences);
     bool is_behind = false;
     for (const auto& [value, write] : key.writes) {
       const auto elsewhere = key.by_value.find(value);
@@ -433,6 +434,25 @@ class WatchDecision {
       }
     }
     behind_ += is_behind ? 1U : 0U;
+  }
+
+  // An event that arrives only after a reconnection does not excuse the stream that withheld it.
+  void judge_late_events(const WatchedKey& key, const Received& received,
+                         const Silences& silences) {
+    for (const Arrival& arrival : received.in_order) {
+      const Call& write = *key.write_of(arrival);
+      if (!write.ok()) continue;
+      const auto silence = silences.of_open_stream(write, write.ended.at, arrival.call);
+      if (!silence) continue;
+      const Call& last = *silence->last;
+      const std::string account = fmt::format(
+          "{}, but {} got it only at {}, although its watch answered until {}, {}",
+          evidence_of(Gap{&write, nullptr, 0}), last.client, record_.clock(arrival.call->ended.at),
+          record_.clock(last.ended.at), between(*silence->first, last));
+      add_violation(kSilent, account, {&last, &write}, &write).late =
+          Timing{silence->first->ended.at, silence->excess};
+      return;
+    }
   }
 
   // The finish waits until each watcher has its write. Only that shows that no event is missing.
