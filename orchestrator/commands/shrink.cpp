@@ -56,6 +56,10 @@ int shrink(ShrinkOptions options) {
     console.warn(last.reason);
     return last.verdict == search::TrialVerdict::fail ? engine::kFail : engine::kHarnessError;
   }
+  if (scenario->seed != first) {
+    console.prose(
+        fmt::format("Seed {} does not fail; shrinking seed {} instead.\n", first, scenario->seed));
+  }
   console.prose(search::failure_text(last, options));
   const int signal = search::investigate(*scenario, last, options, console);
   return signal == 0 ? engine::kFail : engine::kSignalled + signal;
