@@ -157,7 +157,10 @@ void Interpreter::on_node_message(const cluster::NodeMessage& event) {
     on_client_reply(event.node, *reply);
   } else if (const auto* status = std::get_if<node::Status>(&event.message)) {
     std::optional<node::Status> numbered;
-    if (polled_roles_) status = &numbered.emplace(polled_roles_->numbered(*status));
+    if (polled_roles_) {
+      status = &numbered.emplace(polled_roles_->numbered(*status));
+      context_.view().set_sees_members(polled_roles_->knows_members());
+    }
     if (context_.view().on_status(*status)) context_.record(LeaderSeen{event.node, status->term});
   } else if (const auto* logged = std::get_if<node::Logged>(&event.message)) {
     context_.view().events().on_logged(event.node, *logged);

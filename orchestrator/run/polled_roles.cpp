@@ -9,12 +9,17 @@ node::Status PolledRoles::numbered(node::Status status) {
   if (leads && own.incarnation != status.incarnation) own = {status.incarnation, ++term_};
   if (!leads) own.incarnation = 0;
   status.term = status.leader == raft::NodeId{} ? term_ : latest_[status.leader].term;
-  if (leads && own.term == term_ && status.configuration != configuration_) {
+  const bool names_members = !status.configuration.voters.empty();
+  knows_members_ |= leads && names_members;
+  if (leads && names_members && own.term == term_ && status.configuration != configuration_) {
     configuration_ = status.configuration;
     ++configuration_index_;
   }
-  status.configuration = configuration_;
-  status.commit_index = status.configuration_index = configuration_index_;
+  if (!names_members) status.configuration = configuration_;
+  // A node that names other members than the leader must not outdate the leader's list.
+  status.configuration_index =
+      status.configuration == configuration_ ? configuration_index_ : raft::Index{};
+  status.commit_index = configuration_index_;
   return status;
 }
 

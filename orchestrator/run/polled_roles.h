@@ -15,6 +15,8 @@ class PolledRoles {
   explicit PolledRoles(raft::Configuration first) : configuration_(std::move(first)) {}
 
   node::Status numbered(node::Status status);
+  // Whether a leader has named the members, which is optional for a driver.
+  bool knows_members() const { return knows_members_; }
 
  private:
   struct Leadership {
@@ -24,6 +26,7 @@ class PolledRoles {
 
   std::map<raft::NodeId, Leadership> latest_;
   raft::Term term_;
+  bool knows_members_ = false;
   raft::Configuration configuration_;  // as the latest leader gives it
   raft::Index configuration_index_;
 };

@@ -70,6 +70,9 @@ class ClusterView {
   // The latest configuration known to be committed, and its log index.
   const raft::Configuration& configuration() const { return configuration_; }
   raft::Index configuration_index() const { return configuration_index_; }
+  // False if the nodes do not report their configuration, so that no change can be observed.
+  bool sees_members() const { return sees_members_; }
+  void set_sees_members(bool sees) { sees_members_ = sees; }
 
   // Marks nodes as isolated by the fault `id`, until heal(id).
   void isolate(const std::string& id, std::vector<raft::NodeId> nodes);
@@ -130,6 +133,7 @@ class ClusterView {
   std::vector<raft::NodeId> suspects_;
   raft::Configuration configuration_;
   raft::Index configuration_index_;
+  bool sees_members_ = true;
   std::map<std::string, std::vector<raft::NodeId>> isolated_;  // by fault id
   std::map<std::string, std::vector<proxy::Link>> cut_;        // by fault id
   std::vector<raft::NodeId> outside_;                          // isolated by all of cut_ together

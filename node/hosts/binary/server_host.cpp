@@ -278,7 +278,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (status.leader != raft::NodeId{}) lifecycle_.on_leader_known();
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
-    if (status.configuration) status_.configuration = *status.configuration;
+    status_.configuration = status.configuration.value_or(raft::Configuration{});
     log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower,
              std::max(status_.term, status.term), {}, nullptr);
     if (spec_.tells_terms) log_named_leader(status.leader, status.term);

@@ -38,6 +38,11 @@ class LeaderRequest : public RunningStep {
       end(impossible(expected(),
                      "a node that the step needs is down or cut off; " + observed(context.view())));
     }
+    if (!over_ && late && accepted_ && !is_observable(context.view())) {
+      end(impossible(expected(),
+                     "the change was accepted, but the driver's status names no `voters`, so "
+                     "squall cannot see it take effect"));
+    }
     if (!over_ && late) fail(observed(context.view()));
     if (!over_ && resolved_ && context.now() >= next_ask_) ask(context);
     return over_;
@@ -91,6 +96,7 @@ class LeaderRequest : public RunningStep {
   virtual void on_done(RunContext& /*context*/) {}
   virtual node::ToNode request(std::uint64_t id) const = 0;
   virtual bool is_done(const ClusterView& view) const = 0;
+  virtual bool is_observable(const ClusterView& /*view*/) const { return true; }
   virtual bool has_its_nodes(const ClusterView& view) const = 0;
   virtual std::string expected() const = 0;
   virtual std::string state(const ClusterView& view) const = 0;
@@ -198,6 +204,8 @@ class RunningMembers final : public LeaderRequest {
     for (const raft::NodeId node : added)
       context.ask_to_join(node, node::Join{{members.begin(), members.end()}});
   }
+
+  bool is_observable(const ClusterView& view) const override { return view.sees_members(); }
 
   // A majority of the new voters must store the change.
   bool has_its_nodes(const ClusterView& view) const override {
