@@ -11,6 +11,8 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
 # Test sources are mostly GoogleTest's templates: optimizing them costs more than it gains.
 # OPTIMIZED is for sources that compute much themselves.
 function(compile_test name optimized)
+  # The precompiled headers define the shared rules.
+  target_link_libraries(${name} PRIVATE $<LINK_ONLY:policy>)
   if(optimized)
     squall_optimize(-Og ${name})
     squall_use_pch(model_pch ${name})

@@ -77,7 +77,7 @@ Trace& Trace::add_line(evidence::NodeEvent event) {
   event.cause = cause_;
   if (!std::holds_alternative<evidence::ReadServed>(event.detail)) event.before = before_;
   const auto breach = lines_.add(event);
-  if (breach && breach_.empty()) breach_ = std::string(breach->rule.text) + " | " + breach->detail;
+  if (breach && breach_.empty()) breach_ = breach->rule->with_source() + " | " + breach->detail;
   return *this;
 }
 

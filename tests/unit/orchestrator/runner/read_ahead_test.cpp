@@ -26,7 +26,7 @@ struct LinesInOrder final : evidence::Observer {
   raft::Time latest{};
 };
 
-TEST(engine::ReadAhead, changes_neither_the_order_of_events_nor_the_result) {
+TEST(ReadAhead, changes_neither_the_order_of_events_nor_the_result) {
   const auto busy = scenario::read_scenario(
       "{version: 1, name: busy, seed: 1, workload: {clients: 8, rate: 1000}, steps: [sleep: 2s]}",
       "busy");

@@ -18,12 +18,12 @@ int seconds_until_spent(std::chrono::milliseconds processor_time_per_second) {
   return seconds;
 }
 
-TEST(engine::CpuBudget, lasts_longer_on_a_busy_machine) {
+TEST(CpuBudget, lasts_longer_on_a_busy_machine) {
   EXPECT_EQ(seconds_until_spent(1000ms), 30);
   EXPECT_EQ(seconds_until_spent(250ms), 120);
 }
 
-TEST(engine::CpuBudget, ends_for_programs_that_only_sleep) {
+TEST(CpuBudget, ends_for_programs_that_only_sleep) {
   EXPECT_EQ(seconds_until_spent(0ms), 300);
 }
 

@@ -49,7 +49,8 @@ TEST(Generator, draws_every_fault_and_the_rare_settings) {
 
 TEST(Generator, seeds_take_the_workloads_of_the_kind_in_turn) {
   const auto type_at = [](std::uint64_t seed, const Limits& limits) {
-    return name_of(generate(built_in_grammar("servers"), {seed}, limits).workload.value().type);
+    return scenario::name_of(
+        generate(built_in_grammar("servers"), {seed}, limits).workload.value().type);
   };
   std::set<std::string_view> types;
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {

@@ -12,7 +12,7 @@ bool panic_is_known(const char* text, const char* detail, const char* rule = "no
   return known.covers({{rule, detail}});
 }
 
-TEST(engine::KnownFailures, a_panic_matches_whatever_its_numbers_but_not_another_line) {
+TEST(KnownFailures, a_panic_matches_whatever_its_numbers_but_not_another_line) {
   const char* detail = "panic: index out of range [N] with length N, at raft.go:120";
   EXPECT_TRUE(panic_is_known("out of range [7] with length 3", detail));
   EXPECT_TRUE(panic_is_known(detail, detail));
@@ -23,7 +23,7 @@ TEST(engine::KnownFailures, a_panic_matches_whatever_its_numbers_but_not_another
   EXPECT_FALSE(panic_is_known("exit code 1", "exit code 13"));
 }
 
-TEST(engine::KnownFailures, hide_no_other_rule_and_no_pass) {
+TEST(KnownFailures, hide_no_other_rule_and_no_pass) {
   engine::KnownFailures known;
   ASSERT_TRUE(known.add_lines("# old\r\n\n  no_crash.hung \r\npanic: no owner\n"));
   EXPECT_TRUE(known.covers({{"no_crash.hung"}, {"no_crash.crashed", "panic: no owner"}}));
@@ -31,13 +31,13 @@ TEST(engine::KnownFailures, hide_no_other_rule_and_no_pass) {
   EXPECT_FALSE(known.covers({}));
 }
 
-TEST(engine::KnownFailures, are_read_from_lines_that_end_with_a_carriage_return_alone) {
+TEST(KnownFailures, are_read_from_lines_that_end_with_a_carriage_return_alone) {
   engine::KnownFailures known;
   ASSERT_TRUE(known.add_lines("# old\rno_crash.hung\r"));
   EXPECT_TRUE(known.covers({{"no_crash.hung"}}));
 }
 
-TEST(engine::KnownFailures, refuse_what_could_match_anything_or_nothing) {
+TEST(KnownFailures, refuse_what_could_match_anything_or_nothing) {
   for (const char* line :
        {"panic:", "panic: 17", "panic: : ", "no_crash", "no_crash.crashd", "a hole"})
     EXPECT_FALSE(engine::KnownFailures().add_lines(line)) << line;
