@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+// Each excuse has a class of rules, a set of nodes and an end. For every rule, a violation outside
+// any of the three must fail.
+#include <functional>
+
+#include "orchestrator/checks/policy/policy.h"
+#include "tests/unit/orchestrator/workloads/written_run.h"
+
+namespace workloads {
+namespace {
+
+using node::DiskEffect;
+
+// The cause always hits n2.
+struct Claim {
+  std::string id;
+  std::function<bool(const Rule&)> covers;
+  bool is_local = false;  // false: the harm spreads to the other nodes
+  std::function<void(WrittenRun&)> cause;
+  std::function<void(WrittenRun&)> end;
+  node::Promises promises{};
+};
+
+auto permitting(unsigned excuse) {
+  return [excuse](const Rule& rule) { return rule.permits(excuse); };
+}
+auto starting(const std::string& fault) {
+  return [fault](WrittenRun& run) { run.begin_fault(fault); };
+}
+auto healing(const std::string& fault) {
+  return [fault](WrittenRun& run) { run.heal(fault); };
+}
+auto reporting(DiskEffect effect) {
+  return [effect](WrittenRun& run) { run.report_disk(2, effect, "log"); };
+}
+void wipe(WrittenRun& run) {
+  run.end_process(2, node::ProcessEnd::wiped);
+}
+void just_wait(WrittenRun& /*run*/) {}
+
+std::vector<Claim> claims() {
+  const auto any = [](const Rule&) { return true; };
+  const auto skew = [](WrittenRun& run) {
+    node::SetClock fast;
+    fast.skew = std::chrono::seconds(1);
+    run.begin_fault("clock", fast);
+  };
+  const auto kill = [](WrittenRun& run) { run.end_process(2, node::ProcessEnd::killed); };
+  return {
+      {"power_loss",
+       permitting(by::kLostWrite),
+       false,
+       &WrittenRun::power_loss,
+       just_wait,
+       {.survives_power_loss = false}},
+      {"failover",
+       permitting(by::kLostWrite),
+       false,
+       kill,
+       just_wait,
+       {.survives_failover = false}},
+      {"explained_output", permitting(by::kListedFault), true, starting("slow"), healing("slow")},
+      {"hindered", permitting(by::kSlowNode), false, starting("pause"), healing("pause")},
+      {"fast_clock", permitting(by::kFastClock), false, skew, healing("clock")},
+      {"disk_fault", permitting(by::kDiskFault), true, reporting(DiskEffect::damaged), wipe},
+      {"damage", permitting(by::kOwnDamage), true, reporting(DiskEffect::damaged), wipe},
+      {"damage", any, false, reporting(DiskEffect::torn), wipe},
+      {"supervisor", any, false, reporting(DiskEffect::differed), wipe},
+  };
+}
+
+// The violation has every fact that any excuse looks for.
+std::string excuse_at(const WrittenRun& run, const Rule& rule, unsigned node, raft::Time seen,
+                      const std::string& said = "") {
+  replay::Replay replay;
+  run.tell(replay);
+  const raft::Time since = seen - std::chrono::milliseconds(200);
+  Violation violation{.broken = {rule}, .account = {}, .seen = seen};
+  violation.nodes.emplace_back().node = raft::NodeId{node};
+  violation.missing = Write{since, raft::NodeId{node}};
+  violation.late = violation.early = Timing{since, std::chrono::milliseconds(1)};
+  violation.stopped_by = node::DiskExcuse::damage;
+  violation.explained_by = {"slow"};
+  violation.server_said = said;
+  return std::string(Policy(replay, {}).excuse_for(violation).value_or(Excuse{}).id);
+}
+
+TEST(Excuses, hold_only_for_their_rules_nodes_and_time) {
+  for (const Claim& claim : claims()) {
+    WrittenRun run("set", claim.promises);
+    run.wait(60'000);
+    const raft::Time before = run.now();
+    run.wait(60'000);
+    claim.cause(run);
+    run.wait(100);
+    const raft::Time during = run.now();
+    run.wait(100);
+    claim.end(run);
+    run.wait(60'000);
+    int excused = 0;
+    for (const Rule* rule : all_rules()) {
+      SCOPED_TRACE(claim.id + " for " + std::string(rule->id));
+      const bool applies = excuse_at(run, *rule, 2, during) == claim.id;
+      excused += applies ? 1 : 0;
+      EXPECT_TRUE(!applies || claim.covers(*rule));
+      EXPECT_TRUE(!claim.is_local || excuse_at(run, *rule, 1, during) != claim.id);
+      EXPECT_EQ(excuse_at(run, *rule, 2, before), "");
+      // The wipe that ends some causes is an excuse of its own.
+      const std::string later = excuse_at(run, *rule, 2, run.now());
+      EXPECT_TRUE(later.empty() || (later == "wipe" && rule->permits(by::kWipe))) << later;
+    }
+    EXPECT_GT(excused, 0) << claim.id;
+  }
+}
+
+TEST(Excuses, an_unmodelled_call_and_a_full_host_disk_explain_no_lost_write) {
+  WrittenRun run("set");
+  run.happen(evidence::DiskEvent{raft::NodeId{2}, {DiskEffect::differed, {}, "", "rdtsc"}});
+  for (const Rule* rule : all_rules()) {
+    if (rule->rule_class != Rule::safety || !rule->permits(by::kLostWrite) ||
+        rule->permits(by::kFastClock | by::kListedFault))
+      continue;
+    EXPECT_EQ(excuse_at(run, *rule, 2, run.now(), "disk full"), "") << rule->id;
+  }
+  EXPECT_EQ(excuse_at(run, kCrashed, 2, run.now()), "supervisor");
+  EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now()), "");
+  EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now(), "disk full"), "host_disk_full");
+}
+
+TEST(Excuses, a_kind_says_how_long_a_deposed_leader_may_lose_writes) {
+  for (const int seconds : {5, 20}) {
+    node::Promises promises{.survives_failover = false};
+    promises.deposed_within = std::chrono::seconds(seconds);
+    WrittenRun run("set", promises);
+    run.elect(1);
+    run.wait(5'000);
+    run.elect(2);
+    run.wait(15'000);
+    EXPECT_EQ(excuse_at(run, *find_rule("set.lost_write"), 1, run.now()),
+              seconds == 20 ? "failover" : "");
+  }
+}
+
+}  // namespace
+}  // namespace workloads
