@@ -67,6 +67,12 @@ endforeach()
 foreach(class Workloads NatsSync)
   squall_script_test(servers real_server_workloads_test ${class} all RUN_SERIAL ON)
 endforeach()
+# Outages, and what follows a failure.
+squall_script_test(servers availability_test Failover suite)
+foreach(class Outages Rejoining)
+  squall_script_test(servers availability_test ${class} all)
+endforeach()
+squall_script_test(servers triage_test Triage all)
 # A clock of squall's for unmodified programs.
 foreach(class Waits ClockFaults EtcdTwice)
   squall_script_test(servers virtual_time_test ${class} suite)

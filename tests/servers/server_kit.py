@@ -4,6 +4,7 @@ import json
 import pathlib
 import platform
 import re
+import shutil
 import subprocess
 import unittest
 
@@ -120,3 +121,30 @@ class Operations(ClockCase):
                      str(TOY.with_name("server.py")), "{name}", "{config}/../../ledger",
                      "{peers:{address}}"],
             driver=["/usr/bin/python3", "-SB", str(TOY.with_name("driver.py"))], **keys)
+
+
+class HeartbeatCase(Operations):
+    """Runs a mode of heartbeat/modes.py, whose nodes serve only while they hear a leader."""
+    RESTART = "{fault: kill, target: n3, restart_after: 200ms}, sleep: 1s"
+    FEW_REQUESTS = "workload: {keys: 2, rate: 10, mix: {read: 50, put: 50}, give_up_after: 900ms}"
+
+    def store(self, mode, variables=None, **keys):
+        shutil.copytree(HERE / "heartbeat", self.folder, dirs_exist_ok=True)
+        usual = {
+            "speaks": "ip", "time_scale": 1, "ignores": ["all"], "inherits": [],
+            "command": [*PYTHON, "{here}/modes.py", "{name}", "{config}/../../ledger",
+                        "{peers:{address}}"],
+            "environment": {"MODE": mode, **(variables or {})},
+            "ready": {"text": "the store is up"}, "driver": [*PYTHON, "{here}/driver.py"],
+            "operations": ["read", "put"], "workloads": ["set", "watch"],
+            "evidence": ["leader", "terms", "replicas"],
+            "actions": {"compact": {"request": "compact"}}}
+        return self.kind(**usual | keys)
+
+    def play(self, verdict, mode, steps, load=FEW_REQUESTS, says="", **keys):
+        rest = f"{load}\nseed: 1\ntime_limit: 10m"
+        return self.simulate(verdict, self.store(mode, **keys), steps, rest, says)
+
+    def breaks(self, rule, *arguments, **keys):
+        self.play(FAIL, *arguments, **keys)
+        self.assertIn(rule, self.check(rule.split(".")[0]).get("rules", []), self.checks("fail"))

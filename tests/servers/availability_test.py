@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Who owes service, and when. Each broken store has a correct one beside it."""
+from kit import FAIL, PASS, UNKNOWN
+from server_kit import HeartbeatCase
+
+LEADER_DIES = "sleep: 1s, {fault: kill, target: leader}, sleep: 14s"
+CURE = "{fault: blackout, restart_after: 0ms}, sleep: 1s"
+WATCH = "workload: {type: watch, keys: 1, rate: 20}"
+SLOW_ACTION = "run: {action: compact, target: all, timeout: 900ms, may_fail: true}"
+
+
+class Failover(HeartbeatCase):
+    def test_a_majority_owes_service(self):
+        self.play(PASS, "Correct", LEADER_DIES, says=r"longest outage: 0\.\d s .*after kill of n1")
+        self.breaks("liveness.unavailable", "NoFailover", LEADER_DIES)
+
+    def test_a_kind_may_promise_less(self):
+        self.play(PASS, "NoFailover", LEADER_DIES, promises={"available": "all"},
+                  says=r"longest outage: 1\d\.\d s")
+
+
+class Outages(HeartbeatCase):
+    def test_nobody_owes_service_without_a_quorum(self):
+        self.play(PASS, "Correct", "sleep: 1s, {fault: partition, isolate: all}, sleep: 14s")
+        self.breaks("liveness.unavailable", "NeedsAllNodes",
+                    "sleep: 1s, {fault: partition, isolate: follower}, sleep: 14s")
+
+    def test_a_stated_timer_extends_the_grace_by_no_more(self):
+        timer = {"recovers_within": "13s"}
+        self.breaks("liveness.unavailable", "SlowFailover", LEADER_DIES)
+        self.play(PASS, "SlowFailover", LEADER_DIES + ", sleep: 4s", promises=timer)
+        self.breaks("liveness.unavailable", "NoFailover", LEADER_DIES + ", sleep: 4s",
+                    promises=timer)
+
+    def test_small_delays_instant_actions_and_empty_polls_excuse_nothing(self):
+        steps = ("{fault: delay, latency: 1ms}, "
+                 "repeat: {times: 3, steps: [sleep: 5s, run: compact]}, " + CURE)
+        self.play(PASS, "Correct", steps, WATCH)
+        self.breaks("liveness.unavailable", "Wedged", steps, WATCH)
+
+    def test_partial_service_fails(self):
+        self.breaks("liveness.unavailable", "ReadOnly", "sleep: 15s, " + CURE)
+        self.breaks("liveness.mostly_fails", "MostlyFails", self.RESTART + ", sleep: 25s",
+                    "workload: {rate: 60, mix: {put: 100}, give_up_after: 900ms}")
+        self.breaks("liveness.endless_elections", "EndlessElections",
+                    "{fault: partition, isolate: leader, duration: 1s}, sleep: 20s")
+        self.breaks("watch.silent", "WatchStalls", "sleep: 8s, " + CURE, WATCH)
+
+    def test_an_action_excuses_only_the_time_that_it_takes(self):
+        self.play(PASS, "SlowAction", f"sleep: 1s, {SLOW_ACTION}, sleep: 28s")
+        self.breaks("liveness.unavailable", "SlowActionWedges",
+                    f"sleep: 1s, {SLOW_ACTION}, sleep: 28s")
+
+    def test_the_default_soak_finds_what_never_recovers(self):
+        soak = ["soak", "--simulate", "--seed", 1, "--seeds", 5, "--no-shrink", "--kind"]
+        self.squall(PASS, *soak, self.store("Correct"), says="seconds to recover, median/worst")
+        self.squall(FAIL, *soak, self.store("NoFailover"), says="liveness.unavailable")
+        self.squall(FAIL, *soak, self.store("NeverCatchesUp"), says="convergence.member_behind")
+
+
+class Rejoining(HeartbeatCase):
+    def test_a_member_serves_and_catches_up(self):
+        steps = "sleep: 2s, " + self.RESTART
+        self.play(PASS, "Correct", steps)
+        self.breaks("convergence.member_behind", "NeverCatchesUp", steps)
+        self.breaks("convergence.member_down", "DeadFollower", steps)
+        self.breaks("convergence.members_differ", "ForgetsMember", steps)
+
+    def test_a_member_starts_and_stops_in_time(self):
+        stop = "sleep: 1s, {fault: terminate, target: n3, restart_after: 0ms}, sleep: 1s"
+        self.play(PASS, "Correct", stop, stop_timeout="2s")
+        self.breaks("no_crash.hung", "HangsAtStop", stop, stop_timeout="2s")
+        self.breaks("no_crash.crashed", "PanicsAtStop", stop)
+        self.breaks("no_crash.hung_at_start", "HangsAtRestart", self.RESTART)
+
+    def test_replicas_count_only_after_the_last_fault(self):
+        for verdict, mode in ((FAIL, "Diverges"), (UNKNOWN, "ReplicaUnreadable"),
+                              (UNKNOWN, "ConstantDigest")):
+            self.play(verdict, mode, "sleep: 2s, " + self.RESTART)
+
+    def test_a_change_that_cannot_be_seen_is_no_failure(self):
+        steps, keys = "sleep: 1s, remove: n3", {"serves": ["members"]}
+        self.play(UNKNOWN, "IgnoresChanges", steps, says="names no `voters`", **keys)
+        self.play(FAIL, "IgnoresChanges", steps, variables={"VOTERS": "1"}, **keys)
