@@ -70,6 +70,8 @@ class Rejoining(HeartbeatCase):
         stop = "sleep: 1s, {fault: terminate, target: n3, restart_after: 0ms}, sleep: 1s"
         self.play(PASS, "Correct", stop, stop_timeout="2s")
         self.breaks("no_crash.hung", "HangsAtStop", stop, stop_timeout="2s")
+        self.assertRegex((self.folder / "runs/latest/nodes/n3.stacks").read_text(),
+                         "(?s)^In its shutdown.*nanosleep")
         self.breaks("no_crash.crashed", "PanicsAtStop", stop)
         self.breaks("no_crash.hung_at_start", "HangsAtRestart", self.RESTART)
 

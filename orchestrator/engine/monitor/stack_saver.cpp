@@ -17,6 +17,37 @@ namespace engine {
 void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start) {
   if (run::get_event<run::NotConverged>(event) != nullptr) has_not_converged_ = true;
   if (run::get_event<run::RunEnded>(event) != nullptr) ended_at_ = since_start;
+  if (const auto* killed = run::get_event<evidence::NodeKilled>(event)) {
+    const scenario::NodeKind& kind =
+        scenario::kind_of(scenario::settings_of(scenario_.cluster, killed->node));
+    if (killed->how == node::ProcessEnd::terminated && kind.speaks.has_own_files)
+      inspect_at_.try_emplace(killed->node, since_start + kind.stop_timeout * 9 / 10);
+  }
+  if (const auto* exited = run::get_event<evidence::NodeExited>(event)) {
+    inspect_at_.erase(exited->node);
+    auto stacks = stopping_.extract(exited->node);
+    if (exited->hung) hung_.insert(std::move(stacks));
+  }
+  const auto* overdue = run::get_event<run::Expectation>(event);
+  if (overdue != nullptr && overdue->rule == checks::kHung.id)
+    hung_.try_emplace(overdue->node, stacks_of_stopping(overdue->node, since_start));
+}
+
+void StackSaver::on_progress(raft::Duration since_start) {
+  for (auto& [node, due] : inspect_at_) {
+    if (since_start < due) continue;
+    due = raft::Duration::max();
+    stopping_[node] = stacks_of_stopping(node, since_start);
+  }
+}
+
+std::string StackSaver::stacks_of_stopping(raft::NodeId node, raft::Duration now) try {
+  inspect::Inspector inspector(cluster_, scenario_, folder_);
+  return fmt::format("In its shutdown, after {:.3f} s.\n\n{}",
+                     std::chrono::duration<double>(now).count(),
+                     inspect::stacks_of(inspector, node).text);
+} catch (const std::exception& error) {
+  return fmt::format("The stacks of its shutdown could not be read: {}\n", error.what());
 }
 
 void StackSaver::on_failed(const std::vector<std::string>& checks) {
@@ -42,6 +73,8 @@ void StackSaver::save_if_stuck() try {
     return;
   cluster_.flush();
   if (has_failed_ || (needs_forecast() && checks::will_fail_to_progress(folder_.root))) save();
+  for (const auto& [node, stacks] : hung_)
+    evidence::write_file(folder_.node_stacks(node), stacks);
 } catch (const std::exception& error) {
   proxy::diagnostics::info(fmt::format("the stacks were not saved: {}", error.what()));
 }
@@ -63,7 +96,7 @@ std::string saved_stacks_text(const evidence::RunFolder& folder) {
     return std::filesystem::exists(folder.node_stacks(node), missing);
   };
   if (std::ranges::none_of(folder.logged_nodes(), has_stacks)) return {};
-  return report::indented("The nodes' stacks at the end of the run are in nodes/*.stacks.", 2);
+  return report::indented("The nodes' stacks are in nodes/*.stacks.", 2);
 }
 
 }  // namespace engine

@@ -3,6 +3,7 @@
 // after the nodes have stopped, so this forecasts it. Nothing here changes or loses the verdict.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ class StackSaver {
         is_simulated_(is_simulated) {}
 
   void on_event(const run::RunEvent& event, raft::Duration since_start);
+  void on_progress(raft::Duration since_start);
   // The names of the checks that have failed so far.
   void on_failed(const std::vector<std::string>& checks);
   // Call it when the run has ended.
@@ -28,11 +30,16 @@ class StackSaver {
  private:
   bool needs_forecast() const;
   void save();
+  std::string stacks_of_stopping(raft::NodeId node, raft::Duration now);
 
   cluster::Cluster& cluster_;
   const scenario::Scenario& scenario_;
   const evidence::RunFolder folder_;
   const bool is_simulated_;
+  // A server that hangs in its shutdown is killed, so its stacks are taken shortly before that.
+  std::map<raft::NodeId, raft::Duration> inspect_at_;
+  std::map<raft::NodeId, std::string> stopping_;
+  std::map<raft::NodeId, std::string> hung_;
   bool has_not_converged_ = false;
   bool has_failed_ = false;
   raft::Duration ended_at_{};

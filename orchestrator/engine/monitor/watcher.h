@@ -30,6 +30,7 @@ class Watcher final : public run::RunObserver {
   }
   void on_history(std::size_t lines) override { history_lines_ += lines; }
   void on_progress(const run::Counts& counts, raft::Duration since_start) override {
+    if (stacks_) stacks_->on_progress(since_start);
     if (!progress_) return console_.clients(counts, since_start);
     if (since_start < next_poll_) return;
     next_poll_ = since_start + std::chrono::milliseconds(50);
