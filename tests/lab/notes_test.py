@@ -10,11 +10,14 @@ LOOP = ("\tfor !rf.peers[peer].Call(method, args, &reply) {\n"
 RETRIES_IN_A_LOOP = [(CALL, LOOP)]
 RETRIES_IN_NEW_GOROUTINES = [
     (CALL, CALL + "\tif !ok {\n\t\tgo rf.send(peer, method, args, term, last)\n\t}\n")]
-# Correct: at most so many loops retry, and further heartbeats are dropped.
+# Correct: at most so many loops retry for each peer, and further heartbeats are dropped.
 BOUNDED_RETRIES = [
-    (CALL, "\tselect {\n\tcase slots <- true:\n\tdefault:\n\t\treturn\n\t}\n" + LOOP +
-     "\t<-slots\n"),
-    ("type Reply struct", "var slots = make(chan bool, 128)\n\ntype Reply struct")]
+    (CALL, "\tselect {\n\tcase slots[peer] <- true:\n\tdefault:\n\t\treturn\n\t}\n" + LOOP +
+     "\t<-slots[peer]\n"),
+    ("type Reply struct", "var slots = []chan bool{" + 3 * "make(chan bool, 128), " +
+     "}\n\ntype Reply struct")]
+# A dead peer takes all slots, so the live one gets no heartbeat.
+SHARED_SLOTS = [(old, new.replace("slots[peer]", "slots[0]")) for old, new in BOUNDED_RETRIES]
 FAST_HEARTBEATS = [("heartbeatInterval = 100 *", "heartbeatInterval = 10 *"),
                    ("time.Sleep(20 * time.Millisecond)", "time.Sleep(5 * time.Millisecond)")]
 DEAD_LINK = "wait_for: {leader: stable}, {fault: kill, target: leader+1}, sleep: %s"
@@ -34,6 +37,7 @@ class Retries(KvCase):
 
     def test_a_bounded_number_of_retries_passes(self):
         self.run_lab(PASS, BOUNDED_RETRIES)
+        self.run_lab(FAIL, SHARED_SLOTS, "12s", says="liveness.endless_elections")
 
     def test_heartbeats_into_a_dead_link_pass(self):
         self.run_lab(PASS, FAST_HEARTBEATS, "14s")
