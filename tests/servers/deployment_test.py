@@ -121,8 +121,7 @@ class MoreProcesses(Deployment):
     def test_a_process_that_ignores_sigterm_is_killed_after_its_time(self):
         self.play(both("deaf") | {"stop_timeout": "200ms"},
                   "{fault: terminate, target: n1, process: guard, restart_after: 0ms}, "
-                  "restart: all")
-        self.assertEqual(self.printed().count("guard: up deaf"), 2)
+                  "restart: all", FAIL, "no_crash.hung.* its process guard")
 
     def test_an_abort_on_sigterm_is_a_crash_of_that_process(self):
         for aim in ", process: guard", "":

@@ -154,11 +154,11 @@ class Forming(SharedStore):
                        "else 'refuse'", ready=self.SOON, says="only n1 served then")
 
     def test_a_node_that_never_comes_back_is_no_pass(self):
-        self.run_steps(UNKNOWN, "'refuse' if restarted else 'serve'", "{fault: kill, target: n2}",
+        self.run_steps(FAIL, "'refuse' if restarted else 'serve'", "{fault: kill, target: n2}",
                        "workload: {}\nfinish: {timeout: 700ms}", says="n2 answered no final read")
 
     def test_the_finish_waits_for_only_one_of_two_lost_nodes(self):
-        self.run_steps(UNKNOWN, "'refuse' if restarted else 'serve'",
+        self.run_steps(FAIL, "'refuse' if restarted else 'serve'",
                        "{fault: kill, target: [n2, n3]}", "workload: {}\nfinish: {timeout: 700ms}",
                        says="n2 answered no final read")
 

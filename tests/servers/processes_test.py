@@ -74,12 +74,13 @@ class Ends(ToyCase):
         self.assertEqual(self.first_exit(), (-1, 6, "three; before that: one | two"))
 
     def test_a_server_that_does_not_stop_is_killed_after_the_time_of_its_kind(self):
-        self.play(self.server("signal.signal(15, signal.SIG_IGN)", stop_timeout="100ms"), TERMINATE)
+        self.play(self.server("signal.signal(15, signal.SIG_IGN)", stop_timeout="100ms"), TERMINATE,
+                  FAIL, "no_crash.hung")
         self.assertEqual(self.first_exit(), (
             -1, 9, "squall sent SIGKILL to the processes that still ran 100ms after SIGTERM"))
 
     def test_so_is_a_program(self):
-        self.play(self.program("trap '' TERM", stop_timeout="100ms"), TERMINATE)
+        self.play(self.program("trap '' TERM", stop_timeout="100ms"), TERMINATE, FAIL)
         self.assertEqual(self.first_exit()[:2], (-1, 9))
 
     def test_a_driver_that_answers_twice_is_not_the_servers_failure(self):

@@ -28,9 +28,8 @@ class Replicas(Operations):
         self.squall(PASS, "logs", "--why", f"term={term}", says=f"that it leads term {term}")
 
     def test_a_replica_that_never_catches_up_is_named(self):
-        self.simulate(PASS, toy("replica_stuck"), "sleep: 1s")
-        self.assertRegex(self.check("state_machine_safety")["saw"],
-                         r"samples; n2 last reported position \d+ of \d+$")
+        self.simulate(FAIL, toy("replica_stuck"), "sleep: 1s",
+                      says=r"member_behind.* n2 stayed at position \d+ of \d+")
 
     def test_a_divergence_that_heals_names_its_replica_and_fault(self):
         self.simulate(FAIL, toy("healed_by_snapshot"), LAG)

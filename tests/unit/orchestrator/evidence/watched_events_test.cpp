@@ -16,7 +16,8 @@ TEST(WatchedEvents, are_those_that_the_reader_knows) {
   std::vector<std::string_view> names = names_of_node_events();
   std::erase_if(names, [](std::string_view name) {
     return name == "started" || name == "recovered" || name == "stopped" || name == "sent" ||
-           name == "replica" || name == "named_leader" || name == "forbidden";
+           name == "replica" || name == "named_leader" || name == "forbidden" ||
+           name == "named_members" || name == "noticed";
   });
   EXPECT_THAT(node::logged_events(), testing::UnorderedElementsAreArray(names));
 }

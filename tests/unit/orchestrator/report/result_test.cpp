@@ -80,7 +80,7 @@ TEST_F(ResultTest, table_has_an_entry_per_check) {
               HasSubstr("  pass     election_safety              1 leader in 1 term, 3 votes\n"));
   const std::vector<std::string> lines = lines_of(text);
   const auto begins_a_check = [](const std::string& line) {
-    return line.size() > 2 && line[2] != ' ';
+    return line.size() > 2 && line[2] != ' ' && !line.starts_with("  note ");
   };
   EXPECT_EQ(static_cast<std::size_t>(std::count_if(lines.begin(), lines.end(), begins_a_check)),
             run_.judge().checks.size());

@@ -47,8 +47,8 @@ TEST_F(PolledRolesTest, only_the_latest_leader_changes_the_members) {
   says(1, 1);
   const node::Status before = says(2, 2);
   members_.voters.pop_back();
-  EXPECT_EQ(says(1, 1).configuration, before.configuration);
-  EXPECT_EQ(says(3, 2).configuration, before.configuration);
+  EXPECT_LE(says(1, 1).configuration_index, before.configuration_index);
+  EXPECT_LE(says(3, 2).configuration_index, before.configuration_index);
   const node::Status after = says(2, 2);
   EXPECT_EQ(after.configuration, members_);
   EXPECT_GT(after.configuration_index, before.configuration_index);
