@@ -30,7 +30,8 @@ class Claims(Case):
         self.assertGreater(seen, 100)
 
     def test_the_grammars_of_the_chapter_are_valid(self):
-        grammars = re.findall(r"```yaml\n(grammar:.*?)```", text_of("docs/searching.md"), re.S)
+        grammars = re.findall(r"```yaml\n(grammar:.*?)```", text_of("docs/reference/soaks.md"),
+                              re.S)
         self.assertEqual(len(grammars), 2)
         for grammar in grammars:
             self.squall(PASS, "validate", self.write("grammar.yaml", grammar))
@@ -38,7 +39,7 @@ class Claims(Case):
     def test_each_finding_in_a_server_is_published_and_tested(self):
         servers = ROOT / "scenarios/servers"
         published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/findings.md")))
-        tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/shipped*_test.py"))
+        tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/findings*_test.py"))
         tested = set(re.findall(r'SERVERS / "(.*?)"', tests))
         simulated = text_of("tests/servers/virtual_time_test.py")
         tested |= set(re.findall(r'"(\w+/\w+\.yaml)": "fail', simulated))

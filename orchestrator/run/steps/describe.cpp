@@ -196,11 +196,12 @@ std::string words(const scenario::RepeatStep& s, const Vocabulary& v) {
   return s.until ? fmt::format("{} until {}", text, v.clause(*s.until)) : text;
 }
 
-std::string words(const scenario::BlockStep& s, const Vocabulary&) {
+std::string words(const scenario::BlockStep& s, const Vocabulary& v) {
   const std::string steps = evidence::count(s.steps.size(), "step");
   if (s.kind == scenario::BlockStep::Kind::choose) return "choose one of " + steps;
   if (s.kind == scenario::BlockStep::Kind::race) return steps + " in a race";
-  if (s.kind == scenario::BlockStep::Kind::while_starting) return steps + " while the nodes start";
+  if (s.kind == scenario::BlockStep::Kind::while_starting)
+    return v.say("{} while the nodes start", steps);
   return steps + (s.kind == scenario::BlockStep::Kind::serial ? " in order" : " in parallel");
 }
 
