@@ -15,7 +15,8 @@ def result_in(folder):
 class LongSoak(Case):
     def test_one_cluster_runs_for_its_length_and_opens_at_any_time(self):
         self.squall(PASS, "soak", "--simulate", "--faults", "kill", "--length", "11m", "--rate", 3,
-                    "--nodes", 3, says=r"1 seed in .*\d\d\d restarts.* longest outage: \d.*its logs")
+                    "--nodes", 3,
+                    says=r"1 seed in .*\d\d\d restarts.* longest outage: \d.*its logs")
         self.assertAlmostEqual(result_in(self.folder)["numbers"]["seconds"], 675, delta=15)
 
         whole = self.lines("logs", "--messages")
