@@ -119,8 +119,8 @@ class Maintenance(Operations):
     def test_a_server_that_never_ends_its_drain_is_killed_and_restarted(self):
         kind = self.toy_with(before="trap '' USR1", stop_timeout="1s",
                              actions={"stop": {"signal": "SIGUSR1", "stops": True}})
-        self.simulate(PASS, kind, "run: {action: stop, target: n2, timeout: 1ms, may_fail: true}",
-                      "")
+        self.simulate(FAIL, kind, "run: {action: stop, target: n2, timeout: 1ms, may_fail: true}",
+                      "", says="no_crash.hung")
         self.assertEqual(self.lines("logs", "--node", "n2").count("the toy is up"), 2)
 
     def test_a_shrunk_scenario_keeps_only_the_guilty_action(self):
