@@ -4,11 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "orchestrator/workloads/shipped.h"
 #include "raft/assert.h"
 
 namespace workloads {
-
-extern const Descriptor kSet, kTransactions, kLocks, kWatch;
 
 std::span<const Descriptor* const> all() {
   static constexpr std::array kAll{&kSet, &kTransactions, &kLocks, &kWatch};

@@ -14,6 +14,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/shipped.h"
 
 namespace workloads {
 namespace {

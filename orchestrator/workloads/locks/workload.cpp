@@ -10,6 +10,8 @@
 #include <set>
 #include <utility>
 
+#include "orchestrator/workloads/shipped.h"
+
 namespace workloads {
 namespace {
 
@@ -138,9 +140,7 @@ class LockGenerator final : public OperationGenerator {
 
 }  // namespace
 
-Analysis decide_locks(const Record& record, const checks::Model& model);
-
-extern const Descriptor kLocks{
+const Descriptor kLocks{
     .name = "locks",
     .activity = "acquire, renew and release locks with leases",
     .own_keys = {"ttl"},

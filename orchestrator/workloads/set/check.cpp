@@ -11,6 +11,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/set_fates.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/shipped.h"
 
 namespace workloads {
 namespace {

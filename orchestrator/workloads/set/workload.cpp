@@ -3,6 +3,7 @@
 #include "orchestrator/workloads/workload.h"
 
 #include "orchestrator/workloads/growing_keys.h"
+#include "orchestrator/workloads/shipped.h"
 
 namespace workloads {
 namespace {
@@ -34,9 +35,7 @@ class SetGenerator final : public OperationGenerator {
 
 }  // namespace
 
-Analysis decide_set(const Record& record, const checks::Model& model);
-
-extern const Descriptor kSet{
+const Descriptor kSet{
     .name = "set",
     .activity = "add unique elements to sets, and read the sets",
     .mix = {10, 90, 0, 0},  // a read returns many elements

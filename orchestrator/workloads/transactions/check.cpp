@@ -12,6 +12,7 @@
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/history/models/list_append.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/transactions/lists.h"
 
 namespace workloads {

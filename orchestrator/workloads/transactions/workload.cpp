@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/workloads/growing_keys.h"
+#include "orchestrator/workloads/shipped.h"
 
 namespace workloads {
 namespace {
@@ -57,9 +58,7 @@ class TransactionGenerator final : public OperationGenerator {
 
 }  // namespace
 
-Analysis decide_transactions(const Record& record, const checks::Model& model);
-
-extern const Descriptor kTransactions{
+const Descriptor kTransactions{
     .name = "transactions",
     .activity = "run transactions that read lists and append unique values to them",
     .generator = make<TransactionGenerator>,

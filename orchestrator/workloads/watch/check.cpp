@@ -12,6 +12,7 @@
 
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/workloads/analysis.h"
+#include "orchestrator/workloads/shipped.h"
 #include "orchestrator/workloads/watch/revisions.h"
 #include "orchestrator/workloads/watch/silence.h"
 

@@ -9,6 +9,8 @@
 #include <map>
 #include <utility>
 
+#include "orchestrator/workloads/shipped.h"
+
 namespace workloads {
 namespace {
 
@@ -178,16 +180,14 @@ class WatchGenerator final : public OperationGenerator {
 
 }  // namespace
 
-Analysis decide_watch(const Record& record, const checks::Model& model);
-
-extern const Descriptor kWatch{.name = "watch",
-                               .activity = "write keys and watch them",
-                               .own_keys = {"deletes", "jumps", "progress_requests", "slow_reads"},
-                               .why_two_clients = "one watches, and one writes",
-                               .generator = make<WatchGenerator>,
-                               .check = decide_watch,
-                               .verification = {"watchers see each write in order",
-                                                "A new `stream` begins after the revision `after`. "
-                                                "Check `events` among the kind's `promises`."}};
+const Descriptor kWatch{.name = "watch",
+                        .activity = "write keys and watch them",
+                        .own_keys = {"deletes", "jumps", "progress_requests", "slow_reads"},
+                        .why_two_clients = "one watches, and one writes",
+                        .generator = make<WatchGenerator>,
+                        .check = decide_watch,
+                        .verification = {"watchers see each write in order",
+                                         "A new `stream` begins after the revision `after`. "
+                                         "Check `events` among the kind's `promises`."}};
 
 }  // namespace workloads
