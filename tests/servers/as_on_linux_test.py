@@ -127,11 +127,12 @@ class IdleNode(Operations):
 class GoRuntime(ClockCase):
     """The simulator lets the runtime's sysmon thread doze."""
 
-    def simulate(self, *arguments):
+    def simulate(self, *arguments, **keys):
         subprocess.run(["go", "build", "-o", self.folder / "program", HERE / "linux/go_runtime.go"],
                        check=True)
         self.squall(PASS, "run", "--simulate", "--set", "log_syscalls=true",
-                    self.waiting("0", "run_program", str(self.folder / "program"), *arguments))
+                    self.waiting("0", "run_program", str(self.folder / "program"), *arguments,
+                                 **keys))
         return self.said()
 
     def test_a_goroutine_that_holds_the_processor_soon_loses_it(self):
@@ -140,11 +141,18 @@ class GoRuntime(ClockCase):
         self.assertEqual(delays.keys(), {"sleep", "poll", "read", "loop"})
         self.assertLess(max(map(int, delays.values())), 200, delays)
 
-    def test_a_timer_of_an_idle_program_costs_about_one_syscall(self):
-        self.assertEqual(self.simulate("idle"), {"status": "0"})
+    def idle_waits(self, **keys):
+        self.assertEqual(self.simulate("idle", **keys), {"status": "0"})
         trace = (self.folder / "runs/latest/nodes/n1.syscalls").read_text()
-        waits = re.findall(r" (?:epoll_pwait|nanosleep|futex(?=\(\w+, 12[89],))", trace)
-        self.assertTrue(200 <= len(waits) < 400, len(waits))
+        return len(re.findall(r" (?:epoll_pwait|nanosleep|futex(?=\(\w+, 12[89],))", trace))
+
+    def test_a_timer_of_an_idle_program_costs_about_one_syscall(self):
+        self.assertIn(self.idle_waits(), range(200, 400))
+
+    def test_a_kind_can_keep_sysmon_awake(self):
+        self.assertGreaterEqual(self.idle_waits(sysmon_doze=False), 400)
+        provenance = (self.folder / "runs/latest/provenance.json").read_text()
+        self.assertIn('"sysmon_doze":false', provenance)
 
 
 class EndlessSpin(Operations):

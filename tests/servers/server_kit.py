@@ -42,9 +42,9 @@ LOAD = "workload: {rate: 60}"
 @needs_namespaces
 @unittest.skipUnless(platform.machine() == "x86_64", "squall patches the vDSO only on x86-64")
 class ClockCase(Case):
-    def waiting(self, *arguments, first="sleep: 1ms"):
+    def waiting(self, *arguments, first="sleep: 1ms", **keys):
         """A scenario that lasts until the node has done its work."""
-        self.kind(speaks="maelstrom", time_scale=1,
+        self.kind(speaks="maelstrom", time_scale=1, **keys,
                   command=["env", "LD_PRELOAD=libstdc++.so.6", "/usr/bin/python3", "-B",
                            str(HERE / "waiting_node.py"), *arguments])
         return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
