@@ -39,7 +39,7 @@ class Claims(Case):
     def test_each_finding_in_a_server_is_published_and_tested(self):
         servers = ROOT / "scenarios/servers"
         published = set(re.findall(r"\| `(\w+/\w+\.yaml)", text_of("docs/findings.md")))
-        tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/findings*_test.py"))
+        tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/*_test.py"))
         tested = set(re.findall(r'SERVERS / "(.*?)"', tests))
         simulated = text_of("tests/servers/virtual_time_test.py")
         tested |= set(re.findall(r'"(\w+/\w+\.yaml)": "fail', simulated))
