@@ -31,10 +31,12 @@ without_time_and_commit() {
 has_tools() {  # all programs that the block of commands on stdin starts
   local tool commands
   commands=$(grep -oE '^\$ .*')
-  # The output is that of Debian 12's etcd, in the simulator.
+  # The output is that of Debian 12's etcd, in the simulator. Its timestamps and leaders depend on
+  # the machine's libraries, so a page must not quote them.
   if [[ $commands == *servers/etcd/* ]]; then
     [[ $(PATH=$PATH:$SQUALL_BUILD/programs/usr/bin etcd --version 2>&1) == *3.4.23* ]] &&
-      [[ $(uname -m) == x86_64 ]] && unshare --user --net true 2>/dev/null || return 1
+      [[ $(uname -m) == x86_64 ]] &&
+      { unshare --user --net true || unshare --net true; } 2>/dev/null || return 1
   fi
   for tool in $(echo "$commands" | grep -owE 'sqlite3|lnav' | sort -u); do
     type -P "$tool" >/dev/null || return 1
