@@ -261,21 +261,21 @@ void fields(Form& f, EventCondition& c) {
     all.push_back(EventCondition::kDiskCall);
     return all;
   }();
-  f.required(
-      "event", map("event", [&c](Form& inside) {
-        inside.required("type", word(c.type, names));
-        inside.optional("by", maybe<Target>(c.by, fixed_target));
-        inside.optional(
-            "nth", maybe<unsigned>(c.nth, [](unsigned& nth) { return number(nth, 1, 1'000'000); }));
-        if (!inside.writing() || !c.text.empty()) inside.optional("text", text(c.text, 200));
-        if (!inside.writing() || c.is_new) inside.optional("new", flag(c.is_new));
-        inside.check(c.is_of_server() || (c.text.empty() && !c.is_new), {"text", "new"},
-                     "'text' and 'new' need 'type: printed' or 'type: disk_call'");
-        if (!c.is_of_server() || inside.reading() == nullptr) return;
-        const NodeKind& kind = kind_of(inside.reading()->cluster.settings);
-        inside.check(kind.speaks.has_driver, {"type"},
-                     fmt::format("'type: {}' {} {} is no server", c.type, kNotForKind, kind.name));
-      }));
+  f.required("event", map("event", [&c](Form& inside) {
+               inside.required("type", word(c.type, names));
+               inside.optional("by", maybe<Target>(c.by, fixed_target));
+               inside.optional("nth", maybe<unsigned>(c.nth, [](unsigned& nth) {
+                                 return number(nth, 1, 1'000'000);
+                               }));
+               if (!inside.writing() || !c.text.empty()) inside.optional("text", text(c.text, 200));
+               if (!inside.writing() || c.is_new) inside.optional("new", flag(c.is_new));
+               inside.check(c.is_of_server() || (c.text.empty() && !c.is_new), {"text", "new"},
+                            "'text' and 'new' need 'type: printed' or 'type: disk_call'");
+               if (!c.is_of_server() || inside.reading() == nullptr) return;
+               const NodeKind& kind = kind_of(inside.reading()->cluster.settings);
+               inside.check_kind(kind.speaks.has_driver, "type", fmt::format("'type: {}'", c.type),
+                                 "is no server");
+             }));
 }
 
 void fields(Form& f, MessageCondition& c) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/guesses.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/text_check.h"
@@ -114,6 +115,11 @@ class ReadForm : public Form {
     if (!holds) broken_.push_back({keys, message});
   }
 
+  void check_kind(bool has_it, std::string_view key, const std::string& what,
+                  const std::string& lack) override {
+    if (!has_it) broken_.push_back({{key}, what, lack});
+  }
+
   Reading* reading() override { return &reading_; }
   Position at() const override { return map_.at; }
   bool has(std::string_view key) const override { return map_.find(key) != nullptr; }
@@ -146,6 +152,7 @@ class ReadForm : public Form {
   struct Broken {
     std::vector<std::string_view> keys;
     std::string message;
+    std::string lack{};  // of the kind
   };
 
   void report(const Broken& check) {
@@ -158,7 +165,8 @@ class ReadForm : public Form {
       where = entry->key_at;
       placed = true;
     }
-    reading_.fail(where, check.message);
+    if (check.lack.empty()) return reading_.fail(where, check.message);
+    reading_.fail_for_kind(where, check.message, kind_of(reading_.cluster.settings), check.lack);
   }
 
   bool is_invalid(std::string_view key) const {
@@ -290,6 +298,12 @@ class ListForm : public Form {
 
 void Reading::fail(Position at, std::string message) {
   errors.push_back({file, at, std::move(message)});
+}
+
+void Reading::fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
+                            std::string_view lack) {
+  fail(at, fmt::format("{} does not apply: the kind {} {}", what, kind.name, lack));
+  errors.back().is_about_kind = true;
 }
 
 void Reading::refuse(const YamlNode& node, std::string_view expected, std::string_view hint) {

@@ -55,6 +55,9 @@ struct Reading {
   unsigned time_scale = 1;  // multiplies the durations that are read
 
   void fail(Position at, std::string message);
+  // Reports "'append' does not apply: the kind etcd has no append".
+  void fail_for_kind(Position at, std::string_view what, const NodeKind& kind,
+                     std::string_view lack);
   // Reports "expected a duration, found 'soon'", followed by the hint.
   void refuse(const YamlNode& node, std::string_view expected, std::string_view hint = {});
 };
@@ -183,6 +186,9 @@ class Form {
   // invalid.
   virtual void check(bool /*holds*/, std::initializer_list<std::string_view> /*keys*/,
                      const std::string& /*message*/) {}
+  // The same for something that the scenario's kind may lack, as in Reading::fail_for_kind().
+  virtual void check_kind(bool /*has_it*/, std::string_view /*key*/, const std::string& /*what*/,
+                          const std::string& /*lack*/) {}
   // True if the fields are written to a file.
   virtual bool writing() const { return false; }
   // Null unless a file is read.

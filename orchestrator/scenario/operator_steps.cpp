@@ -25,10 +25,10 @@ Value declared_name(std::string& field, const char* plural, Declared declared) {
     std::vector<std::string> names;
     for (const auto& [name, entry] : declared(kind))
       names.push_back(name);
-    reading.fail(node.at, fmt::format("'{}' {} {} has {}", shown(field), kNotForKind, kind.name,
-                                      names.empty() ? fmt::format("no {}", plural)
-                                                    : fmt::format("the {} {}", plural,
-                                                                  fmt::join(names, ", "))));
+    reading.fail_for_kind(node.at, fmt::format("'{}'", shown(field)), kind,
+                          names.empty()
+                              ? fmt::format("has no {}", plural)
+                              : fmt::format("has the {} {}", plural, fmt::join(names, ", ")));
   };
   value.write = [&field, write = value.write] { return field.empty() ? std::nullopt : write(); };
   return value;
@@ -52,8 +52,7 @@ void run_fields(Form& f, RunStep& step) {
                  "'run' needs either 'action' or 'command'");
     if (inside.reading() == nullptr || !inside.has("command")) return;
     const NodeKind& kind = kind_of(inside.reading()->cluster.settings);
-    inside.check(kind.speaks.is_binary(), {"command"},
-                 fmt::format("'command' {} {} is not a server", kNotForKind, kind.name));
+    inside.check_kind(kind.speaks.is_binary(), "command", "'command'", "is not a server");
   });
   Value value = single_or_map(action_name(step.action), whole, "a map", [] { return true; });
   value.expected = "an action of the kind, or a map";

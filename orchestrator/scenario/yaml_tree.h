@@ -26,7 +26,8 @@ struct Position {
 struct Error {
   std::string file;
   Position at;
-  std::string message;  // one line
+  std::string message;         // one line
+  bool is_about_kind = false;  // the file is valid, but needs something that its kind lacks
 
   std::string text() const;  // "scenarios/x.yaml:7:5: message"
   friend bool operator<(const Error& a, const Error& b) {

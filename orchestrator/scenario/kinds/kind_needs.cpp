@@ -235,8 +235,8 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
     if (need.met(kind) || (guess == Guess::here && need.guess_suffices)) continue;
     const std::optional<std::string> shown = words_that_need(need, node, above);
     if (!shown) continue;
-    return reading.fail(node.key.empty() ? node.at : node.key_at,
-                        fmt::format("'{}' {} {} {}", *shown, kNotForKind, kind.name, need.lack));
+    return reading.fail_for_kind(node.key.empty() ? node.at : node.key_at,
+                                 fmt::format("'{}'", *shown), kind, need.lack);
   }
   for (const YamlNode& child : node.children) {
     const bool aims = guess == Guess::in_aims && aims_a_fault(node, child);
@@ -252,8 +252,7 @@ void refuse_copies_for_clients(const YamlNode& node, const NodeKind& kind, Readi
   };
   if (says("fault", proxy::Duplicate::kName) &&
       (says("src", "clients") || says("dst", "clients"))) {
-    reading.fail(node.at, fmt::format("'fault: duplicate' of clients {} {} has no sessions",
-                                      kNotForKind, kind.name));
+    reading.fail_for_kind(node.at, "'fault: duplicate' of clients", kind, "has no sessions");
   }
   for (const YamlNode& child : node.children)
     refuse_copies_for_clients(child, kind, reading);
@@ -285,8 +284,7 @@ void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& r
   for (const YamlNode& need : needs.children) {
     const std::string_view lack = lack_for(need.text, kind);
     if (lack.empty()) continue;
-    reading.fail(need.at,
-                 fmt::format("'needs: {}' {} {} {}", need.text, kNotForKind, kind.name, lack));
+    reading.fail_for_kind(need.at, fmt::format("'needs: {}'", need.text), kind, lack);
   }
 }
 
@@ -297,10 +295,9 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
   const std::string_view type = name_of(scenario.workload->type);
   if (lists(kind.workloads, type)) return;
   const YamlNode* given = workload->find("type");
-  reading.fail(given != nullptr ? given->key_at : workload->key_at,
-               fmt::format("'type: {}' {} {} {}", type, kNotForKind, kind.name,
-                           kind.speaks.has_driver ? "does not list it in its workloads"
-                                                  : "is no server with a driver"));
+  reading.fail_for_kind(
+      given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
+      kind.speaks.has_driver ? "does not list it in its workloads" : "is no server with a driver");
 }
 
 // A kind without a feature behaves as if it were off.
@@ -478,8 +475,8 @@ void fit_to_kinds(const YamlNode& file, Scenario& scenario, Reading& reading) {
   for_settings(file, scenario, [&](const YamlNode& settings, const NodeKind& kind) {
     for (const YamlNode& entry : settings.children) {
       if (!is_refused_setting(kind, entry)) continue;
-      reading.fail(entry.key_at, fmt::format("'{}' {} {} has no such setting", entry.key,
-                                             kNotForKind, kind.name));
+      reading.fail_for_kind(entry.key_at, fmt::format("'{}'", entry.key), kind,
+                            "has no such setting");
     }
   });
   const Guess guess = expects_something(file) ? Guess::nowhere : Guess::in_aims;
@@ -515,9 +512,7 @@ std::vector<std::string_view> words_with_needs() {
 }
 
 bool is_about_kinds(const Errors& errors) {
-  return std::all_of(errors.begin(), errors.end(), [](const Error& error) {
-    return error.message.find(kNotForKind) != std::string::npos;
-  });
+  return std::ranges::all_of(errors, &Error::is_about_kind);
 }
 
 void drop_unknown_settings(YamlNode& file, const Scenario& scenario) {

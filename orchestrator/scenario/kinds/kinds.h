@@ -9,9 +9,6 @@
 
 namespace scenario {
 
-// In each error about something that a kind lacks.
-inline constexpr std::string_view kNotForKind = "does not apply: the kind";
-
 // squall-node. Its file is compiled in.
 const NodeKind& default_kind();
 const NodeKind& kind_of(const NodeSettings& settings);

@@ -220,8 +220,8 @@ std::vector<std::string> caveats_for(const Scenario& scenario,
 void check_own_network(Form& f, std::string_view key, std::string_view shown) {
   if (f.reading() == nullptr || !f.has(key)) return;
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
-  f.check(kind.speaks.has_own_network, {key},
-          fmt::format("'{}' {} {} has no network of its own", shown, kNotForKind, kind.name));
+  f.check_kind(kind.speaks.has_own_network, key, fmt::format("'{}'", shown),
+               "has no network of its own");
 }
 
 void process_field(Form& f, std::string& process) {
@@ -229,10 +229,10 @@ void process_field(Form& f, std::string& process) {
   if (f.reading() == nullptr || !f.has("process")) return;
   const NodeKind& kind = kind_of(f.reading()->cluster.settings);
   const NodeKind::Words names = process_names(kind);
-  f.check(std::ranges::count(names, process) > 0, {"process"},
-          fmt::format("'process: {}' {} {} has {}", shown(process), kNotForKind, kind.name,
-                      names.empty() ? "no key 'processes'"
-                                    : fmt::format("the processes {}", fmt::join(names, ", "))));
+  f.check_kind(std::ranges::count(names, process) > 0, "process",
+               fmt::format("'process: {}'", shown(process)),
+               names.empty() ? "has no key 'processes'"
+                             : fmt::format("has the processes {}", fmt::join(names, ", ")));
 }
 
 }  // namespace scenario

@@ -452,7 +452,7 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
     const scenario::ReadResult whole = scenario::read_scenario_tree(root, grammar.name);
     if (const auto* errors = std::get_if<scenario::Errors>(&whole)) {
       for (const scenario::Error& error : *errors)
-        if (!scenario::is_about_kinds({error})) throw GrammarError(error.at, error.message);
+        if (!error.is_about_kind) throw GrammarError(error.at, error.message);
     }
   }
   while (adapts && drop_refused(root)) {
