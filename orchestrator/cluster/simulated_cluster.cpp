@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/program/step_watchdog.h"
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/server.h"
@@ -151,6 +152,7 @@ void SimulatedCluster::request(NodeId id, const node::ClientRequest& request) {
 
 Event SimulatedCluster::next(Time deadline) {
   while (events_.empty()) {
+    if (!failure_.empty() && has_endless_step_) throw node::EndlessStep(failure_);
     if (!failure_.empty()) throw evidence::HarnessError(failure_);
     if (advance(deadline)) continue;
     happened_ = queue_.now = std::max(queue_.now, deadline);
@@ -427,6 +429,7 @@ void SimulatedCluster::step(Node& node, node::Input&& input) {
 
 void SimulatedCluster::end_by(Node& node, const std::exception& error) {
   node.disk.abandon();
+  if (dynamic_cast<const node::EndlessStep*>(&error) != nullptr) has_endless_step_ = true;
   // No fault of the disk may excuse it.
   if (node.is_harness_error(error, scenario_.cluster) && failure_.empty())
     failure_ = fmt::format("{}: {}", node::node_name(node.id), error.what());

@@ -149,6 +149,7 @@ class SimulatedCluster : public Cluster {
   std::deque<std::pair<Time, Event>> events_;  // for next(), with the times of their arrival
   Time happened_{};                            // the time of the last event that next() returned
   evidence::ClusterLog log_;
+  bool has_endless_step_ = false;
   std::string failure_;  // of the environment, as a node reported it; empty: none
   std::function<void(NodeId)> before_step_;
 };

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "node/hosts/program/step_watchdog.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/cluster/process_cluster.h"
 #include "orchestrator/cluster/simulated_cluster.h"
@@ -253,6 +254,7 @@ FinishedRun run_once(const ResolvedScenario& resolved, const ScenarioRunOptions&
   } catch (const std::exception& error) {
     run.exit_code = kHarnessError;
     run.error = error.what();
+    run.has_endless_step = dynamic_cast<const node::EndlessStep*>(&error) != nullptr;
     write_harness_error(run, resolved, options);
   }
   return run;

@@ -69,10 +69,11 @@ struct FinishedRun {
   std::vector<std::string> options;  // after the colon of its kind
   std::string caveats;               // the kinds' notes on these faults, as lines
   run::Tally tally;
-  std::filesystem::path page;  // report.html of a failed run that is kept; else empty
-  std::string stuck;           // see stuck_nodes.h and report/server_errors.h
-  std::string error;           // the harness error; empty if there was none
-  int unmet_line = 0;          // in the scenario file, of an expectation that was not met; 0: none
+  std::filesystem::path page;     // report.html of a failed run that is kept; else empty
+  std::string stuck;              // see stuck_nodes.h and report/server_errors.h
+  std::string error;              // the harness error; empty if there was none
+  bool has_endless_step = false;  // the error is a node::EndlessStep
+  int unmet_line = 0;  // in the scenario file, of an expectation that was not met; 0: none
 };
 
 // Reports failures of the environment in FinishedRun::error and throws nothing for them.

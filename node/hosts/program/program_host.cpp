@@ -236,7 +236,7 @@ class ProgramHost final : public ReportingHost {
       }
       if (patience.is_over() && !are_watchdogs_disabled()) {
         program_.quit();
-        throw std::runtime_error(patience.complaint(await_end().place));
+        throw EndlessStep(patience.complaint(await_end().place));
       }
       patience.on_output(read_output(kPulse));
     }

@@ -39,8 +39,4 @@ std::string StepWatchdog::complaint(const std::string& place) const {
       kEndlessStep, limit, place.empty() ? "" : " at " + place);
 }
 
-bool stops_virtual_time(std::string_view error) {
-  return error.find(kEndlessStep) != error.npos;
-}
-
 }  // namespace node

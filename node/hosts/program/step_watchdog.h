@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -35,8 +36,10 @@ class StepWatchdog {
   std::size_t output_ = 0;
 };
 
-// Whether this harness error says that a program in lockstep keeps virtual time from passing.
-// Each further run would wait as long for the same error.
-bool stops_virtual_time(std::string_view error);
+// A program does not end its step, so virtual time cannot pass. Further runs would do the same.
+class EndlessStep : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
 
 }  // namespace node

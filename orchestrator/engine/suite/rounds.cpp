@@ -150,6 +150,7 @@ class Rounds {
         options_.known.for_run(run.options, run.faults.value_or(std::vector<std::string>{}))
             .covers(record.broken);
     print_end(run, scenario, record, options_, console);
+    record.figures.has_endless_step = run.has_endless_step;
     record.caveats = run.caveats;
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));

@@ -12,7 +12,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "node/hosts/program/step_watchdog.h"
 #include "orchestrator/engine/suite/live_table.h"
 #include "orchestrator/engine/suite/workers.h"
 #include "orchestrator/evidence/describe.h"
@@ -169,7 +168,7 @@ class RunningSuite {
       account_ = options_.json ? worker.errors : worker.out;
       has_failure_ = code == kFail;
     }
-    if (code == kHarnessError && node::stops_virtual_time(run.message)) has_stopped_time_ = true;
+    if (run.figures.has_endless_step) has_stopped_time_ = true;
     passed_ += run.passed() ? 1U : 0U;
     result_.exit_code = worse(result_.exit_code, code);
     result_.runs.push_back(std::move(run));

@@ -24,6 +24,7 @@ struct RunRecord {
     double wall_seconds = 0;
     checks::Numbers numbers{};
     bool is_known = false;  // it failed, and the user has listed all that it broke
+    bool has_endless_step = false;
   } figures{};
   std::string check{};       // that decided the verdict; empty after a pass or a harness error
   std::string message{};     // of that check, or the harness error

@@ -136,7 +136,8 @@ inline constexpr scenario::Duration kAnswerPatience{1'000'000};
 // The pause between two status requests while a step waits for a condition.
 inline constexpr scenario::Duration kLookInterval{20'000};
 
-// It is over at once for a kind that offers neither.
+// Samples the servers' replicas until they are level, and runs the kind's final check. It is over
+// at once for a kind that offers neither.
 Running begin_final_inspection(RunContext& context);
 
 // How long the cluster may take to serve clients; nullopt if its runs do not wait for that.
