@@ -32,7 +32,7 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
   unsigned nodes = 0;
   for (const engine::ScenarioFile& file : files)
     nodes = std::max(nodes, file.scenario.cluster.nodes);
-  std::map<std::string, unsigned> scales;  // by the kind's source
+  std::map<std::string, search::Calibration> scales;  // by the kind's source
   for (engine::ScenarioFile& file : files) {
     if (!needs_time_scale(file.scenario, options)) continue;
     unsigned largest = 0;
@@ -41,9 +41,11 @@ int fit_to_time_scales(std::vector<engine::ScenarioFile>& files, const engine::R
         const search::Calibration measured =
             search::calibrate({kind}, nodes, options.simulate, console);
         if (measured.exit_code != 0) return measured.exit_code;
-        scales[kind->source] = measured.time_scale;
+        scales[kind->source] = measured;
       }
-      largest = std::max(largest, scales[kind->source]);
+      largest = std::max(largest, scales[kind->source].time_scale);
+      if (scenario::kinds_of(file.scenario).size() == 1 && scales[kind->source].fails_over)
+        file.scenario.fails_over = true;
     }
     if (largest > 0) file.scenario = scenario::fitted_to_time_scale(file.scenario, largest);
   }

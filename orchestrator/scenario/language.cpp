@@ -232,6 +232,7 @@ Value scenario_value(Scenario& s) {
     f.optional("scaled_by", as_criterion(maybe<unsigned>(s.scaled_by, [](unsigned& factor) {
                  return number(factor, 1, kMaxTimeScale);
                })));
+    if (s.fails_over || !f.writing()) f.optional("fails_over", as_criterion(flag(s.fails_over)));
     f.optional("deliver_stale", flag(s.deliver_stale));
     static const std::vector<Name<Scenario::LogNetwork>> kLogs = {
         {"capped", Scenario::LogNetwork::capped},

@@ -378,6 +378,7 @@ struct Scenario {
   // Whether the run is judged by the promises of its kinds, or by the strongest ones.
   enum class HeldTo : std::uint8_t { kind, all };
   std::optional<HeldTo> promises{};
+  bool fails_over = false;  // squall has measured a failover of its kinds
   Duration time_limit{120'000'000};
   bool deliver_stale = false;  // deliver messages from and to incarnations that have ended
   // Whether network.jsonl has a line for each message, or omits untouched ones after

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Who owes service, and when. Each broken store has a correct one beside it."""
+import json
+
 from kit import FAIL, PASS, UNKNOWN
 from server_kit import HeartbeatCase
 
@@ -20,6 +22,20 @@ class Failover(HeartbeatCase):
 
 
 class Outages(HeartbeatCase):
+    def test_a_measured_failover_is_a_promise(self):
+        def run(verdict, mode, scale):
+            file = self.folder / self.store(mode, evidence=["replicas"])
+            keys = json.loads(file.read_text())
+            del keys["time_scale"]
+            steps = "sleep: 1s, {fault: kill, target: n1}, sleep: 30s"
+            self.simulate(verdict, self.kind(**keys), steps,
+                          f"{self.FEW_REQUESTS}\ntime_limit: 10m\n{scale}")
+            return (self.folder / "runs/latest/scenario.yaml").read_text()
+
+        self.assertIn("fails_over: true", run(PASS, "Correct", "needs: [time_scale]"))
+        run(FAIL, "NoFailover", "fails_over: true")
+        run(PASS, "NoFailover", "scaled_by: 1")
+
     def test_nobody_owes_service_without_a_quorum(self):
         self.play(PASS, "Correct", "sleep: 1s, {fault: partition, isolate: all}, sleep: 14s")
         self.breaks("liveness.unavailable", "NeedsAllNodes",

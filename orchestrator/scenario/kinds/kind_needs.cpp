@@ -382,8 +382,9 @@ node::Promises promises_of(const Scenario& scenario) {
   }
   // A kind that logs every step has a check of liveness that needs neither.
   if (!offers(scenario, "causes")) {
-    weakest.majority_serves = std::ranges::all_of(kinds, [](const NodeKind* kind) {
-      return kind->available.empty() ? reports_roles(*kind) : kind->available == "majority";
+    weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
+      return kind->available.empty() ? reports_roles(*kind) || scenario.fails_over
+                                     : kind->available == "majority";
     });
     weakest.members_may_change =
         first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||

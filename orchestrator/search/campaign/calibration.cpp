@@ -217,18 +217,19 @@ Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool s
   if (why.empty() || run.trial.folder.empty()) std::filesystem::remove_all(out, ignored);
   if (run.signal != 0) return {1, engine::kSignalled + run.signal};
   if (!why.empty()) return {1, stop_without_scale(kind, run.trial, why, console)};
-  return {announce_scale(run, timing, console), 0};
+  return {announce_scale(run, timing, console), 0, timing.failover.has_value()};
 }
 
 }  // namespace
 
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
                       bool simulate, report::ConsoleLog& console) {
-  Calibration slowest;
+  Calibration slowest{.fails_over = true};
   for (const scenario::NodeKind* kind : kinds) {
     const Calibration one = calibrate_one(*kind, nodes, simulate, console);
     if (one.exit_code != 0) return one;
     slowest.time_scale = std::max(slowest.time_scale, one.time_scale);
+    slowest.fails_over = slowest.fails_over && one.fails_over;
   }
   return slowest;
 }

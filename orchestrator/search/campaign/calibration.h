@@ -9,7 +9,8 @@ namespace search {
 
 struct Calibration {
   unsigned time_scale = 1;
-  int exit_code = 0;  // unless 0, no scale is known, and the command ends with this code
+  int exit_code = 0;        // unless 0, no scale is known, and the command ends with this code
+  bool fails_over = false;  // the others served while each node in turn was cut off
 };
 
 // Prints the scale of each kind, and returns the largest. A wrong scale would let a wrong system

@@ -59,6 +59,7 @@ std::string drawing_flags(const SoakOptions& options) {
   if (limits.rate) flags += fmt::format("--rate {} ", *limits.rate);
   if (limits.length) flags += fmt::format("--length {} ", scenario::duration_text(*limits.length));
   if (limits.time_scale) flags += fmt::format("--time-scale {} ", *limits.time_scale);
+  if (limits.fails_over) flags += "--fails-over ";
   if (!limits.start_date.empty()) flags += fmt::format("--start-date {} ", limits.start_date);
   if (!limits.checks.empty()) flags += fmt::format("--checks {} ", fmt::join(limits.checks, ","));
   return flags;
@@ -238,6 +239,7 @@ class Soak {
       const Calibration measured = calibrate(kinds, nodes, options_.simulate, console_);
       if (measured.exit_code != 0) return measured.exit_code;
       options_.limits.time_scale = measured.time_scale;
+      options_.limits.fails_over = measured.fails_over;
     }
     return 0;
   }

@@ -462,6 +462,7 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage, cons
     throw GrammarError(errors->front().at, errors->front().message);
   }
   auto& drawn = std::get<scenario::Scenario>(read);
+  if (limits.fails_over) drawn.fails_over = true;
   if (limits.time_scale) drawn = scenario::fitted_to_time_scale(drawn, *limits.time_scale);
   if (limits.length) set_loop_length(drawn, *limits.length);
   return std::move(drawn);

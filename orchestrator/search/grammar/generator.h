@@ -22,6 +22,7 @@ struct Limits {
   std::vector<std::string> checks{};
   std::string kind{};  // of the nodes; settings and steps that it refuses are left out
   std::optional<unsigned> time_scale{};  // of a kind that states none
+  bool fails_over = false;               // as in Scenario
   bool spares_disks = false;             // the machine allows no disk faults
   std::vector<std::string> without{};    // no step has one of these faults
   std::vector<std::string> workloads{};  // one of these, named as in the workloads
