@@ -120,6 +120,13 @@ class EtcdDriver(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.renew(2, lock(8, term=4)), MISMATCH)
         self.assertEqual(await self.renew(2, Failure(NO_EFFECT, "no leader")), UNKNOWN)
 
+    async def test_half_a_change_of_members_is_no_refusal(self):
+        refusal = Failure(NO_EFFECT, "unhealthy cluster")
+        for answers, code in [([refusal], NO_EFFECT), ([{}, refusal], UNKNOWN)]:
+            driver = answering(Etcd(INIT), "list_members", {"n2": {"ID": "2"}})
+            self.assertEqual(await outcome(answering(driver, "call", *answers), voters=["n1"],
+                                           type="change_members", learners=[], remove=["n2"]), code)
+
     async def test_a_transaction_is_open_only_once_its_write_is_sent(self):
         read = {"responses": [{"response_range": {"kvs": [{"mod_revision": "5"}]}},
                               {"response_range": {}}]}

@@ -309,8 +309,13 @@ class Etcd(Driver):
               for name in new)]
         if not changes:
             raise Failure(NOTHING_TO_CHANGE, "the members are as asked")
-        for verb, request in changes:
-            await self.call(f"cluster/member/{verb}", request)
+        for done, (verb, request) in enumerate(changes):
+            try:
+                await self.call(f"cluster/member/{verb}", request)
+            except Failure as failure:
+                if done == 0:
+                    raise
+                raise Failure(UNKNOWN, f"only a part of the change was made: {failure}") from None
             self.members_expire = 0.0
 
     async def transfer(self, to: str) -> None:
