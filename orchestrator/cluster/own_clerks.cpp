@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "node/hosts/program/own_exit.h"
+#include "node/hosts/program/step_watchdog.h"
 #include "node/protocol/clerk_calls.h"
 #include "node/server/exit_codes.h"
 #include "orchestrator/cluster/node_kind.h"
@@ -157,6 +158,8 @@ void OwnClerks::step(node::Input&& input) {
     host_.reset();
     wake_at_.reset();
     events_.emplace_back(failure_of_clerks(crash));
+  } catch (const node::EndlessStep& error) {
+    throw node::EndlessStep(std::string("the clerks: ") + error.what());
   } catch (const std::runtime_error& error) {
     throw evidence::HarnessError(std::string("the clerks: ") + error.what());
   }

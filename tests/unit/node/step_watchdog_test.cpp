@@ -49,7 +49,5 @@ TEST(StepWatchdog, limits_the_bytes_of_a_step_and_not_its_lines) {
   EXPECT_THAT(patience.complaint(""), HasSubstr("256 MiB of output"));
 }
 
-TEST(StepWatchdog, other_errors_do_not_stop_virtual_time) {}
-
 }  // namespace
 }  // namespace node
