@@ -140,6 +140,16 @@ bool RuleSet::selects(const Candidate& candidate, const Envelope& envelope) {
   return true;
 }
 
+// The same for a server's packet, by the messages that end in it.
+bool RuleSet::selects_by_content(const Candidate& candidate, const Envelope& packet) {
+  Envelope message = packet;
+  message.term = packet.carried.term;
+  if ((candidate.messages & packet.carried.messages) == 0 || !selects(candidate, message))
+    return candidate.link->stalled.has_part_of(packet);
+  candidate.link->stalled.add(packet);
+  return true;
+}
+
 const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std::uint64_t bytes,
                                                   Time now) {
   touches_.clear();
@@ -150,7 +160,11 @@ const std::vector<RuleSet::Touch>& RuleSet::judge(const Envelope& envelope, std:
   bool held = false;
   bool damaged = false;
   for (const Candidate& candidate : candidates({envelope.src, envelope.dst})) {
-    if ((candidate.messages & message) == 0 || !selects(candidate, envelope)) continue;
+    const bool is_selected =
+        envelope.ports != Ports{} && candidate.rule->selection.reads_content()
+            ? selects_by_content(candidate, envelope)
+            : (candidate.messages & message) != 0 && selects(candidate, envelope);
+    if (!is_selected) continue;
     Record& rule = *candidate.rule;
     OnLink& link = *candidate.link;
     ++rule.matched;

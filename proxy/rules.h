@@ -19,6 +19,7 @@
 
 #include "proxy/faults.h"
 #include "proxy/selection.h"
+#include "proxy/stalled_segments.h"
 #include "proxy/sums.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/result.h"
@@ -94,6 +95,7 @@ class RuleSet {
     std::uint64_t seen = 0;     // since it was added: messages that meet its conditions
     std::uint64_t taken = 0;    // and those of them that it counted
     LinkMemory memory{};
+    StalledSegments stalled{};
   };
   struct Record {
     std::string id;
@@ -126,6 +128,7 @@ class RuleSet {
   std::vector<bool> links_of(const Match& match) const;
   std::vector<Candidate>& candidates(Link link);
   static bool selects(const Candidate& candidate, const Envelope& envelope);
+  static bool selects_by_content(const Candidate& candidate, const Envelope& packet);
 
   std::uint64_t seed_;
   std::uint32_t nodes_;

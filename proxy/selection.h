@@ -81,16 +81,13 @@ struct Selection {
   std::optional<squall::Contradiction> contradiction() const;
   // Whether it counts messages, so that it depends on earlier ones.
   bool counts() const { return after != 0 || every != 1 || count != 0 || next != 0; }
+  // Whether it needs more than a server's packet shows without a decoder.
+  bool reads_content() const {
+    return !messages.empty() || kind != Kind::any || entries != Entries::any || term != 0;
+  }
   friend bool operator==(const Selection&, const Selection&) = default;
 };
 
-// The types, kinds and contents of messages as a set of bits. Each message has one bit.
-using MessageSet = std::uint64_t;
-inline MessageSet set_of(const Envelope& envelope) {
-  const auto type = static_cast<unsigned>(envelope.type);
-  const auto kind = static_cast<unsigned>(envelope.kind);
-  return MessageSet{1} << ((type * kMessageKinds + kind) * 2 + (envelope.entries > 0 ? 1 : 0));
-}
 // The messages that meet `messages`, `kind` and `entries`.
 MessageSet set_of(const Selection& selection);
 

@@ -67,6 +67,13 @@ Envelope read_fields(std::string_view frame) {
   } else {
     envelope.entries = get<std::uint32_t>(frame, 48);
   }
+  if (envelope.ports != Ports{}) {
+    envelope.carried = {.messages = envelope.in_reply_to & ((MessageSet{1} << 48) - 1),
+                        .term = get<std::uint32_t>(frame, 40),
+                        .seq = get<std::uint32_t>(frame, 44),
+                        .size = get<std::uint16_t>(frame, 38)};
+    envelope.in_reply_to = envelope.term = 0;
+  }
   return envelope;
 }
 
@@ -90,6 +97,11 @@ bool fields_valid(const Envelope& envelope) {
 }
 
 }  // namespace
+
+void Carried::add(const Envelope& message) {
+  messages |= set_of(message);
+  term = static_cast<std::uint32_t>(message.term);
+}
 
 void encode(const Envelope& envelope, std::string_view payload, std::string& out) {
   if (payload.size() > kMaxPayload) {
@@ -116,6 +128,13 @@ void encode(const Envelope& envelope, std::string_view payload, std::string& out
     put(head + 50, envelope.ports.src);
   } else {
     put(head + 48, envelope.entries);
+  }
+  if (envelope.is_packet() && envelope.ports != Ports{}) {
+    static_assert(kMessageTypes * kMessageKinds * 2 <= 48);
+    put(head + 32, envelope.carried.messages);
+    put(head + 38, envelope.carried.size);
+    put(head + 40, envelope.carried.term);
+    put(head + 44, envelope.carried.seq);
   }
   out.append(payload);
   const std::uint32_t checksum = crc32c(std::string_view(out).substr(start));

@@ -24,6 +24,8 @@
 //       52    4 checksum         CRC-32C of the whole frame with these four bytes zero
 //       56      payload
 //
+// A packet with ports has the fields of Carried in place of in_reply_to and term: `messages` (6
+// bytes), `size` (2), `term` (4) and `seq` (4).
 // Messages of type `client`, and no others, come from or go to Address{0}, the clients.
 // All numbers are little-endian. Receivers copy the fields, because buffers are often misaligned.
 #pragma once
@@ -75,6 +77,21 @@ struct Ports {
   friend bool operator==(const Ports&, const Ports&) = default;
 };
 
+// The types, kinds and contents of messages as a set of bits. Each message has one bit.
+using MessageSet = std::uint64_t;
+struct Envelope;
+
+// What a TCP segment carries, if its sender's traffic is decoded.
+struct Carried {
+  MessageSet messages = 0;  // that end in it; none in a retransmit
+  std::uint32_t term = 0;   // of the last of these
+  std::uint32_t seq = 0;
+  std::uint16_t size = 0;
+
+  void add(const Envelope& message);
+  friend bool operator==(const Carried&, const Carried&) = default;
+};
+
 struct Envelope {
   MessageType type = MessageType::absent;
   MessageKind kind = MessageKind::one_way;
@@ -87,10 +104,17 @@ struct Envelope {
   std::uint64_t term = 0;
   std::uint32_t entries = 0;  // not of a packet
   Ports ports{};              // only of a packet
+  Carried carried{};          // only of a packet with ports
 
   bool is_packet() const { return type == MessageType::absent && kind == MessageKind::one_way; }
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };
+
+inline MessageSet set_of(const Envelope& envelope) {
+  const auto type = static_cast<unsigned>(envelope.type);
+  const auto kind = static_cast<unsigned>(envelope.kind);
+  return MessageSet{1} << ((type * kMessageKinds + kind) * 2 + (envelope.entries > 0 ? 1 : 0));
+}
 
 inline constexpr std::size_t kEnvelopeSize = 56;
 inline constexpr std::size_t kChecksumOffset = kEnvelopeSize - 4;
