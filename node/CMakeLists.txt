@@ -16,8 +16,9 @@ node_part(protocol PUBLIC node_encoding node_disk
   PRIVATE cereal::cereal nlohmann_json::nlohmann_json)
 node_part(storage PUBLIC node_encoding node_disk proxy_edge)
 node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohmann_json)
+node_part(decoders PUBLIC node_protocol PRIVATE wire_parsers)
 node_part(hosts FOLDERS node/kind
-  PUBLIC node_server node_process
+  PUBLIC node_server node_process node_decoders
   PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 

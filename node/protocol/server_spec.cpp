@@ -11,6 +11,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerAction, command, signal, stops, request
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerRecovery, setup, flags)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ForbiddenOutput, text, is_assertion, explained_by)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartAs, is_outsider, recovery, members)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WireSpec, port, protocol, decoder, first_byte, log_files)
 
 namespace {
 
@@ -36,6 +37,8 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("left_text", spec.left_text);
   visit("here", spec.here);
   visit("path", spec.path);
+  visit("wire", spec.wire);
+  visit("sync_counter", spec.sync_counter);
   visit("pcap", spec.pcap);
 }
 

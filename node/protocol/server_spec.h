@@ -60,6 +60,19 @@ struct ForbiddenOutput {
   friend bool operator==(const ForbiddenOutput&, const ForbiddenOutput&) = default;
 };
 
+// How to read the Raft messages in a server's traffic.
+struct WireSpec {
+  enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb };
+
+  std::uint16_t port = 0;  // 0: nothing is decoded
+  Protocol protocol = Protocol::none;
+  ServerProcess::Command decoder{};  // in place of a built-in protocol
+  int first_byte = -1;  // by which a client chooses Raft, on a port with several protocols
+  std::vector<std::string> log_files{};  // patterns
+
+  friend bool operator==(const WireSpec&, const WireSpec&) = default;
+};
+
 // The facts about a server that only its host can see.
 enum class Notice : std::uint8_t {
   stuck_starting,
@@ -113,14 +126,17 @@ struct ServerSpec {
   std::map<std::string, ServerRecovery> recoveries{};
   std::vector<ForbiddenOutput> forbidden{};  // the first one that matches counts
 
+  WireSpec wire{};
+
   Command join{};  // replaces `command` on a node that was added to a running cluster
   std::vector<Command> setup_to_join{};  // on the empty disk of such a node
   std::string left_text{};  // with this in its output, the server has ended because it was removed
 
   // These are not in the file.
-  std::string here{};  // the folder of the kind file
-  std::string path{};  // folders that are searched for programs after PATH, with colons
-  std::string pcap{};  // the file for the node's packets; empty: none
+  std::string here{};          // the folder of the kind file
+  std::string path{};          // folders that are searched for programs after PATH, with colons
+  std::string pcap{};          // the file for the node's packets; empty: none
+  std::string sync_counter{};  // its file, which exists only if the node is supervised
   StartAs start_as{};
 
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// A decoder turns the bytes of one TCP connection into Raft messages. It is the only code that
+// knows a server's protocol.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/protocol/server_spec.h"
+#include "node/protocol/wire_message.h"
+
+namespace node::decoders {
+
+// A decoder buffers at most one message for each direction.
+inline constexpr std::size_t kMaxMessageBytes = std::size_t{64} << 20;
+inline constexpr std::size_t kMaxNesting = 100;
+
+// The client is the end that has opened the connection.
+enum Side : std::uint8_t { kClient, kServer };
+
+// The rest of the connection cannot be read.
+class Undecodable : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+struct Decoded {
+  std::vector<WireMessage> messages;           // that the bytes have completed
+  std::optional<std::uint64_t> snapshot_term;  // if they continue the data of a snapshot
+  bool is_other_protocol = false;              // the connection carries no Raft
+};
+
+class Decoder {
+ public:
+  virtual ~Decoder() = default;
+  // The result must not depend on how the stream is cut into calls. Throws Undecodable, and must
+  // not be called again after that.
+  virtual void feed(Side from, std::string_view bytes, Decoded& out) = 0;
+};
+
+std::unique_ptr<Decoder> etcd();
+std::unique_ptr<Decoder> hashicorp();
+std::unique_ptr<Decoder> ovsdb();
+std::unique_ptr<Decoder> built_in(WireSpec::Protocol protocol);
+// Recognises TLS, and WireSpec::first_byte. `inner` gets the connections that remain.
+std::unique_ptr<Decoder> behind_preamble(int first_byte, std::unique_ptr<Decoder> inner);
+
+// Reads a line of an external decoder. Throws Undecodable if it reports an error, and
+// std::invalid_argument if it is no message.
+WireMessage read_message_line(std::string_view line);
+
+// For the decoders:
+
+void append_bounded(std::string& buffer, std::string_view bytes);
+std::string content_digest(std::string_view content, std::uint64_t type = 0);
+// The node in a text such as "tcp:10.77.0.2:6644" or "n2:8300".
+std::optional<raft::NodeId> node_at(std::string_view address);
+// Makes the entry set these voters. The change is unknown if an address is no node's.
+void set_voters(WireEntry& entry, const std::vector<std::string>& addresses);
+
+}  // namespace node::decoders
