@@ -22,7 +22,7 @@ squall_library(policy FOLDERS orchestrator/checks/policy orchestrator/checks/ver
 squall_part(workloads PUBLIC policy history)
 squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge
-  PRIVATE node_process raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
+  node_process PRIVATE raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
 squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h> <orchestrator/evidence/events.h>
@@ -115,7 +115,7 @@ add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
 squall_use_pch(model_pch squall)
 squall_optimize(-Og report engine workloads policy inspect debugging web traces commands squall)
-squall_optimize(-O1 history scenario search supervisor node_hosts)
+squall_optimize(-O1 history scenario search supervisor node_hosts node_decoders)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

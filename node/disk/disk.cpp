@@ -194,6 +194,11 @@ Admission Disk::admit(DiskCall call, std::string_view path, std::uint64_t bytes)
   return {ENOSPC, 0};
 }
 
+void Disk::note_synced(std::string_view path) {
+  const auto matches = [path](const std::string& file) { return is_file_of(file, path); };
+  if (path == "." || std::ranges::any_of(watched_files_, matches)) ++watched_syncs_;
+}
+
 // Reports the 1st, 2nd, 4th, ... effect, so that a node that retries for ever fills no log.
 void Disk::report_effect(DiskEffect effect, std::uint64_t& count, DiskCall call,
                          std::string_view path, std::string_view text) {

@@ -57,6 +57,12 @@ class Disk {
   // Whether delay() depends on the path.
   bool is_slow_by_file() const { return !slow_.file.empty(); }
 
+  // Counts the successful syncs of the files that match one of these patterns.
+  void watch_syncs(std::vector<std::string> files) { watched_files_ = std::move(files); }
+  // The path "." stands for all files.
+  void note_synced(std::string_view path);
+  std::uint64_t watched_syncs() const { return watched_syncs_; }
+
   UndoLog& undo() { return undo_; }
 
   // For the exit of the current process. If `copes_with_failed_syncs`, data that a failed sync has
@@ -80,6 +86,9 @@ class Disk {
   bool reports_calls_;
   UndoLog undo_;
   std::vector<DiskReport> reports_;
+
+  std::vector<std::string> watched_files_;
+  std::uint64_t watched_syncs_ = 0;
 
   SlowDisk slow_;
   FailingDisk failing_;

@@ -168,6 +168,7 @@ std::optional<Answer> Call::sync(const Handle& file, const std::string& path) {
     return Answer::error(error);
   }
   note_sync(file);
+  if (kind == node::DiskCall::sync) disk.note_synced(path);
   return std::nullopt;
 }
 

@@ -91,8 +91,10 @@ Answer serve_sync_of_all(Call& call) {
     if (!status || !call.folder.is_on_device(status->st_dev)) return Answer::pass();
     answer = call.admit(DiskCall::sync, ".");
   }
-  if (!answer) call.disk.undo().all_synced();
-  return answer.value_or(Answer::pass());
+  if (answer) return *answer;
+  call.disk.undo().all_synced();
+  call.disk.note_synced(".");
+  return Answer::pass();
 }
 
 Answer serve_ioctl(Call& call) {

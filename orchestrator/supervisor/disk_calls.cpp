@@ -48,4 +48,13 @@ void DiskCalls::wipe() {
   folder.wipe();
 }
 
+void DiskCalls::watch_syncs(const SyncWatch& watch) {
+  model.watch_syncs(watch.files);
+  syncs = node::SyncCounter::create(watch.counter);
+}
+
+void DiskCalls::publish_syncs(std::chrono::microseconds true_time) const {
+  if (syncs) syncs->advance_to(model.watched_syncs(), true_time);
+}
+
 }  // namespace supervisor

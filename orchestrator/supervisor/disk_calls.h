@@ -6,7 +6,9 @@
 #include <filesystem>
 #include <string>
 
+#include "node/process/sync_counter.h"
 #include "orchestrator/supervisor/call.h"
+#include "orchestrator/supervisor/sync_watch.h"
 
 namespace supervisor {
 
@@ -17,9 +19,13 @@ struct DiskCalls {
   // Returns whether the power was lost.
   bool process_ended();
   void wipe();
+  void watch_syncs(const SyncWatch& watch);
+  // Call it before the host can see anything that the node has done after a sync.
+  void publish_syncs(std::chrono::microseconds true_time) const;
 
   StateFolder folder;
   node::Disk model;
+  std::unique_ptr<node::SyncCounter> syncs{};
 };
 
 }  // namespace supervisor

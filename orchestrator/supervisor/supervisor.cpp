@@ -45,6 +45,7 @@ class Supervisor::Impl {
         guards_answers_(settings.guards_answers),
         filter_(modes_of(settings)),
         disk_{StateFolder(settings.folder), node::Disk(settings.seed, settings.reports_calls)} {
+    disk_.watch_syncs(settings.syncs);
     if (settings.serves_clock) clock_.emplace(settings.host);
     const proxy::BlockedSignals blocked;
     // The caller forks next. A thread that is still starting may hold a lock of the allocator,
@@ -247,6 +248,7 @@ class Supervisor::Impl {
     const Answer answer =
         disk_.serve(request, rule_of(request).call, caller, proxy::monotonic_now());
     if (answer.kind == Answer::Kind::hold) return false;
+    disk_.publish_syncs(proxy::monotonic_now());
     send_answer(request, answer);
     return true;
   }

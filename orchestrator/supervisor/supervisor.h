@@ -14,6 +14,7 @@
 
 #include "node/disk/faults.h"
 #include "node/protocol/machine_faults.h"
+#include "orchestrator/supervisor/sync_watch.h"
 
 namespace supervisor {
 
@@ -32,6 +33,7 @@ struct SupervisorSettings {
   bool serves_disk = true;
   bool serves_clock = false;
   std::filesystem::path host{};  // a program that keeps the true time
+  SyncWatch syncs{};
 };
 
 // Why this machine allows no supervisor, with the remedy; empty if it does.

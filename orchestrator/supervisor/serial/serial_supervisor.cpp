@@ -265,7 +265,9 @@ SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
             .trace = settings.syscall_trace.empty()
                          ? nullptr
                          : std::make_unique<SyscallTrace>(settings.syscall_trace)};
-      })) {}
+      })) {
+  supervising([&] { machine_->disk.watch_syncs(settings.syncs); });
+}
 
 SerialSupervisor::~SerialSupervisor() = default;
 
@@ -346,7 +348,9 @@ std::optional<std::vector<sockaddr_in6>> SerialSupervisor::listeners() const try
 }
 
 bool SerialSupervisor::run(node::Instant now, bool has_input) {
-  return supervising([&] { return session_->run(reading_of(now), has_input); });
+  const bool has_output = supervising([&] { return session_->run(reading_of(now), has_input); });
+  machine_->disk.publish_syncs(std::max(now.mono, busy_until()) - now.error);
+  return has_output;
 }
 
 raft::Time SerialSupervisor::busy_until() const {

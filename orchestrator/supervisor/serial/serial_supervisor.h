@@ -18,6 +18,7 @@
 
 #include "node/disk/disk.h"
 #include "node/server/evidence.h"
+#include "orchestrator/supervisor/sync_watch.h"
 
 namespace supervisor {
 
@@ -31,6 +32,7 @@ struct SerialSettings {
   bool sysmon_doze = true;
   std::chrono::microseconds sync_latency{};  // the max, without a fault
   std::filesystem::path syscall_trace{};     // none if it is empty
+  SyncWatch syncs{};
 };
 
 // The caller and all processes must be pinned to one CPU. The functions throw HarnessError.
