@@ -215,6 +215,7 @@ void Loop::on_control_messages() {
 // that depends on a write, for example a vote, comes with a later output, after the sync.
 void Loop::perform(Output& output) {
   if (!output.evidence.empty()) log_.append(output.evidence);
+  server_->on_logged();
   for (raft::Write& write : output.writes)
     disk_.submit(std::move(write));
   for (const Send& send : output.sends) {

@@ -124,6 +124,8 @@ class Node {
   virtual Output& step(Instant now, Input&& input) = 0;
   // The caller passes Wake whenever this file descriptor is readable. -1: there is none.
   virtual int descriptor() const { return -1; }
+  // On processes, the caller has written the evidence of the last step.
+  virtual void on_logged() {}
 };
 
 class Server final : public Node {

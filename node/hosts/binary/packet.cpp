@@ -74,6 +74,13 @@ std::optional<Packet> parse_packet(std::string_view bytes) {
   return packet;
 }
 
+std::string_view tcp_data(const Packet& packet, std::string_view bytes) {
+  const Segment& segment = packet.tcp.value();
+  const std::size_t size = segment.end - segment.seq - (segment.has(Segment::kSyn) ? 1U : 0U) -
+                           (segment.has(Segment::kFin) ? 1U : 0U);
+  return bytes.substr(big_endian_at(bytes, 2, 2) - size, size);
+}
+
 std::string tcp_packet(const Packet& packet, std::string_view data) {
   const Segment& segment = packet.tcp.value();
   std::string bytes(kIpHeader + kTcpHeader, '\0');

@@ -55,6 +55,8 @@ struct Packet {
 
 // Nothing if the bytes do not begin with an IPv4 header.
 std::optional<Packet> parse_packet(std::string_view bytes);
+// The payload of a TCP packet. `bytes` are those from which it was parsed.
+std::string_view tcp_data(const Packet& packet, std::string_view bytes);
 // A TCP packet with its checksums. `packet.tcp` must be set; its `end` is not used.
 std::string tcp_packet(const Packet& packet, std::string_view data = {});
 

@@ -33,7 +33,7 @@ Pump::Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string
     : self_(self),
       nodes_(nodes),
       to_peer_(std::move(to_peer)),
-      drops_needless_acks_(site.is_in_virtual_time()),
+      is_in_virtual_time_(site.is_in_virtual_time()),
       socket_(site.enter_network(self)),
       flows_(self, site.is_in_virtual_time() ? KernelTimers::stopped : KernelTimers::running) {
   if (!pcap.empty()) capture_.emplace(pcap);
@@ -48,7 +48,7 @@ bool Pump::forward(Instant now) {
       continue;
     const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
-    if (goes_on && !(drops_needless_acks_ && is_needless_ack(*packet, packets.subspan(i + 1))))
+    if (goes_on && !(is_in_virtual_time_ && is_needless_ack(*packet, packets.subspan(i + 1))))
       pass(*packet, bytes, now);
   }
   return !packets.empty();
@@ -85,8 +85,16 @@ void Pump::flush() {
 
 void Pump::pass(const Packet& packet, std::string_view bytes, Instant now) {
   if (capture_) capture_->add(now.wall, bytes);
-  if (packet.dst == self_) return socket_.send(bytes);
-  to_peer_(packet, bytes);
+  if (packet.dst != self_) return to_peer_(packet, bytes);
+  if (watch_) watch_(packet, bytes);
+  if (!watch_ || is_in_virtual_time_) return socket_.send(bytes);
+  unreleased_.emplace_back(bytes);
+}
+
+void Pump::release() {
+  for (const std::string& bytes : unreleased_)
+    socket_.send(bytes);
+  unreleased_.clear();
 }
 
 void Pump::pass_added(Instant now) {

@@ -20,6 +20,11 @@ class Pump {
   // Enters the network of the site. `pcap` may be empty.
   Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
 
+  // From now on `watch` sees each packet before the node's kernel does. In real time, the kernel
+  // then gets it only in release(), so that a kill cannot come between a packet and its evidence.
+  void watch_deliveries(ToPeer watch) { watch_ = std::move(watch); }
+  void release();
+
   // Readable when forward() has something to do.
   int descriptor() const { return socket_.descriptor(); }
   // Passes some waiting packets to the peers. Returns false if there were none.
@@ -40,7 +45,9 @@ class Pump {
   raft::NodeId self_;
   std::uint64_t nodes_;
   ToPeer to_peer_;
-  bool drops_needless_acks_;
+  ToPeer watch_;
+  std::vector<std::string> unreleased_;
+  bool is_in_virtual_time_;
   PacketSocket socket_;
   Flows flows_;
   Flows::Added added_;

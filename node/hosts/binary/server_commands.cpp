@@ -93,6 +93,14 @@ WatchedProcess::Plan ServerCommands::driver() const {
   return plan;
 }
 
+WatchedProcess::Plan ServerCommands::decoder() const {
+  WatchedProcess::Plan plan = plan_for("the decoder", spec_.wire.decoder, folder_.config());
+  plan.options.errors = ProgramOptions::Errors::own_pipe;
+  plan.options.site = &site_of_this_process();
+  plan.options.grace_seconds = 0;
+  return plan;
+}
+
 ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& command,
                                                  const std::vector<raft::NodeId>& states) const {
   constexpr std::string_view kShared = "{shared}";

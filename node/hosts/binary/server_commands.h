@@ -33,6 +33,7 @@ class ServerCommands {
   WatchedProcess::Plan in_config_folder(std::string_view what,
                                         const ServerSpec::Command& command) const;
   WatchedProcess::Plan driver() const;
+  WatchedProcess::Plan decoder() const;
 
   // Fills in {shared}, and repeats a word with {states} for each of these nodes. Only the commands
   // of actions, recoveries, steps and the final check have these two placeholders.

@@ -12,6 +12,7 @@
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_lifecycle.h"
 #include "node/hosts/binary/shared_memory.h"
+#include "node/hosts/binary/wire_log.h"
 #include "node/hosts/host.h"
 #include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"
@@ -68,11 +69,23 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time())
       enter_own_shared_memory(paths_needed_by(spec_, how.folder));
+    if (spec_.wire.port != 0) tap_wire();
   }
 
   int descriptor() const override { return poller_.descriptor(); }
+  void on_logged() override { pump_.release(); }
 
  private:
+  void tap_wire() {
+    wire_.emplace(status_.node, spec_, commands_,
+                  [this](std::string_view event, std::string_view text) {
+                    return evidence_.line(event, text, status_.term, status_.role, "debug");
+                  });
+    pump_.watch_deliveries([this](const Packet& packet, std::string_view bytes) {
+      wire_->on_packet(packet, bytes, now_.mono - now_.error);
+    });
+  }
+
   // An exception takes the lines of its step with it, and those explain it. So it is thrown in a
   // step of its own.
   template <class Work>
@@ -99,6 +112,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
   void on_start() override {
     kind_wake_at_ = pulse_at_ = now_.mono + kPulse;
+    if (wire_) wire_->flush();
     guarded([this] { lifecycle_.begin(); });
   }
 
@@ -216,6 +230,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     driver_.drop();
     pump_.forward_all(now_);
     pump_.flush();
+    if (wire_) wire_->flush();
   }
 
   // From the pump
@@ -228,6 +243,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     proxy::Envelope& envelope = out_.frames.emplace_back(addressed(message)).envelope;
     envelope.kind = proxy::MessageKind::one_way;
     envelope.ports = {packet.src_port, packet.dst_port};
+    if (wire_) envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);
   }
 
   // From the server's lifecycle
@@ -331,6 +347,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   ClusterBootstrap bootstrap_;
   OperatorCommands operator_;
   ClientDriver driver_;
+  std::optional<WireLog> wire_;
   std::pair<raft::NodeId, raft::Term> named_leader_;  // the last one in the log
   raft::Configuration named_members_;
   raft::Time pulse_at_{};
