@@ -7,7 +7,9 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace node {
 
@@ -50,6 +52,7 @@ struct Promises {
   // These two come from the kind and the scenario together, and are false in older runs.
   bool majority_serves = false;  // false: service is owed only while all nodes are healthy
   bool members_may_change = false;
+  std::vector<std::string> departs_from{};  // the ids of rules of Raft that it breaks on purpose
 
   // Twice the ten election timeouts that Raft itself gets, since clients must also find the leader.
   std::chrono::microseconds grace(std::chrono::microseconds election_timeout) const {

@@ -24,8 +24,6 @@
 namespace checks {
 namespace {
 
-const Rule kEarlyAck{"acknowledged_when_durable.early_ack", Rule::safety, "Figure 2",
-                     "a leader counts only durable replicas."};
 const Rule kNotApplied{"acknowledged_when_durable.not_applied", Rule::safety, "Figure 2",
                        "a node answers a client only after it has applied the entry."};
 

@@ -10,6 +10,7 @@
 #include "orchestrator/checks/clients/from_clients.h"
 #include "orchestrator/checks/ruling.h"
 #include "orchestrator/checks/servers/from_servers.h"
+#include "orchestrator/checks/wire/wire_check.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/workloads/analysis.h"
 #include "orchestrator/workloads/workload.h"
@@ -60,7 +61,14 @@ constexpr Maker kChecks[] = {
     {"no_stale_read", from_clients::no_stale_read, kAnyKind},
     {"liveness", from_clients::liveness, kAnyKind, true},
     {"convergence", from_clients::convergence, kAnyKind, true},
-    {"election_safety", from_servers::election_safety, offer::kTerms},
+    {"election_safety", from_wire::election_safety, offer::kTerms},
+    {"election_safety", from_wire::election_safety, offer::kWire},
+    {"log_matching", from_wire::log_matching, offer::kWire},
+    {"leader_completeness", from_wire::leader_completeness, offer::kWire},
+    {"commit_safety", from_wire::commit_safety, offer::kWire},
+    {"configuration_changes", from_wire::configuration_changes, offer::kWire},
+    {"acknowledged_when_durable", from_wire::acknowledged_when_durable, offer::kWire},
+    {"conformance", from_wire::conformance, offer::kWire},
     {"state_machine_safety", from_servers::state_machine_safety, offer::kReplicas},
 };
 

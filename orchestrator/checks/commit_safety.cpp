@@ -13,8 +13,6 @@
 namespace checks {
 namespace {
 
-const Rule kNoCommitQuorum{"commit_safety.no_quorum", Rule::safety, "Section 5.3",
-                           "a leader commits only entries that a quorum has."};
 const Rule kBeyondLeader{"commit_safety.beyond_leader", Rule::safety, "Figure 2",
                          "a follower commits no more than its leader allows."};
 

@@ -25,8 +25,6 @@ const Rule kNotLatest{"configuration_changes.not_latest", Rule::safety, "Section
                       "a node uses the latest configuration in its log."};
 const Rule kNotJoint{"configuration_changes.not_joint", Rule::safety, "Section 6",
                      "the voters change only by joint consensus."};
-const Rule kTooEarly{"configuration_changes.too_early", Rule::safety, "Section 6",
-                     "a leader first commits the previous change, and an entry of its term."};
 
 constexpr const char* kJoint =
     "Joint consensus (section 6): the cluster first switches to the joint configuration C_old,new, "

@@ -19,11 +19,6 @@
 namespace checks {
 namespace {
 
-const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safety, "Figure 2",
-                           "a term and a vote are durable before they are used."};
-const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Section 5.2",
-                         "a leader has a quorum of votes."};
-
 constexpr const char* kOneLeader =
     "Election Safety (Figure 3, section 5.2): at most one leader can be elected in a given term.";
 constexpr const char* kOneVote =

@@ -23,8 +23,6 @@ namespace {
 
 const Rule kBrokenLog{"log_matching.broken_log", Rule::safety, "Section 5.3",
                       "a log has no gap and no decreasing term, and is what its node has stored."};
-const Rule kLogsDiffer{"log_matching.logs_differ", Rule::safety, "Figure 3",
-                       "logs that share an index and its term are identical up to that entry."};
 const Rule kNotInLog{"log_matching.not_in_log", Rule::safety, "Section 5.3",
                      "a node uses only entries that its own log has."};
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/replay/replay.h"
 
 namespace checks {
@@ -71,11 +72,25 @@ std::string ActionCount::text(const std::string& name) const {
                      error);
 }
 
+void WireCoverage::add(const WireCoverage& more) {
+  *this = {messages + more.messages, decoded + more.decoded, undecoded + more.undecoded,
+           std::max(problem, more.problem)};
+}
+
+std::string WireCoverage::text() const {
+  if (messages == 0) return "Raft's rules were not judged on the wire: " + problem;
+  const std::uint64_t permille = undecoded == 0 ? 1000 : 1000 * decoded / (decoded + undecoded);
+  return fmt::format("on the wire: {}, {:g}% of the bytes decoded{}",
+                     evidence::count(messages, "Raft message"), static_cast<double>(permille) / 10,
+                     problem.empty() ? "" : "; " + problem);
+}
+
 std::vector<std::string> Operations::notes() const {
   std::vector<std::string> all;
   if (longest_outage) all.push_back("longest outage: " + longest_outage->text());
   for (const auto& [name, count] : actions)
     if (count.worked < count.tried) all.push_back(count.text(name));
+  if (!wire.is_absent()) all.push_back(wire.text());
   if (lacks_assertions) all.emplace_back("no server wrote an assertion, so none was judged");
   return all;
 }
@@ -90,6 +105,11 @@ Operations operations_of(const replay::Replay& run) {
   };
   operations.lacks_assertions =
       has(node::Notice::awaits_assertions) && !has(node::Notice::first_assertion);
+  const replay::wire::Totals& wire = run.wire().totals();
+  operations.wire = {wire.messages, wire.decoded, wire.undecoded, wire.problem};
+  if (run.offers(evidence::offer::kWire) && operations.wire.is_absent() &&
+      run.incidents().nodes() > 1)
+    operations.wire.problem = "no Raft message passed the port that the kind names";
   return operations;
 }
 

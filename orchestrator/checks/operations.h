@@ -31,12 +31,25 @@ struct ActionCount {
   std::string text(const std::string& name) const;
 };
 
+// How much of the traffic on the servers' Raft port was understood.
+struct WireCoverage {
+  std::uint64_t messages = 0;
+  std::uint64_t decoded = 0;  // bytes
+  std::uint64_t undecoded = 0;
+  std::string problem{};
+
+  bool is_absent() const { return messages == 0 && problem.empty(); }
+  void add(const WireCoverage& more);
+  std::string text() const;
+};
+
 struct Operations {
   std::optional<Outage> longest_outage{};  // nothing without a workload
   // By the type of fault: for each one, the longest outage that followed it, in milliseconds.
   std::map<std::string, std::vector<std::uint64_t>> recoveries{};
   std::map<std::string, ActionCount> actions{};
   bool lacks_assertions = false;  // the kind forbids some, and the servers wrote none
+  WireCoverage wire{};
 
   std::vector<std::string> notes() const;
 };

@@ -23,8 +23,8 @@ std::uint64_t cluster_id(const scenario::Scenario& scenario) {
   return id;
 }
 
-node::ServerSpec spec_of(const scenario::NodeKind& kind, std::filesystem::path log,
-                         bool keeps_packets, PlainPaths* paths) {
+node::ServerSpec spec_of(const scenario::NodeKind& kind, const evidence::RunFolder& run,
+                         NodeId self, bool keeps_packets, PlainPaths* paths) {
   const auto plain = [paths](const std::filesystem::path& folder) {
     return paths != nullptr ? paths->to(folder) : folder;
   };
@@ -33,7 +33,8 @@ node::ServerSpec spec_of(const scenario::NodeKind& kind, std::filesystem::path l
   spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     spec.path += (spec.path.empty() ? "" : ":") + plain(folder).string();
-  if (keeps_packets) spec.pcap = log.replace_extension("pcap");
+  if (keeps_packets) spec.pcap = run.node_log(self).replace_extension("pcap");
+  spec.sync_counter = std::filesystem::absolute(run.node_syncs(self));
   return spec;
 }
 
@@ -147,8 +148,7 @@ node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerS
   how.folder = folder.node_state(self) / node::kWorkFolder;
   how.inherits = kind.inherits;
   if (kind.speaks.is_binary()) {
-    how.words = {
-        node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths))};
+    how.words = {node::encode_server_spec(spec_of(kind, folder, self, keeps_packets, paths))};
     return how;
   }
   how.steps_in_lockstep = kind.program.lockstep;
@@ -202,8 +202,7 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
           needs_plain_paths ? evidence::RunFolder{paths->to(folder.root)} : folder);
   // The host fills in the placeholders of a server.
   if (kind.speaks.is_binary()) {
-    argv.push_back(
-        node::encode_server_spec(spec_of(kind, folder.node_log(self), keeps_packets, paths)));
+    argv.push_back(node::encode_server_spec(spec_of(kind, folder, self, keeps_packets, paths)));
   }
   return argv;
 }

@@ -14,6 +14,7 @@
 #include "node/protocol/exit_codes.h"
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
+#include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -503,6 +504,8 @@ void ProcessCluster::reject(std::string_view peer, std::string_view detail, std:
 void ProcessCluster::supervise(bool steps_may_follow) {
   scenario::DiskNeeds needs = scenario::disk_needs_of(scenario_);
   if (steps_may_follow && supervisor::why_no_supervisor().empty()) needs = {true, true};
+  if (scenario::offers(scenario_, "wire") && supervisor::why_no_supervisor().empty())
+    needs.changes = true;
   for (Node& node : nodes_) {
     node.has_own_clock = scenario::has_scheduled_kind(scenario_) &&
                          (scenario::may_get_wrong_clock(scenario_, node.id) ||
@@ -532,7 +535,8 @@ void ProcessCluster::supervise(bool steps_may_follow) {
                                        .sees_reads = needs.reads,
                                        .serves_disk = needs.changes,
                                        .serves_clock = node.has_own_clock,
-                                       .host = binaries_ / "squall-node"});
+                                       .host = binaries_ / "squall-node",
+                                       .syncs = log_syncs_of(scenario_, folder_, node.id)});
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include "node/server/evidence.h"
 #include "orchestrator/evidence/decode.h"
+#include "orchestrator/evidence/decode_wire.h"
 #include "orchestrator/evidence/fields.h"
 #include "orchestrator/evidence/plain_fields.h"
 
@@ -345,6 +346,9 @@ const std::unordered_map<std::string_view, Reader>& events() {
       {"named_members", read_into<named_members>},
       {"noticed", read_into<noticed>},
       {"forbidden", read_into<forbidden>},
+      {"wire_message", read_into<on_wire>},
+      {"log_synced", read_into<log_synced>},
+      {"wire_totals", read_into<wire_totals>},
   };
   return all;
 }

@@ -14,6 +14,7 @@
 #include "node/protocol/frequent_events.h"
 #include "node/protocol/protocol.h"
 #include "node/protocol/server_spec.h"
+#include "node/protocol/wire_message.h"
 #include "orchestrator/evidence/cause.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/evidence/where.h"
@@ -178,6 +179,26 @@ struct Forbidden {
   std::string text;                       // the line, or the assertion's place and details
   std::vector<std::string> explained_by;  // faults
 };
+// A Raft message has left a server, or has reached it.
+struct OnWire {
+  bool is_sent = false;
+  NodeId peer;
+  std::uint32_t connection = 0;  // the port of its client
+  std::uint64_t number = 0;      // in its direction of that connection
+  node::WireMessage message;
+};
+struct LogSynced {
+  std::uint64_t syncs = 0;  // of the node, in the whole run
+  Time first{};             // of those since the previous line
+};
+// The bytes on a server's Raft port, since the previous line.
+struct WireTotals {
+  std::uint64_t decoded = 0;
+  std::uint64_t undecoded = 0;
+  bool sees_syncs = false;
+  bool is_built_in = false;  // the decoder
+  std::string problem;       // why some bytes of this incarnation were not decoded
+};
 struct Stopped {
   Index log_index;
   Index commit_index;
@@ -204,14 +225,19 @@ struct NodeEvent {
   std::string name;  // `event` in the line
   Cause cause;
   std::optional<Before> before;
-  proxy::Outlined<
-      std::variant<Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted,
-                   VoteDenied, EntriesAppended, LogTruncated, AppendRejected, ProgressChanged,
-                   ConfigChanged, Transfer, CommitAdvanced, Applied, ReadServed, SnapshotTaken,
-                   SnapshotInstalled, Restored, Refused, Discarded, Stalled, Stopped, Printed,
-                   MessageSent, ReplicaSample, NamedLeader, Forbidden, NamedMembers, Noticed>>
+  proxy::Outlined<std::variant<
+      Started, Recovered, Persisted, TimedOut, TermAdvanced, RoleChanged, VoteGranted, VoteDenied,
+      EntriesAppended, LogTruncated, AppendRejected, ProgressChanged, ConfigChanged, Transfer,
+      CommitAdvanced, Applied, ReadServed, SnapshotTaken, SnapshotInstalled, Restored, Refused,
+      Discarded, Stalled, Stopped, Printed, MessageSent, ReplicaSample, NamedLeader, Forbidden,
+      NamedMembers, Noticed, OnWire, LogSynced, WireTotals>>
       detail;
 
+  // These far outnumber a server's other lines, so people see them only on request.
+  bool is_of_wire() const {
+    return std::holds_alternative<OnWire>(detail) || std::holds_alternative<LogSynced>(detail) ||
+           std::holds_alternative<WireTotals>(detail);
+  }
   // It repeats the output of a program, and no check relies on that.
   bool is_transcript() const {
     return std::holds_alternative<Printed>(detail) || std::holds_alternative<MessageSent>(detail);

@@ -107,6 +107,8 @@ void write_promises(JsonLine& line, const node::Promises& promises) {
       .field("isolation",
              words_of(promises.isolation).at(static_cast<std::size_t>(promises.isolation)))
       .field("events", words_of(promises.events).at(static_cast<std::size_t>(promises.events)));
+  if (!promises.departs_from.empty())
+    write_array(line, "departs_from", promises.departs_from, std::identity{});
   if (promises.majority_serves) line.field("majority_serves", true);
   if (promises.members_may_change) line.field("members_may_change", true);
   if (!promises.survives_recovery) line.field("survives_recovery", false);
@@ -138,6 +140,7 @@ node::Promises read_promises(Fields&& f) {
     if (const std::string name = std::string(key) + "_us"; f.has(name))
       promises.*time = f.time(name);
   }
+  if (f.has("departs_from")) promises.departs_from = f.texts("departs_from");
   promises.majority_serves = f.has("majority_serves") && f.flag("majority_serves");
   promises.members_may_change = f.has("members_may_change") && f.flag("members_may_change");
   return promises;
@@ -506,7 +509,7 @@ unsigned RunStarted::offers() const {
   unsigned bits = 0;
   unsigned bit = 1;
   for (const char* word : {"roles", "applied", "commits", "causes", "store", "sessions", "creates",
-                           "replicas", "terms"}) {
+                           "replicas", "terms", "wire"}) {
     if (std::find(offered->begin(), offered->end(), word) != offered->end()) bits |= bit;
     bit *= 2;
   }

@@ -41,6 +41,7 @@ inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, k
 inline constexpr unsigned kCreates = 64;
 // Of servers: samples of their replicas, and leaders together with their terms.
 inline constexpr unsigned kReplicas = 128, kTerms = 256;
+inline constexpr unsigned kWire = 512;  // their Raft messages
 }  // namespace offer
 
 struct RunStarted {

@@ -39,6 +39,10 @@ struct RunFolder {
   std::filesystem::path node_syscalls(raft::NodeId node) const {
     return nodes() / (node::node_name(node) + ".syscalls");
   }
+  // Only while a node runs whose traffic is decoded.
+  std::filesystem::path node_syncs(raft::NodeId node) const {
+    return nodes() / (node::node_name(node) + ".syncs");
+  }
   // After a failure of liveness or convergence.
   std::filesystem::path node_stacks(raft::NodeId node) const {
     return nodes() / (node::node_name(node) + ".stacks");

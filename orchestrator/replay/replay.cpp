@@ -7,6 +7,7 @@
 namespace replay {
 
 void Replay::on_node(const evidence::NodeEvent& event) {
+  if (offers(evidence::offer::kWire)) wire_.on_node(event);
   Node& node = nodes_.get(event.node, tree_);
   if (const auto* started = std::get_if<evidence::Started>(&event.detail);
       started && started->wiped) {
@@ -47,6 +48,7 @@ void Replay::on_fault(const evidence::FaultEvent& event) {
     service_.on_late_answer(event.at);
   lateness_.on_fault(event);
   disks_.on_fault(event);
+  wire_.on_fault(event);
   end_.on_fault(event);
   now_ = std::max(now_, event.at);
 }

@@ -31,6 +31,7 @@
 #include "orchestrator/replay/requests.h"
 #include "orchestrator/replay/run_end.h"
 #include "orchestrator/replay/service.h"
+#include "orchestrator/replay/wire/wire_state.h"
 
 namespace replay {
 
@@ -75,6 +76,7 @@ class Replay final : public evidence::Observer {
   const Service& service() const { return service_; }
   const Lateness& lateness() const { return lateness_; }
   const DiskHistory& disks() const { return disks_; }
+  const wire::WireState& wire() const { return wire_; }
   const RunEnd& end() const { return end_; }
   // The latest time of any event so far.
   raft::Time now() const { return now_; }
@@ -107,6 +109,7 @@ class Replay final : public evidence::Observer {
   Service service_;
   Lateness lateness_;
   DiskHistory disks_;
+  wire::WireState wire_{incidents_, disks_};
   RunEnd end_;
   raft::Time now_{};
   std::size_t remembered_;

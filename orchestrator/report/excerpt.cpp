@@ -25,7 +25,16 @@ constexpr std::uint32_t kLinesOfContext = 20'000;
 // The last line that the node wrote until `time`; line 0 if it had written none.
 Where last_line_until(const std::filesystem::path& folder, raft::NodeId node, raft::Time time) {
   const std::uint32_t file = evidence::file_of(node);
-  return {file, evidence::lines_before(folder, file, time + raft::Duration(1))};
+  const std::uint32_t last = evidence::lines_before(folder, file, time + raft::Duration(1));
+  if ((evidence::offers_of(folder) & evidence::offer::kWire) == 0) return {file, last};
+  // A server's own words say more than its last heartbeat.
+  Where found{file, last};
+  const auto look = [&](const NodeEvent& event) {
+    if (event.where.line <= last && !event.is_of_wire()) found = event.where;
+    return event.where.line < last;
+  };
+  evidence::each_event<NodeEvent>(folder, file, look, last - std::min(last, kLinesOfContext));
+  return found;
 }
 
 }  // namespace

@@ -213,6 +213,10 @@ std::string result_json(const checks::Result& result) {
         .field("fault", outage->fault)
         .end_object();
   }
+  if (const checks::WireCoverage& wire = result.operations.wire; !wire.is_absent()) {
+    line.begin_object("wire").field("messages", wire.messages).field("decoded", wire.decoded);
+    line.field("undecoded", wire.undecoded).field("problem", wire.problem).end_object();
+  }
   if (result.confirmation) {
     line.begin_object("on_processes")
         .field("confirmed", result.confirmation->confirmed)

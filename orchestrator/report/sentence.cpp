@@ -188,6 +188,15 @@ struct NodeSentence {
   std::string operator()(const evidence::NamedMembers& e) const {
     return "names the voters " + evidence::names_of_nodes(e.voters);
   }
+  std::string operator()(const evidence::OnWire& e) const {
+    return fmt::format("{} {}: {}", e.is_sent ? "sends to" : "gets from", node::node_name(e.peer),
+                       node::text_of(e.message));
+  }
+  std::string operator()(const evidence::LogSynced&) const { return "has synced its log"; }
+  std::string operator()(const evidence::WireTotals& e) const {
+    return fmt::format("{} of {} bytes on its Raft port were decoded{}", e.decoded,
+                       e.decoded + e.undecoded, e.problem.empty() ? "" : "; " + e.problem);
+  }
   std::string operator()(const evidence::Noticed& e) const { return sentence_of(e.what); }
   std::string operator()(const evidence::NamedLeader& e) const {
     return fmt::format("names {} as the leader of term {}", node::node_name(e.leader),

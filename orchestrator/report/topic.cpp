@@ -54,6 +54,9 @@ struct TopicOf {
   Topic operator()(const evidence::ReplicaSample&) const { return Topic::commit; }
   Topic operator()(const evidence::NamedLeader&) const { return Topic::term; }
   Topic operator()(const evidence::NamedMembers&) const { return Topic::leader; }
+  Topic operator()(const evidence::OnWire&) const { return Topic::net; }
+  Topic operator()(const evidence::LogSynced&) const { return Topic::disk; }
+  Topic operator()(const evidence::WireTotals&) const { return Topic::net; }
   Topic operator()(const evidence::Noticed&) const { return Topic::start; }
   Topic operator()(const evidence::Forbidden&) const { return Topic::error; }
   Topic operator()(const evidence::Discarded&) const { return Topic::error; }

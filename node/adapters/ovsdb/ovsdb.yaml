@@ -51,7 +51,9 @@ operations: [read, put, cas, append]
 # No locks: ovsdb's have no time limit and no token. No watch: a monitor may merge changes.
 workloads: [set, transactions]
 promises: {clocks: [jump, rate]}
+wire: {protocol: ovsdb, port: 6644}
 options:
+  WIRE=off: {wire: []}
   # `stale` leaves out `read`: ovsdb(7) promises that a leader's reads are fresh, and they are not.
   READS=local: {promises: {stale: [read_set], isolation: serializable, clocks: [jump, rate]}}
   ADDS=plain: {promises: {writes: at_least_once, clocks: [jump, rate]}}

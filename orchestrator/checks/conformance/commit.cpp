@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {
@@ -33,17 +34,10 @@ const Rule kApply{"conformance.apply", Rule::safety, "All servers (Figure 2, sec
 const Rule kLatest{"conformance.commit_members", Rule::safety, "Membership (section 6)",
                    "\"Once a given server adds the new configuration entry to its log, it uses "
                    "that configuration for all future decisions\"."};
-const Rule kRead{
-    "conformance.read_index", Rule::safety, "ReadIndex (dissertation, 6.4, paraphrased)",
-    "the leader issues a round of heartbeats and waits for a majority to acknowledge them; then "
-    "the read waits for the state machine to advance at least as far as the readIndex."};
 const Rule kLease{"conformance.lease_transfer", Rule::safety,
                   "Leases (dissertation, 6.4.1, paraphrased)",
                   "a leader that asks another server to start an election must not rely on its "
                   "lease, because followers grant this server their votes at once."};
-const Rule kReadOwnTerm{"conformance.read_own_term", Rule::safety, "ReadIndex (dissertation, 6.4)",
-                        "\"If the leader has not yet marked an entry from its current term "
-                        "committed, it waits until it has done so.\""};
 
 // The highest index that a majority of these voters has, without the copy on `excluded`.
 raft::Index on_majority(const std::vector<raft::NodeId>& voters,
@@ -180,22 +174,22 @@ void guard_own_grant(Rules& rules, const State& s, const evidence::NodeEvent& ev
                      const evidence::ReadServed& e) {
   if (!is_confirmed(s, event.cause)) {
     const bool lease = uses_lease(s, event.cause);
-    rules.require(lease, kRead, "no member confirmed that it still leads");
+    rules.require(lease, kReadQuorum, "no member confirmed that it still leads");
     rules.require(!lease || !s.leading->handed_over, kLease,
                   "it serves a read by its lease after it has sent TimeoutNow");
     if (lease && !hears_a_leader(s, event, {})) rules.rely_on(Reliance::lease);
   }
   const auto* received = std::get_if<evidence::MessageCause>(&event.cause);
-  rules.require(!received || !s.leading->knows_peers || s.peer(received->src), kRead,
+  rules.require(!received || !s.leading->knows_peers || s.peer(received->src), kReadQuorum,
                 "the confirmation comes from a node that is not a member");
   const auto in_own_term = [&](raft::Index index) {
     return index >= s.log.base_index() && index <= s.log.last_index() &&
            s.log.term_at(index) == s.term;
   };
   rules.require(in_own_term(s.commit), kReadOwnTerm, "no entry of its own term is committed");
-  rules.require(e.read_index <= s.commit && in_own_term(e.read_index), kRead,
+  rules.require(e.read_index <= s.commit && in_own_term(e.read_index), kReadQuorum,
                 "the read index was never its commit index in this term");
-  rules.require(!is<evidence::RequestCause>(event.cause) || e.read_index == s.commit, kRead,
+  rules.require(!is<evidence::RequestCause>(event.cause) || e.read_index == s.commit, kReadQuorum,
                 "the read index is not its commit index");
 }
 
@@ -234,20 +228,20 @@ void guard(Rules& rules, const State& s, const evidence::NodeEvent&, const evide
 
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::ReadServed& e) {
-  rules.require(s.protocol->reads != evidence::Protocol::Reads::log, kRead,
+  rules.require(s.protocol->reads != evidence::Protocol::Reads::log, kReadQuorum,
                 "its reads go through the log");
   rules.require(
-      e.read_index <= e.log_index && e.log_index == s.applied, kRead,
+      e.read_index <= e.log_index && e.log_index == s.applied, kReadQuorum,
       "its state machine is not at the reported index, or has not reached the read index");
   // The leader may have granted the read earlier; it then waited for the state machine.
   const bool waited = s.apply_burst && s.apply_burst->at == event.at;
   if (waited && e.read_index > s.apply_burst->from) return;
   if (const auto* reply = message_of<evidence::ReadIndexReply>(event.cause)) {
     rules.require(reply->granted && reply->log_index == e.read_index && reply->asked_in <= s.term,
-                  kRead, "the leader did not grant this index");
+                  kReadQuorum, "the leader did not grant this index");
     return;
   }
-  rules.require(s.role == raft::Role::leader, kRead, "no leader granted the read index");
+  rules.require(s.role == raft::Role::leader, kReadQuorum, "no leader granted the read index");
   if (s.leading) guard_own_grant(rules, s, event, e);
 }
 

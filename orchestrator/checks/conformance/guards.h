@@ -130,6 +130,9 @@ inline void guard(Rules&, const State&, const evidence::NodeEvent&, const eviden
 }
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Noticed&) {}
 inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::Forbidden&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::OnWire&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::LogSynced&) {}
+inline void guard(Rules&, const State&, const evidence::NodeEvent&, const evidence::WireTotals&) {}
 // steps.cpp
 void guard(Rules& rules, const State& s, const evidence::NodeEvent& event,
            const evidence::Refused& e);

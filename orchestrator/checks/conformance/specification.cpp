@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/checks/conformance/specification.h"
 
+#include "orchestrator/checks/policy/shared_rules.h"
+
 namespace checks::spec {
 namespace {
 
 const Rule kCause{"conformance.no_cause", Rule::safety, "Evidence",
                   "each transition names its cause (docs/reference/evidence.md)."};
-const Rule kLog{
-    "conformance.persistent_state", Rule::safety,
-    "Persistent state (Figure 2 and section 5.3, paraphrased)",
-    "log indexes are consecutive, terms never decrease, and durable state survives a crash."};
 
 // False for events that the Raft algorithm does not define as transitions.
 bool is_transition(const evidence::NodeEvent& event) {
@@ -62,8 +60,8 @@ std::optional<Breach> Specification::on_node(const evidence::NodeEvent& event,
   reliance_ = rules.reliance();
   const auto& log_problem = node.log.problem();
   const auto& disk_problem = node.hard_state.problem();
-  if (log_problem) rules.require(false, kLog, log_problem->c_str());
-  if (disk_problem) rules.require(false, kLog, disk_problem->c_str());
+  if (log_problem) rules.require(false, kPersistentState, log_problem->c_str());
+  if (disk_problem) rules.require(false, kPersistentState, disk_problem->c_str());
   if (!log_problem) state_.advance(event, node);
   guard_outcome(rules, state_, event);
   broken_ = rules.breach().has_value();

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "orchestrator/checks/conformance/guards.h"
+#include "orchestrator/checks/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {
@@ -12,10 +13,6 @@ const Rule kOneVote{"conformance.one_vote", Rule::safety,
                     "RequestVote (Figure 2, section 5.2, 5.4)",
                     "\"If votedFor is null or candidateId, and candidate's log is at least as "
                     "up-to-date as receiver's log, grant vote\"."};
-const Rule kUpToDate{"conformance.up_to_date", Rule::safety, "Up-to-date (section 5.4.1)",
-                     "\"If the logs have last entries with different terms, then the log with the "
-                     "later term is more up-to-date. If the logs end with the same term, then "
-                     "whichever log is longer is more up-to-date.\""};
 const Rule kOldTerm{"conformance.old_candidate", Rule::safety,
                     "RequestVote (Figure 2, section 5.1)",
                     "\"Reply false if term < currentTerm\"."};

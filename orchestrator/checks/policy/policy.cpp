@@ -39,6 +39,10 @@ const Relaxation* relaxation_for(const Rule& rule, const Promises& promises) {
   return found == kRelaxations.end() ? nullptr : &*found;
 }
 
+bool is_departure(const Rule& rule, const Promises& promises) {
+  return rule.permits(by::kDeparture) && std::ranges::count(promises.departs_from, rule.id) > 0;
+}
+
 // A server logs no stalls, so assume that it lost up to twice as much time as the most delayed of
 // squall's own processes.
 std::optional<Excuse> stall_for(const Violation& violation, const replay::Lateness& lateness) {
@@ -99,7 +103,8 @@ std::optional<Excuse> hindrance_of(const Violation& violation, const Incidents& 
 
 bool may_be_documented(const Rule& rule, const Promises& promises) {
   const bool may_lose = !promises.keeps_writes();
-  return relaxation_for(rule, promises) != nullptr || (may_lose && rule.permits(by::kLostWrite));
+  return relaxation_for(rule, promises) != nullptr || is_departure(rule, promises) ||
+         (may_lose && rule.permits(by::kLostWrite));
 }
 
 bool ends_the_run(const Violation& violation, const replay::Replay& run) {
@@ -116,6 +121,7 @@ Weaknesses::Weaknesses(const Incidents& incidents)
 std::optional<Excuse> Weaknesses::excuse_for(const Violation& violation) const {
   if (const Relaxation* relaxation = relaxation_for(*violation.broken.rule, incidents_.promises()))
     return Excuse{relaxation->id};
+  if (is_departure(*violation.broken.rule, incidents_.promises())) return Excuse{"departure"};
   if (auto excuse = fast_clock(violation)) return excuse;
   if (auto excuse = explaining_fault(violation)) return excuse;
   return permitted_loss(violation);

@@ -17,13 +17,55 @@ inline const Rule kClerksFailed{
 inline const Rule kTermFell{"election_safety.term_fell", Rule::safety, "Figure 2",
                             "a node never returns to an earlier term."};
 inline const Rule kTwoLeaders{"election_safety.two_leaders", Rule::safety, "Figure 3",
-                              "each term has at most one leader.", by::kLossOnNode};
+                              "each term has at most one leader.",
+                              by::kLossOnNode | by::kDeparture};
 inline const Rule kTwoVotes{"election_safety.two_votes", Rule::safety, "Section 5.2",
-                            "a node votes for at most one candidate in a term."};
+                            "a node votes for at most one candidate in a term.",
+                            by::kWipe | by::kDeparture};
 inline const Rule kMissingEntry{"leader_completeness.missing_entry", Rule::safety, "Figure 3",
-                                "a leader has every entry that was committed in an earlier term."};
+                                "a leader has every entry that was committed in an earlier term.",
+                                by::kWipe | by::kDeparture};
 inline const Rule kOldTermCommit{"commit_safety.old_term", Rule::safety, "Section 5.4.2",
-                                 "a leader counts replicas only for entries of its own term."};
+                                 "a leader counts replicas only for entries of its own term.",
+                                 by::kWipe | by::kDeparture};
+inline const Rule kEarlyAck{"acknowledged_when_durable.early_ack", Rule::safety, "Figure 2",
+                            "a leader counts only durable replicas.", by::kWipe | by::kDeparture};
+inline const Rule kNoCommitQuorum{"commit_safety.no_quorum", Rule::safety, "Section 5.3",
+                                  "a leader commits only entries that a quorum has.",
+                                  by::kWipe | by::kDeparture};
+inline const Rule kTooEarly{"configuration_changes.too_early", Rule::safety, "Section 6",
+                            "a leader first commits the previous change, and an entry of its term.",
+                            by::kWipe | by::kDeparture};
+inline const Rule kReadQuorum{
+    "conformance.read_index", Rule::safety, "ReadIndex (dissertation, 6.4, paraphrased)",
+    "the leader issues a round of heartbeats and waits for a majority to acknowledge them; then "
+    "the read waits for the state machine to advance at least as far as the readIndex.",
+    by::kWipe | by::kDeparture};
+inline const Rule kReadOwnTerm{"conformance.read_own_term", Rule::safety,
+                               "ReadIndex (dissertation, 6.4)",
+                               "\"If the leader has not yet marked an entry from its current term "
+                               "committed, it waits until it has done so.\"",
+                               by::kWipe | by::kDeparture};
+inline const Rule kUpToDate{
+    "conformance.up_to_date", Rule::safety, "Up-to-date (section 5.4.1)",
+    "\"If the logs have last entries with different terms, then the log with the "
+    "later term is more up-to-date. If the logs end with the same term, then "
+    "whichever log is longer is more up-to-date.\"",
+    by::kWipe | by::kDeparture};
+inline const Rule kPersistentState{
+    "conformance.persistent_state", Rule::safety,
+    "Persistent state (Figure 2 and section 5.3, paraphrased)",
+    "log indexes are consecutive, terms never decrease, and durable state survives a crash.",
+    by::kWipe | by::kDeparture};
+inline const Rule kVoteNotDurable{"election_safety.vote_not_durable", Rule::safety, "Figure 2",
+                                  "a term and a vote are durable before they are used.",
+                                  by::kWipe | by::kDeparture};
+inline const Rule kNoVoteQuorum{"election_safety.no_quorum", Rule::safety, "Section 5.2",
+                                "a leader has a quorum of votes.", by::kWipe | by::kDeparture};
+inline const Rule kLogsDiffer{
+    "log_matching.logs_differ", Rule::safety, "Figure 3",
+    "logs that share an index and its term are identical up to that entry.",
+    by::kWipe | by::kDeparture};
 inline const Rule kCommitFell{"commit_safety.commit_fell", Rule::safety, "Figure 2",
                               "in another tool's trace, a commit index never decreases."};
 inline const Rule kBeyondLog{"commit_safety.beyond_log", Rule::safety, "Figure 2",

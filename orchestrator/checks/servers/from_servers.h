@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks of what unmodified servers report about themselves. The first two have the names of the
-// checks that they replace.
+// Checks of what unmodified servers report about themselves. The first has the name of the
+// check that it replaces.
 #pragma once
 
 #include "orchestrator/checks/check.h"
@@ -8,7 +8,6 @@
 namespace checks::from_servers {
 
 std::unique_ptr<Check> state_machine_safety();
-std::unique_ptr<Check> election_safety();
 // Mandatory. It shows in a result only if there was such output.
 std::unique_ptr<Check> forbidden_output();
 

@@ -6,6 +6,7 @@
 
 #include <poll.h>
 
+#include "orchestrator/cluster/log_syncs.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/random.h"
 
@@ -59,8 +60,8 @@ std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
       .sysmon_doze =
           std::ranges::all_of(scenario::kinds_of(scenario), &scenario::NodeKind::sysmon_doze),
       .sync_latency = DrawnLatencies(scenario.seed).sync,
-      .syscall_trace =
-          scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path()});
+      .syscall_trace = scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path(),
+      .syncs = log_syncs_of(scenario, folder, node)});
 }
 
 ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,

@@ -21,6 +21,10 @@ namespace {
 
 constexpr std::size_t kIndent = 9;  // of the text below a step
 
+constexpr std::array kChecksOfWire{"election_safety",           "log_matching",
+                                   "leader_completeness",       "commit_safety",
+                                   "acknowledged_when_durable", "conformance"};
+
 // What a step shows, and others depend on.
 enum Ability : std::uint8_t { kForms = 1, kServes = 2, kNamesLeader = 4, kRestarts = 8 };
 
@@ -105,6 +109,14 @@ constexpr VerifyStep kVerifySteps[] = {
     {"replicas at the same position report the same digest", "replicas", "- sleep: 1s",
      "Check the driver's answer to `replica`. It must read the local copy, and its position and "
      "digest must belong to one moment."},
+    {"the Raft messages are decoded, and obey Figure 2", "wire", R"(
+- sleep: 500ms
+- {fault: kill, target: all}
+- restart: all
+- sleep: 2s)",
+     "Check `wire`: its `port`, its `log_files`, and the fields that a `decoder` reports. `logs "
+     "--messages` shows them.",
+     kForms | kServes | kRestarts},
 };
 
 std::vector<VerifyStep> verify_steps() {
@@ -172,6 +184,7 @@ class Witness final : public evidence::Observer {
 
 bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
   if (verify_step.wipes_all && scenario::is_bootstrapped_once(kind)) return false;
+  if (verify_step.word == "wire") return kind.has_wire();
   const auto lists_it = [&verify_step](const scenario::NodeKind::Words* words) {
     return std::ranges::count(*words, verify_step.word) > 0;
   };
@@ -190,13 +203,16 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
   auto scenario = std::get<scenario::Scenario>(scenario::read_scenario(text, "verify"));
   scenario.cluster.settings.kind = kind;
   if (verify_step.word == "replicas") scenario.checks.emplace_back("state_machine_safety");
+  if (verify_step.word == "wire")
+    scenario.checks.insert(scenario.checks.end(), kChecksOfWire.begin(), kChecksOfWire.end());
   if (workloads::named(verify_step.word) != nullptr)
     scenario.workload.value().type = workloads::type_named(verify_step.word);
   return scenario::fitted_to_time_scale(scenario, kind.time_scale.value_or(5));
 }
 
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
-  if (std::ranges::count(kind.workloads, verify_step.word) > 0 || verify_step.word == "replicas")
+  if (std::ranges::count(kind.workloads, verify_step.word) > 0 || verify_step.word == "replicas" ||
+      verify_step.word == "wire")
     return scenario_of_workload(verify_step, kind);
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"
@@ -218,6 +234,23 @@ void explain_failure(const VerifyStep& verify_step, const FinishedRun& run, cons
     page.print(report::indented(std::string(verify_step.advice), kIndent));
   page.print(fmt::format("the logs of servers and drivers: {} logs {}\n", program(),
                          shell_quoted_path(run.folder)));
+}
+
+// Any other run keeps its verdict if its traffic is not decoded.
+void demand_decoding(FinishedRun& run) {
+  const checks::WireCoverage& wire = run.result.operations.wire;
+  if (run.exit_code != kPass || (wire.messages > 0 && wire.undecoded == 0)) return;
+  run.exit_code = kUnknown;
+  run.error = wire.text();
+}
+
+void list_unjudged(const FinishedRun& run, Page& page) {
+  std::vector<std::string> names;
+  for (const checks::CheckResult& check : run.result.checks)
+    if (check.verdict == checks::Verdict::not_applicable) names.push_back(check.name);
+  if (!names.empty())
+    page.print(
+        report::indented(fmt::format("Nothing to judge for {}.", fmt::join(names, ", ")), kIndent));
 }
 
 // `failed` has the numbers of the failed steps, each with what it should have shown.
@@ -262,12 +295,14 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, Page& page) {
     }
     Witness witness;
     options.observer = &witness;
-    const FinishedRun run = run_scenario(scenario_for(verify_step, kind), options, silent);
+    FinishedRun run = run_scenario(scenario_for(verify_step, kind), options, silent);
     if (run.exit_code > kSignalled) return {run.exit_code};
+    if (verify_step.word == "wire") demand_decoding(run);
     const bool is_ok =
         run.exit_code == kPass || (run.exit_code == kUnknown && witness.hides_writes());
     announce(is_ok ? "ok" : "FAILED");
     if (is_ok && verify_step.shows == kServes) verified.serves = true;
+    if (is_ok && verify_step.word == "wire") list_unjudged(run, page);
     if (is_ok) continue;
     explain_failure(verify_step, run, witness, page);
     if (failed.empty()) verified.exit_code = run.exit_code;

@@ -53,6 +53,41 @@ std::int64_t MessageTable::on_received(std::int64_t at, raft::NodeId node,
   return serial;
 }
 
+std::int64_t MessageTable::on_wire(std::int64_t at, const evidence::NodeEvent& event,
+                                   const evidence::OnWire& wire) {
+  if (!wire.is_sent) {
+    const auto sent =
+        under_way_.extract({wire.peer.value, wire.connection, wire.number, event.node.value});
+    if (!sent) return -1;
+    Row& its = row(sent.mapped());
+    its.took = at - its.at;
+    its.fate = 0;
+    return sent.mapped();
+  }
+  const node::WireMessage& message = wire.message;
+  const auto known = [](std::optional<std::uint64_t> number) {
+    return number ? static_cast<std::int64_t>(*number) : -1;
+  };
+  const std::int64_t serial = forgotten_ + std::ssize(rows_);
+  under_way_[{event.node.value, wire.connection, wire.number, wire.peer.value}] = serial;
+  // The copy number keeps the id apart from those of the packets.
+  rows_.push_back(
+      {.id = {event.node.value, event.incarnation, wire.number, UINT64_MAX},
+       .at = at,
+       .term = message.term == 0 ? -1 : known(message.term),
+       .log_index = known(message.log_index),
+       .log_term = known(message.log_term),
+       .commit_index = known(message.commit_index),
+       .entries = message.is_append() && message.log_term && message.commit_index
+                      ? static_cast<std::int32_t>(message.entries.size())
+                      : -1,
+       .dst = static_cast<std::uint32_t>(wire.peer.value),
+       .type = types_.number(std::string(squall::json_value(message.type))),
+       .fate = number_of({"dropped", "not_seen_to_arrive", ""}),
+       .granted = static_cast<std::int8_t>(message.success ? int{*message.success} : -1)});
+  return serial;
+}
+
 const char* MessageTable::read_fields(const evidence::MessageCause& cause, Row& to) {
   const auto number = [](auto strong) { return static_cast<std::int64_t>(strong.value); };
   to.term = std::visit([&](const auto& message) { return number(message.term); }, cause.message);
@@ -97,6 +132,7 @@ void MessageTable::forget_before(std::int64_t at) {
     serials_.erase(rows_.front().id);
     rows_.pop_front();
   }
+  std::erase_if(under_way_, [this](const auto& one) { return one.second < forgotten_; });
 }
 
 void MessageTable::write(proxy::JsonLine& json, bool packed) const {

@@ -22,6 +22,9 @@ class MessageTable {
                   const evidence::MessageEvent& message);
   // Returns the message's serial number. Adds the message if the proxy has not logged it.
   std::int64_t on_received(std::int64_t at, raft::NodeId node, const evidence::MessageCause& cause);
+  // A server's message counts as lost until its receiver logs it. Returns its serial number, or -1.
+  std::int64_t on_wire(std::int64_t at, const evidence::NodeEvent& event,
+                       const evidence::OnWire& wire);
   void forget_before(std::int64_t at);
 
   // -1 for -1, and for a forgotten message.
@@ -65,6 +68,7 @@ class MessageTable {
   std::deque<Row> rows_;
   std::int64_t forgotten_ = 0;
   std::unordered_map<Id, std::int64_t, Hash> serials_;
+  std::unordered_map<Id, std::int64_t, Hash> under_way_;  // by sender, connection, number, receiver
   NameList types_;
   std::vector<Fate> fates_{Fate{"delivered", "", ""}};
 };

@@ -128,6 +128,9 @@ void PageData::on(const evidence::NodeEvent& event) {
   NodePicture& picture = pictures_[event.node];
   const std::optional<raft::Duration> waited = picture.on_event(event);
   EventRow row;
+  const auto* wire = std::get_if<OnWire>(&event.detail);
+  if (wire && !details_to_) row.message = messages_.on_wire(now_, event, *wire);
+  if (event.is_of_wire() && !proof_.contains(event.where)) return;
   row.is_detail = has_detail<EntriesAppended, Persisted, CommitAdvanced, Applied, ReadServed,
                              AppendRejected, ProgressChanged, Discarded, Printed, MessageSent,
                              ReplicaSample, NamedLeader, NamedMembers>(event) &&

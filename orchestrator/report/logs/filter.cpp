@@ -33,6 +33,8 @@ struct OnlyNode {
 }  // namespace
 
 bool belongs_to(raft::Term term, const evidence::NodeEvent& event) {
+  if (const auto* wire = std::get_if<evidence::OnWire>(&event.detail))
+    return wire->message.term == term.value;
   if (event.term == term) return true;
   if (const auto* granted = std::get_if<evidence::VoteGranted>(&event.detail)) {
     return granted->candidate_term == term;
@@ -64,6 +66,8 @@ bool LogFilter::allows(Topic topic, std::string_view event) const {
 }
 
 Choice LogFilter::choose(const evidence::NodeEvent& event) const {
+  const bool is_wanted = messages && !std::holds_alternative<evidence::WireTotals>(event.detail);
+  if (event.is_of_wire() && !is_wanted && !events.contains(event.name)) return Choice::no;
   const bool chosen =
       (nodes.empty() || nodes.contains(event.node)) && (!term || belongs_to(*term, event)) &&
       (client.empty() || is_about(event, client)) && allows(topic_of(event), event.name);

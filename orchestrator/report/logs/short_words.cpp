@@ -107,6 +107,14 @@ struct ShortWords {
   std::string operator()(const evidence::NamedMembers& e) const {
     return "voters " + evidence::names_of_nodes(e.voters);
   }
+  std::string operator()(const evidence::OnWire& e) const {
+    return fmt::format("{}{} {}", e.is_sent ? '>' : '<', node::node_name(e.peer),
+                       squall::json_value(e.message.type));
+  }
+  std::string operator()(const evidence::LogSynced&) const { return "synced"; }
+  std::string operator()(const evidence::WireTotals& e) const {
+    return fmt::format("{} B decoded", e.decoded);
+  }
   std::string operator()(const evidence::Noticed& e) const { return sentence_of(e.what); }
   std::string operator()(const evidence::NamedLeader& e) const {
     return fmt::format("{} leads {}", node::node_name(e.leader), e.term.value);

@@ -79,6 +79,10 @@ class Election {
   }
 
   void visit(const LogEvent& event, const NodeEvent& node_event) {
+    if (const auto* wire = std::get_if<evidence::OnWire>(&node_event.detail))
+      return visit(event, node_event.node, *wire);
+    // A poll tells later and less than the messages.
+    if (has_messages_) return;
     last_term_ = std::max(last_term_, node_event.term);
     const auto* changed = std::get_if<evidence::RoleChanged>(&node_event.detail);
     if (changed) {
@@ -109,6 +113,27 @@ class Election {
     winner_ = node_event.node;
     won_at_ = narrator_.since_start(event);
     quorum_ = changed->votes;
+  }
+
+  void visit(const LogEvent& event, raft::NodeId node, const evidence::OnWire& wire) {
+    const node::WireMessage& message = wire.message;
+    const raft::Term term{message.term};
+    const bool asks = message.type == node::WireType::request_vote;
+    const bool leads = wire.is_sent && message.replicates();
+    has_messages_ = has_votes_ = true;
+    if (asks || leads) last_term_ = std::max(last_term_, term);
+    if (leads && term < term_ && (!before_ || before_->term < term))
+      before_ = Leader{node, term, narrator_.since_start(event), ""};
+    if (term != term_) return;
+    if (asks || message.type == node::WireType::request_vote_reply || (leads && !winner_))
+      story_.add(event, narrator_);
+    const bool gets_vote = wire.is_sent ? asks || leads : message.grants_vote();
+    const raft::NodeId voter = wire.is_sent ? node : wire.peer;
+    if (gets_vote && std::ranges::count(votes_[node], voter) == 0) votes_[node].push_back(voter);
+    if (!leads || winner_) return;
+    winner_ = node;
+    won_at_ = narrator_.since_start(event);
+    quorum_ = votes_[node];
   }
 
   // A request for a vote of this election, or its answer, that the network has lost or kept back.
@@ -149,7 +174,7 @@ class Election {
   }
 
   std::string summary() const {
-    if (is_polled()) return summary_of_polls();
+    if (is_polled() && !has_messages_) return summary_of_polls();
     std::string text;
     if (winner_) {
       text = fmt::format(
@@ -165,15 +190,19 @@ class Election {
       if (!has_votes_) text += " The kind does not report votes.";
       if (has_votes_ && votes_.empty()) text += " No node became a candidate in it.";
     }
-    if (!before_) return text + " No node had led before.";
+    if (!before_)
+      return text +
+             (has_messages_ ? " No message shows an earlier leader." : " No node had led before.");
     return text + fmt::format(" Before, {} led term {} from {} on. {}",
                               node::node_name(before_->node), before_->term.value,
                               clock_text(before_->since),
-                              before_->end.empty() ? "It did not step down." : before_->end);
+                              before_->end.empty() && !has_messages_ ? "It did not step down."
+                                                                     : before_->end);
   }
 
   raft::Term term_;
   bool has_votes_;
+  bool has_messages_ = false;  // of a server
   Story story_;
   Narrator narrator_;
   raft::Term last_term_;
@@ -192,7 +221,8 @@ class Election {
 squall::Result<std::string> election_of(const std::filesystem::path& run, const WhyTerm& question,
                                         const Layout& layout) {
   const bool has_roles = run_offers(run, evidence::offer::kRoles);
-  if (!has_roles && !run_offers(run, evidence::offer::kTerms))
+  if (!has_roles && !run_offers(run, evidence::offer::kTerms) &&
+      !run_offers(run, evidence::offer::kWire))
     return squall::Error{"the kind does not report terms together with their leaders"};
   Election election(question.term, run_offers(run, evidence::offer::kStore), layout);
   Merge merge(run, {.nodes = evidence::RunFolder{run}.logged_nodes(), .history = false});

@@ -30,6 +30,9 @@ void environment_fields(Form& f, NodeKind& kind);
 // and the output and files that must look right.
 void operator_fields(Form& f, NodeKind& kind);
 
+Value wire_value(NodeKind& kind);
+Value data_file_pattern(std::string& field);
+
 // All but the `command` at the top of the file, which every program has.
 void process_fields(Form& f, NodeKind& kind);
 

@@ -72,6 +72,8 @@ struct NodeKind {
   std::string available{};   // "majority" or "all"; empty: the former if it reports a leader
   Words tolerated_clocks{};  // the wrong clocks under which it keeps its promises: jump, rate
   Words data_files{};        // patterns within its state folder
+  Words departs_from{};      // as in node::Promises
+  bool reads_by_lease = false;
   Words serves{};
   Words evidence{};
   bool sessions = false;
@@ -91,6 +93,7 @@ struct NodeKind {
 
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }
+  bool has_wire() const { return server.wire.port != 0; }
   bool has_clerks() const { return !program.clerks.empty(); }
   friend bool operator==(const NodeKind&, const NodeKind&) = default;
 };

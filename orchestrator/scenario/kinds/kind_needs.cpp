@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"
@@ -227,6 +228,22 @@ bool aims_a_fault(const YamlNode& map, const YamlNode& entry) {
   return prepares_or_starts_one && is_aim_key(entry.key);
 }
 
+bool selects_by_content(const YamlNode& map, const YamlNode& entry) {
+  return (map.key == "message" || map.find("fault") != nullptr) &&
+         lists({"messages", "kind", "entries", "term"}, entry.key);
+}
+
+void refuse_for_tcp(const YamlNode& map, const YamlNode& entry, const NodeKind& kind,
+                    Reading& reading) {
+  const YamlNode* fault = map.find("fault");
+  if (fault == nullptr || fault->text == proxy::Hold::kName || fault->text == proxy::Delay::kName)
+    return;
+  reading.fail_for_kind(
+      entry.key_at, fmt::format("'fault: {}' with '{}'", fault->text, entry.key), kind,
+      "uses TCP, which cannot lose, repeat or reorder one message. 'fault: hold' stalls the "
+      "connection at the message, and a 'fault: reset' then loses it");
+}
+
 enum class Guess : std::uint8_t { nowhere, in_aims, here };
 
 void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, const NodeKind& kind,
@@ -239,6 +256,10 @@ void refuse_needs(const YamlNode& node, const std::string& above, Guess guess, c
                                  fmt::format("'{}'", *shown), kind, need.lack);
   }
   for (const YamlNode& child : node.children) {
+    if (kind.has_wire() && selects_by_content(node, child)) {
+      refuse_for_tcp(node, child, kind, reading);
+      continue;
+    }
     const bool aims = guess == Guess::in_aims && aims_a_fault(node, child);
     refuse_needs(child, node.key.empty() ? above : node.key, aims ? Guess::here : guess, kind,
                  reading);
@@ -363,6 +384,7 @@ bool offers(const Scenario& scenario, std::string_view word) {
   return std::all_of(kinds.begin(), kinds.end(), [&](const NodeKind* k) {
     return word == "store"      ? k->has_store()
            : word == "sessions" ? k->sessions
+           : word == "wire"     ? k->has_wire()
            : word == "creates"  ? k->speaks.has_driver
                                 : lists(k->evidence, word);
   });
@@ -396,6 +418,8 @@ node::Promises promises_of(const Scenario& scenario) {
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds) {
+    std::ranges::copy(kind->departs_from, std::back_inserter(weakest.departs_from));
+    if (kind->reads_by_lease) weakest.departs_from.emplace_back(checks::kReadQuorum.id);
     if (!kind->promises_by_default && has_registers && !scenario.promises) continue;
     const node::Promises& own = kind->promises;
     weakest.fresh_reads &= own.fresh_reads;
@@ -440,8 +464,8 @@ bool numbers_attempts(const Scenario& scenario) {
 }
 
 std::vector<std::string> offered_by(const Scenario& scenario) {
-  std::vector<std::string> words{"roles",    "applied", "commits", "causes",   "store",
-                                 "sessions", "leader",  "creates", "replicas", "terms"};
+  std::vector<std::string> words{"roles",  "applied", "commits",  "causes", "store", "sessions",
+                                 "leader", "creates", "replicas", "terms",  "wire"};
   std::erase_if(words, [&](const std::string& word) { return !offers(scenario, word); });
   return words;
 }

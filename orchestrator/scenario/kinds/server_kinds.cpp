@@ -39,18 +39,6 @@ Value texts_by_name(std::map<std::string, std::string>& field) {
   return value;
 }
 
-Value data_file_pattern(std::string& field) {
-  Value value = text(field, node::kMaxFilePatternLength);
-  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
-    read(node, reading);
-    if (field.starts_with('/') || field.starts_with("{state}") || field.starts_with("./") ||
-        field.starts_with("../") || field.ends_with('/')) {
-      reading.refuse(node, R"(a pattern of files within {state}, such as "wal/*.log")");
-    }
-  };
-  return value;
-}
-
 // The commands that may start the main process of a node.
 std::vector<ServerCommand*> main_commands_of(NodeKind& kind) {
   node::ServerProcess& main = kind.server.processes.front();
@@ -113,6 +101,18 @@ std::string_view name_of_fault(const FaultStep& step) {
 
 }  // namespace
 
+Value data_file_pattern(std::string& field) {
+  Value value = text(field, node::kMaxFilePatternLength);
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    if (field.starts_with('/') || field.starts_with("{state}") || field.starts_with("./") ||
+        field.starts_with("../") || field.ends_with('/')) {
+      reading.refuse(node, R"(a pattern of files within {state}, such as "wal/*.log")");
+    }
+  };
+  return value;
+}
+
 void server_fields(Form& f, NodeKind& kind) {
   node::ServerSpec& server = kind.server;
   f.optional("environment", texts_by_name(server.environment));
@@ -131,6 +131,7 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("stop_removed", flag(kind.stops_removed));
   operator_fields(f, kind);
   f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
+  f.optional("wire", wire_value(kind));
   threshold_field(f, kind);
   promise_fields(f, kind);
   f.optional("options", options_value(kind.options));

@@ -143,7 +143,8 @@ void Coverage::on_node(const evidence::NodeEvent& event) {
   if (printed && points_.size() < kMostPoints)
     points_.insert("output: " + evidence::pattern_of_line(printed->text));
   if (std::holds_alternative<evidence::Started>(detail) ||
-      std::holds_alternative<evidence::Stalled>(detail) || event.is_transcript())
+      std::holds_alternative<evidence::Stalled>(detail) || event.is_transcript() ||
+      event.is_of_wire())
     return;
   if (std::holds_alternative<evidence::Recovered>(detail)) return note_crash(event);
   node.stopped = std::holds_alternative<evidence::Stopped>(detail);

@@ -21,8 +21,11 @@ void add_count(std::vector<RecoveryCount>& counts, const RecoveryCount& more) {
 }  // namespace
 
 Recoveries Recoveries::of_run(const checks::Operations& operations, std::uint64_t seed) {
-  Recoveries run{
-      operations.longest_outage.value_or(checks::Outage{}), seed, {}, operations.actions};
+  Recoveries run{operations.longest_outage.value_or(checks::Outage{}),
+                 seed,
+                 {},
+                 operations.actions,
+                 operations.wire};
   for (const auto& [fault, times] : operations.recoveries) {
     for (const std::uint64_t ms : times) {
       std::uint64_t unit = 100;
@@ -40,6 +43,7 @@ void Recoveries::add(const Recoveries& more) {
     longest = more.longest;
     longest_seed = more.longest_seed;
   }
+  wire.add(more.wire);
   for (const RecoveryCount& count : more.counts)
     add_count(counts, count);
   for (const auto& [name, count] : more.actions) {
@@ -77,6 +81,7 @@ std::vector<std::string> Recoveries::facts() const {
   if (!times.empty()) all.push_back("seconds to recover, median/worst: " + times);
   for (const auto& [name, count] : actions)
     if (count.worked == 0) all.push_back(count.text(name));
+  if (!wire.is_absent()) all.push_back(wire.text());
   if (has_broken_action()) all.emplace_back("an action never worked, so the soak is no pass");
   return all;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The outages and maintenance actions of a campaign, summed over its seeds.
+// The outages, maintenance actions and decoded traffic of a campaign, summed over its seeds.
 #pragma once
 
 #include "orchestrator/checks/operations.h"
@@ -18,6 +18,7 @@ struct Recoveries {
   std::uint64_t longest_seed = 0;
   std::vector<RecoveryCount> counts{};  // sorted
   std::map<std::string, checks::ActionCount> actions{};
+  checks::WireCoverage wire{};
 
   static Recoveries of_run(const checks::Operations& operations, std::uint64_t seed);
   void add(const Recoveries& more);

@@ -116,7 +116,8 @@ Listing kind_words() {
     }
     for (Word& word : form.inner.words) {
       word.map = fmt::format("{}, under {}", section, word.map);
-      if (word.key == "port") word.fallback.clear();  // its 0 means none, and no file may say it
+      if (word.key == "port" && word.fallback == "0")
+        word.fallback.clear();  // its 0 means none, and no file may say it
       listing.words.push_back(word);
     }
   }
@@ -137,8 +138,8 @@ TEST(Reference, lists_every_setting_that_a_kind_can_get) {
 
 // ---- Checks ----
 
-const Names kEvidenceWords{"roles", "applied",  "commits",  "causes",
-                           "store", "sessions", "replicas", "terms"};
+const Names kEvidenceWords{"roles",    "applied",  "commits", "causes", "store",
+                           "sessions", "replicas", "terms",   "wire"};
 
 std::type_index judge_of(const std::string& name, const std::vector<std::string>& offered) {
   evidence::RunStarted started;

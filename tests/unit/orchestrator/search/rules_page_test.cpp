@@ -27,6 +27,7 @@ std::string excuses_of(const Rule& rule) {
                                                           {by::kSlowNode, "slow node"},
                                                           {by::kOwnDamage, "own damage"},
                                                           {by::kAbsentPeer, "absent peer"},
+                                                          {by::kDeparture, "`departs_from`"},
                                                           {by::kDiskFault, "disk fault"},
                                                           {by::kListedFault, "`explained_by`"}};
   std::string names;

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// When a leader may commit, and what it must have committed before it changes the members.
+#include <fmt/format.h>
+
+#include "orchestrator/checks/wire/wire_check.h"
+
+namespace checks::from_wire {
+namespace {
+
+class Commits final : public WireCheck {
+  // A leader may announce less than it has committed, so an index of an earlier term is right if an
+  // entry of its own term has a quorum.
+  void on_step(const Step& step) override {
+    if (step.leading == nullptr || step.leading->commit_index == step.commit_before) return;
+    const Candidacy& leader = *step.leading;
+    const std::uint64_t index = leader.commit_index;
+    const std::uint64_t term = step.message.term;
+    const bool is_own = leader.log.last_up_to(index).term == term;
+    if (!is_own && index <= std::max(leader.may_inherit, step.cluster.founding_index)) return;
+    const std::uint64_t needed =
+        is_own || !leader.last_entry ? index : leader.last_entry->index + 1;
+    const Share share = share_with(needed, step);
+    if (share == Share::unknown) return;
+    judged("commit");
+    if (share == Share::majority) return;
+    Lines replies;
+    for (const auto& [node, follower] : leader.followers)
+      replies.push_back(follower.acknowledged);
+    const std::string deed = fmt::format("announced the commit of entry {} in term {} at {}", index,
+                                         term, clock(step.event.at));
+    if (share_with(index, step) < Share::majority)
+      return broke_without_quorum(kNoCommitQuorum, step, holders_of(index, step),
+                                  deed + ", when it knew of copies on", replies);
+    broke_without_quorum(
+        kOldTermCommit, step, holders_of(needed, step),
+        fmt::format("{}. Its own term begins with entry {}, of which it knew copies on", deed,
+                    needed),
+        replies);
+  }
+};
+
+class OneChangeAtATime final : public WireCheck {
+  void on_step(const Step& step) override {
+    if (step.leading == nullptr || !step.message.commit_index) return;
+    replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
+      if (entry.change == node::WireChange::none || at.term != step.message.term ||
+          !seen_.emplace(&step.cluster, at).second)
+        return;
+      judged("membership change");
+      const auto previous = step.cluster.membership.change_before(at.index, step.leading->log);
+      if (!previous ||
+          previous->index <= std::max(step.leading->commit_index, step.leading->may_inherit))
+        return;
+      broke(
+          kTooEarly, Cited(step),
+          fmt::format("sent the change in entry {} at {} with the commit index {}, although entry "
+                      "{} is a change too",
+                      at.index, clock(step.event.at), step.leading->commit_index, previous->index));
+    });
+  }
+
+  std::set<std::pair<const Cluster*, Position>> seen_;
+};
+
+}  // namespace
+
+std::unique_ptr<Check> commit_safety() {
+  return std::make_unique<Commits>();
+}
+
+std::unique_ptr<Check> configuration_changes() {
+  return std::make_unique<OneChangeAtATime>();
+}
+
+}  // namespace checks::from_wire

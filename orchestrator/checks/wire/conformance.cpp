@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// A voter keeps what it has acknowledged, and a leader confirms a read index.
+#include <deque>
+
+#include <fmt/format.h>
+
+#include "orchestrator/checks/wire/wire_check.h"
+
+namespace checks::from_wire {
+namespace {
+
+// The least up-to-date log that a server can have, given what it has acknowledged.
+struct LogBound {
+  Position last;
+  std::uint64_t term = 0;  // of that acknowledgement
+  Cited acknowledged;
+  std::uint64_t offered_term = 0;
+  KnownLog offered;  // by the leader of that term
+
+  void on_request(const node::WireMessage& message) {
+    if (message.term > offered_term) {
+      offered_term = message.term;
+      offered = {};
+    }
+    if (message.term == offered_term && message.is_append()) offered.add(message);
+    // A later leader may delete all that follows the entry before its own, and a snapshot all that
+    // follows its last one.
+    const bool may_delete =
+        message.is_append()
+            ? message.term > term && (message.log_index || message.type == WireType::append_entries)
+            : message.term >= term;
+    if (may_delete) last = std::min(last, replay::wire::position_in(message).value_or(Position{}));
+  }
+
+  void on_acknowledged(const Step& step) {
+    if (step.message.term != offered_term || step.message.type == WireType::install_snapshot_reply)
+      return;
+    const Position held = offered.last_up_to(*step.message.log_index);
+    if (term == offered_term && held <= last) return;
+    last = held;
+    term = offered_term;
+    acknowledged = Cited(step);
+  }
+};
+
+class VotesAndReads final : public WireCheck {
+  static constexpr std::size_t kKeptRequests = 1000;
+  static constexpr std::size_t kKeptReads = 20'000;
+  struct Request : Cited {
+    Position last;
+  };
+  struct State {
+    LogBound log;
+    std::map<std::pair<std::uint64_t, raft::NodeId>, Request> candidates;
+    std::map<std::string, Cited> reads;  // when each first arrived
+    std::deque<std::string> read_order;
+  };
+
+  void on_step(const Step& step) override {
+    if (step.server.is_blind) return;
+    const node::WireMessage& message = step.message;
+    State& state = states_[step.server.memory];
+    if (!step.wire.is_sent) return on_received(step, state);
+    if (message.acknowledges()) state.log.on_acknowledged(step);
+    // Terms only grow, so the server has acknowledged in an earlier term before it wrote this.
+    if (state.log.last != Position{} && state.log.term < message.term) judge_election(step, state);
+    if (step.leading != nullptr &&
+        (!message.read.empty() || message.type == WireType::read_index_reply))
+      judge_read_index(step);
+    if (step.leading != nullptr && message.type == WireType::read_index_reply)
+      judge_read_quorum(step, state);
+  }
+
+  static void on_received(const Step& step, State& state) {
+    const node::WireMessage& message = step.message;
+    if (message.replicates()) state.log.on_request(message);
+    if (const auto last = replay::wire::position_in(message);
+        last && message.type == WireType::request_vote) {
+      Request& request = state.candidates[{message.term, step.wire.peer}];
+      if (*last >= request.last) request = {Cited(step), *last};
+      keep_latest(state.candidates, kKeptRequests);
+    }
+    if (message.type != WireType::read_index || message.read.empty() ||
+        !state.reads.try_emplace(message.read, step).second)
+      return;
+    state.read_order.push_back(message.read);
+    if (state.read_order.size() <= kKeptReads) return;
+    state.reads.erase(state.read_order.front());
+    state.read_order.pop_front();
+  }
+
+  void judge_election(const Step& step, const State& state) {
+    const node::WireMessage& message = step.message;
+    const LogBound& own = state.log;
+    const auto although = [&] {
+      return fmt::format("although it had acknowledged {} by {}", entry_text(own.last),
+                         clock(own.acknowledged.at));
+    };
+    if (const auto last = replay::wire::position_in(message);
+        last && message.type == WireType::request_vote && *last < own.last) {
+      broke(kPersistentState, Cited(step),
+            fmt::format("asked for votes in term {} with a log that ends at {}, {}", message.term,
+                        entry_text(*last), although()),
+            {own.acknowledged.where});
+    }
+    const auto request = state.candidates.find({message.term, step.wire.peer});
+    if (!message.grants_vote() || request == state.candidates.end()) return;
+    judged("vote");
+    if (request->second.last >= own.last) return;
+    broke(
+        kUpToDate, Cited(step),
+        fmt::format("voted in term {} for {}, whose log ends at {}, {}", message.term,
+                    node::node_name(step.wire.peer), entry_text(request->second.last), although()),
+        {request->second.where, own.acknowledged.where});
+  }
+
+  // A leader has chosen the index of a read when it asks its followers to confirm that read. This
+  // also shows the reads of its own clients, whose answers are not on the wire.
+  void judge_read_index(const Step& step) {
+    const node::WireMessage& message = step.message;
+    const bool may_be_alone = share_of({step.event.node}, step) >= Share::majority;
+    if (!step.leading->last_entry || may_be_alone) return;
+    const std::uint64_t first = step.leading->last_entry->index + 1;
+    if (message.type == WireType::read_index_reply && message.log_index.value_or(first) < first) {
+      broke(kReadOwnTerm, Cited(step),
+            fmt::format("granted the read index {} at {}, but its term {} begins with entry {}",
+                        *message.log_index, clock(step.event.at), message.term, first));
+    } else if (message.is_append() && step.leading->commit_index < first &&
+               share_with(first, step) < Share::majority) {
+      broke_without_quorum(kReadOwnTerm, step, holders_of(first, step),
+                           fmt::format("chose a read index by {}. Its term {} begins with entry "
+                                       "{}, of which it knew copies on",
+                                       clock(step.event.at), message.term, first));
+    }
+  }
+
+  void judge_read_quorum(const Step& step, const State& state) {
+    const auto request = state.reads.find(step.message.read);
+    if (request == state.reads.end() || step.leading->followers.empty()) return;
+    NodeSet confirming{step.event.node};
+    for (const auto& [node, follower] : step.leading->followers)
+      if (follower.answered > request->second.where) confirming.insert(node);
+    const Share share = share_of(confirming, step);
+    if (share != Share::unknown) judged("read");
+    if (share >= Share::majority) return;
+    broke_without_quorum(kReadQuorum, step, confirming,
+                         fmt::format("granted {} a read index at {}. Since the request arrived at "
+                                     "{}, its leadership was confirmed by",
+                                     node::node_name(step.wire.peer), clock(step.event.at),
+                                     clock(request->second.at)),
+                         {request->second.where});
+  }
+
+  std::map<std::uint64_t, State> states_;  // by Server::memory
+};
+
+}  // namespace
+
+std::unique_ptr<Check> conformance() {
+  return std::make_unique<VotesAndReads>();
+}
+
+}  // namespace checks::from_wire

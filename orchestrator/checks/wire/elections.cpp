@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// One durable vote and one leader in each term. A pre-vote binds nobody.
+#include <fmt/format.h>
+
+#include "orchestrator/checks/servers/named_leaders.h"
+#include "orchestrator/checks/wire/wire_check.h"
+
+namespace checks::from_wire {
+namespace {
+
+class Elections final : public WireCheck {
+ public:
+  void on_node(const evidence::NodeEvent& event) override {
+    named_.on_node(event);
+    WireCheck::on_node(event);
+  }
+
+ private:
+  static constexpr std::size_t kKeptTerms = 1000;
+  struct Request : Cited {
+    std::uint64_t syncs = 0;  // of the voter, when it first arrived
+  };
+  struct Vote : Cited {
+    raft::NodeId candidate;
+    bool is_tentative = false;
+  };
+
+  void on_step(const Step& step) override {
+    const node::WireMessage& message = step.message;
+    const bool asks = message.type == WireType::request_vote;
+    if (!step.wire.is_sent) {
+      if (!asks) return;
+      auto& requests = requests_[&step.server];
+      requests.try_emplace({message.term, step.wire.peer}, Request{Cited(step), step.server.syncs});
+      return keep_latest(requests, kKeptTerms);
+    }
+    if (asks || step.takes_office) on_vote(step, {Cited(step), step.event.node, asks});
+    if (step.takes_office) on_leader(step);
+    if (!message.grants_vote()) return;
+    judged("vote");
+    on_vote(step, {Cited(step), step.wire.peer});
+    const auto& requests = requests_[&step.server];
+    const auto request = requests.find({message.term, step.wire.peer});
+    if (owes_syncs(step) && request != requests.end() &&
+        request->second.syncs == step.server.syncs) {
+      broke_before_sync(
+          kVoteNotDurable, step,
+          fmt::format("voted for {} in term {}", node::node_name(step.wire.peer), message.term),
+          request->second);
+    }
+  }
+
+  // A candidate may ask for votes while it stores its own. Until it has counted that, a crash or a
+  // disk error may undo it.
+  bool may_be_undone(const Vote& vote, const Step& step) const {
+    return vote.is_tentative &&
+           (vote.incarnation != step.event.incarnation ||
+            run().disks().reason_to_stop(vote.node, node::DiskExcuse::error,
+                                         step.event.at + replay::Incidents::kLogDelay));
+  }
+
+  void on_vote(const Step& step, const Vote& vote) {
+    auto& votes = votes_[step.server.memory];
+    Vote& first = votes.try_emplace(step.message.term, vote).first->second;
+    if (first.candidate != vote.candidate && !may_be_undone(first, step) &&
+        !may_be_undone(vote, step)) {
+      broke(kTwoVotes, vote,
+            fmt::format("voted for {} in term {} at {}, and for {} at {}",
+                        node::node_name(first.candidate), step.message.term, clock(first.at),
+                        node::node_name(vote.candidate), clock(vote.at)),
+            {first.where});
+    }
+    if (first.is_tentative) first = vote;
+    keep_latest(votes, kKeptTerms);
+  }
+
+  void on_leader(const Step& step) {
+    const std::uint64_t term = step.message.term;
+    judged("leader");
+    auto& leaders = leaders_[&step.cluster];
+    const Cited other = leaders.try_emplace(term, step).first->second;
+    keep_latest(leaders, kKeptTerms);
+    if (other.node != step.event.node) {
+      broke(kTwoLeaders, Cited(step),
+            fmt::format("led term {} at {}, as {} did at {}", term, clock(step.event.at),
+                        node::node_name(other.node), clock(other.at)),
+            {other.where});
+    }
+    const bool shows_votes = step.cluster.has_votes || run().wire().is_built_in();
+    if (shows_votes && share_of(step.leading->votes, step) < Share::majority) {
+      broke_without_quorum(
+          kNoVoteQuorum, step, step.leading->votes,
+          fmt::format("led term {} at {} with the votes of", term, clock(step.event.at)));
+    }
+  }
+
+  Conclusion conclude(const Ending& ending) override {
+    const Findings of_wire = WireCheck::conclude(ending);
+    Findings all = named_.findings(run().incidents());
+    if (of_wire.applies) all.saw = of_wire.saw + (all.applies ? "; " + all.saw : "");
+    all.applies = all.applies || of_wire.applies;
+    return all;
+  }
+
+  from_servers::NamedLeaders named_;
+  std::map<const Server*, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
+  std::map<std::uint64_t, std::map<std::uint64_t, Vote>> votes_;  // by Server::memory and term
+  std::map<const Cluster*, std::map<std::uint64_t, Cited>> leaders_;
+};
+
+}  // namespace
+
+std::unique_ptr<Check> election_safety() {
+  return std::make_unique<Elections>();
+}
+
+}  // namespace checks::from_wire

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// The logs of leaders agree with each other, as far as their messages show them.
+#include <fmt/format.h>
+
+#include "orchestrator/checks/wire/wire_check.h"
+
+namespace checks::from_wire {
+namespace {
+
+class EqualEntries final : public WireCheck {
+  static constexpr std::size_t kKeptEntries = 20'000;
+  struct FirstCopy : Cited {
+    std::string digest;
+    std::uint64_t previous_term = 0;  // 0: unknown
+  };
+
+  void on_step(const Step& step) override {
+    if (step.leading == nullptr) return;
+    auto& copies = copies_[&step.cluster];
+    std::uint64_t previous_term = step.message.log_term.value_or(0);
+    replay::wire::for_each_entry(step.message, [&](Position at, const node::WireEntry& entry) {
+      const FirstCopy copy{Cited(step), entry.digest, std::exchange(previous_term, at.term)};
+      if (entry.digest.empty()) return;
+      const auto [found, is_first] = copies.try_emplace(at, copy);
+      if (is_first) return;
+      judged("entry comparison");
+      const FirstCopy& first = found->second;
+      const bool has_other_prefix = copy.previous_term != 0 && first.previous_term != 0 &&
+                                    copy.previous_term != first.previous_term;
+      if (copy.digest == first.digest && !has_other_prefix) return;
+      broke(kLogsDiffer, copy,
+            fmt::format("sent {} at {} with another {} than {} did at {}", entry_text(at),
+                        clock(copy.at), has_other_prefix ? "predecessor" : "content",
+                        node::node_name(first.node), clock(first.at)),
+            {first.where});
+    });
+    keep_latest(copies, kKeptEntries);
+  }
+
+  std::map<const Cluster*, std::map<Position, FirstCopy>> copies_;
+};
+
+// The files are read in any order, so news of either leader of a pair makes it compare them.
+class CompleteLeaders final : public WireCheck {
+  static constexpr std::size_t kKeptTerms = 32;
+  struct Leader {
+    KnownLog log;
+    Cited showed;  // its latest message with entries of earlier terms
+    Position committed;
+    Cited announced;
+  };
+
+  void on_step(const Step& step) override {
+    if (step.leading == nullptr) return;
+    const node::WireMessage& message = step.message;
+    auto& leaders = leaders_[&step.cluster];
+    const auto own = leaders.try_emplace(message.term).first;
+    Leader& leader = own->second;
+    if (step.takes_office || message.log_term.value_or(message.term) < message.term) {
+      const bool was_unknown = leader.log.last_up_to(UINT64_MAX) == Position{};
+      leader.log = step.leading->log;
+      leader.showed = Cited(step);
+      bool has_compared = false;
+      for (auto earlier = leaders.begin(); earlier != own; ++earlier)
+        has_compared = compare(*earlier, *own) || has_compared;
+      if (was_unknown && has_compared) judged("new leader");
+    }
+    if (const Position committed = step.leading->log.last_up_to(step.leading->commit_index);
+        committed > leader.committed) {
+      leader.committed = committed;
+      leader.announced = Cited(step);
+      for (auto later = std::next(own); later != leaders.end(); ++later)
+        compare(*own, *later);
+    }
+    keep_latest(leaders, kKeptTerms);
+  }
+
+  using OfTerm = std::pair<const std::uint64_t, Leader>;
+  // Returns false if too little is known of the two.
+  bool compare(const OfTerm& earlier, const OfTerm& later) {
+    const Leader& old = earlier.second;
+    if (old.committed == Position{} || later.second.log.last_up_to(UINT64_MAX) == Position{})
+      return false;
+    if (const auto other = later.second.log.conflict_with(old.committed)) {
+      broke(kMissingEntry, later.second.showed,
+            fmt::format("led term {} without {}, which {} had committed in term {}. Index {} of "
+                        "its log is of term {}",
+                        later.first, entry_text(old.committed), node::node_name(old.announced.node),
+                        earlier.first, other->index, other->term),
+            {old.announced.where});
+    }
+    return true;
+  }
+
+  std::map<const Cluster*, std::map<std::uint64_t, Leader>> leaders_;
+};
+
+}  // namespace
+
+std::unique_ptr<Check> log_matching() {
+  return std::make_unique<EqualEntries>();
+}
+
+std::unique_ptr<Check> leader_completeness() {
+  return std::make_unique<CompleteLeaders>();
+}
+
+}  // namespace checks::from_wire

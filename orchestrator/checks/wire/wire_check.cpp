@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/checks/wire/wire_check.h"
+
+#include <fmt/format.h>
+
+#include "orchestrator/evidence/describe.h"
+#include "raft/assert.h"
+
+namespace checks::from_wire {
+namespace {
+
+Violation violation_at(Offence offence, const Cited& message, const std::string& deed,
+                       std::vector<evidence::Where> lines) {
+  std::string account =
+      fmt::format("{} {} {}.", offence.rule->with_source(), node::node_name(message.node), deed);
+  lines.insert(lines.begin(), message.where);
+  return {.broken = std::move(offence),
+          .account = std::move(account),
+          .lines = std::move(lines),
+          .seen = message.at,
+          .nodes = {{message.node, message.at}}};
+}
+
+}  // namespace
+
+std::string entry_text(Position entry) {
+  return fmt::format("entry {} of term {}", entry.index, entry.term);
+}
+
+std::string names_of(const NodeSet& nodes) {
+  return evidence::names_of_nodes(std::vector(nodes.begin(), nodes.end()));
+}
+
+NodeSet holders_of(std::uint64_t index, const Step& step) {
+  NodeSet holders{step.event.node};
+  for (const auto& [node, follower] : step.leading->followers)
+    if (follower.match_index >= index) holders.insert(node);
+  return holders;
+}
+
+void WireCheck::on_node(const evidence::NodeEvent& event) {
+  if (const Step* step = run().wire().step()) on_step(*step);
+  if (!run().wire().has_synced()) return;
+  for (Violation& violation : std::exchange(awaiting_sync_[event.node], {})) {
+    violation.account += fmt::format(" Its next fsync of the log was at {}.",
+                                     clock(std::get<evidence::LogSynced>(event.detail).first));
+    violation.lines.push_back(event.where);
+    report(std::move(violation));
+  }
+}
+
+Findings WireCheck::conclude(const Ending& /*ending*/) {
+  for (auto& [node, violations] : awaiting_sync_) {
+    for (Violation& violation : violations) {
+      violation.account += " No fsync of its log followed.";
+      report(std::move(violation));
+    }
+  }
+  // A leader uses a new configuration before any message shows it. If that has one voter more or
+  // less, half of the old voters can be a quorum.
+  for (auto& [key, violation] : with_half_) {
+    if (!run().incidents().promises().members_may_change &&
+        !key.first->membership.has_changed_since_formed())
+      report(std::move(violation));
+  }
+  std::vector<std::string> counts;
+  for (const auto& [noun, count] : judged_)
+    counts.push_back(evidence::count(count, noun));
+  if (counts.empty()) return {.applies = false};
+  return having_seen(fmt::format("{} on the wire", fmt::join(counts, ", ")));
+}
+
+std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited& message,
+                                                    const std::string& deed, Lines more) {
+  RAFT_ASSERT(offence.rule->permits(by::kDeparture));
+  if (!reported_.emplace(offence.rule->id, offence.detail, message.node, message.incarnation)
+           .second)
+    return std::nullopt;
+  return violation_at(std::move(offence), message, deed, std::move(more));
+}
+
+void WireCheck::broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more) {
+  if (auto violation = first_violation(rule, message, deed, std::move(more)))
+    report(*std::move(violation));
+}
+
+void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
+                                  const Cited& learned) {
+  const bool has_restarted = learned.incarnation != step.event.incarnation;
+  const std::string whole = fmt::format(
+      "{} at {}, without an fsync since the request arrived at {}{}. Persistent state is \"updated "
+      "on stable storage before responding to RPCs\"",
+      deed, clock(step.event.at), clock(learned.at), has_restarted ? ", before its restart" : "");
+  if (auto violation = first_violation({rule, has_restarted ? "after a restart" : ""}, Cited(step),
+                                       whole, {learned.where}))
+    awaiting_sync_[step.event.node].push_back(*std::move(violation));
+}
+
+void WireCheck::broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
+                                     const std::string& deed, Lines more) {
+  const Share share = share_of(nodes, step);
+  RAFT_ASSERT(share < Share::majority);
+  std::vector<std::string> voters;
+  for (const NodeSet& configuration : run().wire().configurations(step))
+    voters.push_back(names_of(configuration));
+  const std::string whole = fmt::format("{} only {}. The voters were {}", deed, names_of(nodes),
+                                        fmt::join(voters, ", or else "));
+  if (share == Share::minority) return broke(rule, Cited(step), whole, std::move(more));
+  with_half_.try_emplace({&step.cluster, rule.id},
+                         violation_at(rule, Cited(step), whole, std::move(more)));
+}
+
+Share WireCheck::share_of(const NodeSet& nodes, const Step& step) const {
+  return replay::wire::share_of(nodes, run().wire().configurations(step));
+}
+
+Share WireCheck::share_with(std::uint64_t index, const Step& step) const {
+  if (!step.cluster.has_acknowledgements || step.leading->lacks_match_index) return Share::unknown;
+  return share_of(holders_of(index, step), step);
+}
+
+bool WireCheck::owes_syncs(const Step& step) const {
+  return run().incidents().promises().survives_power_loss && step.server.sees_syncs &&
+         !step.server.is_blind;
+}
+
+}  // namespace checks::from_wire

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// The checks of Figure 2 for an unmodified server, from its messages and syncs. Each has the name
+// and the rules of the check that it replaces. A rule is broken only if no state within the bounds
+// of replay/wire/wire_state.h obeys it. A check that has judged nothing does not apply.
+#pragma once
+
+#include <set>
+
+#include "orchestrator/checks/check.h"
+
+namespace checks::from_wire {
+
+std::unique_ptr<Check> election_safety();
+std::unique_ptr<Check> log_matching();
+std::unique_ptr<Check> leader_completeness();
+std::unique_ptr<Check> commit_safety();
+std::unique_ptr<Check> configuration_changes();
+std::unique_ptr<Check> acknowledged_when_durable();
+std::unique_ptr<Check> conformance();
+
+using node::WireType;
+using replay::wire::Candidacy, replay::wire::Cluster, replay::wire::KnownLog, replay::wire::NodeSet;
+using replay::wire::Position, replay::wire::Server, replay::wire::Share, replay::wire::Step;
+
+// A line of evidence that a later violation may cite.
+struct Cited {
+  Cited() = default;
+  explicit Cited(const Step& step)
+      : node(step.event.node),
+        incarnation(step.event.incarnation),
+        at(step.event.at),
+        where(step.event.where) {}
+
+  raft::NodeId node;
+  std::uint32_t incarnation = 0;
+  raft::Time at{};
+  evidence::Where where;
+};
+
+// Drops the lowest keys of a map beyond so many.
+template <class Map>
+void keep_latest(Map& map, std::size_t count) {
+  while (map.size() > count)
+    map.erase(map.begin());
+}
+
+std::string entry_text(Position entry);  // "entry 41 of term 3"
+std::string names_of(const NodeSet& nodes);
+// The leader of the step, and the followers whose acknowledgement of the index has reached it.
+NodeSet holders_of(std::uint64_t index, const Step& step);
+
+class WireCheck : public Check {
+ public:
+  void on_node(const evidence::NodeEvent& event) override;
+
+ protected:
+  using Lines = std::vector<evidence::Where>;
+
+  virtual void on_step(const Step& step) = 0;
+  Conclusion conclude(const Ending& ending) override;
+
+  // Counts a thing that was judged, for the summary of a pass.
+  void judged(std::string_view noun) { ++judged_[noun]; }
+  // `deed` follows the node's name.
+  void broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more = {});
+  // The server has made a promise, and has not synced since `learned`. The report waits for its
+  // next sync.
+  void broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,
+                         const Cited& learned);
+  // The leader of the step has acted with the support of these nodes, which are no quorum.
+  void broke_without_quorum(const Rule& rule, const Step& step, const NodeSet& nodes,
+                            const std::string& deed, Lines more = {});
+  Share share_of(const NodeSet& nodes, const Step& step) const;
+  // The share of the voters that has acknowledged an index.
+  Share share_with(std::uint64_t index, const Step& step) const;
+  bool owes_syncs(const Step& step) const;
+  std::string clock(raft::Time at) const { return run().incidents().clock(at, 4); }
+
+ private:
+  // Nothing if this process has broken the rule before.
+  std::optional<Violation> first_violation(Offence offence, const Cited& message,
+                                           const std::string& deed, Lines more);
+
+  std::map<std::string_view, std::uint64_t> judged_;
+  std::set<std::tuple<std::string_view, std::string, raft::NodeId, std::uint32_t>> reported_;
+  std::map<raft::NodeId, std::vector<Violation>> awaiting_sync_;
+  std::map<std::pair<const Cluster*, std::string_view>, Violation> with_half_;
+};
+
+}  // namespace checks::from_wire

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/supervisor/sync_watch.h"
+
+namespace cluster {
+
+// The syncs that the checks of decoded traffic need. A supervisor outlives a change of its node's
+// kind, so it watches the log files of all kinds.
+inline supervisor::SyncWatch log_syncs_of(const scenario::Scenario& scenario,
+                                          const evidence::RunFolder& folder, raft::NodeId node) {
+  if (!scenario::offers(scenario, "wire")) return {};
+  supervisor::SyncWatch watch{folder.node_syncs(node)};
+  for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
+    const std::vector<std::string>& own = kind->server.wire.log_files;
+    watch.files.insert(watch.files.end(), own.begin(), own.end());
+    if (own.empty()) watch.files.emplace_back("*");
+  }
+  return watch;
+}
+
+}  // namespace cluster

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/replay/wire/known_log.h"
+
+namespace replay::wire {
+
+// Servers write the term 0 for an entry that they no longer have.
+void KnownLog::add(Position entry) {
+  if (entry.term == 0 || entry.index == 0) return;
+  Range& range = terms_.try_emplace(entry.term, Range{entry.index, entry.index}).first->second;
+  range = {std::min(range.first, entry.index), std::max(range.last, entry.index)};
+}
+
+void KnownLog::add(const node::WireMessage& message) {
+  add(position_in(message).value_or(Position{}));
+  for_each_entry(message, [this](Position at, const node::WireEntry&) { add(at); });
+}
+
+void KnownLog::add_prefix(const KnownLog& other, std::uint64_t last_index) {
+  for (const auto& [term, range] : other.terms_) {
+    if (range.first > last_index) continue;
+    add(Position{term, range.first});
+    add(Position{term, std::min(range.last, last_index)});
+  }
+}
+
+Position KnownLog::last_up_to(std::uint64_t index) const {
+  for (auto one = terms_.rbegin(); one != terms_.rend(); ++one)
+    if (one->second.first <= index) return {one->first, std::min(one->second.last, index)};
+  return {};
+}
+
+// By Log Matching, a log with an entry of some term has the earlier entries of that term too.
+bool KnownLog::has(Position entry) const {
+  const auto found = terms_.find(entry.term);
+  return found != terms_.end() && entry.index <= found->second.last;
+}
+
+std::optional<Position> KnownLog::conflict_with(Position entry) const {
+  if (const auto later = terms_.upper_bound(entry.term);
+      later != terms_.end() && later->second.first <= entry.index)
+    return Position{later->first, later->second.first};
+  if (auto earlier = terms_.lower_bound(entry.term);
+      earlier != terms_.begin() && (--earlier)->second.last >= entry.index)
+    return Position{earlier->first, earlier->second.last};
+  return std::nullopt;
+}
+
+}  // namespace replay::wire

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/replay/wire/membership.h"
+
+#include "raft/assert.h"
+
+namespace replay::wire {
+
+using node::WireChange;
+
+Share share_of(const NodeSet& nodes, const Configurations& possible) {
+  RAFT_ASSERT(!possible.empty());
+  Share most = Share::minority;
+  for (const NodeSet& voters : possible) {
+    if (voters.empty()) return Share::unknown;
+    const auto twice =
+        2 * std::ranges::count_if(nodes, [&](raft::NodeId one) { return voters.contains(one); });
+    if (twice >= std::ssize(voters))
+      most = std::max(most, twice > std::ssize(voters) ? Share::majority : Share::half);
+  }
+  return most;
+}
+
+// A cluster that has formed by changes may have begun with any voters. Its log tells the rest.
+void Membership::on_formed(const NodeSet& voters) {
+  if (changes_.empty()) first_voters_ = voters;
+  changes_when_formed_ = changes_.size();
+}
+
+void Membership::on_message(raft::NodeId sender, const node::WireMessage& message) {
+  if (!message.sender_id.empty()) nodes_[message.sender_id] = sender;
+  for_each_entry(message, [this](Position at, const node::WireEntry& entry) {
+    if (entry.change == WireChange::none) return;
+    changes_[{at.index, at.term}] = {entry};
+    if (!entry.member.empty() && !entry.nodes.empty()) nodes_[entry.member] = entry.nodes.front();
+  });
+  if (const auto last = position_in(message); last && !message.voters.empty())
+    changes_.try_emplace({last->index, last->term},
+                         Change{{.change = WireChange::set, .nodes = message.voters}, true});
+}
+
+void Membership::on_unseen_changes(Position last) {
+  changes_.try_emplace({last.index, last.term}, Change{{.change = WireChange::unknown}, true});
+}
+
+NodeSet Membership::after(const Change& change, NodeSet voters) const {
+  if (change.change == WireChange::set) return {change.nodes.begin(), change.nodes.end()};
+  if (change.change == WireChange::keep) return voters;
+  if (change.change == WireChange::unknown || voters.empty() ||
+      (change.nodes.empty() && !nodes_.contains(change.member)))
+    return {};
+  const raft::NodeId member =
+      change.nodes.empty() ? nodes_.at(change.member) : change.nodes.front();
+  if (change.change == WireChange::add) voters.insert(member);
+  if (change.change == WireChange::remove) voters.erase(member);
+  return voters;
+}
+
+Configurations Membership::possible(std::uint64_t term, std::uint64_t settled) const {
+  // All indexes between two changes have the same answer.
+  const auto next = changes_.upper_bound({settled, UINT64_MAX});
+  const std::array<std::uint64_t, 5> question{term, next == changes_.end() ? 0 : next->first.first,
+                                              changes_.size(), nodes_.size(), first_voters_.size()};
+  if (std::exchange(last_question_, question) != question || last_answer_.empty())
+    last_answer_ = compute_possible(term, settled);
+  return last_answer_;
+}
+
+Configurations Membership::compute_possible(std::uint64_t term, std::uint64_t settled) const {
+  Configurations latest{first_voters_};
+  Configurations unapplied;  // a server may be slow to apply its last committed change
+  std::set<std::string> removed;
+  for (const auto& [key, change] : changes_) {
+    const Position at{key.second, key.first};
+    const bool is_settled = at.index <= settled;
+    // A request that was sent twice may remove an id again, after its node has joined with another.
+    if (at.term > term || (is_settled && committed_.conflict_with(at)) ||
+        removed.contains(change.member))
+      continue;
+    Configurations changed;
+    for (const NodeSet& voters : latest)
+      changed.insert(after(change, voters));
+    if (!is_settled || !committed_.has(at)) {
+      latest.merge(changed);
+      continue;
+    }
+    if (change.change == WireChange::remove && !change.member.empty())
+      removed.insert(change.member);
+    if (!change.is_of_snapshot)
+      unapplied = change.change == WireChange::set ? Configurations{} : latest;
+    latest = std::move(changed);
+  }
+  latest.merge(unapplied);
+  return latest;
+}
+
+std::optional<Position> Membership::change_before(std::uint64_t index, const KnownLog& log) const {
+  for (auto one = std::reverse_iterator(changes_.lower_bound({index, 0})); one != changes_.rend();
+       ++one) {
+    const Position at{one->first.second, one->first.first};
+    if (!one->second.is_of_snapshot && log.has(at)) return at;
+  }
+  return std::nullopt;
+}
+
+}  // namespace replay::wire

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/replay/wire/wire_state.h"
+
+#include "raft/assert.h"
+
+namespace replay::wire {
+namespace {
+
+using node::WireType;
+
+void raise_to(std::uint64_t& bound, std::uint64_t value) {
+  bound = std::max(bound, value);
+}
+
+// Null if the term is so old that it may have been forgotten.
+Candidacy* candidacy_in(Server& server, const Step& step) {
+  constexpr std::size_t kKeptTerms = 16;
+  auto& all = server.candidacies;
+  const std::uint64_t term = step.message.term;
+  if (all.size() == kKeptTerms && term < all.begin()->first) return nullptr;
+  const auto [found, is_new] = all.try_emplace(term);
+  if (is_new) {
+    found->second.votes = {step.event.node};
+    found->second.may_inherit = server.may_be_committed;
+    if (server.newest_leader_term < term) found->second.committed_before = server.commit_index;
+  }
+  if (all.size() > kKeptTerms) all.erase(all.begin());
+  return &found->second;
+}
+
+void note_leader(Server& server, const node::WireMessage& message) {
+  raise_to(server.newest_leader_term, message.term);
+  const auto committed = message.is_append() ? message.commit_index : message.log_index;
+  raise_to(server.commit_index, committed.value_or(0));
+  raise_to(server.may_be_committed, server.commit_index);
+}
+
+}  // namespace
+
+void WireState::on_fault(const evidence::FaultEvent& event) {
+  const auto* outcome = std::get_if<evidence::Expectation>(&event.detail);
+  if (outcome != nullptr && outcome->ends_forming() && !std::exchange(has_formed_, true))
+    formed_at_ = event.at;
+}
+
+void WireState::on_node(const evidence::NodeEvent& event) {
+  step_.reset();
+  has_synced_ = false;
+  if (const auto* started = std::get_if<evidence::Started>(&event.detail))
+    on_started(event, *started);
+  Cluster& cluster = clusters_[cluster_of_[event.node]];
+  Server& server = cluster.servers[event.node];
+  if (const auto* totals = std::get_if<evidence::WireTotals>(&event.detail))
+    on_totals(server, *totals);
+  if (const auto* synced = std::get_if<evidence::LogSynced>(&event.detail))
+    has_synced_ = std::exchange(server.syncs, synced->syncs) != synced->syncs;
+  const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
+  if (noticed != nullptr && noticed->what == node::Notice::emptied_disk) forget_promises(server);
+  const auto* wire = std::get_if<evidence::OnWire>(&event.detail);
+  if (wire == nullptr) return;
+  totals_.messages += wire->is_sent ? 1U : 0U;
+  if (has_lost_writes_) return;
+  if (formed_at_ && event.at > *formed_at_) {
+    clusters_[raft::Time{}].membership.on_formed(first_voters_);
+    formed_at_.reset();
+  }
+  cluster.membership.on_message(wire->is_sent ? event.node : wire->peer, wire->message);
+  Step& step = step_.emplace(Step{event, *wire, wire->message, cluster, server});
+  wire->is_sent ? on_sent(cluster, server, step) : on_received(cluster, server, step);
+  if (wire->message.replicates()) note_leader(server, wire->message);
+}
+
+void WireState::on_started(const evidence::NodeEvent& event, const evidence::Started& started) {
+  const std::vector<raft::NodeId>& voters = started.first_configuration.voters;
+  first_voters_ = {voters.begin(), voters.end()};
+  if (const Incidents::Fault* recovery = incidents_.recovery_before(event.at))
+    cluster_of_[event.node] = recovery->from;
+  Server& server = clusters_[cluster_of_[event.node]].servers[event.node];
+  if (server.memory == 0 || started.wiped ||
+      disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at))
+    forget_promises(server);
+  if (!incidents_.promises().survives_power_loss &&
+      std::ranges::count(disks_.harms(), node::DiskEffect::lost, &DiskHistory::Harm::effect) > 0) {
+    has_lost_writes_ = true;
+    note_problem(
+        "nothing was judged after a power loss, which the kind does not promise to survive");
+  }
+}
+
+void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {
+  totals_.decoded += totals.decoded;
+  totals_.undecoded += totals.undecoded;
+  is_built_in_ = is_built_in_ && totals.is_built_in;
+  server.sees_syncs = totals.sees_syncs;
+  if (!totals.sees_syncs)
+    note_problem("fsyncs were not seen, because this machine allows no supervisor");
+  if (totals.problem.empty()) return;
+  server.is_blind = true;
+  note_problem("could not decode a connection: " + totals.problem);
+}
+
+void WireState::on_sent(Cluster& cluster, Server& server, Step& step) const {
+  const node::WireMessage& message = step.message;
+  const bool asks = message.type == WireType::request_vote;
+  const bool leads = message.replicates() ||
+                     (message.type == WireType::read_index_reply && message.success != false);
+  Candidacy* const own = asks || leads ? candidacy_in(server, step) : nullptr;
+  if (own == nullptr) return;
+  if (asks) {
+    own->last_entry = position_in(message);
+    cluster.founding_index =
+        std::min(cluster.founding_index, message.log_index.value_or(UINT64_MAX));
+  }
+  // A thread of a deposed leader may still send in the old term, from the log of the new one.
+  if (asks || message.term < server.newest_leader_term) return;
+  step.leading = own;
+  step.takes_office = !std::exchange(own->leads, true);
+  step.commit_before = own->commit_index;
+  if (step.takes_office && own->last_entry) {
+    own->log.add(*own->last_entry);
+    own->log.add(Position{message.term, own->last_entry->index + 1});
+  }
+  if (message.replicates()) own->log.add(message);
+  raise_to(own->commit_index, message.commit_index.value_or(0));
+  cluster.membership.on_committed(own->log, own->commit_index);
+  // A sole voter commits changes without a message, and may then compact them.
+  if (message.type == WireType::install_snapshot && message.voters.empty() &&
+      share_of({step.event.node}, configurations(step)) == Share::majority)
+    cluster.membership.on_unseen_changes(position_in(message).value_or(Position{}));
+}
+
+void WireState::on_received(Cluster& cluster, Server& server, const Step& step) {
+  const node::WireMessage& message = step.message;
+  if (message.type == WireType::read_index_reply)
+    raise_to(server.may_be_committed, message.log_index.value_or(0));
+  // A leader may be deposed before it announces what a reply has let it commit.
+  if (message.acknowledges()) raise_to(server.may_be_committed, *message.log_index);
+  const auto found = server.candidacies.find(message.term);
+  if (found == server.candidacies.end()) return;
+  Candidacy& own = found->second;
+  if (message.grants_vote()) {
+    own.votes.insert(step.wire.peer);
+    cluster.has_votes = true;
+  }
+  if (!message.answers_leader()) return;
+  Candidacy::Follower& follower = own.followers[step.wire.peer];
+  follower.answered = step.event.where;
+  if (message.type != WireType::heartbeat_reply && message.success != false &&
+      (!message.success || !message.log_index))
+    own.lacks_match_index = true;
+  if (!message.acknowledges() || *message.log_index <= follower.match_index) return;
+  follower.match_index = *message.log_index;
+  follower.acknowledged = step.event.where;
+  cluster.has_acknowledgements = true;
+}
+
+Configurations WireState::configurations(const Step& step) const {
+  RAFT_ASSERT(step.leading != nullptr);
+  const Membership& membership = step.cluster.membership;
+  const bool may_miss_changes =
+      !is_built_in_ && incidents_.promises().members_may_change && !membership.has_changes();
+  if (step.server.is_blind || may_miss_changes) return {NodeSet{}};
+  return membership.possible(step.message.term,
+                             std::max(step.leading->committed_before, step.commit_before));
+}
+
+void WireState::forget_promises(Server& server) {
+  server.memory = ++memories_;
+  server.candidacies.clear();
+}
+
+void WireState::note_problem(std::string problem) {
+  if (totals_.problem.empty()) totals_.problem = std::move(problem);
+}
+
+}  // namespace replay::wire

@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: Apache-2.0
+// The checks of decoded traffic. Each wrong story has a correct one that differs in one step.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "orchestrator/checks/check.h"
+
+namespace wire_stories {
+namespace {
+
+using enum node::WireType;
+using node::WireChange, node::WireEntry, node::WireMessage;
+using Ids = std::set<std::string>;
+using Number = std::uint64_t;
+
+WireMessage ask(Number term, Number index, Number its_term) {
+  return {request_vote, term, index, its_term};
+}
+WireMessage vote(Number term) {
+  return {.type = request_vote_reply, .term = term, .success = true};
+}
+WireMessage ack(Number term, Number index) {
+  return {.type = append_entries_reply, .term = term, .log_index = index, .success = true};
+}
+WireMessage append(Number term, Number after, Number its_term, Number commit,
+                   std::vector<WireEntry> entries = {}) {
+  return {entries.empty() ? heartbeat : append_entries,
+          term,
+          after,
+          its_term,
+          commit,
+          {},
+          std::move(entries)};
+}
+WireMessage of_read(node::WireType type, Number term, std::optional<Number> index = {}) {
+  return {.type = type, .term = term, .log_index = index, .read = "r"};
+}
+
+// It begins with n1 as the leader of term 1, which has committed entry 1 on all voters.
+class Story {
+ public:
+  explicit Story(Number voters = 3, node::Promises promises = {}) : voters_(voters) {
+    evidence::RunStarted started;
+    started.offered = {"wire"};
+    started.promises = std::move(promises);
+    fault(started);
+    checks_ = *checks::make_checks(
+        {"election_safety", "log_matching", "leader_completeness", "commit_safety",
+         "configuration_changes", "acknowledged_when_durable", "conformance"},
+        run_);
+    for (Number node = 1; node <= 5; ++node)
+      start(node);
+    fault(evidence::Expectation{0, 0, "", true, "", evidence::Expectation::About::scenario});
+    for (Number node = 2; node <= voters; ++node)
+      call(1, node, ask(1, 0, 0), vote(1));
+    for (Number node = 2; node <= voters; ++node)
+      call(1, node, append(1, 0, 0, 0, {{1, "a"}}), ack(1, 1));
+    for (Number node = 2; node <= voters; ++node)
+      pass(1, node, append(1, 1, 1, 1));
+  }
+
+  template <class Detail>
+  void fault(const Detail& detail) {
+    evidence::FaultEvent event;
+    event.at = now_ += std::chrono::milliseconds(1);
+    event.detail = detail;
+    run_.on_fault(event);
+  }
+  template <class Detail>
+  void log(Number node, const Detail& detail) {
+    evidence::NodeEvent event;
+    event.node = {node};
+    event.where = {evidence::file_of(event.node), ++lines_};
+    event.at = now_ += std::chrono::milliseconds(1);
+    event.incarnation = incarnations_[node];
+    event.detail = detail;
+    run_.on_node(event);
+    for (const checks::NamedCheck& one : checks_)
+      one.check->on_node(event);
+  }
+  void start(Number node, bool wiped = false) {
+    ++incarnations_[node];
+    evidence::Started started;
+    started.wiped = wiped;
+    for (raft::NodeId voter{1}; voter.value <= voters_; ++voter)
+      started.first_configuration.voters.push_back(voter);
+    log(node, started);
+    log(node, evidence::LogSynced{syncs_[node], now_});
+    log(node, evidence::WireTotals{0, 0, true, true, ""});
+  }
+  void sync(Number node) { log(node, evidence::LogSynced{++syncs_[node], now_}); }
+  void lose(Number from, Number to, const WireMessage& message) {
+    log(from, evidence::OnWire{true, {to}, 0, 0, message});
+  }
+  void pass(Number from, Number to, const WireMessage& message) {
+    lose(from, to, message);
+    log(to, evidence::OnWire{false, {from}, 0, 0, message});
+  }
+  void call(Number from, Number to, const WireMessage& request, const WireMessage& reply) {
+    pass(from, to, request);
+    sync(to);
+    pass(to, from, reply);
+  }
+
+  Ids broken() {
+    Ids ids;
+    for (const checks::NamedCheck& one : checks_) {
+      const checks::CheckResult result = one.check->finish(one.name, {true, {}});
+      EXPECT_NE(result.verdict, checks::Verdict::unknown) << result.message;
+      said += result.message + result.saw;
+      for (const checks::BrokenRule& rule : result.broken)
+        ids.insert(rule.rule);
+    }
+    return ids;
+  }
+
+  std::string said;
+
+ private:
+  Number voters_;
+  replay::Replay run_;
+  std::vector<checks::NamedCheck> checks_;
+  std::map<Number, std::uint32_t> incarnations_;
+  std::map<Number, Number> syncs_;
+  std::uint32_t lines_ = 0;
+  raft::Time now_{};
+};
+
+void breaks(const Ids& rules, const std::function<void(Story&, bool is_wrong)>& tell,
+            Number voters = 3) {
+  for (const bool is_wrong : {false, true}) {
+    Story story(voters);
+    tell(story, is_wrong);
+    EXPECT_EQ(story.broken(), is_wrong ? rules : Ids{}) << story.said;
+  }
+}
+
+const Ids kEarly{"acknowledged_when_durable.early_ack"};
+const Ids kNoQuorum{"commit_safety.no_quorum"};
+
+void acknowledge_at_once(Story& s) {
+  s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+  s.pass(2, 1, ack(1, 2));
+  s.sync(2);
+}
+
+TEST(OnTheWire, a_pass_counts_what_it_has_judged) {
+  Story story;
+  EXPECT_EQ(story.broken(), Ids{});
+  for (const char* count : {"1 leader, 2 votes", "2 acknowledgements", "1 commit"})
+    EXPECT_THAT(story.said, testing::HasSubstr(count));
+}
+
+TEST(OnTheWire, only_the_first_copy_of_an_entry_needs_a_sync) {
+  breaks(kEarly, [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.sync(is_wrong ? 3 : 2);
+    acknowledge_at_once(s);
+  });
+}
+
+TEST(OnTheWire, a_snapshot_covers_only_its_own_entries) {
+  breaks(kEarly, [](Story& s, bool is_wrong) {
+    s.pass(1, 2, {install_snapshot, 1, is_wrong ? 1U : 2U, 1});
+    acknowledge_at_once(s);
+  });
+}
+
+TEST(OnTheWire, undecoded_bytes_suspend_only_their_own_node) {
+  breaks(kEarly, [](Story& s, bool is_wrong) {
+    s.log(is_wrong ? 3 : 2, evidence::WireTotals{0, 9, true, true, "it is TLS"});
+    acknowledge_at_once(s);
+  });
+}
+
+TEST(OnTheWire, a_kind_is_excused_only_for_what_it_states) {
+  const auto broken_under = [](const node::Promises& promises) {
+    Story story(3, promises);
+    acknowledge_at_once(story);
+    return story.broken();
+  };
+  EXPECT_EQ(broken_under({.survives_power_loss = false}), Ids{});
+  EXPECT_EQ(broken_under({.departs_from = {*kEarly.begin()}}), Ids{});
+  EXPECT_EQ(broken_under({.departs_from = {"conformance.read_index"}}), kEarly);
+}
+
+TEST(OnTheWire, a_vote_needs_a_sync) {
+  breaks({"election_safety.vote_not_durable"}, [](Story& s, bool is_wrong) {
+    s.pass(2, 3, ask(2, 1, 1));
+    s.sync(is_wrong ? 2 : 3);
+    s.pass(3, 2, vote(2));
+  });
+}
+
+TEST(OnTheWire, a_vote_outlasts_a_restart_but_not_a_wipe) {
+  breaks({"election_safety.two_votes"}, [](Story& s, bool is_wrong) {
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    s.start(3, !is_wrong);
+    s.call(1, 3, ask(2, 1, 1), vote(2));
+  });
+}
+
+TEST(OnTheWire, a_crash_may_undo_a_vote_for_itself_that_was_never_counted) {
+  breaks({"election_safety.two_votes"}, [](Story& s, bool is_wrong) {
+    s.lose(3, 1, ask(2, 1, 1));
+    if (!is_wrong) s.start(3);
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+  });
+}
+
+TEST(OnTheWire, a_leader_needs_votes_that_have_reached_it) {
+  breaks({"election_safety.no_quorum"}, [](Story& s, bool is_wrong) {
+    s.pass(2, 3, ask(2, 1, 1));
+    s.sync(3);
+    is_wrong ? s.lose(3, 2, vote(2)) : s.pass(3, 2, vote(2));
+    s.pass(2, 3, append(2, 1, 1, 1));
+  });
+  Story story;
+  story.pass(2, 3, append(1, 1, 1, 1));
+  EXPECT_THAT(story.broken(), testing::Contains("election_safety.two_leaders"));
+}
+
+TEST(OnTheWire, only_a_later_leader_frees_a_voter_of_what_it_has_acknowledged) {
+  breaks(
+      {"conformance.up_to_date", "conformance.persistent_state"},
+      [](Story& s, bool is_wrong) {
+        s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+        s.call(3, 4, ask(2, 1, 1), vote(2));
+        s.call(3, 5, ask(2, 1, 1), vote(2));
+        if (!is_wrong) s.pass(3, 2, append(2, 1, 1, 1, {{2, "c"}}));
+        s.start(2);
+        s.call(4, 2, ask(3, 1, 1), vote(3));
+        s.lose(2, 1, ask(4, 1, 1));
+      },
+      5);
+}
+
+TEST(OnTheWire, an_index_and_a_term_have_one_content) {
+  breaks({"log_matching.logs_differ"}, [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 0, 0, 1, {{1, is_wrong ? "x" : "a"}}));
+  });
+}
+
+TEST(OnTheWire, a_leader_keeps_what_was_committed) {
+  breaks({"leader_completeness.missing_entry"}, [](Story& s, bool is_wrong) {
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    s.pass(2, 3, is_wrong ? append(2, 0, 0, 0, {{2, "x"}}) : append(2, 1, 1, 0, {{2, "x"}}));
+  });
+}
+
+TEST(OnTheWire, only_voters_count_for_a_commit) {
+  breaks(kNoQuorum, [](Story& s, bool is_wrong) {
+    const WireEntry joins{1, "b", is_wrong ? WireChange::keep : WireChange::add, {{4}}};
+    s.call(1, 2, append(1, 1, 1, 1, {joins}), ack(1, 2));
+    s.call(1, 4, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
+    if (!is_wrong) s.call(1, 3, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
+    s.pass(1, 4, append(1, 3, 1, 3));
+  });
+}
+
+TEST(OnTheWire, half_of_the_voters_suffice_only_beside_a_change) {
+  breaks(
+      kNoQuorum,
+      [](Story& s, bool is_wrong) {
+        s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+        s.pass(1, 2, append(1, 2, 1, 2));
+        if (!is_wrong)
+          s.pass(1, 2, append(1, 2, 1, 2, {{1, "c", WireChange::set, {{1}, {2}, {3}}}}));
+      },
+      4);
+}
+
+TEST(OnTheWire, a_reply_without_its_index_proves_nothing) {
+  breaks(kNoQuorum, [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}),
+           {.type = append_entries_reply, .term = 1, .success = !is_wrong});
+    s.pass(1, 2, append(1, 2, 1, 2));
+  });
+}
+
+TEST(OnTheWire, an_old_entry_is_committed_only_with_a_new_one) {
+  breaks({"commit_safety.old_term"}, [](Story& s, bool is_wrong) {
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.call(2, 3, ask(2, 2, 1), vote(2));
+    s.call(2, 3, append(2, 1, 1, 1, {{1, "b"}, {2, "c"}}), ack(2, is_wrong ? 2 : 3));
+    s.pass(2, 3, append(2, 2, 1, 2));
+  });
+}
+
+TEST(OnTheWire, a_change_waits_for_the_one_before_it) {
+  breaks({"configuration_changes.too_early"}, [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b", WireChange::add, {{4}}}}), ack(1, 2));
+    s.pass(1, 2, append(1, 2, 1, is_wrong ? 1 : 2, {{1, "c", WireChange::add, {{5}}}}));
+  });
+}
+
+TEST(OnTheWire, a_read_index_needs_a_quorum) {
+  breaks({"conformance.read_index"}, [](Story& s, bool is_wrong) {
+    s.pass(2, 1, of_read(read_index, 0));
+    s.call(1, is_wrong ? 4 : 3, of_read(heartbeat, 1), of_read(heartbeat_reply, 1));
+    s.pass(1, 2, of_read(read_index_reply, 1, 1));
+  });
+}
+
+TEST(OnTheWire, a_read_index_needs_the_first_commit_of_its_term) {
+  breaks({"conformance.read_own_term"}, [](Story& s, bool is_wrong) {
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    if (!is_wrong) s.call(2, 3, append(2, 1, 1, 1, {{2, "b"}}), ack(2, 2));
+    s.pass(2, 3, of_read(heartbeat, 2));
+  });
+}
+
+}  // namespace
+}  // namespace wire_stories
