@@ -43,6 +43,7 @@ function(fuzz_target name)
 endfunction()
 
 fuzz_target(command MAX_LENGTH 512 LIBRARIES node_server)
+fuzz_target(decoders MAX_LENGTH 4096 LIBRARIES node_decoders)
 fuzz_target(envelope MAX_LENGTH 256 LIBRARIES node_server)
 fuzz_target(history MAX_LENGTH 2048 LIBRARIES history)
 fuzz_target(message_codec MAX_LENGTH 1024 LIBRARIES node_server)

@@ -10,7 +10,10 @@ void KnownLog::add(Position entry) {
   range = {std::min(range.first, entry.index), std::max(range.last, entry.index)};
 }
 
+// A heartbeat for a follower that lags behind the snapshot names an entry whose term the leader no
+// longer knows. ovsdb then writes the term of the snapshot.
 void KnownLog::add(const node::WireMessage& message) {
+  if (message.type == node::WireType::heartbeat) return;
   add(position_in(message).value_or(Position{}));
   for_each_entry(message, [this](Position at, const node::WireEntry&) { add(at); });
 }

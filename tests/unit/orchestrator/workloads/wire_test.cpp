@@ -248,6 +248,13 @@ TEST(OnTheWire, a_leader_keeps_what_was_committed) {
   });
 }
 
+TEST(OnTheWire, a_heartbeat_may_guess_the_term_of_a_compacted_entry) {
+  breaks({"leader_completeness.missing_entry"}, [](Story& s, bool is_wrong) {
+    s.call(2, 3, ask(2, 1, 1), vote(2));
+    s.pass(2, 1, is_wrong ? append(2, 1, 2, 1, {{2, "x"}}) : append(2, 1, 2, 1));
+  });
+}
+
 TEST(OnTheWire, only_voters_count_for_a_commit) {
   breaks(kNoQuorum, [](Story& s, bool is_wrong) {
     const WireEntry joins{1, "b", is_wrong ? WireChange::keep : WireChange::add, {{4}}};
