@@ -100,6 +100,17 @@ raft::Duration start_of_tail(const evidence::RunFolder& run, const LogsOptions& 
   return needs_more() ? raft::Duration{} : start;
 }
 
+bool is_line_of_wire(const fs::path& folder, evidence::Where line) {
+  if (line.file <= evidence::Where::kNodes) return false;
+  bool is_of_wire = false;
+  const auto look = [&](const evidence::NodeEvent& event) {
+    is_of_wire = event.where == line && event.is_of_wire();
+    return event.where < line;
+  };
+  evidence::each_event<evidence::NodeEvent>(folder, line.file, look, line.line);
+  return is_of_wire;
+}
+
 bool has_result(const evidence::RunFolder& run) {
   std::error_code none;
   return fs::exists(run.result(), none);
@@ -139,6 +150,7 @@ int logs(const LogsOptions& options) {
   const std::vector<raft::NodeId> all = run.logged_nodes();
   squall::Result<report::LogRequest> request = report::read_request(options.words, all);
   if (!request) return usage_error(request.error());
+  if (request->line && is_line_of_wire(folder, *request->line)) request->filter.messages = true;
 
   engine::Page page(options.no_color, options.color);
   report::Layout::Options how{

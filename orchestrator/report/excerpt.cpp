@@ -37,6 +37,36 @@ Where last_line_until(const std::filesystem::path& folder, raft::NodeId node, ra
   return found;
 }
 
+// The lines to show around one. A server's messages count only around a message, or they would push
+// out its own words.
+std::set<std::uint32_t> lines_near(const std::filesystem::path& folder, Where centre,
+                                   Context context, bool has_wire) {
+  std::vector<std::uint32_t> own;
+  std::uint32_t following = 0;
+  bool counts_all = !has_wire;
+  const auto look = [&](const NodeEvent& event) {
+    if (event.where == centre) counts_all = event.is_of_wire();
+    if (event.is_of_wire()) return !counts_all;
+    own.push_back(event.where.line);
+    following += event.where.line > centre.line ? 1U : 0U;
+    return event.where.line < centre.line || following < context.after;
+  };
+  if (has_wire)
+    evidence::each_event<NodeEvent>(folder, centre.file, look,
+                                    centre.line - std::min(centre.line, kLinesOfContext));
+  std::set<std::uint32_t> near{centre.line};
+  if (counts_all) {
+    for (std::uint32_t line = centre.line - std::min(centre.line, context.before);
+         line <= centre.line + context.after; ++line)
+      near.insert(line);
+  } else {
+    near.insert(
+        own.end() - std::min<std::ptrdiff_t>(std::ssize(own), context.before + 1 + following),
+        own.end());
+  }
+  return near;
+}
+
 }  // namespace
 
 // The lines around `centre` in its file.
@@ -59,12 +89,15 @@ std::string Excerpts::text_of_events(const Section& section) {
   std::uint32_t first = centre.line;
   for (const std::uint32_t line : section.marked)
     first = std::min(first, line);
+  const std::set<std::uint32_t> around =
+      lines_near(folder_, centre, context_,
+                 std::is_same_v<Event, NodeEvent> && (offers_ & evidence::offer::kWire) != 0);
   const auto add = [&](const Event& event) {
     const std::uint32_t line = event.where.line;
-    if (line > centre.line + context_.after) return false;
+    if (line > *around.rbegin()) return false;
     const auto& marked = section.marked;
     const bool mark = std::find(marked.begin(), marked.end(), line) != marked.end();
-    const bool near = line + context_.before >= centre.line && !shown_.contains(event.where);
+    const bool near = around.contains(line) && !shown_.contains(event.where);
     if (mark || near) {
       const std::string head = fmt::format("  {} {:>6} {:>10.6f}  ", mark ? '>' : ' ', line,
                                            static_cast<double>((event.at - start_).count()) / 1e6);

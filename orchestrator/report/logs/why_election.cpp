@@ -193,9 +193,10 @@ class Election {
     if (!before_)
       return text +
              (has_messages_ ? " No message shows an earlier leader." : " No node had led before.");
-    return text + fmt::format(" Before, {} led term {} from {} on. {}",
+    return text + fmt::format(" Before, {} led term {} from {} on.{}{}",
                               node::node_name(before_->node), before_->term.value,
                               clock_text(before_->since),
+                              before_->end.empty() && has_messages_ ? "" : " ",
                               before_->end.empty() && !has_messages_ ? "It did not step down."
                                                                      : before_->end);
   }
