@@ -62,6 +62,8 @@ class VotesAndReads final : public WireCheck {
     State& state = states_[step.server.memory];
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.acknowledges()) state.log.on_acknowledged(step);
+    if (step.leading != nullptr && step.leading->commit_index > step.commit_before)
+      on_commit(step, state.log);
     // Terms only grow, so the server has acknowledged in an earlier term before it wrote this.
     if (state.log.last != Position{} && state.log.term < message.term) judge_election(step, state);
     if (step.leading != nullptr &&
@@ -69,6 +71,18 @@ class VotesAndReads final : public WireCheck {
       judge_read_index(step);
     if (step.leading != nullptr && message.type == WireType::read_index_reply)
       judge_read_quorum(step, state);
+  }
+
+  // A leader that needs its own copy for the quorum has acknowledged the entry to itself.
+  void on_commit(const Step& step, LogBound& own) const {
+    const Position entry = step.leading->log.last_up_to(step.leading->commit_index);
+    if (entry.term != step.message.term || share_with(entry.index, step) != Share::majority) return;
+    NodeSet others = holders_of(entry.index, step);
+    others.erase(step.event.node);
+    if (share_of(others, step) != Share::minority) return;
+    own.last = entry;
+    own.term = entry.term;
+    own.acknowledged = Cited(step);
   }
 
   static void on_received(const Step& step, State& state) {
@@ -93,7 +107,7 @@ class VotesAndReads final : public WireCheck {
     const node::WireMessage& message = step.message;
     const LogBound& own = state.log;
     const auto although = [&] {
-      return fmt::format("although it had acknowledged {} by {}", entry_text(own.last),
+      return fmt::format("although it had vouched for {} by {}", entry_text(own.last),
                          clock(own.acknowledged.at));
     };
     if (const auto last = replay::wire::position_in(message);
