@@ -62,6 +62,7 @@ std::string text_of_faults(std::string_view title, const Violation& violation,
 }
 
 std::vector<Harm> disk_causes(const Violation& violation, const replay::DiskHistory& disks) {
+  if (violation.is_of_one_step) return {};
   std::map<raft::NodeId, const Harm*> direct;
   std::map<raft::NodeId, const Harm*> indirect;
   for (const Harm& harm : disks.harms()) {

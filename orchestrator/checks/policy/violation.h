@@ -64,6 +64,7 @@ struct Violation {
   bool needs_whole_evidence = false;        // a line that is missing could refute it
   bool misses_only_that = false;  // the loss of later writes than `missing` would not explain it
   bool is_of_local_copy = false;  // of the first of `nodes`
+  bool is_of_one_step = false;    // which is wrong whatever any disk has lost before
 };
 
 // How often a rule could have been broken.

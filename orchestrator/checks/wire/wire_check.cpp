@@ -13,12 +13,20 @@ Violation violation_at(Offence offence, const Cited& message, const std::string&
                        std::vector<evidence::Where> lines) {
   std::string account =
       fmt::format("{} {} {}.", offence.rule->with_source(), node::node_name(message.node), deed);
+  const bool is_of_one_step = offence.rule == &kEarlyAck || offence.rule == &kVoteNotDurable;
+  // A power loss makes a server forget. It does not make it count a reply that has not come.
+  const bool may_have_forgotten =
+      std::ranges::count(std::array{&kTwoVotes, &kTwoLeaders, &kUpToDate, &kPersistentState,
+                                    &kLogsDiffer, &kMissingEntry},
+                         offence.rule) > 0;
   lines.insert(lines.begin(), message.where);
   return {.broken = std::move(offence),
           .account = std::move(account),
           .lines = std::move(lines),
           .seen = message.at,
-          .nodes = {{message.node, message.at}}};
+          .nodes = {{message.node, message.at}},
+          .misses_only_that = !may_have_forgotten,
+          .is_of_one_step = is_of_one_step};
 }
 
 }  // namespace
@@ -39,17 +47,27 @@ NodeSet holders_of(std::uint64_t index, const Step& step) {
 }
 
 void WireCheck::on_node(const evidence::NodeEvent& event) {
+  // A report stops the run. The delay lets it show whether clients are hurt, and lets the other
+  // checks finish beside a known bug, but still ends a soak of hours.
+  constexpr std::chrono::minutes kDelayOfReport{5};
+  if (!found_.empty() && event.at > found_.front().seen + kDelayOfReport) report_found();
   if (const Step* step = run().wire().step()) on_step(*step);
   if (!run().wire().has_synced()) return;
   for (Violation& violation : std::exchange(awaiting_sync_[event.node], {})) {
     violation.account += fmt::format(" Its next fsync of the log was at {}.",
                                      clock(std::get<evidence::LogSynced>(event.detail).first));
     violation.lines.push_back(event.where);
-    report(std::move(violation));
+    found_.push_back(std::move(violation));
   }
 }
 
+void WireCheck::report_found() {
+  for (Violation& violation : std::exchange(found_, {}))
+    report(std::move(violation));
+}
+
 Findings WireCheck::conclude(const Ending& /*ending*/) {
+  report_found();
   for (auto& [node, violations] : awaiting_sync_) {
     for (Violation& violation : violations) {
       violation.account += " No fsync of its log followed.";
@@ -64,6 +82,7 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
       report(std::move(violation));
   }
   std::vector<std::string> counts;
+  counts.reserve(judged_.size());
   for (const auto& [noun, count] : judged_)
     counts.push_back(evidence::count(count, noun));
   if (counts.empty()) return {.applies = false};
@@ -81,7 +100,7 @@ std::optional<Violation> WireCheck::first_violation(Offence offence, const Cited
 
 void WireCheck::broke(const Rule& rule, const Cited& message, const std::string& deed, Lines more) {
   if (auto violation = first_violation(rule, message, deed, std::move(more)))
-    report(*std::move(violation));
+    found_.push_back(*std::move(violation));
 }
 
 void WireCheck::broke_before_sync(const Rule& rule, const Step& step, const std::string& deed,

@@ -81,6 +81,9 @@ class WireCheck : public Check {
   std::optional<Violation> first_violation(Offence offence, const Cited& message,
                                            const std::string& deed, Lines more);
 
+  void report_found();
+
+  std::vector<Violation> found_;  // and not yet reported
   std::map<std::string_view, std::uint64_t> judged_;
   std::set<std::tuple<std::string_view, std::string, raft::NodeId, std::uint32_t>> reported_;
   std::map<raft::NodeId, std::vector<Violation>> awaiting_sync_;
