@@ -168,6 +168,7 @@ class KnownBugs(ClockCase):
     # What the account says of each, so that another failure does not pass for it.
     SIGNS = {"dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
              "dqlite/write_twice.yaml": "fail linearizable",
+             "etcd/ack_from_page_cache.yaml": "fail acknowledged_when_dur.* fail no_stale_read",
              "etcd/delete_lost_at_compaction.yaml": "fail watch.missing_event.* got a delete",
              "etcd/early_progress.yaml": "fail watch.early_progress",
              "etcd/progress_before_start.yaml": "fail watch.* revisions went back",
@@ -183,6 +184,7 @@ class KnownBugs(ClockCase):
              "nats/power_loss.yaml": "fail no_stale_read.* an acknowledged write is never lost",
              "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
              "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
+             "ovsdb/ack_after_truncation.yaml": "fail acknowledged_when_durable.early_ack",
              "ovsdb/compaction_while_joining.yaml": "fail no_crash.* SIGSEGV.*compacting",
              "ovsdb/flipped_bit.yaml": "fail no_stale_read.* got a damaged file",
              "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
