@@ -73,6 +73,11 @@ foreach(class Outages Rejoining)
   squall_script_test(servers availability_test ${class} all)
 endforeach()
 squall_script_test(servers triage_test Triage all)
+# Raft on the wire.
+squall_script_test(servers wire_test EtcdWire suite)
+foreach(class MoreWire ExternalDecoder Consul)
+  squall_script_test(servers wire_test ${class} all)
+endforeach()
 # A clock of squall's for unmodified programs.
 foreach(class Waits ClockFaults EtcdTwice)
   squall_script_test(servers virtual_time_test ${class} suite)

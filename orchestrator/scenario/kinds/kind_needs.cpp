@@ -238,6 +238,7 @@ void refuse_for_tcp(const YamlNode& map, const YamlNode& entry, const NodeKind& 
   const YamlNode* fault = map.find("fault");
   if (fault == nullptr || fault->text == proxy::Hold::kName || fault->text == proxy::Delay::kName)
     return;
+  if (entry.key != "messages" && map.find("messages") != nullptr) return;  // one error is enough
   reading.fail_for_kind(
       entry.key_at, fmt::format("'fault: {}' with '{}'", fault->text, entry.key), kind,
       "uses TCP, which cannot lose, repeat or reorder one message. 'fault: hold' stalls the "

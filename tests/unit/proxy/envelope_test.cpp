@@ -66,6 +66,7 @@ TEST(Envelope, a_packet_has_its_ports_in_the_place_of_the_entries) {
   packet.type = MessageType::absent;
   packet.kind = MessageKind::one_way;
   packet.entries = 0;
+  packet.in_reply_to = packet.term = 0;
   packet.ports = {.src = 0x0102, .dst = 0x0304};
   const std::string frame = encode(packet, "hi");
   EXPECT_EQ(frame.substr(48, 4), "\x04\x03\x02\x01");

@@ -17,7 +17,8 @@ TEST(WatchedEvents, are_those_that_the_reader_knows) {
   std::erase_if(names, [](std::string_view name) {
     return name == "started" || name == "recovered" || name == "stopped" || name == "sent" ||
            name == "replica" || name == "named_leader" || name == "forbidden" ||
-           name == "named_members" || name == "noticed";
+           name == "named_members" || name == "noticed" || name == "wire_message" ||
+           name == "log_synced" || name == "wire_totals";
   });
   EXPECT_THAT(node::logged_events(), testing::UnorderedElementsAreArray(names));
 }

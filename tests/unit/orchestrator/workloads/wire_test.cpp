@@ -159,6 +159,17 @@ TEST(OnTheWire, only_the_first_copy_of_an_entry_needs_a_sync) {
   });
 }
 
+TEST(OnTheWire, neither_a_restart_nor_an_earlier_wipe_replaces_a_sync) {
+  breaks(kEarly, [](Story& s, bool is_wrong) {
+    s.fault(evidence::NodeKilled{{3}, 1, node::ProcessEnd::wiped});
+    s.start(3, true);
+    s.pass(1, 2, append(1, 1, 1, 1, {{1, "b"}}));
+    s.start(2);
+    if (!is_wrong) s.sync(2);
+    acknowledge_at_once(s);
+  });
+}
+
 TEST(OnTheWire, a_snapshot_covers_only_its_own_entries) {
   breaks(kEarly, [](Story& s, bool is_wrong) {
     s.pass(1, 2, {install_snapshot, 1, is_wrong ? 1U : 2U, 1});
@@ -235,6 +246,16 @@ TEST(OnTheWire, only_a_later_leader_frees_a_voter_of_what_it_has_acknowledged) {
       5);
 }
 
+TEST(OnTheWire, a_leader_keeps_an_entry_for_which_it_has_counted_itself) {
+  breaks({"conformance.persistent_state"}, [](Story& s, bool is_wrong) {
+    s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    if (!is_wrong) s.call(1, 3, append(1, 1, 1, 1, {{1, "b"}}), ack(1, 2));
+    s.pass(1, 2, append(1, 2, 1, 2));
+    s.start(1);
+    s.lose(1, 2, ask(2, 1, 1));
+  });
+}
+
 TEST(OnTheWire, an_index_and_a_term_have_one_content) {
   breaks({"log_matching.logs_differ"}, [](Story& s, bool is_wrong) {
     s.pass(1, 2, append(1, 0, 0, 1, {{1, is_wrong ? "x" : "a"}}));
@@ -251,7 +272,7 @@ TEST(OnTheWire, a_leader_keeps_what_was_committed) {
 TEST(OnTheWire, a_heartbeat_may_guess_the_term_of_a_compacted_entry) {
   breaks({"leader_completeness.missing_entry"}, [](Story& s, bool is_wrong) {
     s.call(2, 3, ask(2, 1, 1), vote(2));
-    s.pass(2, 1, is_wrong ? append(2, 1, 2, 1, {{2, "x"}}) : append(2, 1, 2, 1));
+    s.pass(2, 1, is_wrong ? append(2, 1, 2, 0, {{2, "x"}}) : append(2, 1, 2, 1));
   });
 }
 

@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Raft's rules from the packets and fsyncs of packaged servers, with the examples of the manual."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import unittest.mock
+
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL, UNKNOWN, USAGE
+from server_kit import PYTHON, SERVERS, Operations
+
+CHAPTER = (ROOT / "docs/wire.md").read_text()
+AIMED_STEPS = re.search(r"(?s)```yaml\n(- .*?)```", CHAPTER)[1]
+CHECKS = {"election_safety", "log_matching", "leader_completeness", "commit_safety", "conformance",
+          "acknowledged_when_durable"}
+LOAD = "workload: {rate: 20}\nseed: 1"
+
+
+class WireCase(Operations):
+    def aim(self, verdict, kind, *flags, steps=AIMED_STEPS, says=""):
+        text = f"version: 1\nname: s\ncluster: {{kind: '{kind}'}}\n{LOAD}\nsteps:\n{steps}"
+        return self.squall(verdict, "run", self.write("s.yaml", text), *flags, says=says)
+
+    def passes_all(self, kind, *flags):
+        self.aim(PASS, kind, *flags, says="100% of the bytes decoded")
+        self.assertLessEqual(CHECKS, self.checks("pass").keys())
+
+    def rewired(self, name, **wire):
+        shutil.copytree(ROOT / "node/adapters" / name, self.folder, dirs_exist_ok=True)
+        text = (self.folder / f"{name}.yaml").read_text()
+        return self.write("kind.yaml",
+                          re.sub(r"(?m)^wire:.*", lambda _: "wire: " + json.dumps(wire), text))
+
+
+class EtcdWire(WireCase):
+    def test_messages_are_judged_shown_and_aimed_at(self):
+        self.passes_all("etcd", "--simulate")
+        self.assertNotIn("append_entries (", self.lines("logs"))
+        self.assertRegex(self.lines("logs", "--messages"),
+                         r"sends to n\d: append_entries \(term \d+, 1 entry, .*commit \d+\)")
+        self.squall(PASS, "logs", "--why", "term=2", says=r"request_vote \(term 2, up to index 3")
+
+    def test_a_server_without_fsync_fails_without_a_fault(self):
+        self.simulate(FAIL, "etcd:--unsafe-no-fsync", "sleep: 200ms", LOAD,
+                      says=r"voted for n\d in term \d+ at .* without an fsync.*early_ack")
+
+    def test_tcp_cannot_lose_one_message(self):
+        self.aim(USAGE, "etcd", steps="- {fault: loss, percent: 100, messages: [request_vote]}",
+                 says="'fault: hold' stalls the connection")
+
+
+class MoreWire(WireCase):
+    def test_in_real_time(self):
+        self.aim(PASS, "etcd", steps="- sleep: 500ms")
+        self.assertIn("acknowledged_when_durable", self.checks("pass"))
+        self.aim(FAIL, "etcd:--unsafe-no-fsync", steps="- sleep: 500ms", says="early_ack")
+
+    def test_decoding_changes_no_schedule(self):
+        runs = []
+        for port in (2380, 1):
+            self.simulate(PASS, self.rewired("etcd", protocol="etcd", port=port),
+                          "{fault: kill, target: leader}, sleep: 1s", LOAD,
+                          says="no Raft message passed the port" if port == 1 else "100%")
+            runs.append(self.evidence("runs")[:2])
+        self.assertEqual(*runs)
+
+    def test_tls_keeps_the_verdict_of_the_other_checks(self):
+        self.simulate(PASS, "etcd:TLS=peers", "sleep: 200ms", LOAD,
+                      says="could not decode a connection: it is TLS")
+        self.assertIn("commit_safety", self.checks("not_applicable"))
+
+    def test_a_kind_may_depart_from_a_rule(self):
+        def kind(*rules):
+            return self.rewired("etcd", protocol="etcd", port=2380, departs_from=rules,
+                                log_files=["*.wal"])
+
+        scenario = SERVERS / "etcd/ack_from_page_cache.yaml"
+        self.squall(USAGE, "validate", kind("linearizable.no_order"), says="checks on the wire")
+        self.squall(FAIL, "run", "--simulate", scenario, "--kind",
+                    kind("acknowledged_when_durable.early_ack"), says="fail no_stale_read")
+        self.assertEqual(self.check("acknowledged_when_durable")["excused"][0]["excuse"],
+                         "departure")
+
+    def test_ovsdb(self):
+        self.passes_all("ovsdb", "--simulate")
+
+
+class ExternalDecoder(WireCase):
+    def decoded_by(self, code):
+        self.write("decoder.py", code)
+        return self.rewired("ovsdb", port=6644, decoder=[*PYTHON, "{here}/decoder.py"])
+
+    def test_the_decoder_of_the_manual(self):
+        code = re.search(r"(?s)```python\n(.*?)```", CHAPTER)[1]
+        self.passes_all(self.decoded_by(code), "--simulate")
+        bug = ["run", "--simulate", SERVERS / "ovsdb/ack_after_truncation.yaml", "--kind"]
+        self.squall(FAIL, *bug, "kind.yaml", says="early_ack")
+        self.squall(PASS, *bug, self.decoded_by(code.replace('success=a["result"] == "OK",', "")))
+        self.assertLessEqual({"acknowledged_when_durable", "commit_safety"},
+                             self.checks("not_applicable").keys())
+
+    def test_a_broken_decoder_is_named(self):
+        for code, says in [("input(); 1 / 0", "decoder ended with exit code 1.*ZeroDivision"),
+                           ('input(); print(\'{"trem": 1}\')', "the field 'trem' is not one of")]:
+            for flags in (["--simulate"], []):
+                self.aim(HARNESS_ERROR, self.decoded_by(code), *flags, says=says)
+
+    def test_verify_demands_decoded_traffic(self):
+        kind = self.decoded_by('while input(): print(\'{"error": "too new"}\\n\', flush=True)')
+        self.squall(UNKNOWN, "kinds", "--verify", kind,
+                    says=r"FAILED step \d+: the Raft messages.*too new")
+
+
+class Consul(WireCase):
+    def setUp(self):
+        super().setUp()
+        prefix = pathlib.Path(SQUALL).parents[1] / "consul"
+        path = f"{os.environ['PATH']}:{prefix}/bin"
+        self.enterContext(unittest.mock.patch.dict(os.environ, PATH=path))
+        if not shutil.which("consul"):
+            if not shutil.which("micromamba"):
+                self.skipTest("Debian has no Consul, and micromamba is not installed")
+            subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix,
+                            "-c", "conda-forge", "consul"], check=True)
+
+    def test_messages_are_judged_and_aimed_at(self):
+        self.passes_all("consul", "--simulate")
+
+    def test_a_snapshot_breaks_halfway(self):
+        steps = """{mark: late, nodes: follower}, {fault: kill, target: late}, sleep: 12s,
+          {fault: hold, id: half, messages: [install_snapshot], after: 1}, restart: late,
+          wait_for: {message: {messages: [install_snapshot], after: 1}, timeout: 30s}, sleep: 1s,
+          {fault: reset, target: late}, heal: half, sleep: 15s"""
+        self.simulate(PASS, "consul", steps, "scaled_by: 1\nseed: 1\ntime_limit: 5m\n"
+                      "workload: {rate: 30, keys: 100, value_size: 1000, mix: {put: 100}}")
+        self.assertRegex(self.lines("logs", "--messages"),
+                         r"(?s)failed to copy snapshot.*install_snapshot_reply \(term \d+, up to")
