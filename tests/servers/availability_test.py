@@ -82,6 +82,14 @@ class Rejoining(HeartbeatCase):
         self.breaks("convergence.member_down", "DeadFollower", steps)
         self.breaks("convergence.members_differ", "ForgetsMember", steps)
 
+    def test_a_final_read_that_is_aborted_is_tried_again(self):
+        steps = "sleep: 2s, {fault: kill, target: n3}, sleep: 1s"
+        keys = {"workloads": ["transactions"],
+                "load": "workload: {type: transactions, clients: 1, rate: 10}"}
+        self.play(PASS, "Conflicts", steps, variables={"CONFLICTS": "2"}, **keys)
+        self.breaks("convergence.member_down", "Conflicts", steps, variables={"CONFLICTS": "99999"},
+                    **keys)
+
     def test_a_member_starts_and_stops_in_time(self):
         stop = "sleep: 1s, {fault: terminate, target: n3, restart_after: 0ms}, sleep: 1s"
         self.play(PASS, "Correct", stop, stop_timeout="2s")

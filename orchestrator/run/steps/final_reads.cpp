@@ -105,6 +105,13 @@ std::optional<raft::Duration> FinalReads::advance(RunContext& context) {
   has_begun_ = true;
   if (is_answered && waits_for_the_probe(context)) return std::nullopt;
   const raft::Duration took = context.now() - std::exchange(read_at_, context.now());
+  // A read also ends early if it is aborted, as a transaction may be.
+  unanswered_ += took;
+  if (has_insisted && !is_answered && unanswered_ < context.finish_timeout()) {
+    again_at_ = context.now() + context.scaled(kBackoffAfterStaleRead);
+    return took;
+  }
+  unanswered_ = {};
   if (is_answered) {
     answering_.insert(reader_.ok()->node);
     key_is_read_ = true;
@@ -140,7 +147,7 @@ bool FinalReads::waits_for_the_probe(const RunContext& context) {
 // A deposed leader may have acknowledged the probe, and lost it since.
 bool FinalReads::renews_the_probe(RunContext& context) {
   if (repeating_since_ || scenario::promises_of(context.scenario()).survives_failover) return false;
-  if (++stale_reads_ % kStaleReadsPerProbe != 0) return false;
+  if (!stale_since_ || ++stale_reads_ % kStaleReadsPerProbe != 0) return false;
   reader_.invoke({node::OpKind::put, reads_.front().key, reader_.next_id(), {}}, context);
   return true;
 }

@@ -60,6 +60,7 @@ class FinalReads {
   bool key_is_read_ = false;
   raft::Time read_at_{};  // when the latest read began
   bool insists_ = false;
+  raft::Duration unanswered_{};  // the time that the current read has taken in vain
   std::optional<raft::Time> stale_since_;
   std::optional<raft::Time> again_at_;
   unsigned stale_reads_ = 0;

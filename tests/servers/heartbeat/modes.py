@@ -68,6 +68,25 @@ class DeadFollower(Correct):
         return not self.restarts and super().serves()
 
 
+class Conflicts(Correct):
+    """After a restart, it aborts so many read-only transactions as $CONFLICTS says."""
+    count = 0
+
+    def operate(self, op, body):
+        if op != "txn" or not self.serves():
+            return super().operate(op, body)
+        if self.restarts and all(verb == "r" for verb, _, _ in body["txn"]):
+            self.count += 1
+            if self.count <= int(os.environ["CONFLICTS"]):
+                return 30
+        for step in body["txn"]:
+            if step[0] == "append":
+                self.push(*step[1:])
+            else:
+                step[2] = list(self.lists[step[1]])
+        return {"txn": body["txn"]}
+
+
 class HangsAtStop(Correct):
     def stop(self):
         time.sleep(1e6)
