@@ -66,6 +66,11 @@ class MoreWire(WireCase):
             runs.append(self.evidence("runs")[:2])
         self.assertEqual(*runs)
 
+    def test_a_log_that_is_not_found_is_not_judged(self):
+        self.simulate(PASS, self.rewired("etcd", protocol="etcd", port=2380, log_files=["*.log"]),
+                      "sleep: 200ms", LOAD, says="no file in {state} matches `log_files`")
+        self.assertIn("acknowledged_when_durable", self.checks("not_applicable"))
+
     def test_tls_keeps_the_verdict_of_the_other_checks(self):
         self.simulate(PASS, "etcd:TLS=peers", "sleep: 200ms", LOAD,
                       says="could not decode a connection: it is TLS")

@@ -44,7 +44,7 @@ operations: [read, put, cas, append, delete]
 watches: [any_revision, progress, slow_reads]
 workloads: [set, transactions, locks, watch]
 promises: {clocks: [jump, rate]}
-wire: {protocol: etcd, port: 2380, log_files: ["etcd/member/wal/*"]}
+wire: {protocol: etcd, port: 2380, log_files: ["*.wal"]}
 options:
   WIRE=off: {wire: []}
   # `stale` leaves out `read`: with registers, this option is there to show a stale read fail.

@@ -77,7 +77,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 
  private:
   void tap_wire() {
-    wire_.emplace(status_.node, spec_, commands_,
+    wire_.emplace(status_.node, spec_, folder_, commands_,
                   [this](std::string_view event, std::string_view text) {
                     return evidence_.line(event, text, status_.term, status_.role, "debug");
                   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/server_machine.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <fstream>
@@ -8,6 +9,7 @@
 
 #include <unistd.h>
 
+#include "node/disk/faults.h"
 #include "node/protocol/protocol.h"
 #include "proxy/edge/descriptor.h"
 
@@ -152,6 +154,17 @@ std::vector<Listener> read_listeners(const std::string& process) {
     }
   }
   return listeners;
+}
+
+bool ServerFolder::has_file(const std::vector<std::string>& patterns) const {
+  std::error_code gone;  // the server may remove a folder meanwhile
+  for (std::filesystem::recursive_directory_iterator file(work_, gone), end; !gone && file != end;
+       file.increment(gone)) {
+    const std::string path = file->path().lexically_relative(work_);
+    const auto matches = [&path](const std::string& one) { return is_file_of(one, path); };
+    if (patterns.empty() || std::ranges::any_of(patterns, matches)) return true;
+  }
+  return false;
 }
 
 }  // namespace node

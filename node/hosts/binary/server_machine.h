@@ -45,6 +45,8 @@ class ServerFolder {
   // Of both folders and the kind's files. A server may insist on owning them.
   void give_to(uid_t user, gid_t group) const;
   void empty_work() const;
+  // Whether a file in the work folder matches one of the patterns, or any does if there are none.
+  bool has_file(const std::vector<std::string>& patterns) const;
 
  private:
   std::filesystem::path work_;

@@ -5,10 +5,11 @@
 
 namespace node {
 
-WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerCommands& commands,
-                 BeginLine begin_line)
+WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& folder,
+                 const ServerCommands& commands, BeginLine begin_line)
     : self_(self),
       spec_(spec.wire),
+      folder_(folder),
       commands_(commands),
       begin_line_(std::move(begin_line)),
       syncs_(SyncCounter::open(spec.sync_counter)),
@@ -33,6 +34,7 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
   const bool is_sent = packet.src == self_;
   std::uint64_t number = news.earlier_messages;
   for (const WireMessage& message : news.messages) {
+    if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
     carried.add(label_of(message));
     proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
     line.field(is_sent ? "dst" : "src", node_name(is_sent ? packet.dst : packet.src));
@@ -52,6 +54,15 @@ proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, 
 
 void WireLog::flush() {
   log_syncs();
+  log_totals();
+}
+
+// A server whose log is not where its kind says would seem never to sync.
+void WireLog::look_for_log() {
+  if (std::exchange(has_looked_for_log_, true) || logged_syncs_ > 0 ||
+      folder_.has_file(spec_.log_files))
+    return;
+  syncs_.reset();
   log_totals();
 }
 

@@ -15,8 +15,8 @@ class WireLog {
  public:
   using BeginLine = std::function<proxy::JsonLine(std::string_view event, std::string_view text)>;
 
-  WireLog(raft::NodeId self, const ServerSpec& spec, const ServerCommands& commands,
-          BeginLine begin_line);
+  WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& folder,
+          const ServerCommands& commands, BeginLine begin_line);
 
   // Returns what fault rules may know of the packet. Throws if an external decoder fails.
   proxy::Carried on_packet(const Packet& packet, std::string_view bytes, raft::Time now);
@@ -25,16 +25,19 @@ class WireLog {
 
  private:
   std::unique_ptr<decoders::Decoder> make_decoder();
+  void look_for_log();
   void log_syncs();
   void log_totals();
 
   const raft::NodeId self_;
   const WireSpec& spec_;
+  const ServerFolder& folder_;
   const ServerCommands& commands_;
   const BeginLine begin_line_;
-  const std::unique_ptr<const SyncCounter> syncs_;  // null if nobody counts them
+  std::unique_ptr<const SyncCounter> syncs_;  // null if nobody counts them
   std::optional<ExternalDecoder> external_;
   WireTap tap_;
+  bool has_looked_for_log_ = false;
   std::uint64_t logged_syncs_ = 0;
   std::uint64_t decoded_ = 0;  // bytes since the last totals
   std::uint64_t undecoded_ = 0;

@@ -245,6 +245,7 @@ void demand_decoding(FinishedRun& run) {
 }
 
 void list_unjudged(const FinishedRun& run, Page& page) {
+  page.print(report::indented(run.result.operations.wire.text(), kIndent));
   std::vector<std::string> names;
   for (const checks::CheckResult& check : run.result.checks)
     if (check.verdict == checks::Verdict::not_applicable) names.push_back(check.name);

@@ -76,6 +76,7 @@ void WireState::on_started(const evidence::NodeEvent& event, const evidence::Sta
   if (const Incidents::Fault* recovery = incidents_.recovery_before(event.at))
     cluster_of_[event.node] = recovery->from;
   Server& server = clusters_[cluster_of_[event.node]].servers[event.node];
+  if (server.memory == 0) server.sees_syncs = true;
   if (server.memory == 0 || started.wiped ||
       disks_.reason_to_stop(event.node, node::DiskExcuse::damage, event.at))
     forget_promises(server);
@@ -91,9 +92,11 @@ void WireState::on_totals(Server& server, const evidence::WireTotals& totals) {
   totals_.decoded += totals.decoded;
   totals_.undecoded += totals.undecoded;
   is_built_in_ = is_built_in_ && totals.is_built_in;
-  server.sees_syncs = totals.sees_syncs;
+  server.sees_syncs = server.sees_syncs && totals.sees_syncs;
   if (!totals.sees_syncs)
-    note_problem("fsyncs were not seen, because this machine allows no supervisor");
+    note_problem(
+        "fsyncs were not judged: no file in {state} matches `log_files`, or this machine allows no "
+        "supervisor");
   if (totals.problem.empty()) return;
   server.is_blind = true;
   note_problem("could not decode a connection: " + totals.problem);
