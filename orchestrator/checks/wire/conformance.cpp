@@ -59,7 +59,7 @@ class VotesAndReads final : public WireCheck {
   void on_step(const Step& step) override {
     if (step.server.is_blind) return;
     const node::WireMessage& message = step.message;
-    State& state = states_[step.server.memory];
+    State& state = states_.of(step);
     if (!step.wire.is_sent) return on_received(step, state);
     if (message.acknowledges()) state.log.on_acknowledged(step);
     if (step.leading != nullptr && step.leading->commit_index > step.commit_before)
@@ -165,7 +165,7 @@ class VotesAndReads final : public WireCheck {
                          {request->second.where});
   }
 
-  std::map<std::uint64_t, State> states_;  // by Server::memory
+  WhileRemembered<State> states_;
 };
 
 }  // namespace

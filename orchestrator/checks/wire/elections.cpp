@@ -60,7 +60,7 @@ class Elections final : public WireCheck {
   }
 
   void on_vote(const Step& step, const Vote& vote) {
-    auto& votes = votes_[step.server.memory];
+    auto& votes = votes_.of(step);
     Vote& first = votes.try_emplace(step.message.term, vote).first->second;
     if (first.candidate != vote.candidate && !may_be_undone(first, step) &&
         !may_be_undone(vote, step)) {
@@ -104,7 +104,7 @@ class Elections final : public WireCheck {
 
   from_servers::NamedLeaders named_;
   std::map<const Server*, std::map<std::pair<std::uint64_t, raft::NodeId>, Request>> requests_;
-  std::map<std::uint64_t, std::map<std::uint64_t, Vote>> votes_;  // by Server::memory and term
+  WhileRemembered<std::map<std::uint64_t, Vote>> votes_;  // by term
   std::map<const Cluster*, std::map<std::uint64_t, Cited>> leaders_;
 };
 

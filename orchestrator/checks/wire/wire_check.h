@@ -44,6 +44,20 @@ void keep_latest(Map& map, std::size_t count) {
     map.erase(map.begin());
 }
 
+// What a check knows of each server's promises, until that may have forgotten them.
+template <class State>
+class WhileRemembered {
+ public:
+  State& of(const Step& step) {
+    auto& [memory, state] = states_[step.event.node];
+    if (std::exchange(memory, step.server.memory) != step.server.memory) state = State();
+    return state;
+  }
+
+ private:
+  std::map<raft::NodeId, std::pair<std::uint64_t, State>> states_;
+};
+
 std::string entry_text(Position entry);  // "entry 41 of term 3"
 std::string names_of(const NodeSet& nodes);
 // The leader of the step, and the followers whose acknowledgement of the index has reached it.
