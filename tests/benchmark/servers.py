@@ -106,7 +106,7 @@ def through_squall(options, folder, clients):
     scenario = folder / "puts.yaml"
     scenario.write_text(json.dumps({
         "version": 1, "name": "puts", "scaled_by": 1,
-        "cluster": {"kind": f"etcd:{options.etcd}", "nodes": len(ADDRESSES),
+        "cluster": {"kind": f"etcd:{options.etcd} WIRE=off", "nodes": len(ADDRESSES),
                     "election_timeout": f"{ELECTION_TIMEOUT_MS}ms",
                     "snapshot_threshold": SNAPSHOT_THRESHOLD},
         "workload": {"clients": clients, "rate": 0, "keys": KEYS, "mix": {"put": 1},
