@@ -34,7 +34,7 @@ node::ServerSpec spec_of(const scenario::NodeKind& kind, const evidence::RunFold
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     spec.path += (spec.path.empty() ? "" : ":") + plain(folder).string();
   if (keeps_packets) spec.pcap = run.node_log(self).replace_extension("pcap");
-  spec.sync_counter = std::filesystem::absolute(run.node_syncs(self));
+  spec.sync_counter = run.node_syncs(self);
   return spec;
 }
 

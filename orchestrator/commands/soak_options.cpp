@@ -33,6 +33,14 @@ void apply_defaults_of_length(search::SoakOptions& o, bool has_keep) {
   if (o.seeds == 1 && !has_keep) o.keep = engine::Keep::always;
 }
 
+void add_disk_faults(CLI::App* soak, const std::shared_ptr<search::SoakOptions>& o) {
+  soak->add_option_function<std::string>(
+          "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
+          "include disk faults (default: if this machine allows them)")
+      ->check(CLI::IsMember({"yes", "no"}).description(""))
+      ->type_name("yes|no");
+}
+
 }  // namespace
 
 void add_soak(CLI::App& app, Command& chosen) {
@@ -65,11 +73,7 @@ void add_soak(CLI::App& app, Command& chosen) {
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
   add("--without", only.without, "LIST", "exclude these faults: power_loss,disk_full")
       ->delimiter(',');
-  soak->add_option_function<std::string>(
-          "--disk-faults", [o](const std::string& word) { o->disk_faults = word == "yes"; },
-          "include disk faults (default: if this machine allows them)")
-      ->check(CLI::IsMember({"yes", "no"}).description(""))
-      ->type_name("yes|no");
+  add_disk_faults(soak, o);
   add("--workload", only.workloads, "LIST",
       "only these workloads: register, set, transactions, locks, watch")
       ->delimiter(',');

@@ -13,6 +13,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/encodings.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/yaml_tree.h"
 #include "orchestrator/text/printable.h"
 
 namespace engine {
