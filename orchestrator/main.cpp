@@ -145,25 +145,7 @@ int parse_and_run(int argc, char** argv) {
   app.set_version_flag("--version",
                        std::string("squall " SQUALL_VERSION ", commit ") + commands::built_from(),
                        "print the version and the commit");
-  Command chosen;
-  add_run(app, chosen);
-  add_soak(app, chosen);
-  add_sweep(app, chosen);
-  add_shrink(app, chosen);
-  add_confirm(app, chosen);
-  add_merge(app, chosen);
-  add_validate(app, chosen);
-  add_explain(app, chosen);
-  add_check(app, chosen);
-  add_check_history(app, chosen);
-  add_logs(app, chosen);
-  add_debug(app, chosen, after_dashes);
-  add_report(app, chosen);
-  add_serve(app, chosen);
-  add_play(app, chosen);
-  add_ls(app, chosen);
-  add_kinds(app, chosen);
-  add_test(app, chosen);
+  const Command chosen = add_commands(app, after_dashes);
   add_log_level(app);
   // Set after the commands were added: they inherit the footer above.
   app.footer(std::string("'squall COMMAND --help' lists the options of a command.\n\n") +

@@ -64,34 +64,31 @@ void add_history_meaning(CLI::App* check,
 
 }  // namespace
 
-void add_check_history(CLI::App& app, Command& chosen) {
+Command declare_check_history(CLI::App& check) {
   auto options = std::make_shared<commands::CheckHistoryOptions>();
-  CLI::App* check =
-      add_command(app, "check-history", "check any client history for linearizability");
   check
-      ->add_option(
+      .add_option(
           "FILE", options->files,
           "Jepsen's EDN or text, JSON, a run's folder, or - for stdin; multiple files print a "
           "table")
       ->required();
-  add_history_meaning(check, options);
+  add_history_meaning(&check, options);
   check
-      ->add_option("--budget", options->check.configurations,
-                   "give up after the search has visited N configurations")
+      .add_option("--budget", options->check.configurations,
+                  "give up after the search has visited N configurations")
       ->check(whole_number(1, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("N")
       ->capture_default_str();
-  check->add_option("--memory", options->check.bytes, "memory limit for the search, such as 512MB")
+  check.add_option("--memory", options->check.bytes, "memory limit for the search, such as 512MB")
       ->transform(CLI::AsSizeValue(false).description(""))
       ->type_name("SIZE")
       ->default_str(fmt::format("{}MB", options->check.bytes >> 20));
-  check->add_flag("--every-key", options->check.every_key,
-                  "check all keys, even if one is not linearizable");
-  add_no_color(*check, options->no_color);
-  check->add_flag("--json", options->json, "print the result as a line of JSON");
-  check->footer("Exit codes: 0 linearizable, 1 not linearizable, 2 unknown, 4 no history.");
-  check->callback(
-      [options, &chosen] { chosen = [options] { return commands::check_history(*options); }; });
+  check.add_flag("--every-key", options->check.every_key,
+                 "check all keys, even if one is not linearizable");
+  add_no_color(check, options->no_color);
+  check.add_flag("--json", options->json, "print the result as a line of JSON");
+  check.footer("Exit codes: 0 linearizable, 1 not linearizable, 2 unknown, 4 no history.");
+  return [options] { return commands::check_history(*options); };
 }
 
 }  // namespace command_line

@@ -34,61 +34,60 @@ void add_log_filters(CLI::App* logs, report::LogWords& words) {
 
 }  // namespace
 
-void add_logs(CLI::App& app, Command& chosen) {
+Command declare_logs(CLI::App& logs) {
   auto options = std::make_shared<commands::LogsOptions>();
   report::LogWords& words = options->words;
-  CLI::App* logs = add_command(app, "logs", "print the events of a run as one timeline");
-  logs->add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
-  add_log_filters(logs, words);
-  logs->add_option("--from", words.from, "start at this time: 0.8 (seconds) or 800ms")
+  logs.add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
+  add_log_filters(&logs, words);
+  logs.add_option("--from", words.from, "start at this time: 0.8 (seconds) or 800ms")
       ->type_name("TIME");
-  logs->add_option("--to", words.to, "stop at this time")->type_name("TIME");
-  logs->add_option("--around", words.around,
-                   "only the lines around an event (role_changed), a time (0.8) or a line "
-                   "(nodes/n2.jsonl:723)")
+  logs.add_option("--to", words.to, "stop at this time")->type_name("TIME");
+  logs.add_option("--around", words.around,
+                  "only the lines around an event (role_changed), a time (0.8) or a line "
+                  "(nodes/n2.jsonl:723)")
       ->type_name("PLACE");
-  logs->add_option("--context", options->context, "with --around: show N lines before and after")
+  logs.add_option("--context", options->context, "with --around: show N lines before and after")
       ->type_name("N")
       ->capture_default_str();
-  logs->add_flag("--messages", words.messages,
-                 "include peer messages: sent, delayed, or dropped and by which fault");
+  logs.add_flag("--messages", words.messages,
+                "include peer messages: sent, delayed, or dropped and by which fault");
   CLI::Option* columns =
-      logs->add_flag("--columns", options->columns, "one column per node, abbreviated");
+      logs.add_flag("--columns", options->columns, "one column per node, abbreviated");
   CLI::Option* follow =
-      logs->add_flag("--follow", options->follow, "follow a running cluster until the run ends");
-  CLI::Option* json = logs->add_flag("--json", options->json, "print each event as a JSON object")
+      logs.add_flag("--follow", options->follow, "follow a running cluster until the run ends");
+  CLI::Option* json = logs.add_flag("--json", options->json, "print each event as a JSON object")
                           ->excludes(columns);
-  logs->add_option("--why", options->why,
-                   "explain an entry (n2:17), an election (term=4) or an operation (c3/12)")
+  logs.add_option("--why", options->why,
+                  "explain an entry (n2:17), an election (term=4) or an operation (c3/12)")
       ->type_name("WHAT")
       ->excludes(columns)
       ->excludes(follow)
       ->excludes(json);
-  logs->add_option("--format", options->format,
-                   "export a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
-                   "(sqlite)")
+  logs.add_option("--format", options->format,
+                  "export a trace for ShiViz (shiviz), ui.perfetto.dev (perfetto) or a database "
+                  "(sqlite)")
       ->type_name("TOOL")
       ->check(CLI::IsMember({"shiviz", "perfetto", "sqlite"}).description(""))
       ->excludes(columns)
       ->excludes(follow)
       ->excludes(json);
-  logs->add_option("--tail", options->tail, "only the last N of the chosen events")
+  logs.add_option("--tail", options->tail, "only the last N of the chosen events")
       ->type_name("N")
       ->check(whole_number(0, 1'000'000'000))
       ->excludes("--around", "--why", "--format");
-  logs->add_flag("--color", options->color, "use colours even if stdout is not a terminal");
-  add_no_color(*logs, options->no_color);
-  logs->footer(
+  logs.add_flag("--color", options->color, "use colours even if stdout is not a terminal");
+  add_no_color(logs, options->no_color);
+  logs.footer(
       "Exit codes: 0, or 4 if there is no such run, node, event or topic, or if\n"
       "nothing of the run can be read.");
-  logs->callback([options, logs, &chosen] {
-    const CLI::Option* own = logs->get_option_no_throw("--log-level");
+  return [options, &logs] {
+    const CLI::Option* own = logs.get_option_no_throw("--log-level");
     if (own && own->count() > 0 && options->words.level.empty())
       fmt::print(
           stderr,
           "squall logs: --log-level is for squall's own diagnostics; --level filters the events\n");
-    chosen = [options] { return commands::logs(*options); };
-  });
+    return commands::logs(*options);
+  };
 }
 
 }  // namespace command_line

@@ -111,12 +111,6 @@ void add_duration(CLI::App& app, const std::string& option,
       ->type_name("DURATION");
 }
 
-CLI::App* add_command(CLI::App& app, const std::string& name, const std::string& description) {
-  CLI::App* command = app.add_subcommand(name, description)->group("Commands");
-  add_log_level(*command);
-  return command;
-}
-
 CLI::Validator or_shipped() {
   return {[](std::string& path) {
             path = scenario::or_shipped(path);

@@ -16,7 +16,7 @@ class Validator;
 
 namespace command_line {
 
-// The command to run after parsing. Each subcommand's callback sets it.
+// Runs a command with the options that were parsed, and returns its exit code.
 using Command = std::function<int()>;
 
 CLI::Validator whole_number(std::uint64_t least, std::uint64_t most);
@@ -24,7 +24,6 @@ CLI::Validator any_seed();
 CLI::Validator any_count();
 // Replaces a path that does not exist by the shipped scenario or folder of that name.
 CLI::Validator or_shipped();
-CLI::App* add_command(CLI::App& app, const std::string& name, const std::string& description);
 void add_log_level(CLI::App& app);
 void add_no_color(CLI::App& app, bool& no_color);
 void add_duration(CLI::App& app, const std::string& option,
@@ -41,24 +40,14 @@ void add_known(CLI::App& command, engine::KnownFailures& known);
 void refuse_missing_values(const CLI::App& app, const std::vector<std::string>& words);
 void add_port(CLI::App& app, std::uint16_t& port);
 
-// Each is defined beside its command, in NAME_options.cpp.
-void add_run(CLI::App& app, Command& chosen);
-void add_soak(CLI::App& app, Command& chosen);
-void add_sweep(CLI::App& app, Command& chosen);
-void add_shrink(CLI::App& app, Command& chosen);
-void add_confirm(CLI::App& app, Command& chosen);
-void add_merge(CLI::App& app, Command& chosen);
-void add_validate(CLI::App& app, Command& chosen);
-void add_explain(CLI::App& app, Command& chosen);
-void add_check(CLI::App& app, Command& chosen);
-void add_check_history(CLI::App& app, Command& chosen);
-void add_logs(CLI::App& app, Command& chosen);
-void add_debug(CLI::App& app, Command& chosen, const std::vector<std::string>& after_dashes);
-void add_report(CLI::App& app, Command& chosen);
-void add_serve(CLI::App& app, Command& chosen);
-void add_play(CLI::App& app, Command& chosen);
-void add_ls(CLI::App& app, Command& chosen);
-void add_kinds(CLI::App& app, Command& chosen);
-void add_test(CLI::App& app, Command& chosen);
+// Each adds the options of one command. They have so many that they are in NAME_options.cpp.
+Command declare_run(CLI::App& run);
+Command declare_soak(CLI::App& soak);
+Command declare_check_history(CLI::App& check);
+Command declare_logs(CLI::App& logs);
+
+// The result runs the command that `app` has parsed. It owns the values of all options, so it must
+// exist during the parse.
+Command add_commands(CLI::App& app, const std::vector<std::string>& after_dashes);
 
 }  // namespace command_line

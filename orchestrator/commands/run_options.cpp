@@ -33,33 +33,32 @@ void add_suite_options(CLI::App& run, engine::RunOptions& options) {
 
 }  // namespace
 
-void add_run(CLI::App& app, Command& chosen) {
+Command declare_run(CLI::App& run) {
   auto options = std::make_shared<engine::RunOptions>();
-  CLI::App* run = add_command(app, "run", "run scenarios, on real processes or simulated");
-  run->add_option("SCENARIO", options->paths,
-                  "scenario files, folders with .yaml files, or names of built-in scenarios")
+  run.add_option("SCENARIO", options->paths,
+                 "scenario files, folders with .yaml files, or names of built-in scenarios")
       ->transform(or_shipped())
       ->required();
-  run->add_option("--filter", options->filter,
-                  "only scenarios whose path or name has a word starting with TEXT")
+  run.add_option("--filter", options->filter,
+                 "only scenarios whose path or name has a word starting with TEXT")
       ->type_name("TEXT");
-  run->add_option("--tag", options->tags, "only scenarios with one of these tags: safety,reads")
+  run.add_option("--tag", options->tags, "only scenarios with one of these tags: safety,reads")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("TAGS");
-  run->add_option("--seed", options->seed, "override the scenario's seed")
+  run.add_option("--seed", options->seed, "override the scenario's seed")
       ->check(any_seed())
       ->type_name("N");
-  run->add_option("--repeat", options->repeat, "run each scenario N times, with consecutive seeds")
+  run.add_option("--repeat", options->repeat, "run each scenario N times, with consecutive seeds")
       ->check(any_count())
       ->type_name("N");
-  run->add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
-  add_duration(*run, "--time-limit", options->time_limit, "override the scenario's time limit");
-  add_set(*run, options->overrides);
-  add_suite_options(*run, *options);
-  add_known(*run, options->known);
-  add_simulate_and_output(*run, *options);
-  run->callback([options, &chosen] { chosen = [options] { return commands::run(*options); }; });
+  run.add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
+  add_duration(run, "--time-limit", options->time_limit, "override the scenario's time limit");
+  add_set(run, options->overrides);
+  add_suite_options(run, *options);
+  add_known(run, options->known);
+  add_simulate_and_output(run, *options);
+  return [options] { return commands::run(*options); };
 }
 
 }  // namespace command_line

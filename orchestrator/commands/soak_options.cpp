@@ -43,11 +43,10 @@ void add_disk_faults(CLI::App* soak, const std::shared_ptr<search::SoakOptions>&
 
 }  // namespace
 
-void add_soak(CLI::App& app, Command& chosen) {
+Command declare_soak(CLI::App& soak) {
   auto o = std::make_shared<search::SoakOptions>();
-  CLI::App* soak = add_command(app, "soak", "run random scenarios, and shrink one that fails");
   const auto add = [&](const char* name, auto& value, const char* type, const char* help) {
-    return soak->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
+    return soak.add_option(name, value, help)->type_name(type)->allow_extra_args(false);
   };
   const CLI::callback_t seeds = seeds_into(o);
   const CLI::callback_t shard = [o](const auto& text) {
@@ -60,20 +59,20 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->transform(or_shipped());
   add("--seed", o->seed, "N", "the first seed (default: 1)")->check(any_seed());
   add("--seeds", seeds, "N|A..B", "run N seeds, or those from A to B");
-  add_duration(*soak, "--for", o->for_duration,
+  add_duration(soak, "--for", o->for_duration,
                "start no new seeds after this time (default: 1m, or no limit with --seeds)");
   add_duration(
-      *soak, "--grace", o->grace,
+      soak, "--grace", o->grace,
       "stop seeds still running this long after --for (default: 30s, more for long scenarios)");
-  soak->add_flag("--until-fail", o->until_fail, "run without a time limit");
-  soak->add_flag("--keep-going", o->keep_going, "continue after a failure")
+  soak.add_flag("--until-fail", o->until_fail, "run without a time limit");
+  soak.add_flag("--keep-going", o->keep_going, "continue after a failure")
       ->excludes("--until-fail");
-  soak->add_flag("--resume", o->resume, "resume where the same command stopped");
+  soak.add_flag("--resume", o->resume, "resume where the same command stopped");
   add("--shard", shard, "I/N", "run shard I of N, for 'squall merge'");
   add("--faults", only.faults, "LIST", "only these faults: kill,partition,pause")->delimiter(',');
   add("--without", only.without, "LIST", "exclude these faults: power_loss,disk_full")
       ->delimiter(',');
-  add_disk_faults(soak, o);
+  add_disk_faults(&soak, o);
   add("--workload", only.workloads, "LIST",
       "only these workloads: register, set, transactions, locks, watch")
       ->delimiter(',');
@@ -82,34 +81,32 @@ void add_soak(CLI::App& app, Command& chosen) {
       ->check(any_count());
   add("--rate", only.rate, "N", "client operations per second")->check(whole_number(0, 1'000'000));
   add("--checks", only.checks, "LIST", "only these checks")->delimiter(',');
-  soak->add_option_function<std::string>(
-          "--kind", [&only, soak](const std::string& kind) { only.kind = with_race(*soak, kind); },
+  soak.add_option_function<std::string>(
+          "--kind", [&only, &soak](const std::string& kind) { only.kind = with_race(soak, kind); },
           "the implementation to test: a name or a file")
       ->type_name("KIND");
-  add_race(*soak);
+  add_race(soak);
   add("--time-scale", only.time_scale, "N",
       "the time scale, if the kind declares none (default: measure it)")
       ->check(whole_number(1, scenario::kMaxTimeScale));
-  soak->add_flag("--fails-over", only.fails_over,
-                 "a majority owes service, as after a measured failover");
+  soak.add_flag("--fails-over", only.fails_over,
+                "a majority owes service, as after a measured failover");
   add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
       ->check(why_no_start_date);
-  add_duration(*soak, "--length", only.length, "run each cluster for this long, up to 24h");
+  add_duration(soak, "--length", only.length, "run each cluster for this long, up to 24h");
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')
       ->check(any_seed());
-  soak->add_flag("--guided", o->guided, "mutate scenarios that reach new coverage")
+  soak.add_flag("--guided", o->guided, "mutate scenarios that reach new coverage")
       ->excludes("--vary");
   add("--coverage", o->coverage, "FILE", "write the coverage as JSON");
   add("--junit", o->reports.junit, "FILE", "write a JUnit report");
   add("--markdown", o->reports.markdown, "FILE", "write a Markdown summary");
-  add_known(*soak, o->known);
-  soak->add_flag("--no-shrink", o->no_shrink, "report a failure without shrinking it");
-  add_search(*soak, *o, true);
-  soak->callback([o, soak, &chosen] {
-    apply_defaults_of_length(*o, soak->count("--keep") > 0);
-    chosen = [o] { return commands::soak(*o); };
-  });
+  add_known(soak, o->known);
+  soak.add_flag("--no-shrink", o->no_shrink, "report a failure without shrinking it");
+  add_search(soak, *o, true);
+  soak.callback([o, &soak] { apply_defaults_of_length(*o, soak.count("--keep") > 0); });
+  return [o] { return commands::soak(*o); };
 }
 
 }  // namespace command_line
