@@ -15,10 +15,10 @@
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/report.h"
 #include "orchestrator/commands/shrink.h"
-#include "orchestrator/commands/sweep.h"
 #include "orchestrator/commands/test.h"
 #include "orchestrator/commands/validate.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/search/campaign/sweep_runner.h"
 #include "orchestrator/web/play.h"
 #include "orchestrator/web/serve.h"
 
@@ -26,13 +26,13 @@ namespace command_line {
 namespace {
 
 Command declare_sweep(CLI::App& sweep) {
-  auto o = std::make_shared<commands::SweepOptions>();
+  auto o = std::make_shared<search::SweepOptions>();
   sweep.add_option("SCENARIO", o->file, "a file, or the name of a built-in scenario")
       ->required()
       ->transform(or_shipped());
   add_set(sweep, o->overrides);
   add_search(sweep, *o, false);
-  return [o] { return commands::sweep(*o); };
+  return [o] { return search::run_sweep(*o); };
 }
 
 Command declare_shrink(CLI::App& shrink) {

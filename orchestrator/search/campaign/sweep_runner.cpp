@@ -9,6 +9,7 @@
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/reader.h"
+#include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/campaign/soak_text.h"
 #include "orchestrator/search/campaign/sweep.h"
 #include "orchestrator/search/campaign/trials.h"
@@ -199,9 +200,15 @@ class Sweep {
 
 }  // namespace
 
-int run_sweep(const SearchOptions& options, scenario::Scenario scenario,
-              report::ConsoleLog& console) {
-  return Sweep(options, std::move(scenario), console).run_all();
+int run_sweep(const SweepOptions& options) {
+  report::ConsoleLog console(report::console_style(options.no_color, options.json));
+  scenario::ReadResult read = scenario::read_scenario(options.file, options.overrides);
+  if (const auto* errors = std::get_if<scenario::Errors>(&read)) {
+    for (const scenario::Error& error : *errors)
+      console.warn(error.text());
+    return engine::kUsage;
+  }
+  return Sweep(options, std::get<scenario::Scenario>(std::move(read)), console).run_all();
 }
 
 }  // namespace search
