@@ -5,7 +5,6 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include <fmt/format.h>
 #include <sys/uio.h>
@@ -75,13 +74,9 @@ std::vector<std::vector<std::uint64_t>> data_segments_of(pid_t process) {
   std::vector<std::vector<std::uint64_t>> segments;
   std::ifstream maps(fmt::format("/proc/{}/maps", process));
   for (std::string line; !gone && std::getline(maps, line);) {
-    std::uint64_t begin = 0;
-    std::uint64_t end = 0;
-    char dash = 0;
-    std::string access;
-    std::istringstream(line) >> std::hex >> begin >> dash >> end >> access;
-    if (access == "rw-p" && line.ends_with(program))
-      segments.push_back(read_words(process, begin, (end - begin) / sizeof begin));
+    const supervisor::Mapping one = supervisor::parse_mapping(line);
+    if (one.rights == "rw-p" && line.ends_with(program))
+      segments.push_back(read_words(process, one.from, (one.to - one.from) / sizeof one.from));
   }
   return segments;
 }

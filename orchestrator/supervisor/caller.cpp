@@ -70,6 +70,19 @@ void enter_plain_folders(std::string& rest, Place& place) {
 
 }  // namespace
 
+// "FROM-TO RIGHTS OFFSET MAJOR:MINOR INODE PATH"
+Mapping parse_mapping(const std::string& line) {
+  Mapping mapping{.path = line.substr(std::min(line.find('/'), line.size()))};
+  unsigned major_number = 0;
+  unsigned minor_number = 0;
+  char separator = 0;
+  std::istringstream(line) >> std::hex >> mapping.from >> separator >> mapping.to >>
+      mapping.rights >> mapping.offset >> major_number >> separator >> minor_number >> std::dec >>
+      mapping.inode;
+  mapping.device = makedev(major_number, minor_number);
+  return mapping;
+}
+
 proxy::Descriptor open_pidfd(pid_t process) {
   const auto pidfd = static_cast<int>(::syscall(SYS_pidfd_open, process, 0));
   if (pidfd < 0) give_up("pidfd_open");
@@ -344,30 +357,20 @@ std::vector<SharedFile> Caller::shared_files(std::uint64_t address, std::uint64_
   std::ifstream maps(proc("maps"));
   if (!maps) give_up("read the mappings in /proc");
   std::vector<SharedFile> files;
-  // "FROM-TO RIGHTS OFFSET MAJOR:MINOR INODE PATH"
   for (std::string line; std::getline(maps, line);) {
-    std::uint64_t from = 0;
-    std::uint64_t to = 0;
-    char separator = 0;
-    std::string rights;
-    std::istringstream fields(line);
-    fields >> std::hex >> from >> separator >> to >> rights;
-    if (from >= address + length) break;
-    const std::size_t path = line.find('/');
-    if (!rights.ends_with('s') || to <= address || path == std::string::npos) continue;
+    const Mapping one = parse_mapping(line);
+    if (one.from >= address + length) break;
+    if (!one.rights.ends_with('s') || one.to <= address || one.path.empty()) continue;
 
-    std::uint64_t offset = 0;
-    unsigned major_number = 0;
-    unsigned minor_number = 0;
     FileStatus file{};
-    fields >> offset >> major_number >> separator >> minor_number >> std::dec >> file.st_ino;
-    file.st_dev = makedev(major_number, minor_number);
+    file.st_ino = one.inode;
+    file.st_dev = one.device;
     // The mode of this link is that in which the file was opened.
     std::ostringstream name;
-    name << "map_files/" << std::hex << from << '-' << to;
+    name << "map_files/" << std::hex << one.from << '-' << one.to;
     FileStatus link{};
     const bool is_known = ::lstat(proc(name.str()).c_str(), &link) == 0;
-    files.push_back({line.substr(path), id_of(file), !is_known || (link.st_mode & S_IWUSR) != 0});
+    files.push_back({one.path, id_of(file), !is_known || (link.st_mode & S_IWUSR) != 0});
   }
   return files;
 }

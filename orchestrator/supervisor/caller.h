@@ -40,6 +40,18 @@ struct Place {
   std::string spelled() const { return ends_in_slash ? name + "/" : name; }
 };
 
+// A line of /proc/PID/maps.
+struct Mapping {
+  std::uint64_t from = 0;
+  std::uint64_t to = 0;
+  std::uint64_t offset = 0;  // in the file
+  std::uint64_t inode = 0;
+  std::string path{};    // empty unless it is of a file
+  std::string rights{};  // such as "r-xp"
+  dev_t device = 0;
+};
+Mapping parse_mapping(const std::string& line);
+
 // A mapping of a file with MAP_SHARED.
 struct SharedFile {
   std::string path;

@@ -82,7 +82,7 @@ TEST(TscSites, a_truncated_file_has_none) {
 }
 
 TEST(FreeAddress, is_in_a_gap_that_a_jump_reaches) {
-  const CodeMapping code{0x7000'0000'0000, 0x7000'0000'1000, 0, 2, "/lib.so"};
+  const Mapping code{0x7000'0000'0000, 0x7000'0000'1000, 0, 2, "/lib.so"};
   const auto among = [&](const std::string& below, const std::string& above = "") {
     return free_address_near(below + "700000000000-700000001000 r-xp 0 0:1 2 /lib.so\n" + above +
                                  "710000000000-710000001000 rw-p 0 0:0 0 [stack]\n",

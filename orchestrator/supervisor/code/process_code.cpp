@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cinttypes>
-#include <cstdio>
 #include <cstring>
 
 #include <fcntl.h>
@@ -12,27 +10,18 @@
 
 namespace supervisor {
 
-std::vector<CodeMapping> code_mappings(const Caller& caller) {
-  std::vector<CodeMapping> mappings;
+std::vector<Mapping> code_mappings(const Caller& caller) {
+  std::vector<Mapping> mappings;
   const std::string maps = caller.text_of("maps");
-  // "FROM-TO RIGHTS OFFSET MAJOR:MINOR INODE PATH"
   for (std::size_t at = 0; (at = maps.find(" r-xp ", at)) != std::string::npos; ++at) {
     const std::size_t begin = maps.rfind('\n', at) + 1;
-    const std::string line = maps.substr(begin, maps.find('\n', at) - begin);
-    const std::size_t path = line.find('/');
-    CodeMapping mapping;
-    // NOLINTNEXTLINE(cert-err34-c): the kernel writes valid numbers
-    const int fields =
-        std::sscanf(line.c_str(), "%" SCNx64 "-%" SCNx64 " r-xp %" SCNx64 " %*s %" SCNu64,
-                    &mapping.from, &mapping.to, &mapping.offset, &mapping.inode);
-    if (fields != 4 || path == std::string::npos) continue;
-    mapping.path = line.substr(path);
-    mappings.push_back(std::move(mapping));
+    Mapping mapping = parse_mapping(maps.substr(begin, maps.find('\n', at) - begin));
+    if (mapping.rights == "r-xp" && !mapping.path.empty()) mappings.push_back(std::move(mapping));
   }
   return mappings;
 }
 
-std::optional<std::uint64_t> free_address_near(std::string_view maps, const CodeMapping& mapping,
+std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapping& mapping,
                                                std::uint64_t size) {
   constexpr std::uint64_t kPage = 1 << 12;
   constexpr std::uint64_t kMinAddress = 1 << 16;  // the usual vm.mmap_min_addr
@@ -82,7 +71,7 @@ bool ProcessCode::replace(std::string_view file, std::string_view found,
                           std::string_view replacement) const {
   constexpr std::uint64_t kSearched = 2 << 20;
   constexpr std::uint64_t kChunk = 1 << 16;  // a buffer for all would cost a page fault per page
-  for (const CodeMapping& mapping : code_mappings(caller_)) {
+  for (const Mapping& mapping : code_mappings(caller_)) {
     if (mapping.path.find(file) == std::string::npos) continue;
     const std::uint64_t end = std::min(mapping.to, mapping.from + kSearched);
     bool has_found = false;

@@ -20,19 +20,12 @@ class PatchRefused : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// An executable mapping of a file.
-struct CodeMapping {
-  std::uint64_t from = 0;
-  std::uint64_t to = 0;
-  std::uint64_t offset = 0;  // in the file
-  std::uint64_t inode = 0;
-  std::string path;
-};
-std::vector<CodeMapping> code_mappings(const Caller& caller);
+// The executable mappings of files.
+std::vector<Mapping> code_mappings(const Caller& caller);
 
 // An unmapped address for `size` bytes that 32-bit jumps can reach from all of `mapping`, and back.
 // `maps` is the text of /proc/PID/maps.
-std::optional<std::uint64_t> free_address_near(std::string_view maps, const CodeMapping& mapping,
+std::optional<std::uint64_t> free_address_near(std::string_view maps, const Mapping& mapping,
                                                std::uint64_t size);
 
 // As an instruction has it.

@@ -50,7 +50,7 @@ std::string path_through_root(const Caller& caller, std::string_view path) {
   return link + std::string(path);
 }
 
-const FileSites& sites_of(const Caller& caller, const CodeMapping& mapping) {
+const FileSites& sites_of(const Caller& caller, const Mapping& mapping) {
   static std::mutex mutex;  // in real time, each supervisor has a thread
   static std::map<std::pair<std::string, std::uint64_t>, FileSites> known;
   const std::lock_guard lock(mutex);
@@ -137,8 +137,7 @@ class Trampolines {
   std::string code_;
 };
 
-std::optional<std::uint64_t> map_near(Tracee& tracee, const CodeMapping& mapping,
-                                      std::size_t size) {
+std::optional<std::uint64_t> map_near(Tracee& tracee, const Mapping& mapping, std::size_t size) {
   const std::optional<std::uint64_t> address =
       free_address_near(Caller(tracee.tid()).text_of("maps"), mapping, size);
   if (!address) return std::nullopt;
@@ -152,12 +151,12 @@ std::optional<std::uint64_t> map_near(Tracee& tracee, const CodeMapping& mapping
 // the next attempt.
 class Unpatchable {
  public:
-  bool has(const Caller& caller, const CodeMapping& mapping) {
+  bool has(const Caller& caller, const Mapping& mapping) {
     const std::lock_guard lock(mutex_);
     return !mappings_.empty() && mappings_.contains(key_of(caller, mapping));
   }
 
-  void add(const Caller& caller, const CodeMapping& mapping) {
+  void add(const Caller& caller, const Mapping& mapping) {
     const std::lock_guard lock(mutex_);
     mappings_.insert(key_of(caller, mapping));
   }
@@ -165,7 +164,7 @@ class Unpatchable {
  private:
   using Key = std::tuple<pid_t, std::uint64_t, std::uint64_t>;
 
-  static Key key_of(const Caller& caller, const CodeMapping& mapping) {
+  static Key key_of(const Caller& caller, const Mapping& mapping) {
     return {caller.process(), mapping.from, mapping.inode};
   }
 
@@ -178,7 +177,7 @@ class Unpatchable {
 void replace_tsc_reads(const Caller& caller, ClockUse use, Unmodelled& unmodelled,
                        const std::function<Tracee*()>& stop) {
   static Unpatchable unpatchable;
-  for (const CodeMapping& mapping : code_mappings(caller)) {
+  for (const Mapping& mapping : code_mappings(caller)) {
     const auto give_up = [&] {
       const std::string_view name =
           std::string_view(mapping.path).substr(mapping.path.rfind('/') + 1);
