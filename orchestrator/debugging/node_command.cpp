@@ -45,10 +45,7 @@ std::vector<std::string> environment_on(raft::NodeId node, const fs::path& folde
   variables["PWD"] = folder;
   variables["SQUALL_NODE"] = node::node_name(node);
   variables["SQUALL_ADDRESS"] = node::address_of(node);
-  std::vector<std::string> environment;
-  for (const auto& [name, value] : variables)
-    environment.push_back(fmt::format("{}={}", name, value));
-  return environment;
+  return node::environment_of(std::move(variables), {}, std::nullopt, {});
 }
 
 // A path is relative to the user's folder, where their shell has completed it.

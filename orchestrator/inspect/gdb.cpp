@@ -2,8 +2,6 @@
 #include "orchestrator/inspect/gdb.h"
 
 #include <csignal>
-#include <fstream>
-#include <sstream>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -21,12 +19,6 @@ namespace {
 
 constexpr std::string_view kBeginMark = "--- squall: begin ---";
 constexpr std::string_view kEndMark = "--- squall: end ---";
-
-std::string content_of(const proxy::Descriptor& file) {
-  std::ostringstream text;
-  text << std::ifstream(fmt::format("/proc/self/fd/{}", file.get())).rdbuf();
-  return text.str();
-}
 
 // Returns its status as waitpid() gives it.
 int await_gdb(Inspector& inspector, raft::NodeId node, pid_t gdb) {
@@ -89,7 +81,7 @@ GdbOutput run_gdb(Inspector& inspector, raft::NodeId node, pid_t process,
       node::spawn(node::Executable(words),
                   {.stdio = {input.get(), output.get(), output.get()}, .before_exec = limit_time});
   const int status = await_gdb(inspector, node, gdb);
-  const std::string text = content_of(output);
+  const std::string text = proc_text(::getpid(), fmt::format("fd/{}", output.get()));
   if (WIFSIGNALED(status)) {
     ::kill(process, SIGCONT);  // it may not have taken gdb's SIGSTOP yet
     return {false, WTERMSIG(status) == SIGALRM

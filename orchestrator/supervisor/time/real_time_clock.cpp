@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/process/proc_fs.h"
+#include "node/process/descendants.h"
 #include "orchestrator/supervisor/time/tsc.h"
 #include "orchestrator/supervisor/time/vdso.h"
 
@@ -106,21 +106,10 @@ const RealTimeClock::Thread& RealTimeClock::thread_of(const Caller& caller) {
 
 // A child of a fork may have made no trapped call yet.
 std::vector<pid_t> RealTimeClock::processes() const {
-  std::multimap<pid_t, pid_t> children;
-  node::TaskIds ids = node::TaskIds::of_processes();
-  while (const std::optional<pid_t> pid = ids.next()) {
-    if (const auto stat = node::process_stat(*pid)) children.emplace(stat->parent, *pid);
-  }
-  // Each of squall's descendants, and whether it is of this node.
-  std::vector<std::pair<pid_t, bool>> below{{::getpid(), false}};
   std::vector<pid_t> own;
-  while (!below.empty()) {
-    const auto [pid, has_own_parent] = below.back();
-    below.pop_back();
-    const bool is_own = has_own_parent || threads_.contains(pid);
-    if (is_own) own.push_back(pid);
-    for (auto [child, end] = children.equal_range(pid); child != end; ++child)
-      below.emplace_back(child->second, is_own);
+  for (const node::TaskStat& one : node::descendants_of(::getpid())) {
+    if (threads_.contains(one.pid) || std::ranges::count(own, one.parent) > 0)
+      own.push_back(one.pid);
   }
   return own;
 }
