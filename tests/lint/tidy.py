@@ -10,17 +10,24 @@ from pathlib import Path
 Flags = tuple[str, ...]
 
 
-def flags_by_source(root: Path, build: Path) -> dict[Path, Flags]:
-    subprocess.run(["cmake", "-S", root, "-B", build, "-DCMAKE_UNITY_BUILD=OFF", "-DSQUALL_PCH=OFF",
+def flags_by_source(root: Path, build: Path) -> tuple[dict[Path, Flags], dict[Path, str]]:
+    """Also returns the unit of the build in which each source is compiled."""
+    subprocess.run(["cmake", "-S", root, "-B", build, "-DCMAKE_UNITY_BUILD=ON", "-DSQUALL_PCH=OFF",
                     "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "--no-warn-unused-cli"],
                    check=True, stdout=subprocess.DEVNULL)
     found = {}
+    units = {}
     for entry in json.loads((build / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"])
         # Warnings and optimizer passes are the compiler's business.
-        found[Path(entry["file"])] = tuple(word for word in words[1:words.index("-o")]
-                                           if not word.startswith(("-W", "--param", "-fno-", "-m")))
-    return found
+        flags = tuple(word for word in words[1:words.index("-o")]
+                      if not word.startswith(("-W", "--param", "-fno-", "-m")))
+        file = Path(entry["file"])
+        is_unit = file.parent.name == "Unity" and build in file.parents
+        for source in re.findall(r'#include "(.*)"', file.read_text()) if is_unit else [file]:
+            found[Path(source)] = flags
+            units[Path(source)] = str(file)
+    return found, units
 
 
 def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
@@ -32,7 +39,7 @@ def nearest(file: Path, flags: dict[Path, Flags]) -> Flags:
 
 
 def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
-    flags = flags_by_source(root, build)
+    flags, built_in = flags_by_source(root, build)
     units: dict[tuple[Flags, str], list[str]] = {}
     key: tuple[Flags, str]
     for path in paths:
@@ -40,8 +47,9 @@ def calls(root: Path, build: Path, paths: list[str]) -> list[list[str]]:
             key = (("-x", "c", f"-I{root}/node/kind"), path)
         else:
             # Headers take most of the time, so the files of a library form one unit, as in the
-            # build. The sources of tests may use one name twice.
-            key = (nearest(root / path, flags), path if path.startswith("tests/") else "")
+            # build. Tests may use one name twice, unless the build compiles them together.
+            unit_of_test = built_in.get(root / path, path)
+            key = (nearest(root / path, flags), unit_of_test if path.startswith("tests/") else "")
         units.setdefault(key, []).append(path)
     result = []
     for number, ((unit_flags, _), members) in enumerate(units.items()):
