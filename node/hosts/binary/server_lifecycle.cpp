@@ -65,12 +65,15 @@ void ServerLifecycle::begin() {
   const StartAs& as = spec_.start_as;
   if (!as.recovery.empty()) return recover(spec_.recoveries.at(as.recovery));
   if (as.is_outsider) folder_.store({Standing::Stage::left});
-  begin_as(folder_.standing());
+  const Standing standing = folder_.standing();
+  resumes_join_ = standing.stage == Standing::Stage::joining;
+  begin_as(standing);
 }
 
 void ServerLifecycle::join(const std::vector<raft::NodeId>& members) {
   if (phase_ != Phase::idle) members_to_join_ = members;
   if (phase_ != Phase::idle || members.empty()) return;
+  resumes_join_ = false;
   folder_.empty_work();
   owner_.on_notice(Notice::emptied_disk);
   commands_.site().sync(folder_.work());
@@ -269,7 +272,7 @@ void ServerLifecycle::await_process(NodeProcess& process, raft::Duration elapsed
   if (tries_to_join()) return become_ready(phase_);
   // A server that has started before is not misconfigured. It stays up, so that its stacks can be
   // saved, and the checks decide whether a fault explains the delay.
-  if (!is_joining_ && (is_ready_ || settings_.incarnation > 1)) {
+  if (has_run()) {
     if (!std::exchange(is_stuck_, true)) owner_.on_notice(Notice::stuck_starting);
     return become_ready(phase_);
   }
@@ -369,17 +372,21 @@ void ServerLifecycle::throw_for_end(const NodeProcess& process, const NodeProces
   const bool was_ready = serves || (end.was_ready && processes_.size() > 1);
   const std::string text =
       fmt::format("{} ended with {}{}", title, how.text(), was_ready ? "" : " before it was ready");
-  const bool has_run = is_joining_ ? has_called_peers_ : is_ready_ || settings_.incarnation > 1;
   const bool was_not_loaded = !serves && (how.exit_code == 126 || how.exit_code == 127);
-  if (!has_run || was_not_loaded || (how.signal != 0 && ended_by_environment(-1, how.signal))) {
+  if (!has_run() || was_not_loaded || (how.signal != 0 && ended_by_environment(-1, how.signal))) {
     throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
-                             (has_run ? "" : commands_.advice_on_root(tail)));
+                             (has_run() ? "" : commands_.advice_on_root(tail)));
   }
   OwnExit exit = exit_with_cause(process, end);
   if (!was_ready) exit.reason = before_ready(exit.reason);
   leave_own_exit(folder_.work().parent_path(), exit);
   const auto [words, context] = tail.cause_in_context();
   throw KindCrashed(words.empty() ? text : fmt::format("{}: {}{}", text, words, context));
+}
+
+// A join has its own command and setup, so the starts before it prove nothing about them.
+bool ServerLifecycle::has_run() const {
+  return is_joining_ ? has_called_peers_ || resumes_join_ : is_ready_ || settings_.incarnation > 1;
 }
 
 std::string ServerLifecycle::setup_name() const {

@@ -91,6 +91,8 @@ class ServerLifecycle {
   void on_process_end(const NodeProcess& process, const NodeProcess::End& end);
   void on_end_while_stopping(const NodeProcess& process, const NodeProcess::End& end);
   [[noreturn]] void throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const;
+  // Whether the server has started like this before. If not, its kind gets the blame for a failure.
+  bool has_run() const;
   std::string setup_name() const;
   // A new member needs its cluster in order to start. While a fault keeps the two apart, the server
   // may wait, or end on purpose. One that has called no peer is misconfigured.
@@ -121,7 +123,8 @@ class ServerLifecycle {
   bool is_ready_ = false;    // it has reported so
   bool has_joined_ = false;  // it was added to a running cluster
   bool is_joining_ = false;
-  bool is_stuck_ = false;  // in a start
+  bool resumes_join_ = false;  // that an earlier incarnation began
+  bool is_stuck_ = false;      // in a start
   bool has_called_peers_ = false;
   std::vector<raft::NodeId> members_to_join_;  // once the running server has left
 };
