@@ -41,6 +41,13 @@ class Outages(HeartbeatCase):
         self.breaks("liveness.unavailable", "NeedsAllNodes",
                     "sleep: 1s, {fault: partition, isolate: follower}, sleep: 14s")
 
+    def test_a_few_writes_that_end_at_the_absent_node_are_no_outage(self):
+        steps = "sleep: 1s, {fault: partition, isolate: leader}, sleep: %s"
+        load = ("workload: {clients: 15, keys: 2, rate: %d, mix: {read: 90, put: 10}, "
+                "reads_from: any, give_up_after: 900ms}")
+        self.play(PASS, "OnlyTheLeaderServes", steps % "200s", load % 5)
+        self.breaks("liveness.unavailable", "SuccessorOnlyReads", steps % "30s", load % 20)
+
     def test_a_stated_timer_extends_the_grace_by_no_more(self):
         timer = {"recovers_within": "13s"}
         self.breaks("liveness.unavailable", "SlowFailover", LEADER_DIES)

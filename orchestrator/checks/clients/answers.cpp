@@ -93,12 +93,30 @@ class AnswersCome final : public Check {
     return std::max(longest, time.to - time.from);
   }
 
-  bool judge_gaps(const Obligation& owed, Service::Requests requests) {
+  // Whether so many requests of one type have failed that chance does not explain it.
+  bool has_enough_failures(const Obligation& owed, Service::Requests requests,
+                           const Service::Gap& gap) const {
     constexpr std::uint64_t kMinFailures = 3;  // or one stuck read would be an outage of all reads
+    // Where only the leader serves, a follower's refusal sends a client to the next node. That may
+    // be the absent one for several clients in a row, and a write then ends before it has met the
+    // leader.
+    constexpr std::uint64_t kMinFailuresAtAbsentNodes = 40;
+    if (requests == Service::kAny || gap.failures >= kMinFailuresAtAbsentNodes) return true;
+    if (owed.is_of_all) return gap.failures >= kMinFailures;
+    std::uint64_t at_healthy_nodes = 0;
+    for (const Service::Outcome& one : run().service().outcomes(requests, gap.from)) {
+      if (one.to > gap.to) break;
+      if (one.successes == 0 && std::ranges::count(owed.nodes, one.node) > 0)
+        at_healthy_nodes += one.attempts;
+    }
+    return at_healthy_nodes >= kMinFailures;
+  }
+
+  bool judge_gaps(const Obligation& owed, Service::Requests requests) {
     bool has_failed = false;
     const auto fair = [&](const Service::Outcome& one) { return is_fair(owed, one); };
     for (const Service::Gap& gap : run().service().gaps(requests, owed, patience() / 4, fair)) {
-      if (requests != Service::kAny && gap.failures < kMinFailures) continue;
+      if (!has_enough_failures(owed, requests, gap)) continue;
       const raft::Duration waited = std::min(gap.waited, unanswered_part(gap));
       longest_ = std::max(longest_, waited);
       if (waited <= patience()) continue;

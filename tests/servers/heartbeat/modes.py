@@ -41,6 +41,17 @@ class ReadOnly(Wedged):
     ops = ("write", "add")
 
 
+class OnlyTheLeaderServes(Correct):
+    def operate(self, op, body):
+        return super().operate(op, body) if self.last("#leader") == self.name else REFUSED
+
+
+class SuccessorOnlyReads(OnlyTheLeaderServes):
+    def operate(self, op, body):
+        is_refused = op == "write" and len(self.lists["#leader"]) > 1
+        return REFUSED if is_refused else super().operate(op, body)
+
+
 class MostlyFails(Correct):
     """After any restart, 19 of 20 requests fail, for good."""
     count = 0
