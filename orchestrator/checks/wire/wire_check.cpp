@@ -75,10 +75,11 @@ Findings WireCheck::conclude(const Ending& /*ending*/) {
     }
   }
   // A leader uses a new configuration before any message shows it. If that has one voter more or
-  // less, half of the old voters can be a quorum.
+  // less, half of the old voters can be a quorum. A committed configuration has been in a message.
   for (auto& [key, violation] : with_half_) {
-    if (!run().incidents().promises().members_may_change &&
-        !key.first->membership.has_changed_since_formed())
+    const replay::wire::Membership& members = key.first->membership;
+    if (members.waits_for_commits() ||
+        (!run().incidents().promises().members_may_change && !members.has_changed_since_formed()))
       report(std::move(violation));
   }
   std::vector<std::string> counts;

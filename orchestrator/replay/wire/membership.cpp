@@ -42,6 +42,16 @@ void Membership::on_unseen_changes(Position last) {
   changes_.try_emplace({last.index, last.term}, Change{{.change = WireChange::unknown}, true});
 }
 
+bool Membership::waits_for_commits() const {
+  bool has_shown = false;
+  for (const auto& [position, change] : changes_) {
+    if (change.is_of_snapshot) continue;
+    if (change.change == WireChange::set) return false;
+    has_shown = has_shown || change.change != WireChange::unknown;
+  }
+  return has_shown;
+}
+
 NodeSet Membership::after(const Change& change, NodeSet voters) const {
   if (change.change == WireChange::set) return {change.nodes.begin(), change.nodes.end()};
   if (change.change == WireChange::keep) return voters;

@@ -35,6 +35,8 @@ class Membership {
   Configurations possible(std::uint64_t term, std::uint64_t settled) const;
   // The last change that this log has before an index.
   std::optional<Position> change_before(std::uint64_t index, const KnownLog& log) const;
+  // Whether the log has shown that this server uses a configuration only once it is committed.
+  bool waits_for_commits() const;
   bool has_changes() const { return !changes_.empty(); }
   bool has_changed_since_formed() const { return changes_.size() > changes_when_formed_; }
 

@@ -298,6 +298,18 @@ TEST(OnTheWire, half_of_the_voters_suffice_only_beside_a_change) {
       4);
 }
 
+TEST(OnTheWire, half_of_the_voters_never_suffice_where_a_change_waits_for_its_commit) {
+  breaks(
+      kNoQuorum,
+      [](Story& s, bool is_wrong) {
+        const WireEntry learner{1, "b", WireChange::keep, {{3}}};
+        s.call(1, 2, append(1, 1, 1, 1, {learner}), ack(1, 2));
+        s.call(1, is_wrong ? 3 : 2, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
+        s.pass(1, 3, append(1, 3, 1, 3));
+      },
+      2);
+}
+
 TEST(OnTheWire, a_reply_without_its_index_proves_nothing) {
   breaks(kNoQuorum, [](Story& s, bool is_wrong) {
     s.call(1, 2, append(1, 1, 1, 1, {{1, "b"}}),
