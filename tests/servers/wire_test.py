@@ -112,6 +112,23 @@ class ExternalDecoder(WireCase):
             for flags in (["--simulate"], []):
                 self.aim(HARNESS_ERROR, self.decoded_by(code), *flags, says=says)
 
+    def test_a_signal_ends_a_run_whose_decoder_hangs(self):
+        os.mkfifo(self.folder / "hangs")
+        kind = self.decoded_by("import os, signal, sys\ninput()\n"
+                               f"os.write(os.open('{self.folder}/hangs', os.O_WRONLY), b'x')\n"
+                               "signal.pause()")
+        scenario = self.scenario(kind, "sleep: 1s", LOAD)
+        for flags in (["--simulate"], []):
+            with subprocess.Popen([SQUALL, "run", scenario, *flags], cwd=self.folder,
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as run:
+                with open(self.folder / "hangs", "rb", buffering=0) as hangs:
+                    self.assertEqual(hangs.read(1), b"x")
+                    run.terminate()
+                    # Giving up on the decoder would be a harness error. The end of the FIFO shows
+                    # that no decoder is left.
+                    self.assertEqual(run.wait(), 143)
+                    hangs.read()
+
     def test_verify_demands_decoded_traffic(self):
         kind = self.decoded_by('while input(): print(\'{"error": "too new"}\\n\', flush=True)')
         self.squall(UNKNOWN, "kinds", "--verify", kind,
