@@ -188,6 +188,7 @@ Request read_request(Fields& in) {
                   in.has("peer") ? in.text("peer") : ""};
   }
   if (type == "node_down") return NodeDown{in.node("node")};
+  if (type == "keep_machine_up") return KeepMachineUp{in.node("node")};
   if (type == "add_rule") return AddRule{in.object("rule", read_rule)};
   if (type == "replace_rule") return AddRule{in.object("rule", read_rule), true};
   if (type == "remove_rule") return RemoveRule{in.text("rule")};

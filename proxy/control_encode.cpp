@@ -18,6 +18,9 @@ struct CommandWriter {
   void operator()(const NodeDown& down) const {
     head("node_down").field("node", node_name(down.node));
   }
+  void operator()(const KeepMachineUp& keep) const {
+    head("keep_machine_up").field("node", node_name(keep.node));
+  }
   void operator()(const AddRule& add) const {
     head(add.replaces ? "replace_rule" : "add_rule").begin_object("rule").field("id", add.rule.id);
     append_rule(line.field("fault", squall::name_of(add.rule.fault)), add.rule);

@@ -137,6 +137,7 @@ squall::Result<void> Network::apply_one(const NodeDown& down, Time now) {
   log_.node_down(down.node, node.incarnation, now);
   for (std::uint32_t other = 1; settings_.tell_losses && other <= settings_.nodes; ++other)
     tell(Address{other}, nodes_[other].incarnation, down.node, 0);
+  reset_connections_of(down.node);
   return {};
 }
 
@@ -168,6 +169,13 @@ squall::Result<void> Network::apply_one(const WatchLinks& watch, Time) {
   auto result = selector.add({"watch", watch.match, Hold{}});
   if (result) watches_.emplace(watch.watch, std::move(selector));
   return result;
+}
+
+squall::Result<void> Network::apply_one(const KeepMachineUp& keep, Time) {
+  if (!exists(keep.node)) return no_node(keep.node);
+  node_at(keep.node).keeps_machine_up = true;
+  reset_connections_of(keep.node);  // the news of its end may have come first
+  return {};
 }
 
 void Network::show_to_watches(const Envelope& envelope, Time now) {
@@ -223,6 +231,10 @@ void Network::drop(const Flight& flight, DropReason reason, std::string_view rul
   }
   --in_flight_;
   log_.dropped(flight, reason, rule, now);
+  const Envelope& lost = flight.envelope;
+  if (reason == DropReason::peer_down && lost.ports != Ports{} &&
+      !rules_.is_partitioned({lost.src, lost.dst}))
+    tell_reset(lost.dst, lost.src, {.src = lost.ports.dst, .dst = lost.ports.src});
   const std::size_t told = notices_.size();
   tell_loss(flight);
   // A notice has the kind `request` if the request itself had no way to its receiver.
@@ -248,6 +260,24 @@ void Network::tell(Address caller, Incarnation incarnation, Address callee, Mess
                       .dst_incarnation = incarnation,
                       .id = kNoticeOfLoss,
                       .in_reply_to = request});
+}
+
+void Network::tell_reset(Address dead, Address peer, Ports ports) {
+  const Node& machine = node_at(dead);
+  if (machine.up || !machine.keeps_machine_up || !node_at(peer).up ||
+      rules_.is_partitioned({dead, peer}))
+    return;
+  Envelope& notice = notices_.emplace_back(Envelope{.src = dead,
+                                                    .src_incarnation = machine.incarnation,
+                                                    .dst = peer,
+                                                    .dst_incarnation = node_at(peer).incarnation,
+                                                    .id = kNoticeOfReset});
+  notice.ports = ports;
+}
+
+void Network::reset_connections_of(Address dead) {
+  for (std::uint32_t peer = 1; peer <= settings_.nodes; ++peer)
+    tell_reset(dead, Address{peer}, {});
 }
 
 }  // namespace proxy

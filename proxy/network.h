@@ -51,6 +51,12 @@ struct NodeDown {
   Address node{};
   friend bool operator==(const NodeDown&, const NodeDown&) = default;
 };
+// The machine of the node stays up when its present process ends. Until the next NodeUp, its peers
+// get a notice of reset for their packets.
+struct KeepMachineUp {
+  Address node{};
+  friend bool operator==(const KeepMachineUp&, const KeepMachineUp&) = default;
+};
 struct AddRule {
   Rule rule;
   // Takes the place of the rule with its id. Held messages stay if it names their links.
@@ -78,8 +84,8 @@ struct WatchLinks {
   Match match;
   friend bool operator==(const WatchLinks&, const WatchLinks&) = default;
 };
-using Change =
-    Outlined<std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll, WatchLinks>>;
+using Change = Outlined<std::variant<NodeUp, NodeDown, AddRule, RemoveRule, Release, HealAll,
+                                     WatchLinks, KeepMachineUp>>;
 
 class Network {
  public:
@@ -121,7 +127,7 @@ class Network {
   // The watches that have seen their message since the last call. They are over.
   std::vector<std::uint64_t> pop_seen() { return std::exchange(seen_, {}); }
 
-  // With `tell_losses`: the notices of loss (wire/envelope.h) that are new since the last call. The
+  // The notices of loss and of reset (wire/envelope.h) that are new since the last call. The
   // caller hands each to its `dst`. No rule applies to them, and they are not counted.
   bool has_notices() const { return !notices_.empty(); }
   std::vector<Envelope> pop_notices() { return std::exchange(notices_, {}); }
@@ -133,6 +139,7 @@ class Network {
   struct Node {
     Incarnation incarnation = Incarnation::unknown;
     bool up = false;
+    bool keeps_machine_up = false;
   };
 
   squall::Result<void> apply_one(const NodeUp& up, Time now);
@@ -142,6 +149,7 @@ class Network {
   squall::Result<void> apply_one(const Release& release, Time now);
   squall::Result<void> apply_one(const HealAll& heal, Time now);
   squall::Result<void> apply_one(const WatchLinks& watch, Time now);
+  squall::Result<void> apply_one(const KeepMachineUp& keep, Time now);
   void show_to_watches(const Envelope& envelope, Time now);
 
   bool exists(Address node) const { return node <= Address{settings_.nodes}; }
@@ -154,6 +162,8 @@ class Network {
   void drop(const Flight& flight, DropReason reason, std::string_view rule, Time now);
   void tell_loss(const Flight& flight);
   void tell(Address caller, Incarnation incarnation, Address callee, MessageId request);
+  void tell_reset(Address dead, Address peer, Ports ports);
+  void reset_connections_of(Address dead);
 
   Settings settings_;
   NetworkLog& log_;

@@ -203,6 +203,12 @@ std::string_view RuleSet::cut(const Envelope& envelope) {
   return first;
 }
 
+bool RuleSet::is_partitioned(Link link) {
+  return std::ranges::any_of(candidates(link), [](const Candidate& candidate) {
+    return std::holds_alternative<Partition>(candidate.rule->fault);
+  });
+}
+
 std::vector<RuleSum> RuleSet::sums() const {
   std::vector<RuleSum> sums;
   for (const Record& record : records_) {

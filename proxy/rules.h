@@ -83,6 +83,8 @@ class RuleSet {
   // empty text. This counts a match only for partitions that began after the message entered; an
   // earlier one would have dropped it.
   std::string_view cut(const Envelope& envelope);
+  // Whether a partition is in force on the link. It counts no match.
+  bool is_partitioned(Link link);
 
   // In the order in which the rules were first added.
   std::vector<RuleSum> sums() const;

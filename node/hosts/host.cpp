@@ -63,6 +63,7 @@ void Host::on_peer_bytes(PeerBytes& input) {
   const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
   if (envelope.id == proxy::kNoticeOfLoss)
     return on_loss(src, envelope.in_reply_to, envelope.kind == proxy::MessageKind::request);
+  if (envelope.id == proxy::kNoticeOfReset) return on_peer_reset(src, envelope.ports);
   const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
   cause_ = MessageCause{src, incarnation, envelope.id, nullptr, 0};
   on_message({.peer = src.value,

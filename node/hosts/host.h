@@ -44,6 +44,8 @@ class Host : public Node {
   // `request` is the number of a message to `peer`; 0: all of them. A peer is unreachable if it was
   // down or cut off when the request was to arrive.
   virtual void on_loss(raft::NodeId /*peer*/, proxy::MessageId /*request*/, bool /*unreachable*/) {}
+  // See proxy::kNoticeOfReset.
+  virtual void on_peer_reset(raft::NodeId /*peer*/, proxy::Ports /*ports*/) {}
   virtual void on_requests(std::vector<ClientRequest>& requests) = 0;
   virtual void on_written(raft::WriteId /*up_to*/) {}
   virtual void on_change(const ChangeMembers& change);

@@ -131,6 +131,9 @@ void kill_fields(Form& f, KillFault& kill) {
              })));
   if (kill.how.end == node::ProcessEnd::power_lost) power_loss_fields(f, kill);
   if (kill.how.end == node::ProcessEnd::damaged) corrupt_file_fields(f, kill.corruption);
+  if (kill.how.nodes != Nodes::target || node::changes_disk(kill.how.end)) return;
+  f.optional("machine", word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}}));
+  if (kill.keeps_machine_up) check_own_network(f, "machine", "machine: up");
 }
 
 void reset_fields(Form& f, ResetFault& reset) {

@@ -131,6 +131,7 @@ struct KillFault {
   std::optional<node::DiskPoint> point{};
   std::optional<Target> by{};  // without it: the target
   Duration timeout{10'000'000};
+  bool keeps_machine_up = false;  // its kernel refuses connections while the server is down
   friend bool operator==(const KillFault&, const KillFault&) = default;
 };
 

@@ -51,6 +51,9 @@ using MessageId = std::uint64_t;
 // The id of a frame from the proxy itself, without payload: the request `in_reply_to` from `dst` to
 // `src`, or its reply, was lost. If `in_reply_to` is 0, `src` has ended with all its requests open.
 inline constexpr MessageId kNoticeOfLoss = UINT64_MAX;
+// Likewise: the process of `src` has ended, and its kernel resets the connection with these ports.
+// Without ports, it resets all its connections to `dst`.
+inline constexpr MessageId kNoticeOfReset = UINT64_MAX - 1;
 
 // The type that the sender gives a message, so that fault rules can select it. A request and its
 // reply have the same type.

@@ -108,10 +108,7 @@ bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::T
   if (incarnation < newest) return false;
   if (incarnation > newest) {
     newest = incarnation;
-    for (auto& [key, flow] : flows_) {
-      if (key.peer == packet.src.value && flow.is_open && !flow.is_reset)
-        reset_own_end(key, flow, now, added);
-    }
+    on_peer_reset(packet.src, 0, 0, now, added);
   }
   if (!packet.tcp) return true;
   const auto found = flows_.find({packet.src.value, packet.dst_port, packet.src_port});
@@ -210,6 +207,15 @@ std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
     ++count;
   }
   return count;
+}
+
+void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                          raft::Time now, Added& added) {
+  for (auto& [key, flow] : flows_) {
+    const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
+                                        : key == Key{peer.value, own_port, peer_port};
+    if (is_meant && !flow.is_reset) reset_own_end(key, flow, now, added);
+  }
 }
 
 void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {

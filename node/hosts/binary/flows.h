@@ -34,6 +34,10 @@ class Flows {
   // Resets both ends of the open connections with this port at either end; 0: of all. Returns
   // their number.
   std::size_t reset(std::uint16_t port, raft::Time now, Added& added);
+  // The peer's kernel has no process for this connection, and refuses or resets it. If the ports
+  // are 0, it resets all open connections.
+  void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                     raft::Time now, Added& added);
 
   std::size_t size() const { return flows_.size(); }
   // False while retransmit() can have nothing to do.

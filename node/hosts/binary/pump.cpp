@@ -79,6 +79,13 @@ std::size_t Pump::reset(std::uint16_t port, Instant now) {
   return count;
 }
 
+void Pump::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                         Instant now) {
+  forward_all(now);  // a reset needs the newest sequence numbers
+  flows_.on_peer_reset(peer, peer_port, own_port, true_time(now), added_);
+  pass_added(now);
+}
+
 void Pump::flush() {
   if (capture_) capture_->flush();
 }

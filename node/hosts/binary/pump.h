@@ -35,6 +35,8 @@ class Pump {
   void retransmit(Instant now);
   bool needs_pulse() const { return flows_.has_timers(); }
   std::size_t reset(std::uint16_t port, Instant now);
+  void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                     Instant now);
   // Writes the captured packets.
   void flush();
 

@@ -190,6 +190,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
   }
 
+  void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
+    pump_.on_peer_reset(peer, ports.src, ports.dst, now_);
+  }
+
   void on_reset(const ResetConnections& reset) override {
     const std::size_t count = pump_.reset(reset.port, now_);
     log_remark(fmt::format("{}{}", kConnectionsReset, count));

@@ -87,6 +87,8 @@ void ProcessTermination::end_next(RunContext& context) {
   order_disks(nodes, context);
   for (const raft::NodeId node : nodes) {
     ended_[node] = context.view().at(node).incarnation;
+    if (fault_.keeps_machine_up)
+      context.command(proxy::Change{proxy::KeepMachineUp{static_cast<proxy::Address>(node.value)}});
     context.kill(node, restart_after, how.end);
   }
   give_up(context);  // the points of the other disks

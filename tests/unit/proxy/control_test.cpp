@@ -39,6 +39,7 @@ std::vector<Command> commands() {
       {12, AddRule{{"slow link", {}, Bandwidth{1000, 64}}}},
       {13, AddRule{{"votes", {}, Hold{}}}},
       {7, HealAll{}},
+      {7, KeepMachineUp{Address{2}}},
       {8, AskTotals{}},
       {~std::uint64_t{0}, Stop{}},
   };

@@ -51,6 +51,33 @@ class NetworkTest : public testing::Test {
   Network network_;
 };
 
+TEST_F(NetworkTest, only_a_machine_that_stays_up_resets_connections) {
+  const auto resets_for_a_packet = [this] {
+    Envelope packet{.src = kN1, .src_incarnation = Incarnation{1}, .dst = kN2, .id = 1};
+    packet.ports = {.src = 40'000, .dst = 2380};
+    send(packet);
+    return network_.pop_notices();
+  };
+  must(KeepMachineUp{kN2});
+  EXPECT_TRUE(resets_for_a_packet().empty());
+  must(NodeDown{kN2});
+  EXPECT_EQ(network_.pop_notices().size(), 2U);  // one for each peer
+  const std::vector<Envelope> refusals = resets_for_a_packet();
+  ASSERT_EQ(refusals.size(), 1U);
+  EXPECT_EQ(refusals[0].id, kNoticeOfReset);
+  EXPECT_EQ(refusals[0].dst, kN1);
+  EXPECT_EQ(refusals[0].ports, (Ports{.src = 2380, .dst = 40'000}));
+
+  for (const Link link : {Link{kN1, kN2}, Link{kN2, kN1}}) {
+    cut(link.src, link.dst);
+    EXPECT_TRUE(resets_for_a_packet().empty());
+    must(HealAll{});
+  }
+  must(NodeUp{kN2, Incarnation{2}});
+  must(NodeDown{kN2});
+  EXPECT_TRUE(resets_for_a_packet().empty());
+}
+
 TEST_F(NetworkTest, a_message_without_a_fault_is_due_at_once) {
   const Decision decision = send(message(kN1, kN2), Time(5));
   EXPECT_EQ(decision.dropped, std::nullopt);
