@@ -113,6 +113,22 @@ std::optional<Rise> rise_with_faults(SampleSpan series, const GrowthRule& rule) 
   return rise && series.back().*value >= rise->to.*value ? rise : std::nullopt;
 }
 
+// A leak of one fault is lost among the others, unless a burst of that fault is judged alone.
+std::optional<Rise> rise_in_a_burst(SampleSpan life, const GrowthRule& rule) {
+  constexpr std::size_t kCalmSamples = 2;    // without a new fault; they end a burst
+  constexpr std::int64_t kFewestFaults = 8;  // after fewer, a pool of connections may have grown
+  const auto value = rule.resource.value;
+  for (std::size_t first = 0, end = 1; end + kCalmSamples <= life.size(); ++end) {
+    if (life[end + kCalmSamples - 1].faults != life[end - 1].faults) continue;
+    const auto rise = rise_in(life.subspan(first, end - first), rule);
+    if (rise && rise->to.faults - rise->from.faults >= kFewestFaults &&
+        std::ranges::min(life.subspan(end), {}, value).*value >= rise->to.*value)
+      return rise;
+    first = end;
+  }
+  return std::nullopt;
+}
+
 // A restart frees what a process has leaked, so the longest incarnation is also judged alone.
 std::optional<Rise> rise_of_node(const evidence::ResourceSamples& series, const GrowthRule& rule) {
   if (series.size() < kFewestSamples) return std::nullopt;
@@ -122,6 +138,10 @@ std::optional<Rise> rise_of_node(const evidence::ResourceSamples& series, const 
   for (const SampleSpan span : {SampleSpan(series), SampleSpan(*longest)}) {
     if (const auto rise = rise_in(span, rule)) return rise;
     if (const auto rise = rise_with_faults(span, rule)) return rise;
+  }
+  if (rule.follows != GrowthRule::Follows::nothing) return std::nullopt;
+  for (const SampleSpan life : lives) {
+    if (const auto rise = rise_in_a_burst(life, rule)) return rise;
   }
   return std::nullopt;
 }

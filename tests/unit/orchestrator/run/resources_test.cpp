@@ -54,6 +54,18 @@ TEST(Growth, NamesALeakWithEachFaultUnlessItIsGivenBack) {
   EXPECT_EQ(leaks_until(50), "");
 }
 
+TEST(Growth, NamesALeakOfOneBurstAmongOtherFaults) {
+  const auto leaks_until = [](std::int64_t end) {
+    return note_on([end](Sample& s, std::int64_t t) {
+      const std::int64_t in_burst = std::clamp<std::int64_t>(t - 40, 0, 15);
+      s.faults = std::min<std::int64_t>(t, 36) + in_burst + std::max<std::int64_t>(t - 60, 0);
+      s.descriptors = t < end ? 2 * in_burst : 0;
+    });
+  };
+  EXPECT_THAT(leaks_until(100), testing::StartsWith("keeps growing: descriptors"));
+  EXPECT_EQ(leaks_until(90), "");
+}
+
 TEST(Growth, IgnoresWarmUpGarbageAndPreallocation) {
   EXPECT_EQ(note_on([](Sample& s, auto t) { s.memory = 4000 * kMega * t / (t + 5); }), "");
   EXPECT_EQ(note_on([](Sample& s, auto t) { s.disk = (1 + t / 40) * 64 * kMega; }), "");
