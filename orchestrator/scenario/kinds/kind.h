@@ -38,6 +38,16 @@ struct ActionUse {
   friend bool operator==(const ActionUse&, const ActionUse&) = default;
 };
 
+// A setting of a server that a soak may change. See thresholds.h.
+struct KindThreshold {
+  std::vector<std::string> values{};
+  unsigned percent = 50;  // of the seeds
+  std::string since{};    // the first version that has it; empty: all
+  std::string before{};   // the first version that no longer has it
+
+  friend bool operator==(const KindThreshold&, const KindThreshold&) = default;
+};
+
 struct NodeKind {
   using Words = std::vector<std::string>;
 
@@ -55,8 +65,8 @@ struct NodeKind {
   Words version_command{};
   bool sysmon_doze = true;  // see supervisor/serial/idle_waits.h
   Words options{};          // such as SYNC=always, for which the file has other keys
-  std::map<std::string, Words> thresholds{};  // see thresholds.h
-  Words chosen{};                             // the flags and variables after its colon
+  std::map<std::string, KindThreshold> thresholds{};
+  Words chosen{};  // the flags and variables after its colon
   std::string messages{};
   Words settings{};
   Words ignores{};
@@ -69,10 +79,11 @@ struct NodeKind {
   node::Promises promises{};
   // False: a scenario with registers holds the kind to every promise, unless it says otherwise.
   bool promises_by_default = true;
-  std::string available{};   // "majority" or "all"; empty: the former if it reports a leader
-  Words tolerated_clocks{};  // the wrong clocks under which it keeps its promises: jump, rate
-  Words data_files{};        // patterns within its state folder
-  Words departs_from{};      // as in node::Promises
+  std::string available{};      // "majority" or "all"; empty: the former if it reports a leader
+  Words tolerated_clocks{};     // the wrong clocks under which it keeps its promises: jump, rate
+  bool survives_posix = false;  // it keeps its promises under that model of a power loss
+  Words data_files{};           // patterns within its state folder
+  Words departs_from{};         // as in node::Promises
   bool reads_by_lease = false;
   Words serves{};
   Words evidence{};

@@ -333,6 +333,7 @@ void kind_fields(Form& f, NodeKind& k) {
                                          "elect",         "duplicates",  "slowly"};
   if (k.speaks.sends_packets) servable.clear();
   if (k.speaks.takes_controls) servable.insert(servable.end(), {"members", "transfer"});
+  if (k.speaks.sends_packets) servable.emplace_back("learners");
   f.optional("serves", some_of(k.serves, servable));
   evidence_fields(f, k);
 }

@@ -50,6 +50,7 @@ void fields_of_promises(Form& f, NodeKind& kind) {
   f.optional("isolation", promised_level(promises.isolation));
   f.optional("events", promised_level(promises.events));
   f.optional("clocks", any_of_words(kind.tolerated_clocks, {"jump", "rate"}));
+  f.optional("disk_model", word<bool>(kind.survives_posix, {{"linux", false}, {"posix", true}}));
   f.optional("available", word(kind.available, {"majority", "all"}));
   for (const auto& [key, time] : node::kPromisedTimes)
     f.optional(key, duration(promises.*time, Duration{}, std::chrono::hours(1)));
@@ -84,6 +85,7 @@ squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
     kind.promises.*time = combined([of = time](const NodeKind& one) { return one.promises.*of; });
   kind.promises.isolation = combined([](const NodeKind& one) { return one.promises.isolation; });
   kind.promises_by_default = combined([](const NodeKind& one) { return one.promises_by_default; });
+  kind.survives_posix = combined([](const NodeKind& one) { return one.survives_posix; });
   const auto available = changed_values([](const NodeKind& one) { return one.available; });
   kind.available = available.contains("all") ? "all" : *available.rbegin();
   kind.tolerated_clocks.clear();

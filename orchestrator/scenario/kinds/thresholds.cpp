@@ -2,18 +2,77 @@
 #include "orchestrator/scenario/kinds/thresholds.h"
 
 #include <algorithm>
+#include <charconv>
 #include <locale>
 
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/text_check.h"
+#include "orchestrator/scenario/values.h"
 
 namespace scenario {
 namespace {
 
 bool needs_no_quotes(const std::string& word) {
   return !word.empty() && word.find_first_of(" \t\n'\"") == std::string::npos;
+}
+
+// Empty unless the text consists of numbers with dots between them.
+std::vector<unsigned> numbers_of_version(std::string_view text) {
+  std::vector<unsigned> numbers;
+  const char* const end = text.data() + text.size();
+  for (const char* at = text.data();; ++at) {
+    const auto read = std::from_chars(at, end, numbers.emplace_back());
+    at = read.ptr;
+    if (read.ec != std::errc{} || (at != end && *at != '.')) return {};
+    if (at == end) break;
+  }
+  while (numbers.size() > 1 && numbers.back() == 0)  // 3.6.0 equals 3.6
+    numbers.pop_back();
+  return numbers;
+}
+
+Value version_bound(std::string& field) {
+  Value value{.expected = "a version such as 3.5.14"};
+  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
+    field = node.text;
+    if (numbers_of_version(field).empty()) reading.refuse(node, expected);
+  };
+  return value;
+}
+
+Value threshold_values(NodeKind::Words& field) {
+  Value value{.expected = "a list of values to try"};
+  value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
+    if (node.kind != YamlNode::Kind::sequence || node.children.empty())
+      return reading.refuse(node, expected);
+    for (const YamlNode& one : node.children) {
+      if (one.kind != YamlNode::Kind::scalar || !needs_no_quotes(one.text))
+        reading.refuse(one, "a value without spaces and quotes");
+      field.push_back(one.text);
+    }
+  };
+  return value;
+}
+
+Value threshold_with_conditions(KindThreshold& threshold) {
+  return map("a threshold of a kind", [&threshold](Form& f) {
+    f.required("values", threshold_values(threshold.values));
+    f.optional("percent", number(threshold.percent, 1, 100));
+    f.optional("since", version_bound(threshold.since));
+    f.optional("before", version_bound(threshold.before));
+  });
+}
+
+// A server refuses a flag that it does not know, so an unknown version meets no bound.
+bool is_of_version(const KindThreshold& threshold, const std::string& version) {
+  if (threshold.since.empty() && threshold.before.empty()) return true;
+  std::string release = version.substr(0, version.find_first_not_of("0123456789."));
+  if (release.ends_with('.')) release.pop_back();  // as in 2.11.RC1
+  const std::vector<unsigned> own = numbers_of_version(release);
+  return !own.empty() && own >= numbers_of_version(threshold.since) &&
+         (threshold.before.empty() || own < numbers_of_version(threshold.before));
 }
 
 void read_threshold(const YamlNode& entry, NodeKind& kind, Reading& reading) {
@@ -28,13 +87,10 @@ void read_threshold(const YamlNode& entry, NodeKind& kind, Reading& reading) {
     return reading.fail(entry.key_at,
                         fmt::format("{} needs its usual value under 'environment'", shown(name)));
   }
-  if (entry.kind != YamlNode::Kind::sequence || entry.children.empty())
-    return reading.refuse(entry, "a list of values to try");
-  for (const YamlNode& value : entry.children) {
-    if (value.kind != YamlNode::Kind::scalar || !needs_no_quotes(value.text))
-      reading.refuse(value, "a value without spaces and quotes");
-    kind.thresholds[name].push_back(value.text);
-  }
+  KindThreshold& threshold = kind.thresholds[name];
+  const Value value = entry.kind == YamlNode::Kind::map ? threshold_with_conditions(threshold)
+                                                        : threshold_values(threshold.values);
+  value.read(entry, reading);
 }
 
 // ${NAME} is left to the shell, which finds the same value in its environment.
@@ -96,19 +152,23 @@ void fill_thresholds(NodeKind& kind) {
   }
 }
 
-NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random) {
+NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random,
+                                const std::string& version) {
   NodeKind::Words words;
-  for (const auto& [name, values] : kind.thresholds) {
-    const std::uint64_t choice = random.below(2 * values.size());
-    if (choice < values.size() && !is_set_in(kind.source, name) && !has_variable_for(kind, name))
-      words.push_back(name + '=' + values[choice]);
+  // Each threshold draws the same numbers for every version, so both sides of an upgrade agree.
+  for (const auto& [name, threshold] : kind.thresholds) {
+    const bool is_drawn = random.below(100) < threshold.percent;
+    const std::string& value = threshold.values[random.below(threshold.values.size())];
+    if (is_drawn && is_of_version(threshold, version) && !is_set_in(kind.source, name) &&
+        !has_variable_for(kind, name))
+      words.push_back(fmt::format("{}={}", name, value));
   }
   return words;
 }
 
 std::string source_without_threshold(const NodeKind& kind, const std::string& name) {
   std::string source = kind.source + ' ';
-  for (const std::string& value : kind.thresholds.at(name)) {
+  for (const std::string& value : kind.thresholds.at(name).values) {
     const std::string word = fmt::format("{}={} ", name, value);
     const auto before = std::min(source.find(':' + word), source.find(' ' + word));
     if (before != source.npos) source.erase(before + 1, word.size());

@@ -16,8 +16,10 @@ void threshold_field(Form& f, NodeKind& kind);
 // Replaces {NAME} in the files and in the commands of the processes by the value of that variable.
 void fill_thresholds(NodeKind& kind);
 
-// Words NAME=VALUE for about half of the thresholds that the kind's source does not set already.
-NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random);
+// Words NAME=VALUE for some of the thresholds that this version of the server has, and that the
+// kind's source does not set already. `version` is empty if it is unknown.
+NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random,
+                                const std::string& version = {});
 // The source of a kind without the word that gives this threshold one of its listed values.
 std::string source_without_threshold(const NodeKind& kind, const std::string& name);
 

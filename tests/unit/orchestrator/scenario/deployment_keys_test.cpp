@@ -128,6 +128,24 @@ TEST_F(DeploymentKeys, a_threshold_reaches_the_command_and_the_files) {
   EXPECT_EQ(source_without_threshold(kind(kThresholds, ":SNAP=1"), "SNAP"), path_);
 }
 
+TEST_F(DeploymentKeys, a_threshold_is_drawn_only_for_its_versions) {
+  const NodeKind read = kind(R"(command: [db]
+ready: {port: 1}
+thresholds:
+  --old: {values: [1], percent: 100, since: 3.5.14, before: 3.10.0}
+  --new: {values: [2], percent: 100, since: 3.10})");
+  const auto drawn = [&read](const char* version) {
+    raft::Random random(1);
+    return draw_thresholds(read, random, version);
+  };
+  for (const char* version : {"", "3.5.9", "3.5"})
+    EXPECT_THAT(drawn(version), IsEmpty()) << version;
+  for (const char* version : {"3.5.14", "3.9.1-rc.2"})
+    EXPECT_THAT(drawn(version), ElementsAre("--old=1")) << version;
+  for (const char* version : {"3.10", "3.10.RC1", "10.0.0"})
+    EXPECT_THAT(drawn(version), ElementsAre("--new=2")) << version;
+}
+
 TEST_F(DeploymentKeys, a_threshold_that_the_user_sets_is_not_drawn) {
   const auto drawn = [this](const std::string& after) {
     const NodeKind read = kind(kThresholds, after);
@@ -169,6 +187,8 @@ TEST_F(DeploymentKeys, each_mistake_gets_one_error_that_names_it) {
       {kOne + "thresholds: {batch: [1]}", "a flag such as"},
       {kOne + "thresholds: {BATCH: [1]}", "usual value under 'environment'"},
       {kOne + "thresholds: {--batch: []}", "a list of values"},
+      {kOne + "thresholds: {--batch: {values: [1], since: v3}}", "a version such as"},
+      {kOne + "thresholds: {--batch: {since: 3}}", "values"},
       {kOne + "thresholds: {--batch: [1 MB]}", "without spaces"},
       {kOne + "options: {fast: {}}", "NAME=VALUE"},
       {kOne + "options: {A=1: {speaks: log}}", "cannot replace 'speaks'"},
