@@ -56,6 +56,7 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   const std::uint64_t place = seeds++;
   add_activity(activity, trial.activity);
   recoveries.add(trial.recoveries);
+  add_event_counts(events, trial.events);
   if (!trial.workload.empty()) ++workloads[trial.workload];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
@@ -98,6 +99,7 @@ void Campaign::merge(const Campaign& other) {
   for (const Documented& amount : other.documented)
     add_to_documented(documented, amount);
   recoveries.add(other.recoveries);
+  add_event_counts(events, other.events);
   growth.insert(other.growth.begin(), other.growth.end());
   for (const Group& group : other.groups)
     add_to_groups(groups, group);

@@ -12,6 +12,7 @@
 #include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/campaign/recoveries.h"
+#include "orchestrator/search/campaign/server_events.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
@@ -67,6 +68,7 @@ struct Trial {
   std::vector<std::uint64_t> random_offsets{};  // of a failure, see run::RunContext
   Recoveries recoveries{};
   std::vector<std::string> options{};  // of its kinds, after a failure
+  EventCounts events{};
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };
@@ -121,6 +123,7 @@ struct Campaign {
   std::vector<Documented> documented;              // sorted
   std::map<std::string, std::string> growth;  // by resource: its text in the first seed with one
   Recoveries recoveries;
+  EventCounts events;  // empty unless the nodes are servers
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);

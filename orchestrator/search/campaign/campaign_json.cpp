@@ -14,7 +14,13 @@ namespace {
 template <class T>
 concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
     std::is_same_v<T, checks::BrokenRule> || std::is_same_v<T, Recoveries> ||
-    std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount>;
+    std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount> ||
+    std::is_same_v<T, EventCount>;
+
+template <class Io>
+void list_fields(Io& io, EventCount& e) {
+  io("times", e.times)("seeds", e.seeds)("missing", e.missing);
+}
 
 template <class Io>
 void list_fields(Io& io, RecoveryCount& r) {
@@ -55,7 +61,7 @@ void list_fields(Io& io, Trial& t) {
   io("documented", t.documented)("wall_seconds", t.wall_seconds);
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
   io("random_offsets", t.random_offsets)("growth", t.growth);
-  io("recoveries", t.recoveries)("options", t.options);
+  io("recoveries", t.recoveries)("options", t.options)("events", t.events);
 }
 
 template <class Io>
@@ -72,7 +78,7 @@ void list_fields(Io& io, Campaign& c) {
   io("finished", c.finished)("seeds", c.seeds)("seconds", c.seconds)("activity", c.activity);
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
   io.optional("workloads", c.workloads).optional("documented", c.documented);
-  io.optional("growth", c.growth).optional("recoveries", c.recoveries);
+  io.optional("growth", c.growth).optional("recoveries", c.recoveries).optional("events", c.events);
 }
 
 struct FieldWriter {
@@ -238,6 +244,7 @@ std::string coverage_json(const Campaign& campaign) {
   proxy::JsonLine line(text);
   FieldWriter{line}("seeds", campaign.seeds)("reached", campaign.coverage)(
       "never", campaign.never_reached());
+  if (!campaign.events.empty()) FieldWriter{line}("events", campaign.events);
   line.end_line();
   return text;
 }

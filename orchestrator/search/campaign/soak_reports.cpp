@@ -116,6 +116,11 @@ std::string soak_markdown(const SoakOutcome& outcome) {
   if (campaign.seeds > 0) text += '\n';
   for (const std::string& fact : facts_of(campaign))
     text += fmt::format("- {}\n", without_markup(fact));
+  if (!campaign.events.empty()) {
+    std::string table = events_table(campaign);
+    table.pop_back();  // the block ends its last line itself
+    text += fenced_block(table);
+  }
   if (!outcome.trouble.empty()) text += "\n### Not complete\n" + fenced_block(outcome.trouble);
   for (const engine::RunRecord& late : outcome.seeds.uncounted()) {
     text += fmt::format(

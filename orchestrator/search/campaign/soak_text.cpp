@@ -348,6 +348,23 @@ std::vector<std::string> facts_of(const Campaign& campaign) {
   return facts;
 }
 
+std::string events_table(const Campaign& campaign) {
+  std::string text = fmt::format("{:<24}{:>8}{:>8}\n", "what happened", "times", "seeds");
+  for (const std::string_view name : words_of(ServerEvent{})) {
+    const auto found = campaign.events.find(std::string(name));
+    if (found == campaign.events.end()) continue;
+    const EventCount& count = found->second;
+    if (count.times > 0) {
+      text += fmt::format("  {:<22}{:>8}{:>8}\n", name, evidence::grouped(count.times),
+                          evidence::grouped(count.seeds));
+    } else {
+      text += fmt::format("  {:<22}{:>8}{}{}\n", name, "none", count.missing.empty() ? "" : ": ",
+                          report::printable(count.missing));
+    }
+  }
+  return text;
+}
+
 std::string seeds_text(const Group& group) {
   return fmt::format("{}{}", fmt::join(group.seeds, " "),
                      group.count > group.seeds.size() ? " ..." : "");
@@ -367,8 +384,11 @@ int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
   }
   for (const std::string& fact : facts_of(campaign))
     console.prose(report::indented(fact, 2));
-  if (campaign.seeds > 0)
-    console.prose(coverage_table(campaign) + groups_table(campaign.groups, console));
+  if (campaign.seeds > 0) {
+    console.prose(campaign.events.empty() ? coverage_table(campaign)
+                                          : '\n' + events_table(campaign));
+    console.prose(groups_table(campaign.groups, console));
+  }
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;

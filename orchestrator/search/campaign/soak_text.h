@@ -50,6 +50,7 @@ std::string totals_text(const Campaign& campaign);
 // A sentence each: what the seeds did, their workloads, and the documented behaviour.
 std::vector<std::string> facts_of(const Campaign& campaign);
 // "3 7 8 12 20 ..."
+std::string events_table(const Campaign& campaign);  // of a soak of servers
 std::string seeds_text(const Group& group);
 
 // The exit code for the seeds that the campaign counts. Known failures do not change it.

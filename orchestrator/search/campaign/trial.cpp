@@ -55,12 +55,14 @@ class TrialObservers final : public evidence::Observer {
   explicit TrialObservers(Coverage* coverage) : coverage_(coverage) {}
   void on_node(const evidence::NodeEvent& event) override {
     stuck_.on_node(event);
+    events_.on_node(event);
     if (coverage_) coverage_->on_node(event);
   }
   void on_operation(const evidence::Operation& operation) override {
     if (coverage_) coverage_->on_operation(operation);
   }
   void on_fault(const evidence::FaultEvent& event) override {
+    events_.on_fault(event);
     if (coverage_) coverage_->on_fault(event);
   }
   void on_network(const evidence::NetworkEvent& event) override {
@@ -70,10 +72,12 @@ class TrialObservers final : public evidence::Observer {
     if (coverage_) coverage_->on_caught_up();
   }
   const engine::StuckNodes& stuck() const { return stuck_; }
+  const ServerEvents& events() const { return events_; }
 
  private:
   evidence::Observer* coverage_;
   engine::StuckNodes stuck_;
+  ServerEvents events_;
 };
 
 // No rule is broken, so only the first words tell the reasons of one check apart.
@@ -191,6 +195,7 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
   trial.nodes = request.scenario.cluster.nodes;
   if (!coverage) return trial;
   trial.activity = coverage->activity();
+  trial.events = observers.events().counts(scenario::kind_of(request.scenario.cluster.settings));
   trial.points.assign(coverage->points().begin(), coverage->points().end());
   return trial;
 }

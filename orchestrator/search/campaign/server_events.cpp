@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/server_events.h"
+
+#include <algorithm>
+
+#include "raft/assert.h"
+
+namespace search {
+namespace {
+
+// Empty if the kind has all that the event needs.
+std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
+  const auto has = [](const scenario::NodeKind::Words& words, const char* word) {
+    return std::ranges::count(words, word) > 0;
+  };
+  const bool varies_snapshots =
+      has(kind.settings, "snapshot_threshold") || !kind.thresholds.empty();
+  switch (event) {
+    case ServerEvent::election:
+      return kind.has_wire() || has(kind.evidence, "leader")
+                 ? ""
+                 : "not visible without `evidence: [leader]` or `wire`";
+    case ServerEvent::truncation:
+      return kind.has_wire() ? "" : "not visible without `wire`";
+    case ServerEvent::snapshot_installed:
+    case ServerEvent::snapshot_interrupted:
+      if (!kind.has_wire()) return "not visible without `wire`";
+      return varies_snapshots ? "" : "`thresholds` can lower the number of retained entries";
+    case ServerEvent::membership_change:
+      return has(kind.serves, "members") ? "" : "needs `serves: [members]`";
+    case ServerEvent::learner:
+      return has(kind.serves, "learners") ? "" : "needs `serves: [members, learners]`";
+    case ServerEvent::action:
+      return kind.actions.empty() ? "needs `actions`" : "";
+    case ServerEvent::lost_write:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+void add_event_counts(EventCounts& sum, const EventCounts& more) {
+  for (const auto& [name, count] : more) {
+    EventCount& total = sum[name];
+    total = {total.times + count.times, total.seeds + count.seeds, count.missing};
+  }
+}
+
+void ServerEvents::on_node(const evidence::NodeEvent& event) {
+  const auto& detail = event.detail;
+  if (const auto* wire = std::get_if<evidence::OnWire>(&detail)) {
+    Server& server = servers_[event.node];
+    return wire->is_sent ? on_sent(server, wire->message) : on_received(server, wire->message);
+  }
+  if (const auto* members = std::get_if<evidence::NamedMembers>(&detail))
+    on_members(servers_[event.node], *members);
+  if (std::holds_alternative<evidence::RoleChanged>(detail) && event.role == raft::Role::leader)
+    ++polled_leaders_;
+  const auto* started = std::get_if<evidence::Started>(&detail);
+  const auto* noticed = std::get_if<evidence::Noticed>(&detail);
+  if ((started && started->wiped) || (noticed && noticed->what == node::Notice::emptied_disk))
+    servers_[event.node].last = {};
+}
+
+void ServerEvents::on_received(Server& server, const node::WireMessage& message) {
+  if (!message.replicates()) return;
+  if (message.term > server.offered_term) {
+    server.offered_term = message.term;
+    server.offered = {};
+  }
+  if (message.term < server.offered_term) return;
+  server.offered.add(message);
+  if (message.type != node::WireType::install_snapshot) return;
+  const replay::wire::Position last{message.log_term.value_or(0), message.log_index.value_or(0)};
+  if (message.log_index && last <= server.last) return;  // the server ignores it
+  ++snapshots_begun_;
+  server.snapshot = last;
+}
+
+void ServerEvents::on_sent(Server& server, const node::WireMessage& message) {
+  if (message.replicates() && message.term > server.led_term) {
+    server.led_term = message.term;
+    ++leaders_on_wire_;
+  }
+  if (message.is_append() && message.log_index && !message.entries.empty()) {
+    server.last = std::max<replay::wire::Position>(
+        server.last, {message.entries.back().term, *message.log_index + message.entries.size()});
+  }
+  if (!message.answers_leader() || message.success != true || message.term != server.offered_term)
+    return;
+  // Some servers answer a snapshot like an append. One that acknowledges more has got entries.
+  const bool has_installed =
+      server.snapshot && (message.type == node::WireType::install_snapshot_reply ||
+                          message.log_index == server.snapshot->index);
+  if (has_installed) {
+    ++snapshots_installed_;
+    server.last = *std::exchange(server.snapshot, std::nullopt);
+    return;
+  }
+  if (!message.acknowledges()) return;
+  const auto conflict = server.offered.conflict_with(server.last);
+  const replay::wire::Position held = server.offered.last_up_to(*message.log_index);
+  if (conflict && conflict->index <= *message.log_index && server.last.index > 0) {
+    ++truncations_;
+    server.last = held;
+  }
+  server.last = std::max(server.last, held);
+  if (server.snapshot && *server.snapshot < server.last) server.snapshot.reset();
+}
+
+// A server that is down or has left names nobody, which is no change of the members.
+void ServerEvents::on_members(Server& server, const evidence::NamedMembers& members) {
+  if (members.voters.empty() || members == server.members) return;
+  if (!server.members.voters.empty()) ++server.changes;
+  for (const raft::NodeId learner : members.learners)
+    server.learners += std::ranges::count(server.members.learners, learner) == 0 ? 1U : 0U;
+  server.members = members;
+}
+
+void ServerEvents::on_fault(const evidence::FaultEvent& event) {
+  if (const auto* run = std::get_if<evidence::RunStarted>(&event.detail))
+    has_member_steps_ = run->promises.members_may_change;
+  const auto* started = std::get_if<evidence::FaultStarted>(&event.detail);
+  if (started && started->fault == evidence::FaultStarted::kMaintenance)
+    running_actions_.insert(started->id);
+  const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail);
+  if (ended && running_actions_.erase(ended->id) > 0 && ended->error.empty()) ++actions_;
+  const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail);
+  if (disk && disk->report.effect == node::DiskEffect::lost) ++lost_writes_;
+}
+
+EventCounts ServerEvents::counts(const scenario::NodeKind& kind) const {
+  if (!kind.speaks.is_binary()) return {};
+  RAFT_ASSERT(snapshots_installed_ <= snapshots_begun_);
+  // Each server sees the same changes, unless it is away.
+  std::uint64_t changes = 0;
+  std::uint64_t learners = 0;
+  for (const auto& [node, server] : servers_) {
+    changes = std::max(changes, server.changes);
+    learners = std::max(learners, server.learners);
+  }
+  // The first leader is elected without any fault.
+  const std::uint64_t leaders = kind.has_wire() ? leaders_on_wire_ : polled_leaders_;
+  EventCounts all;
+  const auto add = [&](ServerEvent event, std::uint64_t times) {
+    all[std::string(words_of(event).at(static_cast<std::size_t>(event)))] = {
+        times, times > 0 ? 1U : 0U, missing_for(event, kind)};
+  };
+  add(ServerEvent::election, std::max<std::uint64_t>(leaders, 1) - 1);
+  add(ServerEvent::truncation, truncations_);
+  add(ServerEvent::snapshot_installed, snapshots_installed_);
+  add(ServerEvent::snapshot_interrupted, snapshots_begun_ - snapshots_installed_);
+  add(ServerEvent::membership_change, has_member_steps_ ? changes : 0);
+  add(ServerEvent::learner, learners);
+  add(ServerEvent::action, actions_);
+  add(ServerEvent::lost_write, lost_writes_);
+  return all;
+}
+
+}  // namespace search
