@@ -41,6 +41,17 @@ void add_disk_faults(CLI::App* soak, const std::shared_ptr<search::SoakOptions>&
       ->type_name("yes|no");
 }
 
+void add_upgrade(CLI::App& soak, const std::shared_ptr<search::SoakOptions>& o) {
+  const auto store = [o](const std::string& file) {
+    o->limits.upgrade_from = std::filesystem::absolute(file).lexically_normal();
+  };
+  soak.add_option_function<std::string>("--upgrade-from", store,
+                                        "start on this older binary, and upgrade node by node")
+      ->check(CLI::ExistingFile.description(""))
+      ->type_name("FILE")
+      ->excludes("--length");
+}
+
 }  // namespace
 
 Command declare_soak(CLI::App& soak) {
@@ -94,6 +105,7 @@ Command declare_soak(CLI::App& soak) {
   add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
       ->check(why_no_start_date);
   add_duration(soak, "--length", only.length, "run each cluster for this long, up to 24h");
+  add_upgrade(soak, o);
   add("--vary", o->vary, "SEEDS", "mutate the scenario of this seed")
       ->delimiter(',')
       ->check(any_seed());

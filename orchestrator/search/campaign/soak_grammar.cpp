@@ -77,6 +77,17 @@ void check_workloads(const Grammar& grammar, const Limits& limits) {
     throw GrammarError({}, "--workload: the grammar draws none of these workloads");
 }
 
+void check_upgrade(const Grammar& grammar, const Limits& limits) {
+  if (limits.upgrade_from.empty()) return;
+  const scenario::Scenario sample = generate(grammar, {1}, limits);
+  const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(sample);
+  if (kinds.size() > 1) return;
+  throw GrammarError({}, grammar.upgrade.find("node")
+                             ? "--upgrade-from names the binary that the kind has already"
+                             : "--upgrade-from needs a grammar with the key 'upgrade', or with "
+                               "'extends: servers'");
+}
+
 // Most motifs of the default grammar wait for a leader, and many for events that only a kind with a
 // log of squall's reports. It has more kinds of faults than the others, though.
 const Grammar& grammar_for(const Limits& limits) {
@@ -106,6 +117,7 @@ Grammar soak_grammar(const std::string& file, const Limits& limits) {
   check_fault_words(grammar, limits.faults);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);
+  check_upgrade(grammar, limits);
   if (!limits.faults.empty() && !draws_faults(grammar, limits))
     throw GrammarError({}, "none of these faults applies to this cluster");
   return grammar;

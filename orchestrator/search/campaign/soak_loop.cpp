@@ -51,6 +51,8 @@ std::string drawing_flags(const SoakOptions& options) {
   const Limits& limits = options.limits;
   std::string flags = engine::cluster_flags(options.simulate, options.encoded);
   if (!limits.kind.empty()) flags += fmt::format("--kind {} ", engine::shell_quoted(limits.kind));
+  if (!limits.upgrade_from.empty())
+    flags += fmt::format("--upgrade-from {} ", engine::shell_quoted(limits.upgrade_from));
   if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
   flags += flag_with_words("--without", limits.without);
   if (options.disk_faults == false) flags += "--disk-faults no ";

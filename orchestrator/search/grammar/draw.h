@@ -5,7 +5,8 @@
 //   2T, 0.5T..3T      a multiple of the variable T, a duration
 //   {one_of: [a, b]}  one of these; {weight: 3, value: a} counts three times; `~` omits the key
 //   $name             the value of a variable, or a new draw of a rule; $node is any node,
-//                     $process any process of the kind, and $action any of its actions
+//                     $process any process of the kind, $action any of its actions, and
+//                     $usual_rate the rate with which the workload begins
 //   with: ...         in a map: the keys of this map, or of these maps
 #pragma once
 
@@ -31,6 +32,7 @@ class Drawer {
   // A drawer with the same variables and other random numbers.
   Drawer with_seed(std::uint64_t seed) const;
   void set_nodes(std::uint64_t nodes) { nodes_ = nodes; }
+  void set_usual_rate(std::string rate) { usual_rate_ = std::move(rate); }
   // Precondition: there is one at least.
   void set_processes(std::vector<std::string> names) { processes_ = std::move(names); }
   void set_actions(std::vector<std::string> names) { actions_ = std::move(names); }  // the same
@@ -56,6 +58,7 @@ class Drawer {
   std::uint64_t nodes_ = 1;
   std::vector<std::string> processes_{"main"};
   std::vector<std::string> actions_{"compact"};
+  std::string usual_rate_ = "100";
   std::size_t drawn_ = 0;  // values so far
   std::size_t depth_ = 0;  // of rules that are being drawn
 };

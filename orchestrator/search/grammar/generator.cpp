@@ -2,6 +2,7 @@
 #include "orchestrator/search/grammar/generator.h"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 
 #include <fmt/format.h>
@@ -160,6 +161,11 @@ void allow_to_miss(Tree& tree) {
   if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
 }
 
+void use_posix_model(Tree& step) {
+  if (text_at(step, "fault") == "power_loss" && !step.find("model"))
+    put(step, "model", scalar("posix"));
+}
+
 // A grammar that extends a built-in one may take its workload away.
 bool has_inherited_clients(const Tree& tree) {
   const bool needs_clients = tree.key == "clients" || (tree.key == "set" && tree.find("rate"));
@@ -252,6 +258,8 @@ class Generator {
     if (is_long(limits_.length)) bound_growth(root, grammar_.is_built_in);
     if (limits_.length) {
       add_loop(*limits_.length);
+    } else if (!limits_.upgrade_from.empty()) {
+      add_upgrade();
     } else {
       for (const std::uint64_t motif : plan_.motifs)
         add_motif(motif);
@@ -308,7 +316,8 @@ class Generator {
       drop(cluster, "learners");
     }
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
-    drawer_.set_nodes(std::max<std::uint64_t>(1, nodes));
+    nodes_ = std::clamp<std::uint64_t>(nodes, 1, kMostMotifs);
+    drawer_.set_nodes(nodes_);
     has_clients_ = root.find("workload") != nullptr;
     needs_every_node_ = (!limits_.nodes.empty() && nodes < 3) ||
                         (is_long(limits_.length) && limits_.faults.empty());
@@ -316,11 +325,14 @@ class Generator {
   }
 
   void fit_to_kind(Tree& root) {
-    KindFeatures kind = features_of(text_at(entry(root, "cluster"), "kind"), ~plan_.frame);
-    for (const std::string& word : kind.thresholds) {
-      std::string& source = entry(entry(root, "cluster"), "kind").text;
-      source = scenario::source_with(source, word);
+    const std::string named = text_at(entry(root, "cluster"), "kind");
+    KindFeatures kind = features_of(named, ~plan_.frame);
+    if (!limits_.upgrade_from.empty()) {
+      newer_ = kind.source;
+      kind = features_of(older_source(named, limits_.upgrade_from), ~plan_.frame);
     }
+    if (!kind.source.empty()) entry(entry(root, "cluster"), "kind").text = kind.source;
+    uses_posix_model_ = kind.survives_posix && raft::mix(plan_.frame + 1) % 2 == 0;
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;
     if (!kind.processes.empty()) drawer_.set_processes(kind.processes);
@@ -338,6 +350,26 @@ class Generator {
     if (std::ranges::max(weights_) == 0)
       throw GrammarError(
           {}, fmt::format("no motif applies to this kind with the workload {}", workload));
+    if (has_clients_ && entry(root, "workload").find("rate"))
+      drawer_.set_usual_rate(text_at(entry(root, "workload"), "rate"));
+    if (!limits_.length) choose_focus();
+  }
+
+  // This is swarm testing too. Many bugs need the same situation several times, or at one of
+  // several moments, which a scenario of unrelated motifs rarely offers.
+  void choose_focus() {
+    Drawer drawer = drawer_.with_seed(raft::mix(plan_.frame + 2));
+    const Tree count = drawer.draw(grammar_.focus);
+    if (count.kind == Tree::Kind::nothing) return;
+    std::uint64_t wanted = number_from(count.text).value_or(0);
+    if (wanted == 0) throw GrammarError(grammar_.focus.at, "expected a number of motifs above 0");
+    std::vector<std::uint64_t> left = weights_;
+    focus_.resize(left.size());
+    for (; wanted > 0 && std::ranges::max(left) > 0; --wanted) {
+      const std::size_t chosen = drawer.pick(left);
+      left[chosen] = 0;
+      focus_[chosen] = 1;
+    }
   }
 
   static Tree draw_steps(Drawer& drawer, const Tree& pattern) {
@@ -389,7 +421,8 @@ class Generator {
     raft::Random attempts(seed);
     for (unsigned attempt = 0; attempt < kMotifAttempts; ++attempt) {
       Drawer drawer = drawer_.with_seed(attempts.next());
-      const Motif& motif = grammar_.motifs[drawer.pick(weights_)];
+      const bool keeps_focus = attempt < kSwarmAttempts && !focus_.empty();
+      const Motif& motif = grammar_.motifs[drawer.pick(keeps_focus ? focus_ : weights_)];
       drawer.let(motif.let);
       Tree steps = draw_steps(drawer, motif.steps);
       Words few = small_targets();
@@ -404,15 +437,47 @@ class Generator {
     throw GrammarError({}, "no motif keeps within --faults, --without and most_down");
   }
 
+  // A motif strikes the old version, and another one after the upgrade of each node.
+  void add_upgrade() {
+    raft::Random random(plan_.motifs.back());
+    std::vector<std::uint64_t> left(nodes_);
+    std::iota(left.begin(), left.end(), 1);
+    add_motif(plan_.motifs.front());
+    add_stage_of_upgrade("before", drawer_.with_seed(random.next()));
+    while (!left.empty()) {
+      const auto next = left.begin() + static_cast<std::ptrdiff_t>(random.below(left.size()));
+      Tree variables{.kind = Tree::Kind::map};
+      put(variables, "next", scalar(fmt::format("n{}", *next)));
+      put(variables, "newer", free_text(newer_));
+      left.erase(next);
+      Drawer drawer = drawer_.with_seed(random.next());
+      drawer.let(variables);
+      add_stage_of_upgrade("node", drawer);
+      add_motif(random.next());
+    }
+    add_stage_of_upgrade("after", drawer_.with_seed(random.next()));
+  }
+
+  // --faults and --without do not apply, because nothing is upgraded without a restart.
+  void add_stage_of_upgrade(std::string_view stage, Drawer drawer) {
+    ++motifs_;
+    if (const Tree* steps = grammar_.upgrade.find(stage)) append(draw_steps(drawer, *steps));
+  }
+
   void add(Tree steps) {
     values_ += values_in(steps);
     if (values_ > 2 * kMostValues)
       throw GrammarError({}, "the steps of a scenario expand to more than 400,000 values");
     Words few = small_targets();
     std::erase_if(steps.children, [&](const Tree& step) { return !is_within_limits(step, few); });
+    append(std::move(steps));
+  }
+
+  void append(Tree steps) {
     if (!has_clients_) std::erase_if(steps.children, has_inherited_clients);
     if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
     walk(steps, allow_to_miss);
+    if (uses_posix_model_) walk(steps, use_posix_model);
     number_ids(steps, motifs_);
     if (needs_true_clock_) std::erase_if(steps.children, has_inherited_clock_fault);
     if (needs_calm_start_) std::erase_if(steps.children, is_inherited_early_strike);
@@ -427,12 +492,16 @@ class Generator {
   const Plan plan_;
   Drawer drawer_;
   std::vector<std::uint64_t> weights_;
-  Words left_out_;  // faults
+  std::vector<std::uint64_t> focus_;  // the weights of the chosen motifs; empty: all may occur
+  Words left_out_;                    // faults
+  std::string newer_;                 // the source of the kind to which the nodes are upgraded
+  std::uint64_t nodes_ = 1;
   Tree steps_{.kind = Tree::Kind::sequence};
   std::size_t values_ = 0;
   std::size_t motifs_ = 0;
   Duration slept_{};
   bool has_clients_ = false;
+  bool uses_posix_model_ = false;
   bool needs_true_clock_ = false;
   bool needs_calm_start_ = false;
   // No node may refuse its files: a quorum needs it, or it would be missing for hours.

@@ -27,6 +27,7 @@ struct Limits {
   std::vector<std::string> without{};    // no step has one of these faults
   std::vector<std::string> workloads{};  // one of these, named as in the workloads
   std::string start_date{};
+  std::string upgrade_from{};  // the binary with which the servers begin
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,

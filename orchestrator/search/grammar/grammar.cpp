@@ -84,7 +84,7 @@ Motif read_motif(const Tree& tree) {
   if (const Tree* condition = tree.find("only_for")) {
     std::vector<std::string_view> words(workloads::names_with_registers());
     words.insert(words.end(), {"data_files", "processes", "members", "clerks", "clock_jump",
-                               "clock_rate", "actions", "through_proxy"});
+                               "clock_rate", "actions", "through_proxy", "learners"});
     if (std::ranges::count(words, condition->text) == 0)
       throw GrammarError(condition->at, fmt::format("expected one of {}", fmt::join(words, ", ")));
     motif.only_for = condition->text;
@@ -138,9 +138,10 @@ Grammar read_grammar(const scenario::Document& document) {
         {1, 1},
         "a grammar begins with 'grammar: NAME'. 'squall run --until-fail' repeats a scenario");
   }
-  require_keys_among(document.root, "the grammar",
-                     {"grammar", "description", "extends", "most_down", "let", "rules", "scenario",
-                      "motif_count", "swarm", "first", "between", "last", "motifs", "workloads"});
+  require_keys_among(
+      document.root, "the grammar",
+      {"grammar", "description", "extends", "most_down", "let", "rules", "scenario", "motif_count",
+       "swarm", "first", "between", "last", "motifs", "workloads", "focus", "upgrade"});
   const Tree root = with_base(document.root);
   Grammar grammar;
   grammar.name = text_at(root, "grammar");
@@ -160,6 +161,9 @@ Grammar read_grammar(const scenario::Document& document) {
     optional_map(grammar.workloads, workload.key);
   grammar.count = root.find("motif_count") ? *root.find("motif_count") : scalar("3..6");
   grammar.swarm = optional_part(root, "swarm");
+  grammar.focus = optional_part(root, "focus");
+  grammar.upgrade = optional_map(root, "upgrade");
+  require_keys_among(grammar.upgrade, "upgrade", {"before", "node", "after"});
   grammar.first = optional_part(root, "first");
   grammar.between = optional_part(root, "between");
   grammar.last = optional_part(root, "last");

@@ -49,6 +49,8 @@ struct Grammar {
   Tree workloads;  // by name, beyond registers: the keys that change in `workload`
   Tree count;      // of motifs in a scenario
   Tree swarm;      // the chance in percent that a scenario goes without a fault, for each fault
+  Tree focus;      // the number of different motifs to which a scenario keeps
+  Tree upgrade;    // the steps `before` a rolling upgrade, for each `node`, and `after` it
   Tree first;      // steps before the first motif,
   Tree between;    // after each motif,
   Tree last;       // and at the end

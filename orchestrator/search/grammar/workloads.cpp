@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/thresholds.h"
 
 namespace search {
@@ -25,13 +27,32 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
       .needs_fault_free_start =
           !read->promises.survives_power_loss || !read->promises.survives_failover,
       .changes_members = std::ranges::count(read->serves, "members") > 0,
-      .thresholds = scenario::draw_thresholds(*read, random)};
+      .has_learners = std::ranges::count(read->serves, "learners") > 0,
+      .survives_posix = read->survives_posix,
+      .source = kind};
+  const bool needs_version = std::ranges::any_of(read->thresholds, [](const auto& one) {
+    return !one.second.since.empty() || !one.second.before.empty();
+  });
+  const std::string version = needs_version ? engine::version_of_kind(*read) : "";
+  for (const std::string& word : scenario::draw_thresholds(*read, random, version))
+    features.source = scenario::source_with(features.source, word);
   for (const auto& [name, use] : read->actions)
     features.actions.insert(features.actions.end(), use.weight, name);
   if (read->server.processes.size() < 2) return features;
   for (const node::ServerProcess& process : read->server.processes)
     features.processes.push_back(process.name);
   return features;
+}
+
+std::string older_source(const std::string& kind, const std::string& binary) {
+  const auto found = scenario::find_kind(kind.empty() ? "squall-node" : kind);
+  const auto* read = std::get_if<scenario::NodeKind>(&found);
+  if (read == nullptr) return kind;  // the scenario's reader reports that
+  if (!read->speaks.is_binary()) {
+    throw GrammarError(
+        {}, fmt::format("--upgrade-from needs the --kind of a server, and {} is none", read->name));
+  }
+  return scenario::source_with_binary(*read, binary);
 }
 
 std::string choose_workload(const Grammar& grammar, const Tree& settings, const KindFeatures& kind,
@@ -72,6 +93,7 @@ bool applies(const Motif& motif, const std::string& workload, const KindFeatures
     return wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0;
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "members") return kind.changes_members;
+  if (motif.only_for == "learners") return kind.changes_members && kind.has_learners;
   if (motif.only_for == "actions") return !kind.actions.empty();
   if (motif.only_for == "through_proxy") return kind.has_remote_clients;
   if (motif.only_for == "processes") return !kind.processes.empty();

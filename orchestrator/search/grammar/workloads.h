@@ -18,12 +18,17 @@ struct KindFeatures {
   bool needs_accurate_clock = false;    // it promises nothing under clock skew
   bool needs_fault_free_start = false;  // it does not promise to survive a power loss
   bool changes_members = true;
-  std::vector<std::string> thresholds{};  // drawn: words for after its colon
-  std::vector<std::string> actions{};     // each as often as its weight says
-  bool has_remote_clients = false;        // of the scenario: its clients are behind the proxy
+  bool has_learners = false;
+  bool survives_posix = false;
+  std::string source{};                // with the thresholds that were drawn
+  std::vector<std::string> actions{};  // each as often as its weight says
+  bool has_remote_clients = false;     // of the scenario: its clients are behind the proxy
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind, std::uint64_t seed = 0);
+
+// The source of a server's kind with another binary. Throws GrammarError for any other kind.
+std::string older_source(const std::string& kind, const std::string& binary);
 
 // One of the workloads that the grammar, the kind and the user all want. `settings` are those of
 // the scenario; if they state a type of workload, it stays. Throws GrammarError if none is left.

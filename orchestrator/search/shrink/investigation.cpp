@@ -6,6 +6,7 @@
 #include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/search/shrink/shrinking.h"
+#include "orchestrator/search/shrink/single_versions.h"
 #include "orchestrator/search/shrink/tracker/tracker_report.h"
 
 namespace search {
@@ -86,6 +87,7 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
   const FinalRuns& runs = shrinking.final_runs();
   TrackerReport for_tracker(inquiry, shrunk, runs);
   for_tracker.write();
+  show_single_versions(reruns, scenario, shrunk.best());
   if (!reruns.is_simulated()) return;
   // A program in lockstep takes no new seed.
   if (engine::reproduces(scenario, true)) {

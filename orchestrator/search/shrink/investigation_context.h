@@ -19,9 +19,10 @@ enum class Stage : std::uint8_t {
   measuring_result = 70,
   commenting = 75,
   no_return = 80,
-  // These replace the four above if runs take seconds.
+  // The guided ones replace the four above if runs take seconds.
   guided_search = 72,
   guided_result = 88,
+  single_versions = 94,  // only after an upgrade
   guided_no_return = 96,
   replaying = 100,
 };

@@ -68,6 +68,31 @@ motifs:
   EXPECT_THROW(seeds_with_both("swarm: 100"), GrammarError);
 }
 
+TEST(Swarm, a_scenario_keeps_to_the_motifs_of_its_focus) {
+  const auto with_focus = [](const std::string& focus) {
+    return read_grammar(scenario::parse_yaml(focus + R"(
+grammar: three
+motif_count: 30
+motifs:
+  a: {steps: [{fault: loss, percent: 5}]}
+  b: {steps: [{fault: pause, target: n1}]}
+  c: {steps: [{fault: delay, latency: 1ms}]}
+)",
+                                             ""));
+  };
+  std::set<std::set<std::string>> pairs;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    std::set<std::string> faults;
+    collect_faults(tree_of(generate(with_focus("focus: 2"), {seed})), faults);
+    EXPECT_EQ(faults.size(), 2U);
+    pairs.insert(faults);
+    // The user's choice of faults wins over the focus.
+    EXPECT_NO_THROW(generate(with_focus("focus: 1"), {seed}, {.faults = {"pause"}}));
+  }
+  EXPECT_EQ(pairs.size(), 3U);
+  EXPECT_THROW(generate(with_focus("focus: 0"), {1}), GrammarError);
+}
+
 TEST(ShippedGrammars, draw_wrong_clocks_only_for_a_program_that_tolerates_them) {
   const auto draws_one = [](const char* grammar, const std::string& kind) {
     const Grammar read = built_in_grammar(grammar);
