@@ -1,12 +1,12 @@
 # The grammar that `squall soak` uses for an unmodified server. --kind replaces etcd.
 grammar: servers
-description: The black-box faults, maintenance, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
+description: The black-box faults, snapshots, membership changes, maintenance, broken connections, wrong clocks and a disk that fails, under each workload of the kind.
 extends: blackbox
 
 let:
   # A server has fixed times of its own, such as those of its retries. Some end within an election
   # timeout only if that is long.
-  T: {one_of: [300ms, 300ms, 600ms]}
+  T: {one_of: [{weight: 4, value: 300ms}, 600ms]}
   # Only one node's disk fails, because a server may never start from it again.
   frail: {one_of: [n1, n2, n3]}
 
@@ -14,14 +14,18 @@ scenario:
   # A kind gets only those settings that its file lists.
   cluster:
     kind: etcd
-    snapshot_threshold: {one_of: [~, 5..15, 10..50, 50..300]}
+    snapshot_threshold: {one_of: [~, {weight: 4, value: 5..15}, {weight: 2, value: 10..50}, 50..300]}
     pre_vote: {one_of: [{weight: 5, value: ~}, false]}
   # Operations take most of the processor time, so a low rate buys more faults.
   workload:
     rate: {one_of: [25..60, 25..60, 100..250]}
+    value_size: {one_of: [{weight: 3, value: ~}, 500..16000]}
     with: {one_of: [{weight: 3, value: ~}, {through_proxy: true}]}
   finish: {timeout: 35T}
   promises: kind
+
+focus: 2..4
+motif_count: 3..5
 
 # A driver may need several round trips for a transaction or a lock.
 workloads:
@@ -39,6 +43,13 @@ workloads:
     slow_reads: {one_of: [~, ~, 10..50]}
 
 rules:
+  # The commonest crash leaves the machine up, so that its peers' connections are refused.
+  _kill: {fault: kill, machine: {one_of: [up, up, ~]}}
+  depose:
+    one_of:
+      - {weight: 3, value: $cut_the_leader}
+      - {fault: pause, target: old, duration: 2T..3T}
+      - {weight: 2, value: {with: $_kill, target: old, restart_after: 2T..3T}}
   _disk_point:
     with:
       one_of:
@@ -54,7 +65,7 @@ rules:
   # Needs the variable `who`.
   _strike:
     one_of:
-      - {weight: 3, value: {fault: {one_of: [kill, power_loss, power_loss]}, target: $who, restart_after: $downtime}}
+      - {weight: 3, value: {with: {one_of: [$_kill, {fault: power_loss}, {fault: power_loss}]}, target: $who, restart_after: $downtime}}
       - {fault: pause, target: $who, duration: $a_while}
       - {fault: partition, isolate: $who, direction: {one_of: [both, to, from]}, duration: $a_while}
       - {fault: hold, with: {one_of: [{src: $who}, {dst: $who}]}, duration: $a_while}
@@ -74,6 +85,27 @@ rules:
   _write_elsewhere:
     - wait_for: {leader: one, is_not: old, timeout: 3T}
     - put: {client: writer, key: asked, at: {of: all, except: old}, may_fail: true, timeout: 1T}
+  # A node misses so much that it may need a snapshot, and returns as the steps end. An open connection
+  # would deliver the old entries after all. Needs the variables `who` and `absence`.
+  _fall_behind:
+    - one_of:
+        - {with: $_kill, target: $who, restart_after: $absence}
+        - [{fault: reset, target: $who}, {fault: partition, isolate: $who, duration: $absence}]
+    - parallel:
+        - sleep: $absence
+        # Many servers keep old entries only in memory.
+        - serial:
+            - sleep: 2T
+            - {one_of: [~, ~, {fault: kill, target: {of: all, except: $who}, restart_after: 0ms}]}
+  # Without `wire`, the reset strikes at a random moment of the transfer.
+  _break_the_snapshot:
+    - {fault: hold, messages: [install_snapshot], dst: $who, after: {one_of: [~, 1]}, duration: 2T}
+    - sleep: 0.3T..1.5T
+    - {fault: reset, target: $who}
+  _slow_quorum:
+    one_of:
+      - {weight: 2, value: {fault: delay, latency: 0.03T..0.1T, duration: 5T}}
+      - {fault: slow_disk, target: all, calls: sync, latency: 0.05T..0.15T, duration: 4T}
 
 first:
   - one_of:
@@ -83,20 +115,53 @@ first:
       - while_starting: [{fault: power_loss, target: $frail, after: {call: {one_of: [sync, sync_folder]}, nth: 1..5}, timeout: 2T}]
   - $_await_service
 
-# The other faults end before the grace period does, so only this one shows a failover that never
-# comes. Few requests suffice for that.
+# A later fault would repair what these look for. The other faults end before the grace period does,
+# so only a long absence shows a failover that never comes. Few requests suffice for that.
 last:
   - one_of:
       - ~
-      - weight: 2
+      - weight: 4
         value:
           - {name: a_minority_stays_away, heal: all}
           - restart: all
           - set: {rate: 10}
           - $settle
           - {mark: away, nodes: {one_of: [leader, leader, leader, follower]}}
-          - one_of: [{fault: kill, target: away}, {fault: pause, target: away}, {fault: partition, isolate: away}]
+          - one_of: [{with: $_kill, target: away}, {fault: pause, target: away}, {fault: partition, isolate: away}]
+          - {one_of: [~, [{sleep: 3T}, {transfer: {to: away, timeout: 1T}}]]}
           - sleep: 36T
+      - weight: 2
+        value:
+          - {name: a_catch_up_is_broken_off, heal: all}
+          - restart: all
+          - $settle
+          - {mark: lagging, nodes: follower}
+          - {with: $_kill, target: lagging, restart_after: 4T}
+          - sleep: 4T
+          - {fault: hold, messages: [install_snapshot], dst: lagging, duration: 2T}
+          - sleep: 0.5T..1.5T
+          - {fault: reset, target: lagging}
+          - sleep: 1T
+
+# With --upgrade-from. The old version leaves snapshots, which the new one must read and send.
+upgrade:
+  before:
+    - {name: the_old_version_makes_snapshots, heal: all}
+    - restart: all
+    - {fault: kill, target: follower, restart_after: 3T}
+    - sleep: 5T
+  node:
+    - {name: upgrade, set: {target: $next, kind: $newer}}
+    - {fault: {one_of: [terminate, terminate, kill]}, machine: up, target: $next}
+    - sleep: 1ms..3T
+    - restart: all
+    - {one_of: [~, $settle]}
+  after:
+    - {name: the_new_version_restarts, heal: all}
+    - restart: all
+    - sleep: 4T
+    - {fault: {one_of: [rolling_restart, restart_all, blackout]}, restart_after: 0ms}
+    - sleep: 3T
 
 motifs:
   # One direction of a link waits while a node is away, and arrives just after a request to that
@@ -176,19 +241,100 @@ motifs:
           - [{sleep: 1ms..0.3T}, $_strike]
       - {one_of: [$settle, $_let_it_lead]}
 
-  # Many servers keep old entries only in memory. After their restart, the node needs a snapshot.
   fault_while_catching_up:
-    weight: 4
-    let: {who: $node}
+    weight: 30
+    let: {who: $node, absence: 3T..6T}
     steps:
-      - {fault: partition, isolate: $who}
-      - sleep: 1T..3T
-      - {one_of: [~, [{fault: kill, target: {of: all, except: $who}, restart_after: 0ms}, $settle]]}
-      - heal: all
+      - $_fall_behind
       - one_of:
+          - ~
+          - $_break_the_snapshot
           - {with: $_at_a_disk_call, target: $who, restart_after: 0ms}
-          - {when: {event: {type: printed, text: snap, nth: 1..4, by: $who}, timeout: 2T}, with: $_strike}
+          # A server puts a snapshot in place by a rename, and the next syncs make it count.
+          - weight: 3
+            value:
+              fault: power_loss
+              target: $who
+              with: {one_of: [{before: {call: rename, nth: 1..3}}, {after: {call: rename, nth: 1..3}}]}
+              timeout: 3T
+              restart_after: 0ms
+          - {when: {event: {type: disk_call, new: true, nth: 1..3, by: $who}, timeout: 2T}, with: $_strike}
+          - - {when: {message: {messages: [install_snapshot], dst: $who}, timeout: 3T}, sleep: 1ms..0.3T}
+            - $_strike
       - {one_of: [$settle, $_let_it_lead]}
+
+  # A vote or an acknowledgement is a promise, which the next leader must keep from its first moment.
+  strike_at_a_promise:
+    only_for: clerks
+    weight: 14
+    let: {who: {one_of: [old, old+1, followers]}}
+    steps:
+      - {mark: old, nodes: leader}
+      - $_slow_quorum
+      - {one_of: [~, {fault: partition, links: [[old, old+1]], duration: 2T}]}
+      - one_of:
+          - - put: {with: $_once, client: writer, at: old}
+            - {one_of: [~, {fault: power_loss, target: {of: all, except: old}, restart_after: 0ms}]}
+            - {fault: partition, isolate: old, duration: 4T}
+          - - {when: {message: {messages: [append_entries_reply], entries: some, dst: old}, timeout: 1T}, with: $_strike}
+            - $depose
+          - - $depose
+            - {when: {message: {messages: [request_vote_reply]}, timeout: 3T}, with: $_strike}
+      - wait_for: {message: {messages: [append_entries], src: {of: all, except: old}}, timeout: 3T}
+      - parallel:
+          - get: {with: $_once, client: reader, at: old+1}
+          - get: {with: $_once, client: early, at: old+2}
+      - wait_for: {leader: one, is_not: old, timeout: 2T}
+      - get: {with: $_once, client: reader, at: {of: all, except: old}}
+
+  # The deposed leader has the longest log, and returns just as its successor is lost.
+  long_tail_returns:
+    only_for: clerks
+    weight: 8
+    steps:
+      - {mark: old, nodes: leader}
+      - set: {rate: 2}
+      - {fault: partition, isolate: old}
+      - put: {with: $_once, client: early, key: tail, at: old, times: 15..30, timeout: 0.01T}
+      - $_write_elsewhere
+      - {fault: partition, isolate: {of: leader, except: old}, duration: 3T}
+      - heal: {nodes: old}
+      - sleep: 3T
+      - set: {rate: $usual_rate}
+
+  burst_during_a_fault:
+    weight: 4
+    let: {who: $victim}
+    steps:
+      - set: {rate: 400..800}
+      - $_strike
+      - sleep: 1T..2T
+      - set: {rate: $usual_rate}
+
+  # What leaks with each fault shows only after many. The pauses let the measurements tell these
+  # faults from the others.
+  one_fault_many_times:
+    weight: 6
+    let:
+      who: $node
+      again:
+        one_of:
+          - {weight: 3, value: {fault: reset, target: $who}}
+          - {fault: partition, isolate: $who, duration: 300ms}
+          - {with: $_kill, target: $who, restart_after: 0ms}
+    steps:
+      - set: {rate: 5}
+      - sleep: 3s
+      - repeat: {times: 20..24, steps: [$again, {sleep: 600ms}]}
+      - sleep: 3s
+      - set: {rate: $usual_rate}
+
+  crash:
+    steps:
+      - one_of:
+          - {with: $_kill, target: $victim, restart_after: $downtime}
+          - {with: $_kill, target: {one_of: [majority, all]}, restart_after: $downtime}
+      - sleep: $a_while
 
   # Only the frail node leaves, so that the others stay a quorum without it.
   fault_within_a_change_of_members:
@@ -200,6 +346,51 @@ motifs:
       - parallel:
           - add: {nodes: $frail, timeout: 12T}
           - {when: {event: $_event, as: actor, timeout: 12T}, with: $_strike}
+      - $settle
+
+  # A learner has the log, but its acknowledgements and votes must not count.
+  learner_is_promoted:
+    only_for: learners
+    weight: 8
+    let: {who: {one_of: [old, $frail]}}
+    steps:
+      - remove: {nodes: $frail, timeout: 10T}
+      - add: {nodes: $frail, as: learner, timeout: 12T}
+      - $settle
+      - {mark: old, nodes: leader}
+      - {one_of: [{fault: partition, groups: [[old, $frail]], duration: 2T}, $_strike]}
+      - sleep: 2T
+      - parallel:
+          - promote: {nodes: $frail, timeout: 12T}
+          - serial: [{sleep: 1ms..0.2T}, {one_of: [~, $_strike]}]
+      - $settle
+
+  # The second request arrives before the first change is committed.
+  concurrent_changes:
+    only_for: members
+    weight: 3
+    steps:
+      - {mark: weak, nodes: $frail}
+      - $_slow_quorum
+      - parallel:
+          - remove: {nodes: weak, timeout: 10T}
+          - one_of: [{remove: {nodes: weak+1, timeout: 2T}}, {transfer: {to: $node, timeout: 2T}}]
+      - add: {nodes: weak+1, timeout: 12T}
+      - add: {nodes: weak, timeout: 12T}
+      - $settle
+
+  change_while_a_node_is_away:
+    only_for: members
+    weight: 3
+    let: {who: {one_of: [weak, weak+1]}}
+    steps:
+      - {mark: weak, nodes: $frail}
+      - one_of: [{with: $_kill, target: $who, restart_after: 4T}, {fault: partition, isolate: $who, duration: 4T}]
+      - sleep: 1T..2T
+      - {one_of: [~, {transfer: {to: $node, timeout: 1T}}]}
+      - remove: {nodes: weak, timeout: 10T}
+      - sleep: 3T
+      - add: {nodes: weak, timeout: 12T}
       - $settle
 
   maintenance:
@@ -218,7 +409,7 @@ motifs:
           - run: {action: $action, target: $who, timeout: 3T}
           - one_of:
               - {weight: 3, value: {with: $_at_a_disk_call, target: $who, restart_after: 0ms}}
-              - [{sleep: 0ms..0.05T}, $_strike]
+              - [{sleep: 1ms..0.05T}, $_strike]
       - {one_of: [$settle, $_let_it_lead]}
 
   # The others do their maintenance without the node, and it does its own while it catches up.
@@ -232,7 +423,7 @@ motifs:
       - run: {action: $action, target: {of: all, except: $who}, timeout: 3T}
       - {one_of: [~, [{fault: kill, target: {of: all, except: $who}, restart_after: 0ms}, $settle]]}
       - heal: all
-      - repeat: {times: 1..3, steps: [{sleep: 0ms..0.2T}, {run: {action: $action, target: $who, timeout: 3T}}]}
+      - repeat: {times: 1..3, steps: [{sleep: 1ms..0.2T}, {run: {action: $action, target: $who, timeout: 3T}}]}
       - $settle
 
   clients_far_away:

@@ -73,6 +73,11 @@ foreach(class Outages Rejoining)
   squall_script_test(servers availability_test ${class} all)
 endforeach()
 squall_script_test(servers triage_test Triage all)
+# What a soak reaches.
+foreach(class Refusals Summary)
+  squall_script_test(servers soak_reach_test ${class} suite)
+endforeach()
+squall_script_test(servers soak_reach_test Upgrades all)
 # Raft on the wire.
 squall_script_test(servers wire_test EtcdWire suite)
 foreach(class MoreWire ExternalDecoder Consul)

@@ -94,6 +94,11 @@ thresholds:
   # They decide how far the database lags behind the log when a node ends.
   --backend-batch-limit: [10, 100]
   --backend-batch-interval: [1s, 5s]
+  # By default a follower gets a snapshot only if it lacks 5,000 entries.
+  --experimental-snapshot-catchup-entries: {values: [1, 5, 20], percent: 90, since: 3.5.14, before: 3.6}
+  --snapshot-catchup-entries: {values: [1, 5, 20], percent: 90, since: 3.6}
+  --experimental-compaction-batch-limit: {values: [1, 10], since: 3.4, before: 3.6}
+  --compaction-batch-limit: {values: [1, 10], since: 3.6}
 actions:
   compact: {request: compact, weight: 5}
   defragment: {request: defragment, weight: 2}
@@ -114,7 +119,7 @@ recoveries:
          "--initial-cluster={members:{name}=http://{address}:2380}"]
   force_new_cluster: {flags: [--force-new-cluster]}
 evidence: [leader, terms, replicas]
-serves: [members, transfer]
+serves: [members, learners, transfer]
 settings: [election_timeout, pre_vote, snapshot_threshold, voters]
 # etcd refuses an election timeout below five heartbeats, and most scenarios have three.
 ignores: [heartbeat_interval]
