@@ -109,3 +109,5 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     squall_script_test(servers as_on_linux_test ${class} all)
   endforeach()
 endif()
+# squall's own Raft as an unmodified server, correct and with a mutant of the gallery.
+add_subdirectory(raft_server)

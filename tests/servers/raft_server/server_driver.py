@@ -1,0 +1,1 @@
+../../../node/adapters/server_driver.py
