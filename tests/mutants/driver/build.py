@@ -77,6 +77,16 @@ class Build:
                 link.symlink_to(f"../../../bin/{other.name}")
         return home / "bin"
 
+    def links(self, program, file):
+        """Whether `file` is a source of `program`, or of a library on its linker's command line."""
+        if not (self.bin / program).exists():
+            raise GalleryError(f"{self.bin} has no {program}: build it first")
+        if ROOT / file not in self._units:
+            return False
+        command = self._units[ROOT / file][0]["command"]
+        target = re.search(r" -o \S*CMakeFiles/([^/]+)\.dir/", command)[1]
+        return target == program or f"lib{target}.a" in self._link_command(program)[0]
+
     def instrument(self, sources):
         """Returns a squall whose `sources` count their lines for gcov, and their objects."""
         home = self.out / "coverage"

@@ -6,7 +6,7 @@ import re
 import shlex
 import subprocess
 
-from . import pages, table
+from . import pages, servers, table
 from .build import Build
 from .mutant import ROOT, TESTBED, UNSEEN, GalleryError, all_mutants, select
 from .trial import Bench, Judges, claims, scenario_file
@@ -147,6 +147,34 @@ def prove_scenarios(options):
         proven += good
     print(f"{proven} of {len(pairs)} proven")
     return proven == len(pairs)
+
+
+def soak_servers(options):
+    """soak each wrong Raft as an unmodified server, and print the seeds until it is caught"""
+    build = Build(options.build)
+    chosen = [m for m in _chosen(options) if options.half in (None, servers.half_of(m))]
+    mutants = [m for m in chosen if all(build.links(servers.PROGRAM, file) for file in m.files)]
+    if unlinked := [m.name for m in chosen if m not in mutants]:
+        print(f"These change code that the server does not link: {', '.join(unlinked)}\n")
+    if not mutants:
+        raise GalleryError("no mutant is left to measure")
+    modes = [options.wire] if options.wire else list(servers.MODES)
+    soaks = {mode: servers.Soaks(build.bin, options.option + servers.MODES[mode][1])
+             for mode in modes}
+    seeds = range(options.seed, options.seed + options.seeds)
+
+    def measure(mutant):
+        programs = build.mutate(mutant, [servers.PROGRAM])
+        return mutant, {mode: soaks[mode].hunt(programs, seeds) for mode in modes}
+
+    print(servers.heading(modes), flush=True)
+    results = []
+    for mutant, hunts in _in_parallel(options, measure, mutants):
+        cells = [cell for hunt in hunts.values() for cell in hunt.cells()]
+        print(servers.row([f"`{mutant.name}`", servers.half_of(mutant), *cells]), flush=True)
+        results.append((mutant, hunts))
+    print("\n".join(["", *servers.shares(results, modes)]))
+    return all(hunt.catch for _, hunts in results for hunt in hunts.values())
 
 
 def break_testbed(options):
