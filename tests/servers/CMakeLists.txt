@@ -111,3 +111,5 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 endif()
 # squall's own Raft as an unmodified server, correct and with a mutant of the gallery.
 add_subdirectory(raft_server)
+squall_script_test(servers raft_server_test CorrectRaft suite)
+squall_script_test(servers raft_server_test WrongRaft all RESOURCE_LOCK gallery)
