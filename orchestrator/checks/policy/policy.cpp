@@ -9,6 +9,9 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/process_faults.h"
+#include "raft/assert.h"
+
 namespace checks {
 namespace {
 
@@ -58,7 +61,9 @@ bool still_acts(const Incidents::Fault& fault, const Violation& violation,
                 const Incidents& incidents) {
   const raft::NodeId node = violation.nodes.at(0).node;
   // A damaged byte waits in its file until the server reads it.
-  bool has_damage = fault.name == "corrupt_file" && std::ranges::count(fault.nodes, node) > 0;
+  const node::ProcessFault* ending = node::process_fault(fault.name);
+  bool has_damage = ending && ending->end == node::ProcessEnd::damaged &&
+                    std::ranges::count(fault.nodes, node) > 0;
   const auto is_between = [&](raft::Time at) { return fault.from < at && at < violation.seen; };
   raft::Time over = fault.to;
   for (const Incidents::Outage& outage : incidents.outages()) {
@@ -143,6 +148,7 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
       cause = &loss;
   }
   if (cause == nullptr) return std::nullopt;
+  RAFT_ASSERT(cause->from <= violation.seen);  // a cause precedes its effect
   constexpr std::array<std::string_view, 3> kIds{"power_loss", "failover", "recovery"};
   return Excuse{.id = kIds.at(static_cast<std::size_t>(cause->cause)),
                 .fault = cause->fault,
@@ -153,12 +159,12 @@ std::optional<Excuse> Weaknesses::permitted_loss(const Violation& violation) con
 // A fault explains only the output of the nodes that it has hit, unless it destroys data: the node
 // that notices the loss may be another one. It does so until the nodes have had time to recover.
 std::optional<Excuse> Weaknesses::explaining_fault(const Violation& violation) const {
-  constexpr std::array<std::string_view, 3> kDestroyData{"power_loss", "corrupt_file", "wipe"};
   if (!violation.broken.rule->permits(by::kListedFault)) return std::nullopt;
   std::optional<Excuse> latest;
   for (const Incidents::Fault& fault : incidents_.faults()) {
     if (violation.nodes.empty() || fault.from - Incidents::kLogDelay > violation.seen) break;
-    const bool has_hit = fault.nodes.empty() || std::ranges::count(kDestroyData, fault.name) > 0 ||
+    const node::ProcessFault* ending = node::process_fault(fault.name);
+    const bool has_hit = fault.nodes.empty() || (ending && node::changes_disk(ending->end)) ||
                          std::ranges::count(fault.nodes, violation.nodes.front().node) > 0;
     if (has_hit && std::ranges::count(violation.explained_by, fault.name) > 0 &&
         still_acts(fault, violation, incidents_))
@@ -294,7 +300,7 @@ std::optional<Excuse> Policy::harness_problem(const Violation& violation) const 
                                                                 violation.missing->began);
     const bool can_cause = difference.is_of_files ? !has_ended
                            : is_of_process        ? is_own
-                                                  : is_of_time;
+                                           : is_of_time && (is_own || violation.nodes.empty());
     if (can_cause && difference.at <= logged_by)
       return Excuse{"supervisor", {}, difference.where, difference.sentence};
   }

@@ -124,6 +124,8 @@ TEST(Excuses, an_unmodelled_call_and_a_full_host_disk_explain_no_lost_write) {
   }
   EXPECT_EQ(excuse_at(run, kCrashed, 2, run.now()), "supervisor");
   EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now()), "");
+  EXPECT_EQ(excuse_at(run, kMemberBehind, 2, run.now()), "supervisor");
+  EXPECT_EQ(excuse_at(run, kMemberBehind, 1, run.now()), "");
   EXPECT_EQ(excuse_at(run, kCrashed, 1, run.now(), "disk full"), "host_disk_full");
 }
 
