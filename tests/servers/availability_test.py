@@ -88,6 +88,12 @@ class Rejoining(HeartbeatCase):
         self.breaks("convergence.member_behind", "NeverCatchesUp", steps)
         self.breaks("convergence.member_down", "DeadFollower", steps)
         self.breaks("convergence.members_differ", "ForgetsMember", steps)
+        self.breaks("convergence.members_differ", "KnowsOnlyItself", steps)
+
+    def test_one_late_answer_does_not_excuse_a_later_hang(self):
+        steps = "put: {key: x}, {fault: blackout, restart_after: 0ms}, sleep: 2s"
+        self.play(UNKNOWN, "Slow", steps, load="", says="still catching up")
+        self.play(FAIL, "LateOnceThenHangs", steps, load="")
 
     def test_a_final_read_that_is_aborted_is_tried_again(self):
         steps = "sleep: 2s, {fault: kill, target: n3}, sleep: 1s"

@@ -399,12 +399,25 @@ class SameEverywhere final : public ByValues {
                   ? ""
                   : " and the learners " + evidence::names_of_nodes(list.learners));
     };
+    // A server that has forgotten a member is wrong as well, if most others still name that.
+    const auto is_named_by_most = [&](raft::NodeId member) {
+      std::ptrdiff_t balance = 0;
+      for (const auto& [node, list] : latest) {
+        if (answering_.contains(node) && !list->detail.voters.empty())
+          balance += names(list->detail, member) ? 1 : -1;
+      }
+      return balance > 0;
+    };
+    const auto counts = [&](raft::NodeId member, const evidence::NamedMembers& other) {
+      return names(other, member) || (!other.voters.empty() && is_named_by_most(member) &&
+                                      !latest.at(member)->detail.voters.empty());
+    };
     for (const auto& [node, own] : latest) {
       for (const auto& [peer, newer] : latest) {
         const raft::Time since = std::max(newer->at, run().end().at());
-        if (own->at > newer->at || own->detail == newer->detail || !names(newer->detail, node) ||
-            !names(own->detail, peer) || !answering_.contains(node) || !answering_.contains(peer) ||
-            ended_at_ - since < run().incidents().grace())
+        if (own->at > newer->at || own->detail == newer->detail || !counts(node, newer->detail) ||
+            !counts(peer, own->detail) || !answering_.contains(node) ||
+            !answering_.contains(peer) || ended_at_ - since < run().incidents().grace())
           continue;
         return report(
             {.broken = {kMembersDiffer},

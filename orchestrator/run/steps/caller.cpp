@@ -48,7 +48,7 @@ void Caller::on_reply(raft::NodeId from, const node::ClientReply& reply, RunCont
   // Without sessions a write gets one attempt, so that must last long enough for this kind.
   const bool served = std::holds_alternative<node::OpResult>(reply.outcome);
   if (!sessions_ && served && !ok_ && client_.is_outdated(reply)) {
-    answered_late_ = true;
+    answered_late_at_ = context.now();
     client_.double_timeout();
   }
   act(context, [&](ClientOutput& out) { client_.on_reply(from, reply, context.now(), out); });

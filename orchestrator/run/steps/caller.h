@@ -24,8 +24,8 @@ class Caller {
     return client_.name() + '.' + std::to_string(client_.request() + 1);
   }
 
-  // A node has served an operation after this client had given up on it.
-  bool was_answered_late() const { return answered_late_; }
+  // Since that time, a node has served an operation after this client had given up on it.
+  bool was_answered_late(raft::Time since) const { return answered_late_at_ >= since; }
   // The node was asked, and has not even sent an error.
   bool is_silent(raft::NodeId node) const {
     return asked_.contains(node) && !heard_.contains(node);
@@ -43,7 +43,7 @@ class Caller {
 
   Client client_;
   bool sessions_;
-  bool answered_late_ = false;
+  std::optional<raft::Time> answered_late_at_;
   std::optional<evidence::Operation> ok_;
   std::optional<evidence::Operation> end_;
   std::set<raft::NodeId> asked_;

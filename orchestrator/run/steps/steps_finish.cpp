@@ -296,7 +296,11 @@ class RunningFinish final : public RunningStep {
                                                 : result_.observed,
                      result_.about == Expectation::About::time && catching_up_->seen()};
     if (phase_ != Phase::converging) end.observed += applied_so_far(context);
-    end.catching_up = end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late());
+    // Each late answer doubles the probe's timeout. So a server whose late answers stopped early
+    // would have answered in time by now, unless it hangs.
+    const raft::Time lately = context.now() - context.finish_timeout() * 2 / 3;
+    end.catching_up =
+        end.catching_up || (phase_ == Phase::probing && probe_.was_answered_late(lately));
     if (const auto outsider = disturbing_outsider(context)) {
       end.observed += fmt::format(
           "; {} was removed and keeps starting elections, which only "

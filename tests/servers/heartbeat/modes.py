@@ -98,6 +98,35 @@ class Conflicts(Correct):
         return {"txn": body["txn"]}
 
 
+class KnowsOnlyItself(Correct):
+    def perform(self, client, body):
+        result = super().perform(client, body)
+        if body["type"] == "status":
+            result["voters"] = [self.name] if self.restarts else ["n1", "n2", "n3"]
+        return result
+
+
+class Slow(Correct):
+    """Correct. After a restart, each write takes 5 s."""
+    def delay_of(self, body):
+        return 5 if self.restarts and body["type"] == "write" else 0
+
+
+class LateOnceThenHangs(Correct):
+    def perform(self, client, body):
+        if self.restarts and body["type"] == "write":
+            self.push("#late", self.name)
+        return super().perform(client, body)
+
+    def answer(self, request):
+        self.catch_up()
+        if not (self.lists["#late"] and request["body"]["type"] == "write"):
+            super().answer(request)
+
+    def delay_of(self, body):
+        return 1.5 if self.restarts and body["type"] == "write" else 0
+
+
 class HangsAtStop(Correct):
     def stop(self):
         time.sleep(1e6)
