@@ -55,8 +55,9 @@ void StackSaver::on_failed(const std::vector<std::string>& checks) {
       std::ranges::count(checks, "liveness") + std::ranges::count(checks, "convergence") > 0;
 }
 
-// The forecast reads the evidence again. That is little beside the run of a server, but would
-// delay the end of squall's own Raft, or of a program in lockstep.
+// To foresee a failure of liveness, squall must read the evidence a second time. That takes little
+// time compared with a server's run, but would noticeably slow down the fast kinds: squall's own
+// Raft, and programs in lockstep.
 bool StackSaver::needs_forecast() const {
   const auto is_slow = [this](const scenario::NodeKind* kind) {
     return is_simulated_ ? scenario::is_scheduled(*kind) : kind->speaks.has_own_files;
