@@ -40,6 +40,9 @@ class EtcdWire(WireCase):
         self.assertNotIn("append_entries (", self.lines("logs"))
         self.assertRegex(self.lines("logs", "--messages"),
                          r"sends to n\d: append_entries \(term \d+, 1 entry, .*commit \d+\)")
+        page = json.loads(self.lines("report", "--json"))
+        self.assertIn("append_entries", " ".join(page["types"]))
+        self.assertGreater(max(page["messages"]["commit_index"]), 0)
         self.squall(PASS, "logs", "--why", "term=2", says=r"request_vote \(term 2, up to index 3")
 
     def test_a_server_without_fsync_fails_without_a_fault(self):
