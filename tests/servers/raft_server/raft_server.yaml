@@ -35,13 +35,13 @@ ready: {port: 7001}
 driver: [/usr/bin/python3, -SB, "{here}/driver.py"]
 operations: [read, put, cas, append]
 workloads: [set]
-promises: {clocks: [jump, rate]}
+promises: {clocks: [jump, rate], disk_model: posix}
 wire: {decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"], port: 7000, log_files: [wal]}
 options:
   WIRE=off: {wire: []}
   # A lease relies on the rate of the clocks. With WIRE=off, name this option first.
   READS=lease:
-    promises: {clocks: [jump]}
+    promises: {clocks: [jump], disk_model: posix}
     wire: {decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"], port: 7000, log_files: [wal], leases: true}
 data_files: [wal, snapshot]
 # With so few trailing entries, a follower that misses a snapshot usually has to install it.
@@ -64,5 +64,5 @@ thresholds:
   IN_FLIGHT_BYTES: [512, 8192]
   SESSIONS: [8]
 evidence: [leader, terms, replicas]
-serves: [members, transfer]
+serves: [members, learners, transfer]
 settings: [election_timeout, heartbeat_interval, pre_vote, snapshot_threshold, voters]
