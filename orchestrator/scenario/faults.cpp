@@ -133,6 +133,8 @@ void kill_fields(Form& f, KillFault& kill) {
   if (kill.how.end == node::ProcessEnd::damaged) corrupt_file_fields(f, kill.corruption);
   if (kill.how.nodes != Nodes::target || node::changes_disk(kill.how.end)) return;
   f.optional("machine", word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}}));
+  f.check(!kill.keeps_machine_up || !f.has("process"), {"machine"},
+          "with 'process' the machine stays up anyway; leave out 'machine'");
   if (kill.keeps_machine_up) check_own_network(f, "machine", "machine: up");
 }
 

@@ -2,6 +2,7 @@
 """What a soak of servers reaches: refused connections, upgrades, and its account of them."""
 import json
 import re
+import shutil
 
 from kit import FAIL, PASS, USAGE
 from server_kit import ONLY_CRASHES, TOY, Operations, ToyCase
@@ -106,7 +107,11 @@ exec /usr/bin/python3 -SB '{TOY.with_name("server.py")}' "$@"
         output = self.soak(FAIL, self.version(1), newer, says="cannot read the old format")
         self.assertEqual(re.findall(r"With mine (\d).0 alone, it fails in (\d+) of", output),
                          [("1", "0"), ("2", "0")])
+        report = (self.folder / "runs/latest/issue.md").read_text()
+        self.assertRegex(report, r"(?s)next start, with mine 2.0.*With mine 2.0 alone")
 
     def test_an_upgrade_needs_a_server_and_two_binaries(self):
         self.squall(USAGE, "soak", "--upgrade-from", self.version(1), says="--kind of a server")
         self.soak(USAGE, "missing", self.version(2), says="missing")
+        shutil.copy(self.version(2), self.folder / "copy")
+        self.soak(USAGE, "copy", self.version(2), says="the binary that the kind has already")

@@ -47,7 +47,8 @@ bool Membership::waits_for_commits() const {
   for (const auto& [position, change] : changes_) {
     if (change.is_of_snapshot) continue;
     if (change.change == WireChange::set) return false;
-    has_shown = has_shown || change.change != WireChange::unknown;
+    has_shown =
+        has_shown || change.change == WireChange::add || change.change == WireChange::remove;
   }
   return has_shown;
 }

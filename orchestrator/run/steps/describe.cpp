@@ -228,7 +228,8 @@ std::string words(const scenario::DisconnectStep& s, const Vocabulary& v) {
 
 std::string words(const scenario::SetStep& s, const Vocabulary& v) {
   if (s.rate) return fmt::format("set the rate of the clients to {}", *s.rate);
-  return fmt::format("change the settings of {} for the next start", v.nodes(s.target));
+  return fmt::format("change the settings of {} for the next start{}", v.nodes(s.target),
+                     v.program(s));
 }
 
 std::string words(const scenario::OperationStep& s, const Vocabulary& v) {

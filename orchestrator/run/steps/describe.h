@@ -32,6 +32,7 @@ class Vocabulary {
     return describe(condition);
   }
   virtual std::string client(const std::string& name) const { return name; }
+  virtual std::string program(const scenario::SetStep& /*step*/) const { return {}; }
   virtual std::string work(const scenario::RunStep& step) const;
 
   template <class... Values>

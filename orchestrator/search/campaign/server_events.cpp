@@ -51,7 +51,7 @@ void ServerEvents::on_node(const evidence::NodeEvent& event) {
   const auto& detail = event.detail;
   if (const auto* wire = std::get_if<evidence::OnWire>(&detail)) {
     Server& server = servers_[event.node];
-    return wire->is_sent ? on_sent(server, wire->message) : on_received(server, wire->message);
+    return wire->is_sent ? on_sent(server, wire->message) : on_received(server, *wire);
   }
   if (const auto* members = std::get_if<evidence::NamedMembers>(&detail))
     on_members(servers_[event.node], *members);
@@ -63,7 +63,8 @@ void ServerEvents::on_node(const evidence::NodeEvent& event) {
     servers_[event.node].last = {};
 }
 
-void ServerEvents::on_received(Server& server, const node::WireMessage& message) {
+void ServerEvents::on_received(Server& server, const evidence::OnWire& wire) {
+  const node::WireMessage& message = wire.message;
   if (!message.replicates()) return;
   if (message.term > server.offered_term) {
     server.offered_term = message.term;
@@ -74,7 +75,10 @@ void ServerEvents::on_received(Server& server, const node::WireMessage& message)
   if (message.type != node::WireType::install_snapshot) return;
   const replay::wire::Position last{message.log_term.value_or(0), message.log_index.value_or(0)};
   if (message.log_index && last <= server.last) return;  // the server ignores it
-  ++snapshots_begun_;
+  // A snapshot may come in several messages, but a new connection begins it again.
+  if (std::exchange(server.connection, wire.connection) != wire.connection ||
+      server.snapshot != last)
+    ++snapshots_begun_;
   server.snapshot = last;
 }
 
@@ -91,8 +95,9 @@ void ServerEvents::on_sent(Server& server, const node::WireMessage& message) {
     return;
   // Some servers answer a snapshot like an append. One that acknowledges more has got entries.
   const bool has_installed =
-      server.snapshot && (message.type == node::WireType::install_snapshot_reply ||
-                          message.log_index == server.snapshot->index);
+      server.snapshot &&
+      (message.log_index == server.snapshot->index ||
+       (message.type == node::WireType::install_snapshot_reply && !message.log_index));
   if (has_installed) {
     ++snapshots_installed_;
     server.last = *std::exchange(server.snapshot, std::nullopt);

@@ -54,13 +54,14 @@ class ServerEvents {
     std::uint64_t offered_term = 0;
     replay::wire::KnownLog offered;                  // by the leader of that term
     std::optional<replay::wire::Position> snapshot;  // that it needs, and has begun to receive
+    std::uint32_t connection = 0;                    // of that snapshot
     std::uint64_t led_term = 0;
     evidence::NamedMembers members;
     std::uint64_t changes = 0;   // of `members`
     std::uint64_t learners = 0;  // that these have added
   };
 
-  void on_received(Server& server, const node::WireMessage& message);
+  void on_received(Server& server, const evidence::OnWire& wire);
   void on_sent(Server& server, const node::WireMessage& message);
   static void on_members(Server& server, const evidence::NamedMembers& members);
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "node/protocol/process_faults.h"
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/meaning.h"
@@ -81,7 +82,10 @@ void check_upgrade(const Grammar& grammar, const Limits& limits) {
   if (limits.upgrade_from.empty()) return;
   const scenario::Scenario sample = generate(grammar, {1}, limits);
   const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(sample);
-  if (kinds.size() > 1) return;
+  const auto hash_of_binary = [](const scenario::NodeKind* kind) {
+    return engine::files_of_kind(*kind)[kind->command.front()].xxh64;
+  };
+  if (hash_of_binary(kinds.front()) != hash_of_binary(kinds.back())) return;
   throw GrammarError({}, grammar.upgrade.find("node")
                              ? "--upgrade-from names the binary that the kind has already"
                              : "--upgrade-from needs a grammar with the key 'upgrade', or with "

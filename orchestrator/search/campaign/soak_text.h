@@ -49,8 +49,9 @@ std::string failure_text(const Trial& trial, const SearchOptions& options);
 std::string totals_text(const Campaign& campaign);
 // A sentence each: what the seeds did, their workloads, and the documented behaviour.
 std::vector<std::string> facts_of(const Campaign& campaign);
+// What happened in a soak of servers, and what never did.
+std::string events_table(const Campaign& campaign);
 // "3 7 8 12 20 ..."
-std::string events_table(const Campaign& campaign);  // of a soak of servers
 std::string seeds_text(const Group& group);
 
 // The exit code for the seeds that the campaign counts. Known failures do not change it.

@@ -161,6 +161,16 @@ void allow_to_miss(Tree& tree) {
   if (waits && is_map(tree) && !tree.find("may_fail")) put(tree, "may_fail", scalar("true"));
 }
 
+bool changes_any_member(const Tree& tree) {
+  return changes_members(tree.key) || std::ranges::any_of(tree.children, changes_any_member);
+}
+
+// A burst must not exceed the rate that the user has asked for.
+void limit_rate(Tree& step, unsigned max) {
+  if (step.key != "set" || !step.find("rate")) return;
+  if (number_from(text_at(step, "rate")) > max) put(step, "rate", scalar(std::to_string(max)));
+}
+
 void use_posix_model(Tree& step) {
   if (text_at(step, "fault") == "power_loss" && !step.find("model"))
     put(step, "model", scalar("posix"));
@@ -427,6 +437,7 @@ class Generator {
       Tree steps = draw_steps(drawer, motif.steps);
       Words few = small_targets();
       if (steps.children.empty() || !is_within_limits(steps, few)) continue;
+      if (has_mixed_versions_ && changes_any_member(steps)) continue;
       if (attempt < kSwarmAttempts && has_left_out_fault(steps)) continue;
       std::string name = motif.name;
       std::replace(name.begin(), name.end(), '_', ' ');
@@ -453,6 +464,7 @@ class Generator {
       Drawer drawer = drawer_.with_seed(random.next());
       drawer.let(variables);
       add_stage_of_upgrade("node", drawer);
+      has_mixed_versions_ = !left.empty();
       add_motif(random.next());
     }
     add_stage_of_upgrade("after", drawer_.with_seed(random.next()));
@@ -477,6 +489,8 @@ class Generator {
     if (!has_clients_) std::erase_if(steps.children, has_inherited_clients);
     if (!grammar_.majority_may_be_down) walk(steps, restart_before_kills);
     walk(steps, allow_to_miss);
+    if (grammar_.is_built_in && limits_.rate > 0U)
+      walk(steps, [this](Tree& step) { limit_rate(step, *limits_.rate); });
     if (uses_posix_model_) walk(steps, use_posix_model);
     number_ids(steps, motifs_);
     if (needs_true_clock_) std::erase_if(steps.children, has_inherited_clock_fault);
@@ -502,6 +516,8 @@ class Generator {
   Duration slept_{};
   bool has_clients_ = false;
   bool uses_posix_model_ = false;
+  // While the last old node is no member, the others may move on to a protocol that it lacks.
+  bool has_mixed_versions_ = false;
   bool needs_true_clock_ = false;
   bool needs_calm_start_ = false;
   // No node may refuse its files: a quorum needs it, or it would be missing for hours.

@@ -67,6 +67,8 @@ Tree with_base(const Tree& root) {
   }
   Tree base = with_base(scenario::parse_yaml(text, extends->text).root);
   walk(base, [](Tree& tree) { tree.at = tree.key_at = {}; });  // they are not the user's lines
+  // A focus uses its motifs equally often, which would defeat the weights in the user's file.
+  if (root.find("motifs")) drop(base, "focus");
   lay_over(base, root);
   return base;
 }

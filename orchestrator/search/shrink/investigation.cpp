@@ -87,7 +87,7 @@ void take_the_steps(InvestigationContext& inquiry, scenario::Scenario scenario) 
   const FinalRuns& runs = shrinking.final_runs();
   TrackerReport for_tracker(inquiry, shrunk, runs);
   for_tracker.write();
-  show_single_versions(reruns, scenario, shrunk.best());
+  for_tracker.add_single_versions(show_single_versions(reruns, scenario, shrunk.best()));
   if (!reruns.is_simulated()) return;
   // A program in lockstep takes no new seed.
   if (engine::reproduces(scenario, true)) {

@@ -22,13 +22,14 @@ std::optional<scenario::Scenario> with_only_kind(const scenario::Scenario& scena
   return scenario_of(tree);
 }
 
-void show_single_versions(const Reruns& reruns, const scenario::Scenario& found,
-                          const scenario::Scenario& shrunk) {
+std::string show_single_versions(const Reruns& reruns, const scenario::Scenario& found,
+                                 const scenario::Scenario& shrunk) {
   const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(found);
   const auto is_same_server = [&kinds](const scenario::NodeKind* kind) {
     return kind->speaks.is_binary() && kind->file == kinds.front()->file;
   };
-  if (kinds.size() < 2 || !std::ranges::all_of(kinds, is_same_server)) return;
+  if (kinds.size() < 2 || !std::ranges::all_of(kinds, is_same_server)) return {};
+  std::string all;
   reruns.inquiry().begin(Stage::single_versions);
   for (const scenario::NodeKind* kind : kinds) {
     const std::string version = engine::version_of_kind(*kind);
@@ -39,10 +40,15 @@ void show_single_versions(const Reruns& reruns, const scenario::Scenario& found,
     const Rate others = reruns.with_other_seeds(*alone);
     rate.runs += others.runs;
     rate.failed += others.failed;
-    reruns.inquiry().say(rate.runs == 0
-                             ? fmt::format("--shrink-for leaves no time to try {} alone.", name)
-                             : fmt::format("With {} alone, it {}.", name, rate_text(rate)));
+    if (rate.runs == 0) {
+      reruns.inquiry().say(fmt::format("--shrink-for leaves no time to try {} alone.", name));
+      continue;
+    }
+    const std::string sentence = fmt::format("With {} alone, it {}.", name, rate_text(rate));
+    reruns.inquiry().say(sentence);
+    all += ' ' + sentence;
   }
+  return all;
 }
 
 }  // namespace search

@@ -11,8 +11,9 @@ namespace search {
 std::optional<scenario::Scenario> with_only_kind(const scenario::Scenario& scenario,
                                                  const std::string& source);
 
-// Does nothing unless `found` has several kinds of one server.
-void show_single_versions(const Reruns& reruns, const scenario::Scenario& found,
-                          const scenario::Scenario& shrunk);
+// Prints a sentence for each version, and returns them. It does nothing unless `found` has several
+// kinds of one server.
+std::string show_single_versions(const Reruns& reruns, const scenario::Scenario& found,
+                                 const scenario::Scenario& shrunk);
 
 }  // namespace search

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/run/steps/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
@@ -82,6 +83,12 @@ class PlainWords final : public run::Vocabulary {
 
   std::string_view phrase(std::string_view format) const override {
     return kPlainPhrases.contains(format) ? kPlainPhrases.at(format) : format;
+  }
+
+  std::string program(const scenario::SetStep& step) const override {
+    const scenario::NodeKind& kind = scenario::kind_of(step.settings);
+    const std::string version = engine::version_of_kind(kind);
+    return version.empty() ? "" : fmt::format(", with {} {}", kind.name, version);
   }
 
   std::string client(const std::string& name) const override {

@@ -192,6 +192,12 @@ void TrackerReport::add_real_time(const Rate& rate) {
   evidence::write_file(file(), text());
 }
 
+void TrackerReport::add_single_versions(std::string sentences) {
+  if (!is_of_server() || sentences.empty()) return;
+  of_single_versions_ = std::move(sentences);
+  evidence::write_file(file(), text());
+}
+
 std::string TrackerReport::text() const {
   const scenario::Scenario& scenario = shrunk_.best();
   const checks::BrokenRule& broken = inquiry_.failure().broken.at(0);
@@ -242,6 +248,7 @@ std::string TrackerReport::how_to_repeat() const {
       without_markup(inquiry_.options().commit), rate.simulated ? ", in simulated time" : "");
   if (rate.runs > 0)
     text += fmt::format(" With other random seeds, the scenario {}.", rate_text(rate));
+  text += of_single_versions_;
   if (in_real_time_)
     text += fmt::format(" In real time, it failed in {} of {} runs.", in_real_time_->failed,
                         in_real_time_->runs);

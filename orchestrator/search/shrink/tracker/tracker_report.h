@@ -18,9 +18,10 @@ class TrackerReport {
   TrackerReport(InvestigationContext& inquiry, const Shrinker& shrunk, const FinalRuns& runs)
       : inquiry_(inquiry), shrunk_(shrunk), runs_(runs) {}
 
-  // Both do nothing unless the nodes are servers. The first also prints the path of the file.
+  // They do nothing unless the nodes are servers. The first also prints the path of the file.
   void write() const;
   void add_real_time(const Rate& rate);
+  void add_single_versions(std::string sentences);
 
  private:
   bool is_of_server() const;
@@ -33,6 +34,7 @@ class TrackerReport {
   const Shrinker& shrunk_;
   const FinalRuns& runs_;
   std::optional<Rate> in_real_time_;
+  std::string of_single_versions_;
 };
 
 // The few lines of a failed run that a maintainer of its server needs.

@@ -46,6 +46,7 @@ TEST_F(ServerEventsTest, a_log_is_truncated_only_by_a_conflicting_entry_that_it_
 TEST_F(ServerEventsTest, a_snapshot_without_its_acknowledgement_was_interrupted) {
   log(false, {install_snapshot, 1, 50, 1});
   log(false, {install_snapshot, 1, 60, 1});
+  log(false, {install_snapshot, 1, 60, 1});
   acknowledge(1, 60);
   log(false, {install_snapshot, 1, 60, 1});
   acknowledge(1, 60);

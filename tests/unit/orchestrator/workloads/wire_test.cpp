@@ -302,8 +302,8 @@ TEST(OnTheWire, half_of_the_voters_never_suffice_where_a_change_waits_for_its_co
   breaks(
       kNoQuorum,
       [](Story& s, bool is_wrong) {
-        const WireEntry learner{1, "b", WireChange::keep, {{3}}};
-        s.call(1, 2, append(1, 1, 1, 1, {learner}), ack(1, 2));
+        const WireEntry leaves{1, "b", WireChange::remove, {{4}}};
+        s.call(1, 2, append(1, 1, 1, 1, {leaves}), ack(1, 2));
         s.call(1, is_wrong ? 3 : 2, append(1, 2, 1, 2, {{1, "c"}}), ack(1, 3));
         s.pass(1, 3, append(1, 3, 1, 3));
       },
