@@ -132,7 +132,10 @@ void kill_fields(Form& f, KillFault& kill) {
   if (kill.how.end == node::ProcessEnd::power_lost) power_loss_fields(f, kill);
   if (kill.how.end == node::ProcessEnd::damaged) corrupt_file_fields(f, kill.corruption);
   if (kill.how.nodes != Nodes::target || node::changes_disk(kill.how.end)) return;
-  f.optional("machine", word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}}));
+  Value machine = word<bool>(kill.keeps_machine_up, {{"down", false}, {"up", true}});
+  // The key is about servers, so the files of other kinds stay without it.
+  if (!kill.keeps_machine_up) machine.write = [] { return std::nullopt; };
+  f.optional("machine", machine);
   f.check(!kill.keeps_machine_up || !f.has("process"), {"machine"},
           "with 'process' the machine stays up anyway; leave out 'machine'");
   if (kill.keeps_machine_up) check_own_network(f, "machine", "machine: up");
