@@ -90,6 +90,12 @@ class Ovsdb(ServerCase):
     def test_a_joining_server_never_starts_again(self):
         self.finds("no_crash", SERVERS / "ovsdb/power_loss_while_joining.yaml")
 
+    def test_that_is_no_harness_error_when_the_server_is_added_later(self):
+        steps = """remove: n3, parallel: [add: {nodes: n3, may_fail: true},
+          {when: {event: {type: printed, text: added to configuration, by: n3}},
+           fault: power_loss, target: n3, loses: all, restart_after: 0ms}], sleep: 1s"""
+        self.finds("no_crash", "--simulate", self.scenario("ovsdb", steps, "seed: 1"))
+
     def test_a_joining_server_crashes_in_a_compaction(self):
         self.finds("no_crash", SERVERS / "ovsdb/compaction_while_joining.yaml")
 
