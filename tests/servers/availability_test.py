@@ -41,12 +41,18 @@ class Outages(HeartbeatCase):
         self.breaks("liveness.unavailable", "NeedsAllNodes",
                     "sleep: 1s, {fault: partition, isolate: follower}, sleep: 14s")
 
-    def test_a_few_writes_that_end_at_the_absent_node_are_no_outage(self):
-        steps = "sleep: 1s, {fault: partition, isolate: leader}, sleep: %s"
-        load = ("workload: {clients: 15, keys: 2, rate: %d, mix: {read: 90, put: 10}, "
-                "reads_from: any, give_up_after: 900ms}")
-        self.play(PASS, "OnlyTheLeaderServes", steps % "200s", load % 5)
-        self.breaks("liveness.unavailable", "SuccessorOnlyReads", steps % "30s", load % 20)
+    def test_a_few_writes_that_end_at_absent_nodes_are_no_outage(self):
+        def run(verdict, mode, load, says):
+            rest = f"workload: {{keys: 2, give_up_after: 900ms, {load}}}\nseed: 9"
+            steps = "{fault: pause, target: [n1, n2]}, sleep: 30s"
+            self.squall(verdict, "run", "--simulate",
+                        self.scenario(self.store(mode), steps, rest, "nodes: 5"), says=says)
+
+        run(PASS, "OnlyTheLeaderServes", "clients: 200, rate: 1.5, mix: {put: 100}",
+            r"longest outage: (9|1\d)\.\d s")
+        run(FAIL, "SuccessorOnlyReads", "clients: 8, rate: 10, mix: {read: 50, put: 50}",
+            "no write succeeded")
+        run(FAIL, "NoFailover", "clients: 8, rate: 10, mix: {put: 100}", "liveness.unavailable")
 
     def test_a_stated_timer_extends_the_grace_by_no_more(self):
         timer = {"recovers_within": "13s"}

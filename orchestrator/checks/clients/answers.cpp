@@ -93,23 +93,26 @@ class AnswersCome final : public Check {
     return std::max(longest, time.to - time.from);
   }
 
-  // Whether so many requests of one type have failed that chance does not explain it.
+  // Whether so many requests have failed that chance does not explain it.
   bool has_enough_failures(const Obligation& owed, Service::Requests requests,
                            const Service::Gap& gap) const {
-    constexpr std::uint64_t kMinFailures = 3;  // or one stuck read would be an outage of all reads
+    // One stuck read must not count as an outage of all reads.
+    const std::uint64_t needed = requests == Service::kAny ? 0 : 3;
     // Where only the leader serves, a follower's refusal sends a client to the next node. That may
-    // be the absent one for several clients in a row, and a write then ends before it has met the
+    // be an absent one for several clients in a row, and a write then ends before it has met the
     // leader.
-    constexpr std::uint64_t kMinFailuresAtAbsentNodes = 40;
-    if (requests == Service::kAny || gap.failures >= kMinFailuresAtAbsentNodes) return true;
-    if (owed.is_of_all) return gap.failures >= kMinFailures;
-    std::uint64_t at_healthy_nodes = 0;
+    constexpr std::uint64_t kNeededAtAbsentNodes = 80;
+    if (owed.is_of_all || gap.failures >= kNeededAtAbsentNodes) return gap.failures >= needed;
+    std::uint64_t of_healthy_nodes = 0;
     for (const Service::Outcome& one : run().service().outcomes(requests, gap.from)) {
-      if (one.to > gap.to) break;
-      if (one.successes == 0 && std::ranges::count(owed.nodes, one.node) > 0)
-        at_healthy_nodes += one.attempts;
+      if (one.from >= gap.to) break;
+      // A request with more attempts than there are nodes has met them all.
+      const bool has_met_them =
+          one.attempts > run().incidents().nodes() || std::ranges::count(owed.nodes, one.node) > 0;
+      if (has_met_them && (one.successes == 0 || one.to - one.from > patience() / 4))
+        of_healthy_nodes += std::max<std::uint64_t>(one.attempts, 1);
     }
-    return at_healthy_nodes >= kMinFailures;
+    return gap.failures >= needed && of_healthy_nodes >= std::max<std::uint64_t>(needed, 1);
   }
 
   bool judge_gaps(const Obligation& owed, Service::Requests requests) {
