@@ -371,11 +371,15 @@ motifs:
     weight: 3
     steps:
       - {mark: weak, nodes: $frail}
+      - {mark: other, nodes: weak+1}
       - $_slow_quorum
       - parallel:
           - remove: {nodes: weak, timeout: 10T}
-          - one_of: [{remove: {nodes: weak+1, timeout: 2T}}, {transfer: {to: $node, timeout: 2T}}]
-      - add: {nodes: weak+1, timeout: 12T}
+          - one_of:
+              # A third voter must remain.
+              - {only_if: {count: {of: followers, at_least: 2}}, remove: {nodes: other, timeout: 2T}}
+              - transfer: {to: $node, timeout: 2T}
+      - add: {nodes: other, timeout: 12T}
       - add: {nodes: weak, timeout: 12T}
       - $settle
 
