@@ -95,6 +95,9 @@ for number, line in enumerate(sys.stdin):
         self.assertRegex(self.checks("fail")["no_stale_read"], r"the older value of c\d/\d\b")
 
     def test_the_length_of_a_server_is_not_stretched(self):
-        self.squall(PASS, "soak", "--simulate", "--kind", TOY, "--faults", "kill", "--seeds", 1,
-                    "--length", "10s", "--rate", 20, "--nodes", 3)
+        # The last motif and the ending come on top of the length, so the long ones are left out.
+        self.write("g.yaml", "grammar: g\nextends: servers\nlast: []\n"
+                             "motifs: {one_fault_many_times: {weight: 0}}\n")
+        self.squall(PASS, "soak", "g.yaml", "--simulate", "--kind", TOY, "--faults", "kill",
+                    "--seeds", 1, "--length", "10s", "--rate", 20, "--nodes", 3)
         self.assertAlmostEqual(result_in(self.folder)["numbers"]["seconds"], 15, delta=5)

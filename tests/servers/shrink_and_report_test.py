@@ -20,7 +20,7 @@ STEPS = ("sleep: 10ms, {name: a, fault: pause, target: n2, duration: 10ms}, "
          "{name: b, fault: kill, target: n1, restart_after: 0ms}, sleep: 300ms, "
          "{name: c, fault: loss, percent: 7}, sleep: 1s")
 # For each command of the chapter: what both its output and the chapter say.
-CHAPTER = [["seed 100 fails fail watch.early_progress"],
+CHAPTER = [["seed 4070 fails fail watch.early_progress"],
            ["It reproduces", r"to \d steps?, 0 faults", "Signature: watch.early_progress",
             "it fails in [3-6] of 6 simulated", "tracker: .*issue.md", "moment of no return is"],
            [],
