@@ -34,7 +34,8 @@ if sys.argv[1] == "n1":
 
 class Refusals(ToyCase, Operations):
     def after(self, steps, *flags):
-        kind = self.server(CALLER, command=["/usr/bin/python3", "-SB", "{here}/server.py", "{name}"])
+        command = ["/usr/bin/python3", "-SB", "{here}/server.py", "{name}"]
+        kind = self.server(CALLER, command=command)
         self.squall(PASS, "run", *flags, self.scenario(kind, steps, ONLY_CRASHES, "nodes: 2"))
         return self.said()
 
