@@ -18,6 +18,10 @@ class Files(Case):
         self.squall(USAGE, "validate", self.scenario("k.yaml"), says="k.yaml:4:12: .*'pre_vote'")
         self.squall(USAGE, "kinds", self.kind(speaks="log"), says="needs 'library'")
 
+    def test_a_misspelled_protocol_is_the_only_error(self):
+        self.write("k.yaml", "name: k\nspeaks: IP\ncommand: [db]\nevidence: [replicas]\n")
+        self.squall(USAGE, "validate", "k.yaml", says=r"^k.yaml:2:9: .*did you mean 'ip'\?\s*$")
+
     def test_whatever_a_kind_lacks_is_refused_at_its_place(self):
         file = self.scenario(self.plain(), "{fault: kill, target: old_leader}, remove: n3",
                              "workload: {mix: {append: 1}}", "pre_vote: false")

@@ -124,10 +124,12 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
   if (document.complete) {
     map("the kind", [&](Form& f) { kind_fields(f, kind); }).read(document.root, reading);
   }
-  // `speaks` decides which keys exist, so a wrong one makes right keys look unknown.
-  if (kind.speaks.name.empty() && document.root.find("speaks") != nullptr) {
-    std::erase_if(reading.errors,
-                  [](const Error& error) { return error.message.starts_with("unknown key"); });
+  // `speaks` decides which keys and words exist, so a wrong one makes right ones look wrong.
+  if (const YamlNode* speaks = document.root.find("speaks");
+      speaks != nullptr && kind.speaks.name.empty()) {
+    const auto is_elsewhere = [&](const Error& error) { return error.at != speaks->at; };
+    if (!std::ranges::all_of(reading.errors, is_elsewhere))
+      std::erase_if(reading.errors, is_elsewhere);
   }
   reading.errors.resize(std::min(reading.errors.size(), kMaxErrors));
   for (Error& error : reading.errors) {
