@@ -116,8 +116,10 @@ Grammar soak_grammar(const std::string& file, const Limits& limits) {
   if (std::error_code none; !built_in && !std::filesystem::exists(file, none) &&
                             std::holds_alternative<scenario::NodeKind>(scenario::find_kind(file)))
     throw GrammarError({}, fmt::format("that is a kind, not a grammar; write --kind {}", file));
-  Grammar grammar = built_in ? grammar_for(limits) : read_grammar(scenario::parse_yaml_file(file));
-  if (!built_in) check_grammar(grammar, 4);
+  Grammar grammar = built_in ? grammar_for(limits)
+                             : read_grammar(scenario::parse_yaml_file(file),
+                                            std::filesystem::path(file).parent_path());
+  if (!built_in) check_grammar(grammar, 4, limits.kind);
   check_fault_words(grammar, limits.faults);
   check_left_out_faults(grammar, limits);
   check_workloads(grammar, limits);

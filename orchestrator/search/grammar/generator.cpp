@@ -557,7 +557,12 @@ scenario::Scenario generate_scenario(std::uint64_t seed) {
   return generate(default_grammar(), {seed});
 }
 
-void check_grammar(const Grammar& grammar, unsigned times) {
+void check_grammar(Grammar grammar, unsigned times, const std::string& kind) {
+  // As one of the Limits, the kind would also make a misspelt step vanish.
+  if (!kind.empty()) {
+    Tree& cluster = entry(grammar.settings, "cluster");
+    if (is_map(cluster) && !cluster.find("one_of")) put(cluster, "kind", free_text(kind));
+  }
   Grammar single = grammar;
   single.majority_may_be_down = true;
   single.count = scalar("2");
@@ -574,7 +579,7 @@ void check_grammar(const Grammar& grammar, unsigned times) {
 std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,
                                           const std::string& file) {
   try {
-    check_grammar(read_grammar(grammar), 16);
+    check_grammar(read_grammar(grammar, std::filesystem::path(file).parent_path()), 16);
     return std::nullopt;
   } catch (const GrammarError& error) {
     return scenario::Error{file, std::max(error.at(), {1, 1}), error.what()};

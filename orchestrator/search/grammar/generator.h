@@ -41,8 +41,9 @@ scenario::Scenario generate(const Grammar& grammar, const Lineage& lineage,
 // From the default grammar.
 scenario::Scenario generate_scenario(std::uint64_t seed);
 
-// Draws each motif `times` times. Throws GrammarError for the first invalid scenario.
-void check_grammar(const Grammar& grammar, unsigned times);
+// Draws each motif `times` times, for `kind` if that is not empty. Throws GrammarError for the
+// first invalid scenario.
+void check_grammar(Grammar grammar, unsigned times, const std::string& kind = {});
 
 // The first mistake of a grammar's file; nullopt if many draws show none.
 std::optional<scenario::Error> mistake_in(const scenario::Document& grammar,

@@ -8,6 +8,7 @@
 
 #include "node/protocol/machine_faults.h"
 #include "orchestrator/scenario/guesses.h"
+#include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"
 #include "orchestrator/scenario/writer.h"
 
@@ -73,6 +74,18 @@ Tree with_base(const Tree& root) {
   return base;
 }
 
+// The working directory comes first, because the releases looked only there.
+void find_kinds_beside(Tree& tree, const std::filesystem::path& folder, bool is_kind = false) {
+  is_kind = is_kind || tree.key == "kind";
+  for (Tree& child : tree.children)
+    find_kinds_beside(child, folder, is_kind);
+  if (!is_kind || tree.text.empty() ||
+      std::holds_alternative<scenario::NodeKind>(scenario::find_kind(tree.text)))
+    return;
+  const auto beside = scenario::find_kind(tree.text, folder);
+  if (const auto* kind = std::get_if<scenario::NodeKind>(&beside)) tree.text = kind->source;
+}
+
 Motif read_motif(const Tree& tree) {
   require_keys_among(tree, "a motif", {"weight", "let", "steps", "only_for"});
   if (!tree.find("steps")) {
@@ -131,7 +144,7 @@ std::string GrammarError::text(const std::string& file) const {
   return scenario::Error{file, at_, what()}.text();
 }
 
-Grammar read_grammar(const scenario::Document& document) {
+Grammar read_grammar(const scenario::Document& document, const std::filesystem::path& folder) {
   if (!document.errors.empty()) {
     throw GrammarError(document.errors.front().at, document.errors.front().message);
   }
@@ -144,7 +157,9 @@ Grammar read_grammar(const scenario::Document& document) {
       document.root, "the grammar",
       {"grammar", "description", "extends", "most_down", "let", "rules", "scenario", "motif_count",
        "swarm", "first", "between", "last", "motifs", "workloads", "focus", "upgrade"});
-  const Tree root = with_base(document.root);
+  Tree own = document.root;
+  if (!folder.empty()) find_kinds_beside(own, folder);
+  const Tree root = with_base(own);
   Grammar grammar;
   grammar.name = text_at(root, "grammar");
   grammar.text = scenario::write_inline(root);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <filesystem>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -64,7 +65,8 @@ void collect_faults(const Tree& tree, std::set<std::string>& words);
 bool changes_members(const std::string& key);
 
 // Throws GrammarError. Mistakes inside templates show when they are drawn: see check_grammar().
-Grammar read_grammar(const scenario::Document& document);
+// A kind that it names may be a file in `folder`.
+Grammar read_grammar(const scenario::Document& document, const std::filesystem::path& folder = {});
 
 // The files of scenarios/soak/ that are built into the program: default, programs, blackbox and
 // servers. The text of any other name is empty.
