@@ -21,12 +21,13 @@ namespace {
 
 // The clients wait long enough for a slow node. There are many, because a node that is cut off, or
 // passes requests on to one, keeps its clients waiting. They send rarely and time out early, or
-// their retries would swamp a slow node while nobody leads.
+// their retries would swamp a slow node while nobody leads. They all write one key, because in a
+// sharded system the answers for other keys would pass for a failover.
 constexpr std::string_view kCalibrationScenario = R"(
 version: 1
 name: calibration
 time_limit: 3m
-workload: {clients: 400, rate: 30, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
+workload: {clients: 400, keys: 1, rate: 30, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
 checks: [no_crash]
 finish: {converge: false}
 steps:
