@@ -332,6 +332,8 @@ bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
   if (turns_feature_off(setting)) return false;
   const std::string& key = setting.key;
   static const std::vector<std::string> settings = kind_settings();
+  // A server that can join needs no setting to stay out at first: its host does not start it.
+  if (key == "voters" && kind.speaks.is_binary() && lists(kind.serves, "members")) return false;
   // Without its first members, the cluster would be another one.
   const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
   return lists(settings, key) && !lists(kind.settings, key) && !ignored;
@@ -486,7 +488,7 @@ std::vector<std::string> ignored_settings(const Scenario& scenario) {
       const YamlNode* value = settings.find(key);
       const YamlNode* usual = defaults.find(key);
       if (value == nullptr || lists(kind.settings, key) || lists(ignored, key)) continue;
-      if (turns_feature_off(*value)) continue;
+      if (turns_feature_off(*value) || key == "voters") continue;
       if (usual == nullptr || write_inline(*usual) != write_inline(*value)) ignored.push_back(key);
     }
   });
