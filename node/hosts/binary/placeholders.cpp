@@ -33,6 +33,7 @@ std::optional<std::string> single_value(const Placeholders& values, raft::NodeId
   if (name == "state") return values.state;
   if (name == "config") return values.config;
   if (name == "here") return values.here;
+  if (name == "shared" && values.shared) return values.shared();
   if (name == "election_timeout_ms") return in_ms(raft.election_timeout_min);
   if (name == "election_timeout_max_ms") return in_ms(raft.election_timeout_max);
   if (name == "heartbeat_interval_ms") return in_ms(raft.heartbeat_interval);
@@ -65,9 +66,9 @@ std::optional<std::string_view> within_braces(std::string_view text) {
   return std::nullopt;
 }
 
-// Scripts in kind files had `${host}` before that name was a placeholder.
+// Scripts in kind files had `${host}` and `${shared}` before these were placeholders.
 bool is_shell_variable(std::string_view before, std::string_view name) {
-  return before.ends_with('$') && (name == "host" || name == "first_host");
+  return before.ends_with('$') && (name == "host" || name == "first_host" || name == "shared");
 }
 
 std::string fill_for(const Placeholders& values, raft::NodeId node, std::string_view text) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,7 +22,8 @@ struct Placeholders {
   std::string state{};
   std::string config{};
   std::string here{};
-  std::string why_no_host_names{};  // unless it is empty, fill() throws for {host}
+  std::string why_no_host_names{};        // unless it is empty, fill() throws for {host}
+  std::function<std::string()> shared{};  // creates that folder; null: {shared} stays
 };
 
 }  // namespace node

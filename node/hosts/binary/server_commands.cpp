@@ -143,12 +143,14 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   if (command.empty()) throw std::runtime_error(fmt::format("{} has no command", what));
   WatchedProcess::Plan plan{.folder = folder};
   plan.options.site = &site_;
+  Placeholders values = placeholders_;
+  values.shared = [this] { return folder_.shared().string(); };
   for (const std::string& word : command)
-    plan.command.push_back(placeholders_.fill(word));
+    plan.command.push_back(values.fill(word));
   plan.options.inherits = inherits_;
   Variables& environment = plan.options.environment;
   for (const auto& [name, value] : spec_.environment)
-    environment[name] = placeholders_.fill(value);
+    environment[name] = values.fill(value);
   // The user's PATH chooses the program, even if the program does not inherit it.
   const std::string folders =
       environment.contains("PATH") ? environment["PATH"] : search_path_with(spec_.path);

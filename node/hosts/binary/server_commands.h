@@ -35,8 +35,8 @@ class ServerCommands {
   WatchedProcess::Plan driver() const;
   WatchedProcess::Plan decoder() const;
 
-  // Fills in {shared}, and repeats a word with {states} for each of these nodes. Only the commands
-  // of actions, recoveries, steps and the final check have these two placeholders.
+  // Fills in {shared}, and repeats a word with {states} for each of these nodes. The commands of
+  // actions, recoveries, steps and the final check get that even for ${shared}.
   ServerSpec::Command with_folders(const ServerSpec::Command& command,
                                    const std::vector<raft::NodeId>& states = {}) const;
 

@@ -45,7 +45,9 @@ ServerFolder::ServerFolder(const std::string& work)
 
 std::filesystem::path ServerFolder::shared() const {
   std::filesystem::path folder = work_.parent_path().parent_path() / "shared";
-  std::filesystem::create_directories(folder);
+  // The commands of a kind may run as another user.
+  if (std::filesystem::create_directories(folder))
+    std::filesystem::permissions(folder, std::filesystem::perms::all);
   return folder;
 }
 

@@ -94,6 +94,17 @@ std::string quoted_word(const std::string& word) {
   return text + "'";
 }
 
+// Only the final check runs for a list of nodes. A shell's ${states} is no placeholder.
+bool misplaces_states(const NodeKind& kind) {
+  const auto has_it = [](const std::string& word) {
+    const std::size_t at = word.find("{states}");
+    return at != std::string::npos && (at == 0 || word[at - 1] != '$');
+  };
+  return std::ranges::any_of(all_commands(kind), [&](const ServerCommand* command) {
+    return command != &kind.final_check && std::ranges::any_of(*command, has_it);
+  });
+}
+
 // A swizzle is a series of partitions.
 std::string_view name_of_fault(const FaultStep& step) {
   return std::holds_alternative<SwizzleFault>(step.fault) ? proxy::Partition::kName : name_of(step);
@@ -135,6 +146,8 @@ void server_fields(Form& f, NodeKind& kind) {
   threshold_field(f, kind);
   promise_fields(f, kind);
   f.optional("options", options_value(kind.options));
+  f.check(!misplaces_states(kind), {"speaks"},
+          "{states} works only in 'final_check'; {state} is the folder of a command's own node");
 }
 
 NodeKind::Words process_names(const NodeKind& kind) {
