@@ -48,6 +48,8 @@ void run_fields(Form& f, RunStep& step) {
     inside.optional("timeout", as_criterion(duration(step.timeout, std::chrono::milliseconds(1),
                                                      std::chrono::hours(1))));
     inside.optional("may_fail", as_criterion(flag(step.may_fail)));
+    if (step.asserts || !inside.writing())
+      inside.optional("assert", as_criterion(flag(step.asserts)));
     inside.check(inside.has("action") != inside.has("command"), {"action", "command"},
                  "'run' needs either 'action' or 'command'");
     if (inside.reading() == nullptr || !inside.has("command")) return;

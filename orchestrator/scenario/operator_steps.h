@@ -17,6 +17,7 @@ struct RunStep {
   std::optional<Target> target{};  // without it: the action's own, or any one member
   Duration timeout{10'000'000};
   bool may_fail = false;
+  bool asserts = false;  // a non-zero exit fails the run, even with `may_fail`
   friend bool operator==(const RunStep&, const RunStep&) = default;
 };
 

@@ -22,7 +22,7 @@ scenario::Target target_of_run(const scenario::RunStep& step, const scenario::Sc
   return {.kind = on == scenario::ActionUse::On::leader ? Kind::leader : Kind::follower};
 }
 
-// A failure accuses nobody, since the command may be the scenario's mistake.
+// Without `assert`, a failure accuses nobody, since the command may be the scenario's mistake.
 class RunningMaintenance final : public RunningStep {
  public:
   RunningMaintenance(const scenario::RunStep& step, int number, RunContext& context)
@@ -43,19 +43,31 @@ class RunningMaintenance final : public RunningStep {
     }
     std::erase_if(open_, [&](const auto& work) {
       const auto end = context.maintenance().take_end(work.first);
-      if (end && end->outcome != node::Maintained::Outcome::done && failure_.empty())
-        failure_ = fmt::format("on {}, {}", node::node_name(work.second), end->text);
+      if (end) on_end(work.second, *end);
       return end.has_value();
     });
     if (!open_.empty()) return false;
-    if (!failure_.empty() && !step_.may_fail)
-      outcome = impossible(fmt::format("{} succeeds", name_), failure_);
+    const std::string text = fmt::format("{} succeeds", name_);
+    if (is_refuted_) {
+      outcome = StepResult{false, text, failure_, Expectation::About::safety};
+    } else if (!failure_.empty() && !step_.may_fail) {
+      outcome = impossible(text, failure_);
+    } else if (failure_.empty() && step_.asserts) {
+      outcome = StepResult{true, text, "it does", Expectation::About::safety};
+    }
     return true;
   }
 
   std::optional<raft::Time> wake_at() const override { return leader_deadline_; }
 
  private:
+  void on_end(raft::NodeId node, const node::Maintained& end) {
+    if (end.outcome == node::Maintained::Outcome::done || is_refuted_) return;
+    is_refuted_ = step_.asserts && end.outcome == node::Maintained::Outcome::failed;
+    if (is_refuted_ || failure_.empty())
+      failure_ = fmt::format("on {}, {}", node::node_name(node), end.text);
+  }
+
   void start(RunContext& context) {
     const node::Maintain order{
         .action = step_.action, .command = step_.command, .timeout = step_.timeout};
@@ -70,7 +82,8 @@ class RunningMaintenance final : public RunningStep {
   std::string name_;
   std::optional<raft::Time> leader_deadline_;  // until the work has begun
   std::map<std::uint64_t, raft::NodeId> open_;
-  std::string failure_;  // the first one
+  std::string failure_;  // the first one, or the one that refutes the assertion
+  bool is_refuted_ = false;
 };
 
 // All old servers are gone before the first new one starts, so the two clusters never meet.
