@@ -164,6 +164,7 @@ void write(JsonLine& line, const RunStarted& e) {
   }
   if (!e.workload.empty()) line.field("workload", e.workload);
   if (e.promises != node::Promises{}) write_promises(line, e.promises);
+  if (!e.takes_requests) line.field("takes_requests", false);
 }
 void read(Fields& f, RunStarted& e) {
   e.scenario = f.text("scenario");
@@ -178,6 +179,7 @@ void read(Fields& f, RunStarted& e) {
   if (f.has("checks")) e.checks = f.texts("checks");
   if (f.has("workload")) e.workload = f.text("workload");
   if (f.has("promises")) e.promises = read_promises(f.nested("promises"));
+  if (f.has("takes_requests")) e.takes_requests = f.flag("takes_requests");
 }
 
 template <class Event>
@@ -505,8 +507,8 @@ std::vector<std::string_view> names_of_fault_events() {
 }
 
 unsigned RunStarted::offers() const {
-  if (!offered) return kind.empty() || is_squall_node() ? offer::kAll : 0;
-  unsigned bits = 0;
+  if (!offered) return kind.empty() || is_squall_node() ? offer::kAll : offer::kRequests;
+  unsigned bits = takes_requests ? offer::kRequests : 0;
   unsigned bit = 1;
   for (const char* word : {"roles", "applied", "commits", "causes", "store", "sessions", "creates",
                            "replicas", "terms", "wire"}) {

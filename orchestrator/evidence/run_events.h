@@ -36,7 +36,10 @@ struct Stalled {
 // The evidence that the nodes' kinds offer, as bits. docs/reference/kinds.md explains them.
 namespace offer {
 inline constexpr unsigned kRoles = 1, kApplied = 2, kCommits = 4, kCauses = 8, kStore = 16,
-                          kSessions = 32, kAll = 63;
+                          kSessions = 32;
+// The nodes serve squall's clients. Only a server without a driver does not.
+inline constexpr unsigned kRequests = 1024;
+inline constexpr unsigned kAll = 63 | kRequests;
 // A cas from the empty value succeeds on an absent key, so that its refusal shows a value.
 inline constexpr unsigned kCreates = 64;
 // Of servers: samples of their replicas, and leaders together with their terms.
@@ -58,6 +61,7 @@ struct RunStarted {
   std::string workload{};     // its type, if it has a check of its own; else empty
   node::Promises promises{};  // by which the run is judged
   std::string system{};       // for people: "etcd 3.4.23"; empty for squall-node
+  bool takes_requests = true;
 
   bool is_squall_node() const { return kind == "squall-node"; }
   unsigned offers() const;

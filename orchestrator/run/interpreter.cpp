@@ -61,6 +61,7 @@ Output Interpreter::start(raft::Time now) {
     started.workload = scenario::name_of(scenario_.workload->type);
   started.promises = scenario::promises_of(scenario_);
   started.system = origin_.system;
+  started.takes_requests = scenario::offers(scenario_, "requests");
   context_.record(std::move(started));
   for (raft::NodeId node : context_.view().all()) {
     context_.start(node);
@@ -330,7 +331,9 @@ bool Interpreter::advance_boot() {
   }
   if (forming_limit_) {
     phase_ = Phase::forming;
-    running_ = begin_forming(started_at_, *forming_limit_, context_);
+    running_ = scenario::offers(scenario_, "requests")
+                   ? begin_forming(started_at_, *forming_limit_, context_)
+                   : begin_quiet_start(*forming_limit_, context_);
   } else {
     begin_stepping();
   }
@@ -340,8 +343,9 @@ bool Interpreter::advance_boot() {
 bool Interpreter::advance_forming() {
   if (!running_->advance(context_)) return false;
   const Running over = std::move(running_);
-  conclude(*over->outcome);
+  if (over->outcome) conclude(*over->outcome);
   if (phase_ == Phase::over) return false;
+  if (!over->outcome) context_.formed.took = context_.now() - started_at_;
   // In production a cluster is days old when it loses power, and the kernel has long written its
   // first files. A server that never syncs would otherwise forget even its members, and no client
   // would see the writes that it has lost.

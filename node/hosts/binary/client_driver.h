@@ -38,7 +38,9 @@ class ClientDriver {
   void watch_status(raft::Duration interval);
   // Only these times count towards a timeout, since the time of a pause is not the driver's.
   void on_pulse(raft::Duration elapsed);
-  bool needs_pulse() const { return !serves() || watches_status_ || errors_ > 0; }
+  bool needs_pulse() const {
+    return !spec_.driver.empty() && (!serves() || watches_status_ || errors_ > 0);
+  }
   void read();
 
   bool serves() const { return phase_ == Phase::serving; }

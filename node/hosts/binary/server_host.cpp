@@ -264,7 +264,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
       on_answer(Logged{std::string(kPrinted), std::string(text)});
   }
 
-  void on_server_open() override { driver_.start(commands_.driver()); }
+  void on_server_open() override {
+    if (spec_.driver.empty()) return lifecycle_.on_driver_ready();
+    driver_.start(commands_.driver());
+  }
   void on_node_ready() override { report_ready(); }
   void on_server_stopped() override { stop(); }
   void on_process_set(std::uint64_t id) override { on_answer(MachineChanged{id}); }

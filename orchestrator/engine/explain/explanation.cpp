@@ -60,6 +60,9 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
   run.reason = report::reason_for(run.result, run.folder);
   run.options = scenario::kind_of(scenario.cluster.settings).chosen;
   find_faults_before_failure(scenario, run);
+  if (const std::string unchecked = scenario::unchecked_without_driver(scenario);
+      !unchecked.empty() && run.exit_code == kPass)
+    run.caveats += report::indented(unchecked, 2);
   if (run.exit_code == kFail) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
     if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);

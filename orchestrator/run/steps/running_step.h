@@ -146,6 +146,11 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
 // Sets RunContext::formed if its outcome is met. The nodes were `started` then.
 Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context);
 
+// For servers without a driver, in place of the forming and of the final requests. They have an
+// outcome only if the commands of the kind do not succeed in time.
+Running begin_quiet_start(raft::Duration limit, RunContext& context);
+Running begin_quiet_finish(RunContext& context);
+
 // For a step that has timed out: "; highest applied index: 7 on n1 n2, 4 on n3; n3 is not
 // connected". Empty if the kind does not report its applied entries.
 std::string applied_so_far(RunContext& context);

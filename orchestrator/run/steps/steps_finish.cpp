@@ -61,9 +61,9 @@ class RunningFinish final : public RunningStep {
       const Phase before = phase_;
       advance_phase(context);
       if (phase_ == Phase::over) return true;
-      const bool has_deadline = phase_ != Phase::restarting && phase_ != Phase::draining &&
-                                phase_ != Phase::requesting && phase_ != Phase::inspecting &&
-                                !insists_on_a_node();
+      const bool has_deadline =
+          (phase_ == Phase::probing || phase_ == Phase::reading || phase_ == Phase::converging) &&
+          !insists_on_a_node();
       if (has_deadline && context.now() >= deadline_) return not_converged(context);
       if (phase_ == before) return false;
     }
@@ -77,6 +77,7 @@ class RunningFinish final : public RunningStep {
         return clients_until_;
       case Phase::requesting:
         return requests_->wake_at();
+      case Phase::settling:
       case Phase::inspecting:
         return inspection_->wake_at();
       default:
@@ -107,6 +108,7 @@ class RunningFinish final : public RunningStep {
     requesting,
     reading,
     converging,
+    settling,  // without a driver, in place of the four before it
     inspecting,
     over
   };
@@ -149,6 +151,11 @@ class RunningFinish final : public RunningStep {
         if (context.workload() && !context.workload()->idle() && context.now() < clients_until_)
           return;
         context.give_up_clients();
+        if (!scenario::offers(context.scenario(), "requests")) {
+          inspection_ = begin_quiet_finish(context);
+          phase_ = Phase::settling;
+          return;
+        }
         phase_ = Phase::probing;
         deadline_ = context.now() + context.finish_timeout();
         catching_up_.emplace(deadline_);
@@ -175,6 +182,12 @@ class RunningFinish final : public RunningStep {
           return;
         }
         if (probe(context)) check_convergence(context);
+        return;
+      case Phase::settling:
+        if (!inspection_->advance(context)) return;
+        outcome = inspection_->outcome;
+        if (!outcome) inspection_ = begin_final_inspection(context);
+        phase_ = outcome ? Phase::over : Phase::inspecting;
         return;
       case Phase::inspecting:
         if (!inspection_->advance(context)) return;

@@ -105,6 +105,8 @@ struct NodeKind {
   // Whether squall's own key-value store runs on top of the kind's log.
   bool has_store() const { return speaks.has_store; }
   bool has_wire() const { return server.wire.port != 0; }
+  // A server without a driver cannot serve squall's own clients.
+  bool takes_requests() const { return !speaks.has_driver || !server.driver.empty(); }
   bool has_clerks() const { return !program.clerks.empty(); }
   friend bool operator==(const NodeKind&, const NodeKind&) = default;
 };

@@ -311,6 +311,8 @@ void kind_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> settings(keys.begin(), keys.end());
   settings.emplace_back("all");
   f.optional("settings", some_of(k.settings, settings));
+  // Nobody who writes a first, minimal kind has squall's own Raft settings in mind.
+  if (!k.takes_requests()) k.ignores = {"all"};
   f.optional("ignores", some_of(k.ignores, settings));
   k.operations = {"read", "put", "cas"};
   if (k.speaks.has_texts) k.operations.emplace_back("append");
@@ -321,6 +323,7 @@ void kind_fields(Form& f, NodeKind& k) {
     f.check(std::count(k.operations.begin(), k.operations.end(), needed) > 0, {"operations"},
             fmt::format("every kind needs '{}': a run ends with it", needed));
   }
+  if (!k.takes_requests()) k.operations.clear();
   k.sessions = k.has_store();
   if (!k.speaks.gets_requests_once) f.optional("sessions", flag(k.sessions));
   f.optional("persists", flag(k.persists));

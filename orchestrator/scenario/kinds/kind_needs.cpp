@@ -56,6 +56,9 @@ bool can_repeat_first_start(const NodeKind& kind) {
 
 const std::vector<KindNeed>& kind_needs() {
   static const std::vector<KindNeed> all = {
+      {[](const NodeKind& k) { return k.takes_requests(); },
+       "has no driver",
+       {"get", "put", "cas", "append", "acknowledged", "operation"}},
       {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
       {reports_roles,
        "reports no roles",
@@ -313,7 +316,10 @@ void refuse_stated_needs(const YamlNode& needs, const NodeKind& kind, Reading& r
 void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeKind& kind,
                      Reading& reading) {
   const YamlNode* workload = file.find("workload");
-  if (workload == nullptr || !scenario.workload || scenario.workload->is_of_registers()) return;
+  if (workload == nullptr || !scenario.workload) return;
+  if (!kind.takes_requests())
+    return reading.fail_for_kind(workload->key_at, "'workload'", kind, "has no driver");
+  if (scenario.workload->is_of_registers()) return;
   const std::string_view type = name_of(scenario.workload->type);
   if (lists(kind.workloads, type)) return;
   const YamlNode* given = workload->find("type");
@@ -389,6 +395,7 @@ bool offers(const Scenario& scenario, std::string_view word) {
            : word == "sessions" ? k->sessions
            : word == "wire"     ? k->has_wire()
            : word == "creates"  ? k->speaks.has_driver
+           : word == "requests" ? k->takes_requests()
                                 : lists(k->evidence, word);
   });
 }

@@ -105,6 +105,15 @@ bool misplaces_states(const NodeKind& kind) {
   });
 }
 
+void check_keys_that_need_driver(Form& f, const NodeKind& kind) {
+  if (f.has("driver")) return;
+  for (const char* key : {"operations", "workloads", "watches", "evidence", "serves"})
+    f.check(!f.has(key), {key}, fmt::format("'{}' needs a 'driver'", key));
+  const auto is_request = [](const auto& action) { return !action.second.request.empty(); };
+  f.check(std::ranges::none_of(kind.server.actions, is_request), {"actions"},
+          "an action with a 'request' needs a 'driver'");
+}
+
 // A swizzle is a series of partitions.
 std::string_view name_of_fault(const FaultStep& step) {
   return std::holds_alternative<SwizzleFault>(step.fault) ? proxy::Partition::kName : name_of(step);
@@ -135,7 +144,7 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("initiate", list<ServerCommand>(server.initiate, "commands", command_value));
   f.optional("formed", command_value(server.formed));
   f.optional("user", text(server.user, kMaxKindNameLength));
-  f.required("driver", command_value(server.driver));
+  f.optional("driver", command_value(server.driver));
   f.optional("join", command_value(server.join));
   f.optional("setup_to_join", list<ServerCommand>(server.setup_to_join, "commands", command_value));
   f.optional("left", text(server.left_text, kMaxServerWordLength));
@@ -146,6 +155,7 @@ void server_fields(Form& f, NodeKind& kind) {
   threshold_field(f, kind);
   promise_fields(f, kind);
   f.optional("options", options_value(kind.options));
+  check_keys_that_need_driver(f, kind);
   f.check(!misplaces_states(kind), {"speaks"},
           "{states} works only in 'final_check'; {state} is the folder of a command's own node");
 }
@@ -229,6 +239,14 @@ std::vector<std::string> caveats_for(const Scenario& scenario,
     }
   }
   return found;
+}
+
+std::string unchecked_without_driver(const Scenario& scenario) {
+  if (offers(scenario, "requests")) return {};
+  return fmt::format(
+      "Without a driver, squall does not check for lost writes, stale reads, outages or diverging "
+      "replicas{}.",
+      offers(scenario, "wire") ? "" : "; without `wire`, not the Raft messages either");
 }
 
 void check_own_network(Form& f, std::string_view key, std::string_view shown) {

@@ -34,6 +34,9 @@ std::string source_with_binary(const NodeKind& kind, const std::string& binary);
 std::vector<std::string> caveats_for(const Scenario& scenario,
                                      const std::function<bool(const FaultStep&)>& has_begun = {});
 
+// A sentence on what no check judges without a driver; empty if the scenario's kinds have one.
+std::string unchecked_without_driver(const Scenario& scenario);
+
 // Refuses the key unless the nodes of the scenario that is being read have their own network.
 void check_own_network(Form& f, std::string_view key, std::string_view shown);
 // The key `process` of a fault.

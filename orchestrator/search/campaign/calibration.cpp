@@ -77,6 +77,8 @@ constexpr std::string_view kCut = R"(
 )";
 
 constexpr unsigned kCuts = 3;
+// That of a failover within a second, as etcd's with its defaults.
+constexpr unsigned kScaleWithoutDriver = 5;
 // For a kind whose answers come later than the clients of kCalibrationScenario wait.
 constexpr unsigned kStretchForSlowAnswers = 6;
 
@@ -199,6 +201,14 @@ unsigned announce_scale(const Measurement& run, const Timing& timing, report::Co
 
 Calibration calibrate_one(const scenario::NodeKind& kind, unsigned nodes, bool simulate,
                           report::ConsoleLog& console) {
+  if (!kind.takes_requests()) {
+    console.prose(report::indented(
+        fmt::format("The kind {} states no time_scale, and only a driver lets squall measure it. "
+                    "The faults suit a failover of up to 1 s (`time_scale: {}`).",
+                    kind.name, kScaleWithoutDriver),
+        0));
+    return {kScaleWithoutDriver};
+  }
   std::string out = std::filesystem::temp_directory_path() / "squall-calibration-XXXXXX";
   if (::mkdtemp(out.data()) == nullptr)
     throw std::system_error(errno, std::generic_category(), out);

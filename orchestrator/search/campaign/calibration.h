@@ -15,7 +15,8 @@ struct Calibration {
 
 // Prints the scale of each kind, and returns the largest. A wrong scale would let a wrong system
 // pass, so there is no guess: if the run shows none, its folder is kept, and the user is asked for
-// the scale. `nodes` is the size of the largest cluster that will run.
+// the scale. Only a kind without a driver, whose service is not judged, gets a default. `nodes` is
+// the size of the largest cluster that will run.
 Calibration calibrate(const std::vector<const scenario::NodeKind*>& kinds, unsigned nodes,
                       bool simulate, report::ConsoleLog& console);
 

@@ -17,6 +17,7 @@
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
 #include "orchestrator/search/campaign/failure.h"
@@ -105,6 +106,8 @@ class Soak {
         "soak of the grammar '{}' from seed {}, {}", grammar_.name, options_.seed,
         engine::setting_text(engine::system_of(scenario_of({options_.seed})), options_.simulate));
     console_.prose(report::indented(outcome_.title, 0));
+    const std::string unchecked = scenario::unchecked_without_driver(scenario_of({options_.seed}));
+    if (!unchecked.empty()) outcome_.title += '\n' + unchecked;
     console_.prose(long_run_text(grammar_, options_.limits));
     if (const int exit_code = fit_to_time_scale()) {
       note_trouble(exit_code, "The time scale of the kind was not measured; the console says why.");
@@ -130,6 +133,7 @@ class Soak {
     }
     const int verdict =
         summarize(campaign_, options_.coverage, console_, campaign_.seeds > 0 || !is_one_run());
+    if (!unchecked.empty()) console_.prose('\n' + report::indented(unchecked, 0));
     if (is_one_run() && campaign_.seeds > 0 && verdict != engine::kFail)
       console_.prose(reading_text(last_kept_));
     report_once();

@@ -328,7 +328,6 @@ class Generator {
     const std::uint64_t nodes = number_from(text_at(cluster, "nodes")).value_or(3);
     nodes_ = std::clamp<std::uint64_t>(nodes, 1, kMostMotifs);
     drawer_.set_nodes(nodes_);
-    has_clients_ = root.find("workload") != nullptr;
     needs_every_node_ = (!limits_.nodes.empty() && nodes < 3) ||
                         (is_long(limits_.length) && limits_.faults.empty());
     return root;
@@ -342,6 +341,8 @@ class Generator {
       kind = features_of(older_source(named, limits_.upgrade_from), ~plan_.frame);
     }
     if (!kind.source.empty()) entry(entry(root, "cluster"), "kind").text = kind.source;
+    if (!kind.takes_requests) drop(root, "workload");
+    has_clients_ = root.find("workload") != nullptr;
     uses_posix_model_ = kind.survives_posix && raft::mix(plan_.frame + 1) % 2 == 0;
     needs_true_clock_ = kind.needs_accurate_clock;
     needs_calm_start_ = kind.needs_fault_free_start;

@@ -29,7 +29,8 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
       .changes_members = std::ranges::count(read->serves, "members") > 0,
       .has_learners = std::ranges::count(read->serves, "learners") > 0,
       .survives_posix = read->survives_posix,
-      .source = kind};
+      .source = kind,
+      .takes_requests = read->takes_requests()};
   const bool needs_version = std::ranges::any_of(read->thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();
   });
@@ -90,7 +91,8 @@ void change_workload(Tree& workload, const std::string& type, const Tree& change
 bool applies(const Motif& motif, const std::string& workload, const KindFeatures& kind,
              const std::vector<std::string>& wanted) {
   if (motif.only_for == "clerks")  // they use registers, beside any workload
-    return wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0;
+    return kind.takes_requests &&
+           (wanted.empty() || std::ranges::count(wanted, workloads::kRegisters) > 0);
   if (motif.only_for == "data_files") return kind.names_data_files;
   if (motif.only_for == "members") return kind.changes_members;
   if (motif.only_for == "learners") return kind.changes_members && kind.has_learners;

@@ -22,7 +22,8 @@ struct KindFeatures {
   bool survives_posix = false;
   std::string source{};                // with the thresholds that were drawn
   std::vector<std::string> actions{};  // each as often as its weight says
-  bool has_remote_clients = false;     // of the scenario: its clients are behind the proxy
+  bool takes_requests = true;
+  bool has_remote_clients = false;  // of the scenario: its clients are behind the proxy
 };
 // None for the default kind, and for one that cannot be read: the scenario's reader reports that.
 KindFeatures features_of(const std::string& kind, std::uint64_t seed = 0);
