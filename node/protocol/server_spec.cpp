@@ -23,6 +23,7 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("setup", spec.setup);
   visit("setup_of_first", spec.setup_of_first);
   visit("initiate", spec.initiate);
+  visit("after_start", spec.after_start);
   visit("formed", spec.formed);
   visit("user", spec.user);
   visit("driver", spec.driver);

@@ -115,6 +115,7 @@ struct ServerSpec {
   std::vector<Command> setup{};                      // before the first start on an empty disk
   std::vector<Command> setup_of_first{};             // if not empty, in its place on n1
   std::vector<Command> initiate{};  // once in a run, on the first member, when all nodes are ready
+  Command after_start{};            // after each start of the main process, until it succeeds
   Command formed{};                 // on each member, until it succeeds
   std::string user{};               // of all commands but the driver, if squall is root
 

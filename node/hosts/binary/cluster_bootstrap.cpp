@@ -15,10 +15,19 @@ constexpr std::chrono::milliseconds kFormedPollInterval{200};
 
 }  // namespace
 
-void ClusterBootstrap::begin(bool initiates) {
-  if (initiates) initiate_.assign(spec_.initiate.begin(), spec_.initiate.end());
-  if (!spec_.formed.empty()) why_not_formed_ = "`formed` has not ended yet";
+void ClusterBootstrap::begin(bool forms, bool initiates) {
+  has_begun_ = true;
+  if (forms && initiates) initiate_.assign(spec_.initiate.begin(), spec_.initiate.end());
+  if (forms && !spec_.formed.empty()) polled_.push_back({"formed", &spec_.formed});
   start_next();
+}
+
+void ClusterBootstrap::on_server_started() {
+  if (spec_.after_start.empty()) return;
+  if (polled_.empty() || polled_.front().command != &spec_.after_start)
+    polled_.push_front({"after_start", &spec_.after_start});
+  // A command that still runs has talked to the previous process.
+  if (initiate_.empty()) start_next();
 }
 
 void ClusterBootstrap::on_pulse(raft::Duration elapsed) {
@@ -57,11 +66,16 @@ void ClusterBootstrap::read() {
 void ClusterBootstrap::give_up() {
   process_.reset();
   initiate_.clear();
-  why_not_formed_.clear();
+  polled_.clear();
+  has_begun_ = false;
 }
 
 std::string ClusterBootstrap::awaits() const {
-  if (initiate_.empty()) return why_not_formed_;
+  if (initiate_.empty() && polled_.empty()) return {};
+  if (initiate_.empty()) {
+    const std::string& why_not = polled_.front().why_not;
+    return why_not.empty() ? command_title() + " has not ended yet" : why_not;
+  }
   return fmt::format("{} has not ended{}", command_title(),
                      process_ ? process_->tail().last_lines() : "");
 }
@@ -69,10 +83,10 @@ std::string ClusterBootstrap::awaits() const {
 void ClusterBootstrap::start_next() {
   process_.reset();
   waited_ = {};
-  if (initiate_.empty() && why_not_formed_.empty()) return;
-  WatchedProcess::Plan plan = initiate_.empty()
-                                  ? commands_.in_config_folder("`formed`", spec_.formed)
-                                  : commands_.in_config_folder("`initiate`", initiate_.front());
+  if (!has_begun_ || (initiate_.empty() && polled_.empty())) return;
+  WatchedProcess::Plan plan =
+      initiate_.empty() ? commands_.in_config_folder(command_title(), *polled_.front().command)
+                        : commands_.in_config_folder("`initiate`", initiate_.front());
   plan.options.grace_seconds = 0;  // the node forwards no packets while it waits for the end
   process_.emplace(plan, poller_, bit_);
 }
@@ -81,12 +95,15 @@ void ClusterBootstrap::start_next() {
 void ClusterBootstrap::on_answer(std::string why_not) {
   process_.reset();
   waited_ = {};
-  if (why_not != why_not_formed_) log_("formed: " + (why_not.empty() ? "yes" : why_not));
-  why_not_formed_ = std::move(why_not);
+  Polled& polled = polled_.front();
+  if (why_not.empty() || why_not != polled.why_not)
+    log_(fmt::format("{}: {}", polled.key, why_not.empty() ? "yes" : why_not));
+  polled.why_not = std::move(why_not);
+  if (polled.why_not.empty()) polled_.pop_front();
 }
 
 std::string ClusterBootstrap::command_title() const {
-  if (initiate_.empty()) return "`formed`";
+  if (initiate_.empty()) return fmt::format("`{}`", polled_.front().key);
   return fmt::format("the command '{}' of `initiate`", commands_.program_of(initiate_.front()));
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Bootstraps a cluster from its running nodes: runs the kind's `initiate` commands, and polls
-// `formed` until it succeeds. Both run before the first step, and never again. The functions throw
-// std::runtime_error: a command that fails is a mistake in the kind, not one of the server.
+// Brings a running server into service: runs the kind's `initiate` commands, and then polls
+// `after_start` and `formed` until each succeeds. Only `after_start` runs again, after a restart.
+// The functions throw std::runtime_error: a command that fails is a mistake in the kind, not one of
+// the server.
 #pragma once
 
 #include <deque>
@@ -22,10 +23,12 @@ class ClusterBootstrap {
                    unsigned bit, Log log)
       : spec_(spec), commands_(commands), poller_(poller), bit_(bit), log_(std::move(log)) {}
 
-  // All nodes are ready. One of them `initiates`.
-  void begin(bool initiates);
+  // At the node's first Go, the cluster `forms`, and one of its nodes `initiates`.
+  void begin(bool forms, bool initiates);
+  // The main process has become ready.
+  void on_server_started();
   void on_pulse(raft::Duration elapsed);
-  bool needs_pulse() const { return !initiate_.empty() || !why_not_formed_.empty(); }
+  bool needs_pulse() const { return !initiate_.empty() || !polled_.empty(); }
   void read();
   void give_up();
 
@@ -33,6 +36,12 @@ class ClusterBootstrap {
   std::string awaits() const;
 
  private:
+  struct Polled {
+    const char* key;
+    const ServerSpec::Command* command;
+    std::string why_not{};  // its last answer
+  };
+
   void start_next();
   void on_answer(std::string why_not);
   std::string command_title() const;
@@ -44,7 +53,8 @@ class ClusterBootstrap {
   const Log log_;
 
   std::deque<ServerSpec::Command> initiate_;  // the commands that have not ended
-  std::string why_not_formed_;                // empty once `formed` has succeeded
+  std::deque<Polled> polled_;                 // those that have not succeeded
+  bool has_begun_ = false;
   std::optional<WatchedProcess> process_;
   raft::Duration waited_{};  // since the last start or end of a command
 };

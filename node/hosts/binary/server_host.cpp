@@ -119,8 +119,8 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // All nodes get their first Go at the same time, when all are ready.
   void on_go() override {
     driver_.watch_status(status_interval());
-    if (settings_.incarnation > 1 || !lifecycle_.is_member()) return;
-    guarded([this] { bootstrap_.begin(commands_.members().front() == status_.node); });
+    const bool forms = settings_.incarnation == 1 && lifecycle_.is_member();
+    guarded([&] { bootstrap_.begin(forms, forms && commands_.members().front() == status_.node); });
   }
 
   void add_contents(Status& answer, const std::string& /*key*/) const override {
@@ -268,6 +268,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     if (spec_.driver.empty()) return lifecycle_.on_driver_ready();
     driver_.start(commands_.driver());
   }
+  void on_server_started() override { bootstrap_.on_server_started(); }
   void on_node_ready() override { report_ready(); }
   void on_server_stopped() override { stop(); }
   void on_process_set(std::uint64_t id) override { on_answer(MachineChanged{id}); }

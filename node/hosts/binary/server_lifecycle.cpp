@@ -268,7 +268,10 @@ void ServerLifecycle::start_process(NodeProcess& process) {
 }
 
 void ServerLifecycle::await_process(NodeProcess& process, raft::Duration elapsed) {
-  if (process.await_readiness(elapsed) <= spec_.ready_timeout) return;
+  const bool was_ready = process.is_ready();
+  const raft::Duration waited = process.await_readiness(elapsed);
+  if (process.is_main() && process.is_ready() && !was_ready) owner_.on_server_started();
+  if (waited <= spec_.ready_timeout) return;
   if (tries_to_join()) return become_ready(phase_);
   // A server that has started before is not misconfigured. It stays up, so that its stacks can be
   // saved, and the checks decide whether a fault explains the delay.

@@ -23,6 +23,8 @@ class ServerLifecycle {
     virtual ~Owner() = default;
     virtual void log_printed(std::string_view text) = 0;
     virtual void on_server_printed(std::string_view text) = 0;
+    // The main process has become ready.
+    virtual void on_server_started() = 0;
     // All processes accept connections. The owner answers with on_driver_ready().
     virtual void on_server_open() = 0;
     // The server has ended on purpose, and the node goes on without it.

@@ -39,7 +39,9 @@ class RunningFormation final : public RunningStep {
          scenario::first_configuration(context.scenario().cluster).members())
       members_[node].ask_at = began_;
     for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
-      if (!kind->server.initiate.empty() || !kind->server.formed.empty()) poll_hosts_at_ = began_;
+      const node::ServerSpec& server = kind->server;
+      if (!server.initiate.empty() || !server.after_start.empty() || !server.formed.empty())
+        poll_hosts_at_ = began_;
     }
   }
 

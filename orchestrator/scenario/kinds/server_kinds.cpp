@@ -142,6 +142,7 @@ void server_fields(Form& f, NodeKind& kind) {
              list<ServerCommand>(server.setup_of_first, "commands", command_value));
   process_fields(f, kind);
   f.optional("initiate", list<ServerCommand>(server.initiate, "commands", command_value));
+  f.optional("after_start", command_value(server.after_start));
   f.optional("formed", command_value(server.formed));
   f.optional("user", text(server.user, kMaxKindNameLength));
   f.optional("driver", command_value(server.driver));

@@ -14,9 +14,9 @@ namespace {
 // `Kind` is NodeKind, with or without const.
 template <class Kind>
 auto commands_of(Kind& kind) {
-  std::vector all{&kind.command,        &kind.server.driver,  &kind.server.join,
-                  &kind.server.formed,  &kind.final_check,    &kind.program.lockstep_command,
-                  &kind.program.clerks, &kind.version_command};
+  std::vector all{&kind.command,        &kind.server.driver,   &kind.server.join,
+                  &kind.server.formed,  &kind.final_check,     &kind.program.lockstep_command,
+                  &kind.program.clerks, &kind.version_command, &kind.server.after_start};
   for (auto& process : kind.server.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
   for (auto& [name, action] : kind.server.actions)
