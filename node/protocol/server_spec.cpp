@@ -10,6 +10,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerProcess, name, command, command_of_firs
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerAction, command, signal, stops, request)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ServerRecovery, setup, flags)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ForbiddenOutput, text, is_assertion, explained_by)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(PlannedExit, exit_code, text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StartAs, is_outsider, recovery, members)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(WireSpec, port, protocol, decoder, first_byte, log_files)
 
@@ -32,6 +33,7 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("actions", spec.actions);
   visit("recoveries", spec.recoveries);
   visit("forbidden", spec.forbidden);
+  visit("restart_on", spec.restart_on);
   visit("join", spec.join);
   visit("setup_to_join", spec.setup_to_join);
   visit("start_as", spec.start_as);

@@ -60,6 +60,14 @@ struct ForbiddenOutput {
   friend bool operator==(const ForbiddenOutput&, const ForbiddenOutput&) = default;
 };
 
+// An exit by design, after which a service manager would start the process again.
+struct PlannedExit {
+  int exit_code = 0;
+  std::string text{};  // if not empty, the process has printed it
+
+  friend bool operator==(const PlannedExit&, const PlannedExit&) = default;
+};
+
 // How to read the Raft messages in a server's traffic.
 struct WireSpec {
   enum class Protocol : std::uint8_t { none, etcd, hashicorp, ovsdb };
@@ -80,17 +88,21 @@ enum class Notice : std::uint8_t {
   emptied_disk,
   awaits_assertions,
   first_assertion,
-  unreadable_assertion
+  unreadable_assertion,
+  exited_by_design
 };
-constexpr std::array<std::string_view, 6> words_of(Notice) {
-  return {"stuck_starting",    "ready_at_last",   "emptied_disk",
-          "awaits_assertions", "first_assertion", "unreadable_assertion"};
+constexpr std::array<std::string_view, 7> words_of(Notice) {
+  return {"stuck_starting",  "ready_at_last",        "emptied_disk",    "awaits_assertions",
+          "first_assertion", "unreadable_assertion", "exited_by_design"};
 }
 constexpr const char* sentence_of(Notice notice) {
-  constexpr std::array kSentences{
-      "is not ready in time after a restart", "is ready at last",
-      "empties its disk to join the cluster", "may write assertions",
-      "writes its first assertion",           "writes an assertion that is no JSON"};
+  constexpr std::array kSentences{"is not ready in time after a restart",
+                                  "is ready at last",
+                                  "empties its disk to join the cluster",
+                                  "may write assertions",
+                                  "writes its first assertion",
+                                  "writes an assertion that is no JSON",
+                                  "exits as its kind allows, and starts again"};
   return kSentences.at(static_cast<std::size_t>(notice));
 }
 
@@ -126,6 +138,8 @@ struct ServerSpec {
   std::map<std::string, ServerAction> actions{};
   std::map<std::string, ServerRecovery> recoveries{};
   std::vector<ForbiddenOutput> forbidden{};  // the first one that matches counts
+
+  std::vector<PlannedExit> restart_on{};
 
   WireSpec wire{};
 

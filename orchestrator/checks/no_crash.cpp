@@ -3,6 +3,7 @@
 // assertion, not even then. If somebody else ended a node, or its environment failed (disk full,
 // address in use), the verdict is unknown. A node may stop on an injected error of its disk, and
 // may refuse damaged files.
+#include <algorithm>
 #include <csignal>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/rpc_texts.h"
 #include "orchestrator/checks/checks.h"
+#include "orchestrator/checks/liveness/obligations.h"
 #include "orchestrator/evidence/describe.h"
 
 namespace checks {
@@ -19,6 +21,10 @@ namespace {
 const Rule kHungAtStart{"no_crash.hung_at_start", Rule::timing, "Recovery (section 2)",
                         "a server gets ready after a restart.",
                         by::kWipe | by::kSlowNode | by::kOwnDamage | by::kAbsentPeer};
+
+const Rule kNeedlessExit{"no_crash.needless_exit", Rule::timing, "The kind",
+                         "a server does not exit by design while the whole cluster is healthy.",
+                         by::kWipe | by::kOwnDamage};
 
 class NoCrash final : public Check {
  public:
@@ -38,7 +44,10 @@ class NoCrash final : public Check {
   void on_node(const evidence::NodeEvent& event) override {
     if (std::holds_alternative<evidence::Started>(event.detail)) started_at_[event.node] = event.at;
     const auto* noticed = std::get_if<evidence::Noticed>(&event.detail);
-    if (noticed == nullptr || noticed->what != node::Notice::stuck_starting) return;
+    if (noticed == nullptr) return;
+    if (noticed->what == node::Notice::exited_by_design)
+      planned_exits_.push_back({event.node, event.at, event.where});
+    if (noticed->what != node::Notice::stuck_starting) return;
     const raft::Time since = started_at_[event.node];
     report({.broken = {kHungAtStart},
             .account = fmt::format(
@@ -52,15 +61,44 @@ class NoCrash final : public Check {
 
   Conclusion conclude(const Ending&) override {
     if (starts_ == 0) return {};
+    judge_planned_exits();
     const std::string unexpected = unexpected_ == 0 ? "none" : evidence::grouped(unexpected_);
     return having_seen(
-        fmt::format("{}, {}, {} unexpected{}", evidence::count(starts_, "start"),
-                    evidence::count(ends_, "end"), unexpected,
-                    by_disks_ == 0 ? "" : fmt::format(", {} by disk faults", by_disks_)),
+        fmt::format(
+            "{}, {}, {} unexpected{}{}", evidence::count(starts_, "start"),
+            evidence::count(ends_, "end"), unexpected,
+            by_disks_ == 0 ? "" : fmt::format(", {} by disk faults", by_disks_),
+            planned_exits_.empty() ? "" : fmt::format(", {} by design", planned_exits_.size())),
         environment_);
   }
 
  private:
+  struct PlannedExit {
+    raft::NodeId node;
+    raft::Time at{};
+    evidence::Where where;
+  };
+
+  // Otherwise a server in a crash loop would pass, if its kind has no driver.
+  void judge_planned_exits() {
+    if (planned_exits_.empty()) return;
+    std::ranges::stable_sort(planned_exits_, {}, &PlannedExit::at);
+    for (const Obligation& owed : obligations_in(run())) {
+      const raft::Time due = owed.from + run().incidents().grace();
+      const auto late = std::ranges::upper_bound(planned_exits_, due, {}, &PlannedExit::at);
+      if (!owed.is_of_all || late == planned_exits_.end() || late->at > owed.to) continue;
+      report({.broken = {kNeedlessExit},
+              .account = fmt::format(
+                  "{} But {} did, although all nodes had been healthy and connected since {}.",
+                  kNeedlessExit.with_source(), node::node_name(late->node),
+                  run().incidents().clock(owed.from)),
+              .lines = {late->where},
+              .seen = late->at,
+              .nodes = {{late->node, late->at}},
+              .late = Timing{owed.from, late->at - due}});
+    }
+  }
+
   // After SIGTERM, servers end with the exit codes 0, 1 or 143, or raise a signal themselves.
   bool is_orderly(const evidence::NodeExited& exited) const {
     if (is_foreign_ && (exited.hung || exited.crashed)) return false;
@@ -112,6 +150,7 @@ class NoCrash final : public Check {
   bool is_foreign_ = false;
   std::map<raft::NodeId, raft::Time> started_at_;
   std::map<raft::NodeId, raft::Time> killed_at_;
+  std::vector<PlannedExit> planned_exits_;
   std::uint64_t starts_ = 0;
   std::uint64_t ends_ = 0;
   std::uint64_t unexpected_ = 0;

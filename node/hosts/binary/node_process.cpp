@@ -19,6 +19,7 @@ void NodeProcess::start(WatchedProcess::Plan plan, Poller& poller, unsigned bit)
 }
 
 raft::Duration NodeProcess::await_readiness(raft::Duration elapsed) {
+  if (held_back_ > raft::Duration{}) held_back_ -= elapsed;
   if (is_ready_ || !runs() || signalled_ != ProcessState::running) return {};
   waited_ += elapsed;
   is_ready_ = readiness_.is_reached(process_.value().tail(), waited_);

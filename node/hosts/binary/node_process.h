@@ -29,7 +29,9 @@ class NodeProcess {
   }
   // No fault keeps it down.
   bool may_run() const { return ordered_ < ProcessState::terminated; }
-  bool wants_to_start() const { return !runs() && may_run(); }
+  bool wants_to_start() const { return !runs() && may_run() && held_back_ <= raft::Duration{}; }
+  // It does not start until await_readiness() has counted this time.
+  void hold_back(raft::Duration time) { held_back_ = time; }
 
   void start(WatchedProcess::Plan plan, Poller& poller, unsigned bit);
   // Returns the time since its start, without its pauses. Throws as Readiness does.
@@ -66,6 +68,7 @@ class NodeProcess {
   std::optional<WatchedProcess> process_;
   Readiness readiness_;
   raft::Duration waited_{};
+  raft::Duration held_back_{};
   bool is_ready_ = false;
   ProcessState ordered_ = ProcessState::running;
   ProcessState signalled_ = ProcessState::running;

@@ -13,6 +13,7 @@ namespace node {
 namespace {
 
 constexpr std::chrono::seconds kJoinRetryDelay{1};
+constexpr std::chrono::seconds kRestartDelay{1};
 
 bool is_crash(const Program::End& end, const OutputTail& tail) {
   return end.signal != 0 || tail.has_go_crash();
@@ -259,6 +260,8 @@ void ServerLifecycle::start_process(NodeProcess& process) {
   if (process.is_main()) flags_once_.clear();
   WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), words);
   if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
+  for (const PlannedExit& exit : spec_.restart_on)
+    plan.watched_texts.push_back(exit.text);
   if (const auto file = assertions_.find(spec.name); file != assertions_.end()) {
     read_assertions();  // those of a node that was killed
     file->second.remove();
@@ -324,7 +327,7 @@ void ServerLifecycle::read_setup() {
   continue_setup();
 }
 
-void ServerLifecycle::on_process_end(const NodeProcess& process, const NodeProcess::End& end) {
+void ServerLifecycle::on_process_end(NodeProcess& process, const NodeProcess::End& end) {
   const bool has_left = end.tail.has_shown(spec_.left_text);
   if (has_left) folder_.store({Standing::Stage::left});
   if (phase_ == Phase::stopping) return on_end_while_stopping(process, end);
@@ -337,6 +340,7 @@ void ServerLifecycle::on_process_end(const NodeProcess& process, const NodeProce
       }
       return reconcile_processes();
     }
+    if (is_planned(process, end)) return restart_later(process);
     if (!process.is_main() || !tries_to_join() || is_crash(end.how, end.tail) ||
         daemonizes(end.how))
       throw_for_end(process, end);
@@ -349,6 +353,25 @@ void ServerLifecycle::on_process_end(const NodeProcess& process, const NodeProce
   owner_.on_server_gone();
   become_ready(has_left ? Phase::idle : Phase::between_joins);
   if (has_left) join(std::exchange(members_to_join_, {}));
+}
+
+// A panic is no exit by design, even if its exit code is that of one.
+bool ServerLifecycle::is_planned(const NodeProcess& process, const NodeProcess::End& end) const {
+  const auto matches = [&end](const PlannedExit& exit) {
+    return end.how.exit_code == exit.exit_code &&
+           (exit.text.empty() || end.tail.has_shown(exit.text));
+  };
+  return std::ranges::any_of(spec_.restart_on, matches) && has_run() &&
+         !is_crash(end.how, end.tail) && !exit_with_cause(process, end).has_panicked &&
+         !daemonizes(end.how);
+}
+
+void ServerLifecycle::restart_later(NodeProcess& process) {
+  owner_.on_notice(Notice::exited_by_design);
+  process.hold_back(kRestartDelay);
+  if (processes_.size() > 1) return become_ready(phase_);
+  owner_.on_server_gone();
+  become_ready(Phase::awaiting_server);
 }
 
 // The node ends as the first process that crashed, or else as the last one.

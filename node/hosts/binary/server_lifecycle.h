@@ -90,7 +90,9 @@ class ServerLifecycle {
   void scan(std::string_view output);
   void read_assertions();
   void read_setup();
-  void on_process_end(const NodeProcess& process, const NodeProcess::End& end);
+  void on_process_end(NodeProcess& process, const NodeProcess::End& end);
+  bool is_planned(const NodeProcess& process, const NodeProcess::End& end) const;
+  void restart_later(NodeProcess& process);
   void on_end_while_stopping(const NodeProcess& process, const NodeProcess::End& end);
   [[noreturn]] void throw_for_end(const NodeProcess& process, const NodeProcess::End& end) const;
   // Whether the server has started like this before. If not, its kind gets the blame for a failure.

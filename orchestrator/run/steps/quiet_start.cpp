@@ -74,7 +74,10 @@ Running begin_quiet_start(raft::Duration limit, RunContext& context) {
 Running begin_quiet_finish(RunContext& context) {
   const scenario::Scenario& scenario = context.scenario();
   const raft::Duration election = scenario.cluster.settings.raft.election_timeout_max;
-  const raft::Duration quiet = std::max(kTimeToElect, 2 * election);
+  raft::Duration quiet = std::max(kTimeToElect, 2 * election);
+  // An exit by design fails the run only after the grace period.
+  if (!scenario::kind_of(scenario.cluster.settings).server.restart_on.empty())
+    quiet += scenario::promises_of(scenario).grace(election);
   return std::make_unique<QuietStart>(context.finish_timeout(), quiet, context.now());
 }
 

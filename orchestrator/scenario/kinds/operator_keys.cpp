@@ -123,6 +123,13 @@ Value forbidden_value(node::ForbiddenOutput& rule, const NodeKind& kind) {
   });
 }
 
+Value planned_exit_value(node::PlannedExit& exit) {
+  return map("restart_on", [&exit](Form& f) {
+    f.required("exit_code", number(exit.exit_code, 0, UINT8_MAX));
+    f.optional("text", text(exit.text, kMaxForbiddenLength));
+  });
+}
+
 }  // namespace
 
 void operator_fields(Form& f, NodeKind& kind) {
@@ -132,6 +139,8 @@ void operator_fields(Form& f, NodeKind& kind) {
                                                       [&kind](node::ForbiddenOutput& one) {
                                                         return forbidden_value(one, kind);
                                                       }));
+  f.optional("restart_on",
+             list<node::PlannedExit>(kind.server.restart_on, "maps", planned_exit_value));
   f.optional("final_check", command_value(kind.final_check));
 }
 
