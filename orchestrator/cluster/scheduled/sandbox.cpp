@@ -18,12 +18,12 @@
 #include <unistd.h>
 
 #include "node/hosts/binary/host_names.h"
+#include "node/hosts/binary/moved_paths.h"
 #include "node/hosts/binary/network_namespace.h"
 #include "node/hosts/binary/server_machine.h"
 #include "node/hosts/program/other_user.h"
 #include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
-#include "orchestrator/cluster/scheduled/moved_paths.h"
 #include "orchestrator/evidence/harness_error.h"
 
 namespace cluster {
@@ -46,7 +46,7 @@ struct SandboxPaths {
   std::string hosts;
   std::string name;
   std::string last_pid;
-  MovedRoot root{moved_paths(), "/dev/shm/squall/root"};
+  node::MovedRoot root{node::moved_paths(), "/dev/shm/squall/root"};
 };
 
 // A server may find its old PID in a file, and check that nobody has it.

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/binary/moved_paths.h"
 #include "node/hosts/binary/server_machine.h"
-#include "orchestrator/cluster/scheduled/moved_paths.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
 
@@ -80,7 +80,7 @@ std::string ScheduledSite::as_seen(std::string text) const {
   for (std::size_t at = text.find(nodes_folder_); at != std::string::npos;
        at = text.find(nodes_folder_, at + inside.size()))
     text.replace(at, nodes_folder_.size(), inside);
-  return with_seen_paths(text, moved_paths());
+  return node::with_seen_paths(text, node::moved_paths());
 }
 
 void ScheduledSite::print(std::string_view bytes) {

@@ -17,18 +17,18 @@ bool is_movable(const std::filesystem::path& path) {
          cluster::is_plain_path(path) && !is_of_sandbox;
 }
 
-void add_move(cluster::MovedPaths& moved, const std::filesystem::path& real,
+void add_move(node::MovedPaths& moved, const std::filesystem::path& real,
               const std::filesystem::path& seen) {
-  const bool is_covered = cluster::with_seen_paths(real.native(), moved) == seen.native();
+  const bool is_covered = node::with_seen_paths(real.native(), moved) == seen.native();
   if (!is_covered && is_movable(real) && is_movable(seen)) moved.push_back({real, seen});
 }
 
 }  // namespace
 
-cluster::MovedPaths paths_moved_since(const evidence::Provenance& kept,
-                                      const evidence::Provenance& now) {
+node::MovedPaths paths_moved_since(const evidence::Provenance& kept,
+                                   const evidence::Provenance& now) {
   namespace fs = std::filesystem;
-  cluster::MovedPaths moved;
+  node::MovedPaths moved;
   for (const auto& [name, kind] : now.kinds) {
     const auto old = kept.kinds.find(name);
     if (old == kept.kinds.end() || old->second.text != kind.text) return {};
@@ -51,15 +51,15 @@ cluster::MovedPaths paths_moved_since(const evidence::Provenance& kept,
 }
 
 evidence::Provenance as_seen_by_nodes(evidence::Provenance provenance,
-                                      const cluster::MovedPaths& moved) {
-  const auto move = [&moved](std::string& text) { text = cluster::with_seen_paths(text, moved); };
+                                      const node::MovedPaths& moved) {
+  const auto move = [&moved](std::string& text) { text = node::with_seen_paths(text, moved); };
   for (auto& [name, kind] : provenance.kinds) {
     move(kind.source);
     move(kind.path);
   }
   for (auto& [word, file] : std::exchange(provenance.files, {})) {
     move(file.path);
-    provenance.files[cluster::with_seen_paths(word, moved)] = file;
+    provenance.files[node::with_seen_paths(word, moved)] = file;
   }
   std::ranges::for_each(provenance.program_folders, move);
   return provenance;

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/cluster/scheduled/moved_paths.h"
+#include "node/hosts/binary/moved_paths.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
@@ -87,11 +87,11 @@ std::string certificate_hint(const scenario::Scenario& scenario,
 
 // The folders of unchanged kinds, the unchanged files and the folders of programs that were
 // elsewhere in the kept run.
-cluster::MovedPaths paths_moved_since(const evidence::Provenance& kept,
-                                      const evidence::Provenance& now);
+node::MovedPaths paths_moved_since(const evidence::Provenance& kept,
+                                   const evidence::Provenance& now);
 
 // With each path as the nodes see it.
 evidence::Provenance as_seen_by_nodes(evidence::Provenance provenance,
-                                      const cluster::MovedPaths& moved);
+                                      const node::MovedPaths& moved);
 
 }  // namespace engine

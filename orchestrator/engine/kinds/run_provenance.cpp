@@ -91,12 +91,12 @@ std::string notices_of_inherited_options(const scenario::NodeKind& kind) {
 }
 
 void show_nodes_the_kept_paths(const evidence::Provenance& kept, const evidence::Provenance& now) {
-  if (!cluster::can_move_paths() || !cluster::moved_paths().empty()) return;
-  cluster::moved_paths() = paths_moved_since(kept, now);
-  if (cluster::moved_paths().empty()) return;
+  if (!node::can_move_paths() || !node::moved_paths().empty()) return;
+  node::moved_paths() = paths_moved_since(kept, now);
+  if (node::moved_paths().empty()) return;
   std::string text =
       "The kind's files have moved. The nodes see them where the kept run had them:\n";
-  for (const auto& [real, seen] : cluster::moved_paths()) {
+  for (const auto& [real, seen] : node::moved_paths()) {
     std::error_code unreadable;
     if (std::filesystem::exists(real, unreadable))
       text += fmt::format("  {} as {}\n", shell_quoted(real), shell_quoted(seen));
@@ -151,7 +151,7 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
   }
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     found.program_folders.push_back(folder);
-  return simulate ? as_seen_by_nodes(found, cluster::moved_paths()) : found;
+  return simulate ? as_seen_by_nodes(found, node::moved_paths()) : found;
 }
 
 void compare_with_kept_run(const std::filesystem::path& file, const scenario::Scenario& scenario,

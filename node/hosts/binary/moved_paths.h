@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace cluster {
+namespace node {
 
 // Of a file or a folder. Both are absolute.
 struct MovedPath {
@@ -57,4 +57,4 @@ class MovedRoot {
   std::vector<Entry> entries_;  // each after its folder
 };
 
-}  // namespace cluster
+}  // namespace node

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/cluster/scheduled/moved_paths.h"
+#include "node/hosts/binary/moved_paths.h"
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace cluster {
+namespace node {
 namespace {
 
 bool continues_a_name(char letter) {
@@ -126,4 +126,4 @@ bool MovedRoot::enter() const noexcept {
          ::mount(".", "/", nullptr, MS_MOVE, nullptr) == 0 && ::chroot(".") == 0;
 }
 
-}  // namespace cluster
+}  // namespace node
