@@ -21,6 +21,7 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("processes", spec.processes);
   visit("environment", spec.environment);
   visit("files", spec.files);
+  visit("private_dirs", spec.private_dirs);
   visit("setup", spec.setup);
   visit("setup_of_first", spec.setup_of_first);
   visit("initiate", spec.initiate);

@@ -115,6 +115,11 @@ struct StartAs {
   friend bool operator==(const StartAs&, const StartAs&) = default;
 };
 
+// Where the work folder holds one of the `private_dirs`.
+inline std::string private_folder_of(std::string_view dir) {
+  return "private" + std::string(dir);
+}
+
 struct ServerSpec {
   using Command = ServerProcess::Command;
 
@@ -124,6 +129,7 @@ struct ServerSpec {
 
   std::map<std::string, std::string> environment{};  // of all commands, and of the driver
   std::map<std::string, std::string> files{};        // by name; written to {config} at each start
+  std::vector<std::string> private_dirs{};           // see node/hosts/binary/private_dirs.h
   std::vector<Command> setup{};                      // before the first start on an empty disk
   std::vector<Command> setup_of_first{};             // if not empty, in its place on n1
   std::vector<Command> initiate{};  // once in a run, on the first member, when all nodes are ready

@@ -15,6 +15,7 @@
 #include "node/server/remote_clients.h"
 #include "orchestrator/cluster/kernel_log.h"
 #include "orchestrator/cluster/log_syncs.h"
+#include "orchestrator/cluster/node_dirs.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -88,6 +89,7 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
       proxy::NodeUp{static_cast<proxy::Address>(id.value),
                     static_cast<proxy::Incarnation>(incarnation), node::connection_id(settings)}});
   await("squall-proxy did not confirm a node", [&] { return confirmed_ >= up; });
+  create_private_dirs(id);
   node.process.emplace(
       node_command(binaries_, scenario_.cluster, settings, endpoints_, folder_,
                    scenario_.log_network == scenario::Scenario::LogNetwork::pcap, &plain_paths_),
@@ -97,6 +99,14 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
   if (kind.speaks.has_own_files) node.tree.emplace(node.process->pid());
   node.stop_timeout = kind.stop_timeout;
   node.killed_after.reset();
+}
+
+// They exist before the supervisor looks, so that no power loss undoes them.
+void ProcessCluster::create_private_dirs(NodeId id) {
+  node::PrivateDirs own = private_dirs_of(scenario_, id);
+  const std::string sockets = endpoints_.network.substr(std::string_view("ipc://").size());
+  own.visible.insert(own.visible.end(), {folder_.root, binaries_, sockets});
+  evidence::or_harness_error([&] { own.create(folder_.node_state(id) / node::kWorkFolder); });
 }
 
 void ProcessCluster::kill(NodeId id) {
@@ -536,7 +546,8 @@ void ProcessCluster::supervise(bool steps_may_follow) {
                                        .serves_disk = needs.changes,
                                        .serves_clock = node.has_own_clock,
                                        .host = binaries_ / "squall-node",
-                                       .syncs = log_syncs_of(scenario_, folder_, node.id)});
+                                       .syncs = log_syncs_of(scenario_, folder_, node.id),
+                                       .private_dirs = all_private_dirs(scenario_, node.id)});
   }
 }
 

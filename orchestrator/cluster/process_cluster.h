@@ -85,6 +85,7 @@ class ProcessCluster final : public Cluster {
 
   // Waits for events until `deadline` and handles all that have come. May return early.
   void poll(Time deadline);
+  void create_private_dirs(NodeId id);
   void pause(Node& node, std::uint64_t change, bool stopped);
   static void resume(Node& node);
   // The node's server or program gets SIGKILL unless it ends within this time.

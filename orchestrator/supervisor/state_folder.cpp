@@ -7,6 +7,8 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
+#include "node/protocol/server_spec.h"
+
 namespace supervisor {
 namespace {
 
@@ -89,27 +91,42 @@ void make_copy(const Handle& file, const std::string& path) {
 
 }  // namespace
 
-StateFolder::StateFolder(const std::filesystem::path& path, std::string alias)
-    : alias_(std::move(alias)) {
+StateFolder::StateFolder(const std::filesystem::path& path, std::string alias,
+                         std::vector<std::string> private_dirs)
+    : alias_(std::move(alias)), private_dirs_(std::move(private_dirs)) {
   std::filesystem::create_directories(path);
   root_ = std::filesystem::canonical(path);
+  // A node with private folders may reach its own through the machine's root, below another name.
+  if (alias_.empty() && !private_dirs_.empty()) alias_ = root_;
   device_ = handle_of_name(root_).status().st_dev;
 }
 
 std::optional<std::string> StateFolder::relative(std::string_view path) const {
   constexpr std::string_view kDeleted = " (deleted)";
+  if (path.ends_with(kDeleted)) path.remove_suffix(kDeleted.size());
   if (path.starts_with(root_)) {
     path.remove_prefix(root_.size());
   } else {
     // In a chroot, a path from another mount namespace begins with the chroot's own folder.
     const std::size_t at = alias_.empty() ? std::string_view::npos : path.find(alias_);
-    if (at == std::string_view::npos) return std::nullopt;
+    if (at == std::string_view::npos) return in_private_dir(path);
     path.remove_prefix(at + alias_.size());
   }
   if (path.empty()) return ".";
   if (!path.starts_with('/')) return std::nullopt;
-  if (path.ends_with(kDeleted)) path.remove_suffix(kDeleted.size());
   return std::string(path.substr(1));
+}
+
+std::optional<std::string> StateFolder::in_private_dir(std::string_view path) const {
+  for (const std::string& dir : private_dirs_) {
+    if (path != dir && !path.starts_with(dir + '/')) continue;
+    // The host has opened its log before it mounted the folder. Such a path leads through a link.
+    const std::string_view entry = path.substr(0, path.find('/', dir.size() + 1));
+    std::error_code absent;
+    if (std::filesystem::is_symlink(root_ + '/' + node::private_folder_of(entry), absent)) break;
+    return node::private_folder_of(path);
+  }
+  return std::nullopt;
 }
 
 // A server has a mount namespace of its own. A handle from there loses its path with the last

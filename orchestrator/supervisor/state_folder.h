@@ -16,7 +16,9 @@ namespace supervisor {
 class StateFolder final : public node::Medium {
  public:
   // Creates the folder if it does not exist. The processes may have it mounted at `alias`.
-  explicit StateFolder(const std::filesystem::path& path, std::string alias = {});
+  // They may also have parts of it mounted at the `private_dirs` of their kind.
+  explicit StateFolder(const std::filesystem::path& path, std::string alias = {},
+                       std::vector<std::string> private_dirs = {});
 
   // `path` is absolute and free of links, as the kernel gives it. Returns "." for the folder itself
   // and nothing for a path outside.
@@ -43,6 +45,7 @@ class StateFolder final : public node::Medium {
   std::vector<node::NamedFile> files() override;
 
  private:
+  std::optional<std::string> in_private_dir(std::string_view path) const;
   const Handle& handle(node::FileId file);
   // Nothing if the folder is no longer within the state folder.
   std::optional<std::string> path_of(const node::FolderEntry& entry);
@@ -51,6 +54,7 @@ class StateFolder final : public node::Medium {
 
   std::string root_;
   std::string alias_;
+  std::vector<std::string> private_dirs_;
   dev_t device_ = 0;
   std::map<node::FileId, Handle> held_;
   // The paths of the ids that files() gave. There may be too many to open them all.

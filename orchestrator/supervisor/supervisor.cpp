@@ -44,7 +44,8 @@ class Supervisor::Impl {
       : name_("the supervisor of " + settings.folder.string()),
         guards_answers_(settings.guards_answers),
         filter_(modes_of(settings)),
-        disk_{StateFolder(settings.folder), node::Disk(settings.seed, settings.reports_calls)} {
+        disk_{StateFolder(settings.folder, {}, settings.private_dirs),
+              node::Disk(settings.seed, settings.reports_calls)} {
     disk_.watch_syncs(settings.syncs);
     if (settings.serves_clock) clock_.emplace(settings.host);
     const proxy::BlockedSignals blocked;

@@ -34,6 +34,7 @@ struct SupervisorSettings {
   bool serves_clock = false;
   std::filesystem::path host{};  // a program that keeps the true time
   SyncWatch syncs{};
+  std::vector<std::string> private_dirs{};  // as in StateFolder
 };
 
 // Why this machine allows no supervisor, with the remedy; empty if it does.

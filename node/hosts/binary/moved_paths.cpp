@@ -104,6 +104,13 @@ void MovedRoot::add_entry(const std::filesystem::path& seen, const std::filesyst
   entries_.push_back(std::move(entry));
 }
 
+void MovedRoot::read_through(const std::string& real, const std::string& mounted) {
+  for (Entry& entry : entries_) {
+    if (entry.type == Entry::Type::folder && entry.source.starts_with(real + '/'))
+      entry.source.replace(0, real.size(), mounted);
+  }
+}
+
 bool MovedRoot::make(const Entry& entry) noexcept {
   const char* path = entry.path.c_str();
   if (entry.type == Entry::Type::link) return ::symlink(entry.source.c_str(), path) == 0;

@@ -34,6 +34,9 @@ class MovedRoot {
   // `stage` is where enter() assembles it.
   MovedRoot(const MovedPaths& moved, std::string stage);
 
+  // By the time of enter(), the folder `real` is mounted at `mounted`, and may be hidden itself.
+  void read_through(const std::string& real, const std::string& mounted);
+
   // Makes it the root of the caller's mount namespace. It does not allocate, and does nothing if no
   // path has moved.
   bool enter() const noexcept;

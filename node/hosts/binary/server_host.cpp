@@ -9,6 +9,7 @@
 #include "node/hosts/binary/client_driver.h"
 #include "node/hosts/binary/cluster_bootstrap.h"
 #include "node/hosts/binary/operator_commands.h"
+#include "node/hosts/binary/private_dirs.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_lifecycle.h"
 #include "node/hosts/binary/shared_memory.h"
@@ -55,7 +56,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
         spec_(std::move(spec)),
         pump_(*how.site, status_.node, nodes_, spec_.pcap,
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
-        folder_(how.folder),
+        folder_(how.folder, spec_.private_dirs),
         commands_(
             *how.site, spec_, folder_, settings_, nodes_, how.inherits,
             how.site->enter_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
@@ -67,8 +68,10 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
             [this](Maintained end) { on_maintained(std::move(end)); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
-    if (!how.site->is_in_virtual_time())
+    if (!how.site->is_in_virtual_time()) {
       enter_own_shared_memory(paths_needed_by(spec_, how.folder));
+      enter_private_dirs(spec_.private_dirs, folder_.work());
+    }
     if (spec_.wire.port != 0) tap_wire();
   }
 

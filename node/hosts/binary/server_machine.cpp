@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include "node/disk/faults.h"
+#include "node/hosts/binary/private_dirs.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/server_spec.h"
 #include "proxy/edge/descriptor.h"
 
 namespace node {
@@ -35,10 +37,11 @@ bool is_executable_file(const std::filesystem::path& path) {
 
 }  // namespace
 
-ServerFolder::ServerFolder(const std::string& work)
+ServerFolder::ServerFolder(const std::string& work, std::vector<std::string> private_dirs)
     : work_(std::filesystem::absolute(work)),
       config_(work_.parent_path() / "config"),
-      standing_(work_.parent_path() / "standing") {
+      standing_(work_.parent_path() / "standing"),
+      private_dirs_(std::move(private_dirs)) {
   std::filesystem::create_directories(work_);
   std::filesystem::create_directories(config_);
 }
@@ -82,6 +85,8 @@ void ServerFolder::write_config(const std::string& name, std::string_view text) 
 // It fails where the user has no id of its own. The server then sees root's files as its own.
 void ServerFolder::give_to(uid_t user, gid_t group) const {
   std::vector paths{work_, config_};
+  for (const std::string& dir : private_dirs_)
+    paths.push_back(work_ / private_folder_of(dir));
   paths.insert(paths.end(), std::filesystem::directory_iterator(config_), {});
   for (const std::filesystem::path& path : paths) {
     [[maybe_unused]] const int result = ::lchown(path.c_str(), user, group);
@@ -90,8 +95,7 @@ void ServerFolder::give_to(uid_t user, gid_t group) const {
 
 // The folder itself stays: the supervisor of the disk has it open.
 void ServerFolder::empty_work() const {
-  for (const auto& entry : std::filesystem::directory_iterator(work_))
-    std::filesystem::remove_all(entry.path());
+  empty_work_folder(work_, private_dirs_);
 }
 
 std::vector<std::string> FollowedFile::new_lines() {

@@ -30,7 +30,7 @@ struct Standing {
 // std::system_error.
 class ServerFolder {
  public:
-  explicit ServerFolder(const std::string& work);
+  explicit ServerFolder(const std::string& work, std::vector<std::string> private_dirs = {});
 
   const std::filesystem::path& work() const { return work_; }
   const std::filesystem::path& config() const { return config_; }
@@ -52,6 +52,7 @@ class ServerFolder {
   std::filesystem::path work_;
   std::filesystem::path config_;
   std::filesystem::path standing_;
+  std::vector<std::string> private_dirs_;
 };
 
 // A file to which another process appends lines, and which it may truncate.

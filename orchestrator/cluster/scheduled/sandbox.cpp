@@ -46,8 +46,20 @@ struct SandboxPaths {
   std::string hosts;
   std::string name;
   std::string last_pid;
-  node::MovedRoot root{node::moved_paths(), "/dev/shm/squall/root"};
+  node::MovedRoot root;
 };
+
+node::MovedRoot root_for(const Sandbox::Plan& plan) {
+  const std::filesystem::path work = plan.state / node::kWorkFolder;
+  node::PrivateDirs own = plan.private_dirs;
+  for (std::string& path : own.visible)
+    path = node::with_seen_paths(path, node::moved_paths());
+  evidence::or_harness_error([&] { own.create(work); });
+  node::MovedRoot root(own.moves(work, node::moved_paths()), "/dev/shm/squall/root");
+  root.read_through(
+      work, std::filesystem::path(kNodesInSandbox) / plan.state.filename() / node::kWorkFolder);
+  return root;
+}
 
 // A server may find its old PID in a file, and check that nobody has it.
 std::string last_pid_before(std::uint32_t incarnation) {
@@ -82,7 +94,7 @@ const char* mount_folders(const SandboxPaths& paths, SandboxReport& report) {
     return "mount the folder of the nodes";
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
     return "mount /proc";
-  if (!paths.root.enter()) return "mount the kind's files at the paths of the kept run";
+  if (!paths.root.enter()) return "mount the private folders, or the files of a kept run";
   // Without this file, each start has the same PIDs, as in a container.
   const int pids = ::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
   [[maybe_unused]] const ssize_t written =
@@ -155,7 +167,7 @@ struct SpawnPlan {
 Sandbox::Sandbox(const Plan& plan) {
   const node::NamespaceSetup setup;
   SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node),
-                     last_pid_before(plan.incarnation)};
+                     last_pid_before(plan.incarnation), root_for(plan)};
   if (!plan.has_network || !node::write_host_names(plan.nodes, paths.hosts)) paths.hosts.clear();
   namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
                 (setup.needs_user() ? CLONE_NEWUSER : 0);

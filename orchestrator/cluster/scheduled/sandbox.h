@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include "node/hosts/binary/private_dirs.h"
 #include "node/hosts/site.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
@@ -25,6 +26,7 @@ class Sandbox {
     std::filesystem::path state{};  // absolute
     bool has_network = false;       // otherwise only a loopback device
     std::uint32_t incarnation = 1;
+    node::PrivateDirs private_dirs{};
   };
 
   explicit Sandbox(const Plan& plan);

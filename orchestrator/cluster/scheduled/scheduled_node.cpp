@@ -7,6 +7,7 @@
 #include <poll.h>
 
 #include "orchestrator/cluster/log_syncs.h"
+#include "orchestrator/cluster/node_dirs.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "raft/random.h"
 
@@ -53,6 +54,7 @@ std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
   return std::make_unique<supervisor::SerialSupervisor>(supervisor::SerialSettings{
       .folder = folder.node_state(node) / node::kWorkFolder,
       .alias = std::filesystem::path(kNodesInSandbox) / node::node_name(node) / node::kWorkFolder,
+      .private_dirs = all_private_dirs(scenario, node),
       .first_file = folder.scenario(),
       .disk_seed = disk_seed(scenario, node),
       .reports_calls = scenario::disk_needs_of(scenario).reports,
@@ -72,7 +74,8 @@ ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,
       site_(supervisor,
             {settings.raft.self, scenario.cluster.nodes,
              made_state_folder(folder, settings.raft.self),
-             kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation},
+             kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation,
+             private_dirs_of(scenario, settings.raft.self)},
             folder.node_output(settings.raft.self)),
       paths_(made_state_folder(folder, settings.raft.self)),
       stop_limit_(kind_at(scenario, settings.raft.self).stop_timeout) {

@@ -22,12 +22,22 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
   return why.empty() ? why : why + ". So it cannot run in virtual time here: leave out --simulate";
 }
 
+std::string why_no_private_dirs(const scenario::NodeKind& kind) {
+  const std::vector<std::string>& dirs = kind.server.private_dirs;
+  if (!dirs.empty() && !node::can_move_paths())
+    return "`private_dirs` needs a root of the node's own, which a chroot does not allow";
+  if (std::ranges::count(dirs, kind.folder) == 0) return {};
+  return fmt::format("`private_dirs` would hide {}, the folder of the kind: use a subfolder",
+                     kind.folder);
+}
+
 }  // namespace
 
 std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     std::string why = scenario::why_unavailable(*kind, simulate);
     if (why.empty() && kind->speaks.has_own_network) why = node::why_no_namespaces();
+    if (why.empty()) why = why_no_private_dirs(*kind);
     if (why.empty() && simulate && scenario::is_scheduled(*kind)) why = why_not_scheduled(scenario);
     if (why.empty() && simulate && scenario::disk_needs_of(scenario).changes)
       why = why_no_disk_faults(*kind, true);

@@ -2,6 +2,8 @@
 #include "orchestrator/scenario/kinds/server_kinds.h"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 
 #include <fmt/format.h>
 
@@ -37,6 +39,34 @@ Value texts_by_name(std::map<std::string, std::string>& field) {
     }
   };
   return value;
+}
+
+bool lies_within(const std::string& path, const std::string& dir) {
+  return (path + '/').starts_with(dir + '/');
+}
+
+Value private_dir_value(std::string& field) {
+  Value value = text(field, kMaxServerWordLength);
+  value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
+    read(node, reading);
+    if (field.empty()) return;
+    field = std::filesystem::path(field).lexically_normal();
+    if (field.ends_with('/')) field.pop_back();
+    const auto holds_it = [&field](const char* dir) { return lies_within(field, dir); };
+    if (!field.starts_with('/') || field.find('{') != std::string::npos) {
+      reading.refuse(node, "an absolute path below /, without placeholders");
+    } else if (std::ranges::any_of(std::array{"/dev", "/proc", "/sys"}, holds_it)) {
+      reading.refuse(node, "a folder outside /dev, /proc and /sys",
+                     "; each node has its own /dev/shm already");
+    }
+  };
+  return value;
+}
+
+bool has_nested_dirs(const std::vector<std::string>& dirs) {
+  return std::ranges::any_of(dirs, [&dirs](const std::string& one) {
+    return std::ranges::count_if(dirs, std::bind_front(lies_within, one)) > 1;
+  });
 }
 
 // The commands that may start the main process of a node.
@@ -137,6 +167,9 @@ void server_fields(Form& f, NodeKind& kind) {
   node::ServerSpec& server = kind.server;
   f.optional("environment", texts_by_name(server.environment));
   f.optional("files", texts_by_name(server.files));
+  f.optional("private_dirs", list<std::string>(server.private_dirs, "folders", private_dir_value));
+  f.check(!has_nested_dirs(server.private_dirs), {"private_dirs"},
+          "one of the 'private_dirs' lies within another");
   f.optional("setup", list<ServerCommand>(server.setup, "commands", command_value));
   f.optional("setup_of_first",
              list<ServerCommand>(server.setup_of_first, "commands", command_value));

@@ -257,7 +257,7 @@ class SerialSupervisor::Session {
 SerialSupervisor::SerialSupervisor(const SerialSettings& settings)
     : machine_(supervising([&settings] {
         return new Machine{
-            .disk = {StateFolder(settings.folder, settings.alias),
+            .disk = {StateFolder(settings.folder, settings.alias, settings.private_dirs),
                      node::Disk(settings.disk_seed, settings.reports_calls)},
             .disk_options = {settings.sync_latency, settings.sees_reads},
             .timestamps = Timestamps(ClockUse::virtual_time, stamp_of(settings.first_file)),

@@ -23,9 +23,10 @@
 namespace supervisor {
 
 struct SerialSettings {
-  std::filesystem::path folder{};      // for the disk model; the supervisor creates it
-  std::string alias{};                 // where the processes have that folder
-  std::filesystem::path first_file{};  // of the run; the nodes see newer ones in virtual time
+  std::filesystem::path folder{};           // for the disk model; the supervisor creates it
+  std::string alias{};                      // where the processes have that folder
+  std::vector<std::string> private_dirs{};  // as in StateFolder
+  std::filesystem::path first_file{};       // of the run; the nodes see newer ones in virtual time
   std::uint64_t disk_seed = 0;
   bool reports_calls = false;
   bool sees_reads = false;
