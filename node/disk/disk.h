@@ -72,6 +72,8 @@ class Disk {
   bool has_reports() const { return !reports_.empty(); }
   std::vector<DiskReport> pop_reports() { return std::exchange(reports_, {}); }
 
+  bool reports_calls() const { return reports_calls_; }
+
  private:
   enum class Changed : std::uint8_t { never, before_write_back, lately };
 

@@ -55,11 +55,17 @@ enum class DiskEffect : std::uint8_t {
   differed,   // the node has met a behaviour that Linux does not have
   unsynced,   // a power loss met changes, but no sync since squall made the first files durable
   preempted,  // the scheduler has interrupted a thread at a point that a replay may not hit
+  outside,    // a write beyond the state folder, if all calls are reported
 };
-constexpr std::array<std::string_view, 16> words_of(DiskEffect) {
-  return {"called",  "delayed",  "failed",    "full",     "halted",  "lost",
-          "damaged", "torn",     "undamaged", "unseen",   "refused", "unwritten",
-          "idle",    "differed", "unsynced",  "preempted"};
+constexpr std::array<std::string_view, 17> words_of(DiskEffect) {
+  return {"called",  "delayed",  "failed",    "full",      "halted",  "lost",
+          "damaged", "torn",     "undamaged", "unseen",    "refused", "unwritten",
+          "idle",    "differed", "unsynced",  "preempted", "outside"};
+}
+
+// Whether no fault has caused the report.
+constexpr bool is_only_traced(DiskEffect effect) {
+  return effect == DiskEffect::called || effect == DiskEffect::outside;
 }
 
 // The errors that a failing disk can give. A scenario that names none gets EIO.

@@ -196,7 +196,12 @@ Command declare_kinds(CLI::App& kinds) {
   CLI::Option* verify =
       kinds.add_flag("--verify")
           ->description("execute each kind: smoke-test a server, check others for determinism");
-  return [=] { return commands::kinds(*sources, verify->count() > 0); };
+  auto nodes = std::make_shared<unsigned>(3);
+  kinds.add_option("--nodes", *nodes, "with --verify: the size of the cluster (default: 3)")
+      ->check(whole_number(3, scenario::kMaxNodes))
+      ->type_name("N")
+      ->needs(verify);
+  return [=] { return commands::kinds(*sources, verify->count() > 0, *nodes); };
 }
 
 Command declare_test(CLI::App& test) {

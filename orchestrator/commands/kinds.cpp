@@ -57,7 +57,7 @@ std::string kind_text(const scenario::NodeKind& kind) {
 
 }  // namespace
 
-int kinds(std::vector<std::string> sources, bool verify) {
+int kinds(std::vector<std::string> sources, bool verify, unsigned nodes) {
   const bool all = sources.empty();
   if (all) sources = scenario::shipped_kinds();
   engine::Page page(true);
@@ -74,7 +74,7 @@ int kinds(std::vector<std::string> sources, bool verify) {
       page.print((source == sources.front() ? "" : "\n") + kind_text(*kind));
     } else if (!all ||
                (!scenario::is_scheduled(*kind) && scenario::why_unavailable(*kind, true).empty())) {
-      exit_code = std::max(exit_code, engine::verify_kind(*kind, page));
+      exit_code = std::max(exit_code, engine::verify_kind(*kind, nodes, page));
       if (exit_code > engine::kSignalled) break;
     }
   }

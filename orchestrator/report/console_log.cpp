@@ -308,7 +308,7 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeExited& ended) {
 }
 
 ConsoleLog::Line ConsoleLog::line_for(const evidence::DiskEvent& disk) {
-  if (disk.report.effect == node::DiskEffect::called) return {};
+  if (node::is_only_traced(disk.report.effect)) return {};
   return {disk.sentence(), Colour::plain};
 }
 

@@ -76,7 +76,7 @@ struct TopicOfFault {
   Topic operator()(const evidence::FaultStarted&) const { return Topic::fault; }
   Topic operator()(const evidence::FaultEnded&) const { return Topic::fault; }
   Topic operator()(const evidence::DiskEvent& e) const {
-    return e.report.effect == node::DiskEffect::called ? Topic::disk : Topic::fault;
+    return node::is_only_traced(e.report.effect) ? Topic::disk : Topic::fault;
   }
   Topic operator()(const evidence::Stalled&) const { return Topic::error; }
   template <class Other>

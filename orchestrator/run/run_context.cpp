@@ -170,6 +170,7 @@ void RunContext::on_disk_report(raft::NodeId node, const node::DiskReport& repor
     const bool is_new = view_.events().on_logged(node, call);
     if (!is_new && !scenario_.log_disk) return;
   }
+  if (report.effect == Effect::outside && !scenario_.log_disk) return;
   if (report.effect == Effect::halted) view_.set_disk_halted(node, true);
   if (report.effect == Effect::failed || report.effect == Effect::full) view_.on_disk_error(node);
   const bool missed = node::is_miss(report.effect);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The system calls on paths. Within the state folder the supervisor also gives the errors itself:
 // if it passed such a call on, that could succeed unseen after a call of another thread.
+#include <algorithm>
+#include <array>
 #include <cstdio>
+#include <filesystem>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -45,6 +48,17 @@ void note_removal(Call& call, const Name& name) {
                                  .path = name.path.value()});
 }
 
+// No fault reaches such a file, and all nodes share it.
+Answer pass_write_outside(Call& call, const Place& place) {
+  if (!call.disk.reports_calls() || !place.folder || place.error != 0) return Answer::pass();
+  const std::string path = std::filesystem::path(place.folder->path()) / place.name;
+  const auto holds_it = [&path](const char* own) { return path.starts_with(own); };
+  if (std::ranges::none_of(std::array{"/dev/", "/proc/", "/sys/"}, holds_it))
+    call.report_once(node::DiskEffect::outside, path,
+                     "write of `" + path + "` is outside its state folder");
+  return Answer::pass();
+}
+
 // Makes the system call of `act` with the caller's credentials. A new file belongs to the caller.
 template <class Act>
 int as_caller(const Call& call, const Act& act) {
@@ -56,7 +70,7 @@ int as_caller(const Call& call, const Act& act) {
 // gets those permissions although the supervisor's own umask has taken some away.
 template <class Act>
 Answer create_name(Call& call, const Name& name, std::optional<mode_t> mode, const Act& act) {
-  if (!name.path) return Answer::pass();
+  if (!name.path) return name.place.file ? Answer::pass() : pass_write_outside(call, name.place);
   if (name.place.error != 0) return Answer::error(name.place.error);
   if (name.place.file) return Answer::error(EEXIST);
   if (const std::optional<Answer> answer = call.admit(DiskCall::create, *name.path)) return *answer;
@@ -122,6 +136,10 @@ Answer serve_open(Call& call, int folder, std::size_t path, int flags, std::size
   const bool creates = (flags & O_CREAT) != 0;
   const bool is_exclusive = creates && (flags & O_EXCL) != 0;
   const Name name = name_at(call, folder, path, !is_exclusive && (flags & O_NOFOLLOW) == 0);
+  const bool writes =
+      name.place.file ? name.place.file->is_regular() && (flags & O_ACCMODE) != O_RDONLY : creates;
+  if (!name.path && writes && !regular_inside(call, name.place))
+    return pass_write_outside(call, name.place);
   if (name.place.file && !is_exclusive) return open_existing(call, name.place, flags);
   if (!name.path || (name.place.ends_in_slash && name.place.error == 0)) return Answer::pass();
   if (!creates) return Answer::error(name.place.error != 0 ? name.place.error : ENOENT);

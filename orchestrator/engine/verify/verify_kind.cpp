@@ -58,9 +58,11 @@ std::string suspects_of(const scenario::NodeKind& kind) {
   return "Look for a file outside its state folder, or random numbers from the CPU (rdrand).";
 }
 
-int verify_repetition(const scenario::NodeKind& kind, Page& page) {
+int verify_repetition(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
   auto twice = std::get<scenario::Scenario>(scenario::read_scenario(kTwinScenario, "twice"));
   twice.cluster.settings.kind = kind;
+  twice.cluster.nodes = nodes;
+  if (!kind.takes_requests()) twice.workload.reset();
   if (scenario::is_scheduled(kind)) {
     std::get<scenario::RepeatStep>(twice.steps.front().action).times = 1;
     twice = scenario::fitted_to_time_scale(twice, kind.time_scale.value_or(1));
@@ -111,12 +113,12 @@ int verify_repetition(const scenario::NodeKind& kind, Page& page) {
 
 }  // namespace
 
-int verify_kind(const scenario::NodeKind& kind, Page& page) {
-  if (!kind.speaks.has_driver) return verify_repetition(kind, page);
-  const auto [exit_code, serves] = verify_server(kind, page);
+int verify_kind(const scenario::NodeKind& kind, unsigned nodes, Page& page) {
+  if (!kind.speaks.has_driver) return verify_repetition(kind, nodes, page);
+  const auto [exit_code, serves] = verify_server(kind, nodes, page);
   if (exit_code > kSignalled || !serves) return exit_code;
   // Real time is the default for a server, so the simulator does not affect the exit code.
-  const int simulated = verify_repetition(kind, page);
+  const int simulated = verify_repetition(kind, nodes, page);
   return simulated > kSignalled ? simulated : exit_code;
 }
 

@@ -169,7 +169,7 @@ void Story::on_fault(const evidence::FaultEvent& event) {
 
 void Story::note_disk(raft::Time at, const evidence::DiskEvent& disk) {
   const node::DiskEffect effect = disk.report.effect;
-  if (effect == node::DiskEffect::called || effect == node::DiskEffect::delayed) return;
+  if (node::is_only_traced(effect) || effect == node::DiskEffect::delayed) return;
   std::string sentence =
       fmt::format("{}'s {}", evidence::name_of_node(disk.node), disk.report.text);
   // note() would assign an effect at the very start of a step to the previous step.
