@@ -60,7 +60,7 @@ void isolate_program(const node::LoopSettings& settings) {
 std::vector<proxy::Option> options_for(node::LoopSettings& settings, std::string& settings_json) {
   node::ServerSettings& server = settings.server;
   const auto store_node = [&server](const std::string& name) -> squall::Result<void> {
-    const auto self = node::node_from_name(name);
+    const auto self = node::host_from_name(name);
     if (!self) return squall::Error{"'" + name + "' is not a node; use n1, n2, ..."};
     server.raft.self = *self;
     return {};

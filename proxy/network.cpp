@@ -276,7 +276,7 @@ void Network::tell_reset(Address dead, Address peer, Ports ports) {
 }
 
 void Network::reset_connections_of(Address dead) {
-  for (std::uint32_t peer = 1; peer <= settings_.nodes; ++peer)
+  for (std::uint32_t peer = 0; peer <= settings_.nodes; ++peer)
     tell_reset(dead, Address{peer}, {});
 }
 

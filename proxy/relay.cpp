@@ -235,7 +235,10 @@ void Relay::on_frame(const zmq::message_t& sender, zmq::message_t& frame, Time n
     return;
   }
   const auto& envelope = std::get<Envelope>(decoded);
-  if (envelope.src == kClients || !peers_.has(envelope.src, text_of(sender))) {
+  // The requests of squall's own clients come on the control socket, the client host's packets
+  // here.
+  if ((envelope.src == kClients && !envelope.is_packet()) ||
+      !peers_.has(envelope.src, text_of(sender))) {
     reject(sender, "src_is_not_sender", frame.size(), now);
     return;
   }
@@ -269,7 +272,7 @@ void Relay::act(Time now) {
   outgoing_.clear();
   flush_log();  // refused hand-overs
   for (const Envelope& notice : network_.pop_notices()) {
-    if (notice.dst == kClients) {
+    if (notice.dst == kClients && notice.id == kNoticeOfLoss) {
       reports_.emplace_back(Lost{notice.in_reply_to});
       continue;
     }
@@ -285,7 +288,7 @@ void Relay::act(Time now) {
 void Relay::hand_over(Packet& packet, Time now) {
   const Address dst = packet.flight.envelope.dst;
   if (packet.flight.damage != 0) packet.frame = damaged(packet.frame, packet.flight.damage);
-  if (dst == kClients) {
+  if (dst == kClients && !packet.flight.envelope.is_packet()) {
     if (send(control_, text_of(packet.frame))) return network_.delivered(packet.flight);
     return network_.dropped(packet.flight, DropReason::backpressure, now);
   }

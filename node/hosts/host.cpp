@@ -63,7 +63,8 @@ void Host::on_peer_bytes(PeerBytes& input) {
   const raft::NodeId src{static_cast<std::uint64_t>(envelope.src)};
   if (envelope.id == proxy::kNoticeOfLoss)
     return on_loss(src, envelope.in_reply_to, envelope.kind == proxy::MessageKind::request);
-  if (envelope.id == proxy::kNoticeOfReset) return on_peer_reset(src, envelope.ports);
+  if (envelope.id == proxy::kNoticeOfReset)
+    return on_peer_reset(host_at(envelope.src), envelope.ports);
   const auto incarnation = static_cast<std::uint32_t>(envelope.src_incarnation);
   cause_ = MessageCause{src, incarnation, envelope.id, nullptr, 0};
   on_message({.peer = src.value,
@@ -182,6 +183,15 @@ PeerBytes Host::addressed(const squall_message& message) {
            .term = message.term,
            .entries = message.entries},
           std::string(std::string_view(message.bytes.data, message.bytes.size))};
+}
+
+PeerBytes Host::addressed_packet(raft::NodeId dst, proxy::Ports ports, std::string_view bytes) {
+  return {{.src = network_address(status_.node),
+           .src_incarnation = static_cast<proxy::Incarnation>(status_.incarnation),
+           .dst = network_address(dst),
+           .id = ++last_message_id_,
+           .ports = ports},
+          std::string(bytes)};
 }
 
 std::uint32_t Host::incarnation_of_sender(const squall_message& message) {

@@ -66,6 +66,7 @@ class Host : public Node {
   [[noreturn]] static void broke_contract(const std::string& how);
   raft::NodeId checked_node(std::uint64_t number, std::string_view use) const;
   PeerBytes addressed(const squall_message& message);
+  PeerBytes addressed_packet(raft::NodeId dst, proxy::Ports ports, std::string_view bytes);
   ClientReply error_reply(std::string client, std::uint64_t request, ClientError error) const;
   void report_ready();
   void stop();

@@ -41,9 +41,9 @@ class OwnProcess final : public Site {
     return enter_network_namespace(self);
   }
 
-  std::string enter_names(raft::NodeId self, std::uint64_t nodes,
+  std::string enter_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
                           const std::filesystem::path& file) override {
-    return enter_host_names(self, nodes, file);
+    return enter_host_names(self, nodes, aliases, file);
   }
 
   std::vector<Listener> listeners() const override { return read_listeners("/proc/self"); }

@@ -14,6 +14,7 @@
 
 #include <sys/types.h>
 
+#include "node/hosts/binary/host_names.h"
 #include "node/hosts/binary/listeners.h"
 #include "node/hosts/program/environment.h"
 #include "proxy/edge/descriptor.h"
@@ -85,6 +86,7 @@ class Site {
   // As enter_network_namespace() and enter_host_names().
   virtual proxy::Descriptor enter_network(raft::NodeId self) = 0;
   virtual std::string enter_names(raft::NodeId self, std::uint64_t nodes,
+                                  const HostAliases& aliases,
                                   const std::filesystem::path& file) = 0;
   virtual std::vector<Listener> listeners() const = 0;
 };

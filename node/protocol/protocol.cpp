@@ -159,6 +159,12 @@ std::string encode_one(const Maintained& end) {
   return writer.finish();
 }
 
+std::string encode_one(const TestReport& report) {
+  Writer writer("test_report");
+  writer.field("id", report.id).field("what", name_of(report.what));
+  return writer.field("assertion", report.assertion).field("text", report.text).finish();
+}
+
 std::string encode_one(const ChangeMachine& change) {
   if (const auto* timers = std::get_if<FreezeTimers>(&change.fault)) {
     return Writer(FreezeTimers::kName)
@@ -262,7 +268,7 @@ class Reader : public JsonFields {
   raft::Term term() { return raft::Term{number("term")}; }
   std::uint32_t incarnation() { return static_cast<std::uint32_t>(number("inc", UINT32_MAX)); }
   raft::NodeId node(std::string_view name) {
-    const auto node = node_from_name(text(name));
+    const auto node = host_from_name(text(name));
     if (!node) fail(fmt::format("{} is not a node", name));
     return node.value_or(raft::NodeId{});
   }
@@ -450,6 +456,10 @@ FromNode read_from_node(Reader& in) {
     return Maintained{in.number("id"), in.one_of("outcome", Maintained::Outcome::aborted),
                       in.text("text")};
   }
+  if (type == "test_report") {
+    return TestReport{in.number("id"), in.one_of("what", TestNews::unmodelled),
+                      in.text("assertion"), in.text("text")};
+  }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");
   return {};
@@ -500,6 +510,10 @@ const char* name_of(Maintained::Outcome outcome) {
   return kNames.at(static_cast<std::size_t>(outcome));
 }
 
+const char* name_of(TestNews news) {
+  return words_of(news).at(static_cast<std::size_t>(news)).data();
+}
+
 const char* name_of(ClientError error) {
   return kClientErrors.at(static_cast<std::size_t>(error));
 }
@@ -525,6 +539,7 @@ const std::vector<std::string_view>& logged_events() {
 
 std::string node_name(raft::NodeId node) {
   if (node == raft::NodeId{}) return {};
+  if (node == kClientHost) return "client";
   std::array<char, 21> text{'n'};
   const char* const end = std::to_chars(text.data() + 1, text.data() + text.size(), node.value).ptr;
   return std::string(text.data(), static_cast<std::size_t>(end - text.data()));
@@ -538,6 +553,10 @@ std::optional<raft::NodeId> node_from_name(std::string_view name) {
   const auto [rest, error] = std::from_chars(name.data() + 1, end, number);
   if (error != std::errc() || rest != end) return std::nullopt;
   return raft::NodeId{number};
+}
+
+std::optional<raft::NodeId> host_from_name(std::string_view name) {
+  return name == node_name(kClientHost) ? kClientHost : node_from_name(name);
 }
 
 }  // namespace node

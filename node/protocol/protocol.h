@@ -47,6 +47,7 @@
 //                                         applied (at most every 10 ms), and for a status_request
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,6 +55,7 @@
 #include <vector>
 
 #include "node/protocol/machine_faults.h"
+#include "proxy/wire/envelope.h"
 #include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
 #include "raft/raft.h"
@@ -246,6 +248,37 @@ struct Maintained {
   std::string text{};  // why it is not done
 };
 
+// Something that has happened to one run of a user's test command. The client host gets the command
+// as a Maintain with this id.
+enum class TestNews : std::uint8_t {
+  started,
+  passed,
+  failed,      // by its exit code, or by a signal of its own
+  not_loaded,  // it, or a program that it calls, cannot be executed
+  unfinished,  // its time was up, or something else has ended it
+  assertion_failed,
+  sometimes_missed,  // an assertion that must hold at least once in a campaign has not held so far
+  sometimes_held,
+  unreadable_assertion,
+  unmodelled,  // the supervisor has shown the client host a behaviour that Linux does not have
+};
+constexpr std::array<std::string_view, 10> words_of(TestNews) {
+  return {"started",          "passed",         "failed",
+          "not_loaded",       "unfinished",     "assertion_failed",
+          "sometimes_missed", "sometimes_held", "unreadable_assertion",
+          "unmodelled"};
+}
+const char* name_of(TestNews news);
+constexpr bool ends_test(TestNews news) {
+  return news >= TestNews::passed && news <= TestNews::unfinished;
+}
+struct TestReport {
+  std::uint64_t id = 0;
+  TestNews what = TestNews::started;
+  std::string assertion{};  // its message
+  std::string text{};       // how the command ended, or the place and details of the assertion
+};
+
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.
 struct ChangeMachine {
   std::uint64_t id = 0;
@@ -283,8 +316,9 @@ using ToNode =
     proxy::Outlined<std::variant<Go, Stop, StatusRequest, ClientRequest, ChangeMembers,
                                  TransferLeadership, ChangeMachine, Watch, ResetConnections, Join,
                                  SetProcess, SampleReplica, Maintain>>;
-using FromNode = proxy::Outlined<std::variant<Ready, Accepted, ClientReply, Status, Answer,
-                                              MachineChanged, Logged, Sampled, Maintained>>;
+using FromNode =
+    proxy::Outlined<std::variant<Ready, Accepted, ClientReply, Status, Answer, MachineChanged,
+                                 Logged, Sampled, Maintained, TestReport>>;
 
 inline constexpr std::size_t kMaxClientName = 64;
 inline constexpr std::size_t kMaxKey = 4096;
@@ -308,5 +342,18 @@ const std::vector<std::string_view>& logged_events();
 // NodeId{1} is "n1". NodeId{0}, no node, is "" here and null in JSON.
 std::string node_name(raft::NodeId node);
 std::optional<raft::NodeId> node_from_name(std::string_view name);
+
+// The machine on which the user's test commands run. Its name is `client`. It is started like a
+// node, but no fault hits it, and the network knows it as proxy::kClients.
+inline constexpr raft::NodeId kClientHost{254};
+// A node, or the client host.
+std::optional<raft::NodeId> host_from_name(std::string_view name);
+constexpr proxy::Address network_address(raft::NodeId host) {
+  return host == kClientHost ? proxy::kClients : static_cast<proxy::Address>(host.value);
+}
+constexpr raft::NodeId host_at(proxy::Address address) {
+  return address == proxy::kClients ? kClientHost
+                                    : raft::NodeId{static_cast<std::uint64_t>(address)};
+}
 
 }  // namespace node

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/protocol/server_spec.h"
 
+#include <algorithm>
+#include <cctype>
+
 #include <nlohmann/json.hpp>
 
 namespace node {
@@ -44,9 +47,19 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("wire", spec.wire);
   visit("sync_counter", spec.sync_counter);
   visit("pcap", spec.pcap);
+  visit("aliases", spec.aliases);
 }
 
 }  // namespace
+
+bool is_assignment(std::string_view word) {
+  const auto is_of_name = [](unsigned char c) {
+    return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
+  };
+  const std::size_t sign = word.find('=');
+  return sign != std::string_view::npos && sign > 0 &&
+         std::ranges::all_of(word.substr(0, sign), is_of_name);
+}
 
 std::string encode_server_spec(const ServerSpec& spec) {
   nlohmann::json all{{"ready_timeout_us", spec.ready_timeout.count()}};

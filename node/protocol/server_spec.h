@@ -159,9 +159,13 @@ struct ServerSpec {
   std::string pcap{};          // the file for the node's packets; empty: none
   std::string sync_counter{};  // its file, which exists only if the node is supervised
   StartAs start_as{};
+  std::map<std::string, std::string> aliases{};  // of the client host: more names for nodes
 
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;
 };
+
+// Whether the word is NAME=VALUE.
+bool is_assignment(std::string_view word);
 
 // One word on the command line of squall-node.
 std::string encode_server_spec(const ServerSpec& spec);

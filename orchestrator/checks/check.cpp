@@ -102,6 +102,7 @@ class OfWorkload final : public Check {
 };
 
 constexpr Maker kMandatory[] = {
+    {"tests", from_servers::tests, kAnyKind},
     {"expectations", expectations, kAnyKind, true},
     {"faults_took_effect", faults_took_effect, kAnyKind},
     {"disk_faults_took_effect", disk_faults_took_effect, kAnyKind},

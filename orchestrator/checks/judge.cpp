@@ -144,7 +144,7 @@ class Judge::Impl final : public evidence::Observer {
       std::erase_if(mandatory_, [](const NamedCheck& c) { return c.name == "files"; });
     } else {  // no program has squall's store, and a check costs time for each event
       std::erase_if(mandatory_, [](const NamedCheck& c) {
-        return c.name == "no_livelock" || c.name == "forbidden_output";
+        return c.name == "no_livelock" || c.name == "forbidden_output" || c.name == "tests";
       });
     }
     auto checks = make_checks(

@@ -2,10 +2,12 @@
 #include "orchestrator/cluster/node_dirs.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <sstream>
 
 #include "node/hosts/binary/server_machine.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
 
 namespace cluster {
@@ -17,7 +19,34 @@ void add_folders(const std::string& with_colons, std::vector<std::string>& paths
     paths.push_back(folder);
 }
 
+// The user has named these, in a word or in the value of a flag or a variable.
+void add_paths_of_tests(const scenario::TestsSpec& tests, const scenario::NodeKind& kind,
+                        std::vector<std::string>& paths) {
+  std::vector<std::string> named;
+  for (const scenario::TestCommand& command : tests.commands) {
+    for (const std::string& word : command.words)
+      add_folders(
+          scenario::with_here(word.substr(word.starts_with('/') ? 0 : word.find('=') + 1), kind),
+          named);
+  }
+  for (const auto& [name, value] : kind.server.environment)
+    add_folders(scenario::with_here(value, kind), named);
+  for (const std::string& path : named)
+    paths.insert(paths.end(), {path, std::filesystem::path(path).parent_path()});
+}
+
 }  // namespace
+
+scenario::Scenario with_client_host(scenario::Scenario scenario) {
+  if (!scenario.tests) return scenario;
+  scenario::NodeSettings settings = scenario.cluster.settings;
+  scenario::NodeKind& kind = settings.kind.value();
+  kind.server = {.environment = kind.server.environment, .aliases = scenario.tests->aliases};
+  if (node::can_move_paths()) kind.server.private_dirs = {"/tmp"};
+  if (kind.inherits) kind.inherits->emplace_back("PATH");  // a script calls the user's tools
+  scenario.cluster.node_settings[node::kClientHost] = std::move(settings);
+  return scenario;
+}
 
 node::PrivateDirs private_dirs_of(const scenario::Scenario& scenario, raft::NodeId node) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(scenario.cluster, node));
@@ -31,6 +60,8 @@ node::PrivateDirs private_dirs_of(const scenario::Scenario& scenario, raft::Node
   const auto stated = kind.server.environment.find("PATH");
   add_folders(stated != kind.server.environment.end() ? stated->second : node::search_path_with({}),
               own.visible);
+  if (const char* temporary = std::getenv("TMPDIR")) own.visible.emplace_back(temporary);
+  if (node == node::kClientHost) add_paths_of_tests(scenario.tests.value(), kind, own.visible);
   std::erase_if(own.visible, [](const std::string& path) {
     std::error_code unreadable;
     return !path.starts_with('/') || !std::filesystem::exists(path, unreadable);
@@ -40,6 +71,7 @@ node::PrivateDirs private_dirs_of(const scenario::Scenario& scenario, raft::Node
 
 std::vector<std::string> all_private_dirs(const scenario::Scenario& scenario, raft::NodeId node) {
   std::vector<std::string> dirs = private_dirs_of(scenario, node).dirs;
+  if (node == node::kClientHost) return dirs;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     std::ranges::copy(kind->server.private_dirs, std::back_inserter(dirs));
   return dirs;

@@ -48,7 +48,7 @@ std::filesystem::path ProcessCluster::beside_this_program() {
 ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
                                const evidence::RunFolder& folder,
                                const std::filesystem::path& binaries, bool steps_may_follow)
-    : scenario_(scenario),
+    : scenario_(with_client_host(scenario)),
       folder_{std::filesystem::absolute(folder.root)},
       binaries_(binaries),
       plain_paths_(sockets_.endpoint("").substr(std::string_view("ipc://").size())),
@@ -60,10 +60,11 @@ ProcessCluster::ProcessCluster(const scenario::Scenario& scenario,
   for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id)
     nodes_.emplace_back().id = id;
   supervise(steps_may_follow);
+  if (scenario.tests) nodes_.emplace_back().id = node::kClientHost;
   proxy_.emplace(proxy_command(binaries_, scenario_, endpoints_, folder_),
                  folder_.network_output());
   await("squall-proxy was not ready", [&] { return proxy_ready_; });
-  if (scenario::has_remote_clients(scenario_))
+  if (scenario::has_remote_clients(scenario_) && !scenario.tests)  // or the client host does that
     send_to_proxy(proxy::Change{proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}}});
 }
 
@@ -86,8 +87,8 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
   node.paused_processes.clear();
   const auto settings = server_settings(scenario_, id, incarnation);
   const std::uint64_t up = send_to_proxy(proxy::Change{
-      proxy::NodeUp{static_cast<proxy::Address>(id.value),
-                    static_cast<proxy::Incarnation>(incarnation), node::connection_id(settings)}});
+      proxy::NodeUp{node::network_address(id), static_cast<proxy::Incarnation>(incarnation),
+                    node::connection_id(settings)}});
   await("squall-proxy did not confirm a node", [&] { return confirmed_ >= up; });
   create_private_dirs(id);
   node.process.emplace(
@@ -120,7 +121,7 @@ void ProcessCluster::kill(NodeId id) {
   node.process->kill();
   node.kill_asked = true;
   node.kill_tree_at.reset();
-  send_to_proxy(proxy::Change{proxy::NodeDown{static_cast<proxy::Address>(id.value)}});
+  send_to_proxy(proxy::Change{proxy::NodeDown{node::network_address(id)}});
 }
 
 void ProcessCluster::end(NodeId id, node::ProcessEnd how) {
@@ -300,8 +301,8 @@ void ProcessCluster::on_message(const ControlSocket::Received& received) {
   if (received.peer == kProxy) {
     return received.text.starts_with('{') ? on_proxy_report(received) : on_client_frame(received);
   }
-  const auto id = node::node_from_name(received.peer);
-  if (!id || id->value > nodes_.size()) {
+  const auto id = node::host_from_name(received.peer);
+  if (!id || std::ranges::count(nodes_, *id, &Node::id) == 0) {
     return reject(received.peer, "unknown sender", received.bytes);
   }
   on_node_message(node_at(*id), received);
@@ -395,7 +396,7 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
     }
   }
   if (!node.kill_asked) {
-    send_to_proxy(proxy::Change{proxy::NodeDown{static_cast<proxy::Address>(node.id.value)}});
+    send_to_proxy(proxy::Change{proxy::NodeDown{node::network_address(node.id)}});
   }
   read_messages();  // so that its last messages come before NodeExited
   NodeExited exited{.node = node.id,

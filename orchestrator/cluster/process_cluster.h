@@ -121,7 +121,9 @@ class ProcessCluster final : public Cluster {
   void await(const char* failure, Condition condition);
   void add(Event event) { events_.emplace_back(now(), std::move(event)); }
   void reject(std::string_view peer, std::string_view detail, std::size_t bytes);
-  Node& node_at(NodeId node) { return nodes_[node.value - 1]; }
+  Node& node_at(NodeId node) {
+    return node == node::kClientHost ? nodes_.back() : nodes_[node.value - 1];
+  }
 
   scenario::Scenario scenario_;
   const evidence::RunFolder folder_;

@@ -12,6 +12,7 @@
 #include "node/protocol/exit_codes.h"
 #include "node/protocol/message_codec.h"
 #include "node/server/server.h"
+#include "orchestrator/cluster/node_dirs.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/cluster/scheduled/scheduled_node.h"
 #include "orchestrator/cluster/serialize_round_trip.h"
@@ -31,10 +32,6 @@ constexpr LatencyRange kExitLatency{microseconds(200), microseconds(400)};  // k
 // Checking for a signal costs more than handling an event, unless that runs threads.
 constexpr unsigned kEventsPerSignalCheck = 1 << 10;
 
-proxy::Address address_of(NodeId node) {
-  return static_cast<proxy::Address>(node.value);
-}
-
 template <class... Handlers>
 struct Overloaded : Handlers... {
   using Handlers::operator()...;
@@ -52,7 +49,7 @@ constexpr std::uint64_t kDiskBytesPerMicrosecond = 500;
 SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
                                    const evidence::RunFolder& folder, Messages messages,
                                    evidence::MemoryLogs* memory)
-    : scenario_(scenario),
+    : scenario_(with_client_host(scenario)),
       messages_(messages),
       has_scheduled_nodes_(scenario::has_scheduled_kind(scenario)),
       wall_origin_(scenario::wall_origin_of(scenario)),
@@ -64,14 +61,18 @@ SimulatedCluster::SimulatedCluster(const scenario::Scenario& scenario,
       transport_(scenario, network_, queue_, nodes_),
       log_(folder.cluster_log()) {
   if (memory_ == nullptr) folder.make_nodes();
-  for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id) {
+  std::vector<NodeId> hosts;
+  for (NodeId id{1}; id.value <= scenario.cluster.nodes; ++id)
+    hosts.push_back(id);
+  if (scenario.tests) hosts.push_back(node::kClientHost);
+  for (const NodeId id : hosts) {
     Node& node =
         nodes_.emplace_back(node::owner_of(server_settings(scenario, id, 1)),
                             node::Disk(disk_seed(scenario, id), scenario.log_disk), wall_origin_);
     if (memory_ == nullptr) node.log.emplace(folder.node_log(id));
-    if (has_scheduled_nodes_) node.supervisor = serial_supervisor_for(scenario, folder, id);
+    if (has_scheduled_nodes_) node.supervisor = serial_supervisor_for(scenario_, folder, id);
   }
-  if (scenario::has_remote_clients(scenario))
+  if (scenario::has_remote_clients(scenario) && !scenario.tests)  // or the client host does that
     transport_.announce(proxy::NodeUp{proxy::kClients, proxy::Incarnation{1}});
 }
 
@@ -83,7 +84,8 @@ void SimulatedCluster::start(NodeId id, std::uint32_t incarnation) {
   node.incarnation = incarnation;
   node.remote_clients.emplace(id, incarnation);
   node.stop_asked = false;
-  transport_.announce(proxy::NodeUp{address_of(id), static_cast<proxy::Incarnation>(incarnation)});
+  transport_.announce(
+      proxy::NodeUp{node::network_address(id), static_cast<proxy::Incarnation>(incarnation)});
   queue_.schedule(queue_.after(kBootLatency), queued::Boot{id, incarnation});
 }
 
@@ -494,7 +496,7 @@ void SimulatedCluster::end_process(Node& node, Node::End how) {
                folder_);
   settle_disk(node);
   send_to_orchestrator(node, queue_.draw(kExitLatency), std::move(exited));
-  transport_.announce(proxy::NodeDown{address_of(node.id)});
+  transport_.announce(proxy::NodeDown{node::network_address(node.id)});
 }
 
 void SimulatedCluster::send_to_orchestrator(Node& node, raft::Duration latency, Event&& event) {

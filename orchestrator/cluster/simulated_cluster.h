@@ -58,7 +58,9 @@ class SimulatedCluster : public Cluster {
   void shut_down() override;
 
   // ---- For those who look inside the nodes.
-  SimulatedNode& node_at(NodeId node) { return nodes_[node.value - 1]; }
+  SimulatedNode& node_at(NodeId node) {
+    return node == node::kClientHost ? nodes_.back() : nodes_[node.value - 1];
+  }
   // Runs the nodes and the network while the scenario stands still. The events wait for next().
   void run_unattended(Time until);
   // A process that squall does not schedule may have used the node's sockets.

@@ -100,14 +100,13 @@ void SimulatedTransport::schedule_network() {
 
 void SimulatedTransport::tell_losses() {
   for (const proxy::Envelope& notice : network_.pop_notices()) {
-    if (notice.dst == proxy::kClients) {
+    if (notice.dst == proxy::kClients && notice.id == proxy::kNoticeOfLoss)
       queue_.schedule(queue_.now, Event{NetworkReport{proxy::Lost{notice.in_reply_to}}});
-      continue;
-    }
-    queue_.schedule(
-        queue_.after(link_latency_),
-        queued::Arrival{node_of(notice.dst), static_cast<std::uint32_t>(notice.dst_incarnation),
-                        node::PeerBytes{notice, {}}});
+    if (notice.dst == proxy::kClients && !has_client_host()) continue;
+    queue_.schedule(queue_.after(link_latency_),
+                    queued::Arrival{node::host_at(notice.dst),
+                                    static_cast<std::uint32_t>(notice.dst_incarnation),
+                                    node::PeerBytes{notice, {}}});
   }
 }
 
@@ -122,7 +121,8 @@ void SimulatedTransport::hand_over(const proxy::Flight& flight, node::PeerBytes&
 void SimulatedTransport::hand_to_peer(const proxy::Flight& flight, node::Input&& message) {
   const proxy::Envelope& envelope = flight.envelope;
   const SimulatedNode& receiver = receiver_of(envelope);
-  if (!receiver.server) return network_.dropped(flight, proxy::DropReason::peer_down, queue_.now);
+  if (!receiver.server || receiver.id != node::host_at(envelope.dst))
+    return network_.dropped(flight, proxy::DropReason::peer_down, queue_.now);
   network_.delivered(flight);
   const Time arrival = network_.arrival(envelope, queue_.after(link_latency_));
   if (flight.damage != 0) message = damaged(flight);

@@ -44,8 +44,10 @@ class SimulatedTransport {
   // Schedules the network's reports, and a Due for the next message that the network keeps.
   void schedule_network();
   SimulatedNode& receiver_of(const proxy::Envelope& envelope) {
+    if (envelope.dst == proxy::kClients) return nodes_.back();
     return nodes_[static_cast<std::size_t>(envelope.dst) - 1];
   }
+  bool has_client_host() const { return nodes_.back().id == node::kClientHost; }
 
   SimulatedNetwork& network_;
   SimulatedQueue& queue_;

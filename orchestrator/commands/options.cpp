@@ -160,6 +160,30 @@ void add_set(CLI::App& command, std::vector<std::string>& overrides) {
   add_race(command);
 }
 
+void add_tests(CLI::App& command, scenario::TestOptions& tests) {
+  const auto add_commands = [&tests](const std::vector<std::string>& texts) {
+    for (const std::string& text : texts) {
+      if (const auto added = tests.add_command(text); !added)
+        throw CLI::ValidationError("--test", added.error());
+    }
+  };
+  CLI::Option* test = command.add_option_function<std::vector<std::string>>(
+      "--test", add_commands, "run your own test against servers: a command, or a folder of them");
+  test->type_name("COMMAND")->allow_extra_args(false);
+  const auto is_alias = [](const std::string& text) {
+    return std::string(text.find('=') == std::string::npos ? "expected NAME=NODE" : "");
+  };
+  command.add_option("--alias", tests.aliases, "other host names for the tests: etcd0=n1,etcd1=n2")
+      ->check(is_alias)
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("LIST")
+      ->needs(test);
+  add_duration(command, "--test-timeout", tests.timeout,
+               "wait this long for a test after the last fault (default: 2m)");
+  command.get_option("--test-timeout")->needs(test);
+}
+
 void add_race(CLI::App& command) {
   command.add_flag("--race")
       ->description("for a lab solution: build with Go's race detector")

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "orchestrator/engine/suite/suite.h"
+#include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/search/shrink/investigation.h"
 
 namespace CLI {
@@ -34,6 +35,7 @@ void add_search(CLI::App& app, search::SearchOptions& options, bool shrinks);
 // Call it after --kind was added. The flag becomes a part of the kind's name, which runs store.
 void add_race(CLI::App& command);
 std::string with_race(const CLI::App& command, const std::string& kind);
+void add_tests(CLI::App& command, scenario::TestOptions& tests);
 void add_known(CLI::App& command, engine::KnownFailures& known);
 // Throws if an option of the command would take the next option as its value, as happens after an
 // unset variable. `words` are the arguments from the name of the command on.

@@ -14,6 +14,7 @@
 #include "orchestrator/scenario/surprises.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/search/campaign/calibration.h"
+#include "orchestrator/search/campaign/user_tests.h"
 
 namespace commands {
 namespace {
@@ -66,6 +67,31 @@ void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
   report::standard_error().flush();
 }
 
+// Each distinct set of tests runs once. A scenario without a fault is such a run itself.
+search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
+                           const engine::RunOptions& options, report::ConsoleLog& console) {
+  const auto is_fault = [](const scenario::Step* step) {
+    return std::holds_alternative<scenario::FaultStep>(step->action);
+  };
+  std::vector<std::pair<scenario::TestsSpec, std::string>> tried;  // with the kind
+  for (const auto& [path, scenario] : files) {
+    if (!scenario.tests || std::ranges::none_of(scenario::all_steps(scenario.steps), is_fault))
+      continue;
+    const std::pair tests(*scenario.tests, scenario::kind_of(scenario.cluster.settings).source);
+    if (std::ranges::count(tried, tests) > 0) continue;
+    tried.push_back(tests);
+    search::Baseline baseline = search::run_tests_without_faults(scenario,
+                                                                 {.simulate = options.simulate,
+                                                                  .out = options.out,
+                                                                  .run_again = "",
+                                                                  .commit = options.commit},
+                                                                 console);
+    baseline.record.path = path;
+    if (baseline.exit_code != engine::kPass) return baseline;
+  }
+  return {};
+}
+
 // Returns the exit code of the command.
 int write_junit(const fs::path& file, const engine::SuiteResult& result,
                 const std::vector<engine::SkippedScenario>& skipped, report::ConsoleLog& console) {
@@ -103,6 +129,12 @@ int run(const engine::RunOptions& options) {
     std::ignore = engine::write_output(options.junit, "");
   if (const int exit_code = fit_to_time_scales(*files, options, console)) return exit_code;
   warn_of_surprises(*files, options, console);
+  if (const search::Baseline baseline = try_tests(*files, options, console);
+      baseline.exit_code != engine::kPass) {
+    engine::SuiteResult stopped{{}, baseline.exit_code};
+    if (baseline.exit_code < engine::kSignalled) stopped.runs.push_back(baseline.record);
+    return write_junit(options.junit, stopped, skipped, console);
+  }
   const engine::SuiteResult result = engine::run_rounds(*files, options, style, console);
   if (options.annotate) {
     report::Stream& out = options.json ? report::standard_error() : report::standard_output();

@@ -5,6 +5,7 @@
 #include "orchestrator/commands/options.h"
 #include "orchestrator/commands/run.h"
 #include "orchestrator/report/terminal.h"
+#include "orchestrator/scenario/writer.h"
 
 namespace command_line {
 
@@ -55,10 +56,16 @@ Command declare_run(CLI::App& run) {
   run.add_flag("--until-fail", options->until_fail, "repeat until a run does not pass");
   add_duration(run, "--time-limit", options->time_limit, "override the scenario's time limit");
   add_set(run, options->overrides);
+  auto tests = std::make_shared<scenario::TestOptions>();
+  add_tests(run, *tests);
   add_suite_options(run, *options);
   add_known(run, options->known);
   add_simulate_and_output(run, *options);
-  return [options] { return commands::run(*options); };
+  return [options, tests] {
+    if (!tests->commands.empty())
+      options->overrides.push_back("tests=" + scenario::write_inline(tests->tree()));
+    return commands::run(*options);
+  };
 }
 
 }  // namespace command_line

@@ -97,6 +97,7 @@ Command declare_soak(CLI::App& soak) {
           "the implementation to test: a name or a file")
       ->type_name("KIND");
   add_race(soak);
+  add_tests(soak, only.tests);
   add("--time-scale", only.time_scale, "N",
       "the time scale, if the kind declares none (default: measure it)")
       ->check(whole_number(1, scenario::kMaxTimeScale));

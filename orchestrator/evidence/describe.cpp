@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/run_events.h"
 #include "proxy/wire/utf8.h"
 
 namespace evidence {
@@ -78,6 +79,36 @@ std::string in_quotes(std::string_view end, std::uint64_t size) {
   for (int i = 0; i < 3 && squall::first_character(end).bytes == 0 && !end.empty(); ++i)
     end.remove_prefix(1);
   return fmt::format("\"...{}\" ({} bytes)", end, grouped(size));
+}
+
+std::string sentence_of(const TestEvent& event) {
+  using News = node::TestNews;
+  const std::string test = "the test " + event.command;
+  const node::TestReport& report = event.report;
+  switch (report.what) {
+    case News::started:
+      return test + " starts";
+    case News::passed:
+      return test + " passed";
+    case News::failed:
+      return fmt::format("{} failed: {}", test, report.text);
+    case News::not_loaded:
+      return fmt::format("{} could not run: {}", test, report.text);
+    case News::unfinished:
+      return fmt::format("{} did not run to its end: {}", test, report.text);
+    case News::assertion_failed:
+      return fmt::format("{} failed its assertion '{}', at {}", test, report.assertion,
+                         report.text);
+    case News::sometimes_missed:
+      return fmt::format("{} has not reached '{}' yet", test, report.assertion);
+    case News::sometimes_held:
+      return fmt::format("{} reached '{}'", test, report.assertion);
+    case News::unreadable_assertion:
+      return test + " wrote an assertion that squall cannot read";
+    case News::unmodelled:
+      break;
+  }
+  return "the client host's " + report.text;
 }
 
 }  // namespace evidence

@@ -9,6 +9,10 @@
 
 namespace evidence {
 
+struct TestEvent;
+// "the test finally_count failed: it ended with exit code 1; its last lines: ..."
+std::string sentence_of(const TestEvent& event);
+
 // "1 leader", "3 leaders".
 std::string count(std::uint64_t number, std::string_view noun, std::string_view plural_noun = {});
 // Only the noun: "leader" if the number is 1, else "leaders".

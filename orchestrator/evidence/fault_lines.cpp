@@ -401,6 +401,21 @@ void read(Fields& f, AnsweredLate& e) {
   e.client = f.text("client");
 }
 
+void write(JsonLine& line, const TestEvent& e) {
+  line.field("command", e.command)
+      .field("number", e.report.id)
+      .field("what", squall::json_value(e.report.what));
+  if (!e.report.assertion.empty()) line.field("assertion", e.report.assertion);
+  if (!e.report.text.empty()) line.field("text", e.report.text);
+}
+void read(Fields& f, TestEvent& e) {
+  e.command = f.text("command");
+  e.report.id = f.number("number");
+  squall::read_value(f, "what", e.report.what);
+  if (f.has("assertion")) e.report.assertion = f.text("assertion");
+  if (f.has("text")) e.report.text = f.text("text");
+}
+
 void write(JsonLine& line, const RunEnded& e) {
   line.field("reason", name_of(e.reason));
 }

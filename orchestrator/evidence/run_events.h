@@ -201,6 +201,12 @@ struct AnsweredLate {
   raft::NodeId node;
   std::string client;
 };
+// News of one run of a user's test command. `report.id` numbers these runs from 1.
+struct TestEvent {
+  static constexpr std::string_view kName = "test";
+  std::string command;  // its name
+  node::TestReport report;
+};
 struct RunEnded {
   static constexpr std::string_view kName = "run_ended";
   enum class Reason : std::uint8_t {
@@ -221,11 +227,10 @@ struct LogsClosed {
 };
 
 struct FaultEvent {
-  using Detail =
-      proxy::Outlined<std::variant<RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited,
-                                   StepFired, Decided, TargetResolved, FaultStarted, FaultEnded,
-                                   Expectation, Finishing, ProbeCommitted, Converged, NotConverged,
-                                   Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent>>;
+  using Detail = proxy::Outlined<std::variant<
+      RunStarted, NodeStarted, NodeReady, NodeKilled, NodeExited, StepFired, Decided,
+      TargetResolved, FaultStarted, FaultEnded, Expectation, Finishing, ProbeCommitted, Converged,
+      NotConverged, Stalled, AnsweredLate, RunEnded, LogsClosed, DiskEvent, TestEvent>>;
   Where where;
   raft::Time at{};
   std::string name;

@@ -23,7 +23,8 @@ struct RunFolder {
   std::filesystem::path history_log() const { return root / file_name(Where::kHistory); }
   std::filesystem::path network_log() const { return root / file_name(Where::kNetwork); }
   std::filesystem::path node_log(raft::NodeId node) const {
-    return root / file_name(file_of(node));
+    return node == node::kClientHost ? node_state(node).replace_extension("jsonl")
+                                     : root / file_name(file_of(node));
   }
 
   std::filesystem::path nodes() const { return root / "nodes"; }

@@ -356,6 +356,16 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Expectation& expectation) {
           Colour::bad};
 }
 
+ConsoleLog::Line ConsoleLog::line_for(const evidence::TestEvent& test) {
+  using News = node::TestNews;
+  const News what = test.report.what;
+  std::string text = evidence::sentence_of(test);
+  if (what == News::sometimes_missed || what == News::sometimes_held || !tests_.insert(text).second)
+    return {};
+  const bool is_usual = what == News::started || what == News::passed || what == News::unmodelled;
+  return {std::move(text), is_usual ? Colour::plain : Colour::bad};
+}
+
 ConsoleLog::Line ConsoleLog::line_for(const run::Finishing&) {
   print_step_without_effect();
   step_ = {};

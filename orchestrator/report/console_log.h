@@ -107,12 +107,14 @@ class ConsoleLog {
   Line line_for(const run::NotConverged& not_converged);
   Line line_for(const run::Stalled& stalled);
   Line line_for(const evidence::AnsweredLate&) { return {}; }
+  Line line_for(const evidence::TestEvent& test);
   Line line_for(const run::RunEnded& ended);
   Line line_for(const evidence::LogsClosed&) { return {}; }
   Line line_for(const run::LeaderSeen& leader);
 
   ConsoleStyle style_;
   std::set<std::string> actions_;  // the ids of those that run; their end is no heal
+  std::set<std::string> tests_;    // the lines about them so far: a command may run many times
   std::vector<Step> steps_;        // step N is steps_[N - 1], as the interpreter counts them
   Step step_;                      // the current one
   raft::Duration step_at_{};

@@ -303,6 +303,7 @@ struct FaultSentence {
   std::string operator()(const evidence::AnsweredLate& e) const {
     return fmt::format("{} served {} after it had given up", node::node_name(e.node), e.client);
   }
+  std::string operator()(const evidence::TestEvent& e) const { return evidence::sentence_of(e); }
   std::string operator()(const evidence::RunEnded& e) const {
     return fmt::format("end of the run: {}", evidence::words(name_of(e.reason)));
   }

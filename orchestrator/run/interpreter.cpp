@@ -67,6 +67,7 @@ Output Interpreter::start(raft::Time now) {
     context_.start(node);
     starting_[node] = now;
   }
+  if (scenario_.tests) context_.start_client_host();
   context_.number_steps(scenario_.steps);
   if (!scenario_.steps.empty() && scenario::runs_while_starting(scenario_.steps.front())) {
     phase_ = Phase::striking;
@@ -88,7 +89,9 @@ Output Interpreter::start(raft::Time now) {
 
 Output Interpreter::on_event(const cluster::Event& event, raft::Time now) {
   context_.set_now(now);
-  if (const auto* message = std::get_if<cluster::NodeMessage>(&event)) {
+  if (scenario_.tests && on_client_host_event(event)) {
+    // The view of the cluster has no place for it.
+  } else if (const auto* message = std::get_if<cluster::NodeMessage>(&event)) {
     on_node_message(*message);
   } else if (const auto* exited = std::get_if<cluster::NodeExited>(&event)) {
     on_node_exited(*exited);
@@ -145,6 +148,23 @@ raft::Duration Interpreter::time_to_form() const {
 
 Counts Interpreter::counts() {
   return context_.workload() ? context_.workload()->counts() : Counts{};
+}
+
+bool Interpreter::on_client_host_event(const cluster::Event& event) {
+  const auto* message = std::get_if<cluster::NodeMessage>(&event);
+  const auto* disk = std::get_if<cluster::DiskNews>(&event);
+  const auto* exited = std::get_if<cluster::NodeExited>(&event);
+  const raft::NodeId host = message  ? message->node
+                            : disk   ? disk->node
+                            : exited ? exited->node
+                                     : raft::NodeId{};
+  if (host != node::kClientHost) return false;
+  if (phase_ == Phase::over) return true;
+  if (exited) throw evidence::HarnessError("the client host: " + exited->reason);
+  if (message) context_.tests()->on_message(message->message);
+  if (disk) context_.tests()->on_disk_report(disk->report);
+  if (context_.tests()->has_failed()) end(RunEnded::Reason::violation);
+  return true;
 }
 
 void Interpreter::on_node_message(const cluster::NodeMessage& event) {
@@ -296,6 +316,8 @@ bool Interpreter::advance_phase() {
       return advance_boot();
     case Phase::forming:
       return advance_forming();
+    case Phase::preparing:
+      return advance_preparing();
     case Phase::stepping:
     case Phase::finishing:
       return advance_step();
@@ -350,6 +372,23 @@ bool Interpreter::advance_forming() {
   // first files. A server that never syncs would otherwise forget even its members, and no client
   // would see the writes that it has lost.
   context_.write_back();
+  if (context_.tests() == nullptr) {
+    begin_stepping();
+    return true;
+  }
+  context_.tests()->begin_first();
+  running_ = await_tests();
+  phase_ = Phase::preparing;
+  return true;
+}
+
+bool Interpreter::advance_preparing() {
+  if (!running_->advance(context_)) return false;
+  if (context_.tests()->has_given_up()) {
+    conclude(impossible("the first test command passes", "it does not"));
+    return false;
+  }
+  context_.tests()->begin_drivers();
   begin_stepping();
   return true;
 }

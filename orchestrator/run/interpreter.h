@@ -47,6 +47,10 @@ class Interpreter {
 
   // The time that the scenario's time_limit does not count: its limit until the cluster has formed.
   raft::Duration time_to_form() const;
+  // The same for the user's tests.
+  raft::Duration time_for_tests() const {
+    return context_.tests() ? context_.tests()->time_without_steps() : raft::Duration{};
+  }
 
   const ClusterView& view() const { return context_.view(); }
   // The outcomes of the workload's operations so far.
@@ -57,9 +61,20 @@ class Interpreter {
   ResourceSampler& resources() { return resources_; }
 
  private:
-  // A run with the step `while_starting` is `striking` first.
-  enum class Phase : std::uint8_t { striking, booting, forming, stepping, finishing, over };
+  // A run with the step `while_starting` is `striking` first. One with tests is `preparing` while
+  // their first command runs.
+  enum class Phase : std::uint8_t {
+    striking,
+    booting,
+    forming,
+    preparing,
+    stepping,
+    finishing,
+    over
+  };
 
+  // Returns false if the event is not of the client host.
+  bool on_client_host_event(const cluster::Event& event);
   void on_node_message(const cluster::NodeMessage& event);
   void note_late_answer(raft::NodeId node, const node::ClientReply& reply, bool ended_operation);
   void on_node_exited(const cluster::NodeExited& event);
@@ -73,6 +88,7 @@ class Interpreter {
   bool advance_strike();
   bool advance_boot();
   bool advance_forming();
+  bool advance_preparing();
   bool advance_step();
   void begin_stepping();
   void check_invariants();

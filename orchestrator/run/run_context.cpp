@@ -33,6 +33,7 @@ RunContext::RunContext(const scenario::Scenario& scenario)
                       scenario::offers(scenario, "sessions"), scenario::numbers_attempts(scenario),
                       scenario::has_clerks(scenario));
   }
+  if (scenario.tests) tests_.emplace(*this, *scenario.tests, scenario.seed);
   if (scenario::promises_of(scenario).may_lag()) known_writes_.emplace();
   const bool checks_agreement =
       scenario.checks.empty() || std::ranges::count(scenario.checks, "state_machine_safety") > 0;
@@ -209,6 +210,7 @@ void RunContext::on_exited(raft::NodeId node) {
 void RunContext::run_due() {
   faults_.run_due();
   maintenance_.run_due();
+  if (tests_) tests_->run_due();
   if (sampler_) sample_replicas();
   if (guess_ && guess_->is_due(now_)) guess_commands_.insert(command(proxy::AskTotals{}));
   for (const raft::NodeId node : view_.all()) {
@@ -228,6 +230,7 @@ void RunContext::sample_replicas() {
 
 std::optional<raft::Time> RunContext::wake_at() const {
   std::optional<raft::Time> next = earlier(faults_.wake_at(), maintenance_.wake_at());
+  if (tests_) next = earlier(next, tests_->wake_at());
   if (sampler_) next = earlier(next, sampler_->wake_at());
   if (guess_) next = earlier(next, guess_->wake_at());
   for (const auto& [node, at] : restart_at_)

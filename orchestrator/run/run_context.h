@@ -22,6 +22,7 @@
 #include "orchestrator/run/replica_sampler.h"
 #include "orchestrator/run/resolve.h"
 #include "orchestrator/run/step_random.h"
+#include "orchestrator/run/tests/test_runner.h"
 #include "orchestrator/scenario/time_scale.h"
 
 namespace run {
@@ -59,6 +60,9 @@ class RunContext {
   // Null unless the reads of the kinds may be stale.
   const KnownWrites* known_writes() const { return known_writes_ ? &*known_writes_ : nullptr; }
   Maintenance& maintenance() { return maintenance_; }
+  // Null if the scenario has no tests.
+  TestRunner* tests() { return tests_ ? &*tests_ : nullptr; }
+  const TestRunner* tests() const { return tests_ ? &*tests_ : nullptr; }
   // Null unless the run compares the replicas of servers.
   ReplicaSampler* sampler() { return sampler_ ? &*sampler_ : nullptr; }
   raft::Time now() const { return now_; }
@@ -116,6 +120,7 @@ class RunContext {
   // start() ignores a node that is up. A node that is
   // started while its old process ends starts as soon as that has exited.
   void start(raft::NodeId node);
+  void start_client_host() { out_.actions.emplace_back(StartNode{node::kClientHost, 1}); }
   // The node starts again `restart_after` its exit, unless it was started by then.
   void kill(raft::NodeId node, std::optional<raft::Duration> restart_after, node::ProcessEnd how);
   // `may_not_match` concerns the effects of a PowerLoss or a CorruptFile.
@@ -216,6 +221,7 @@ class RunContext {
   std::set<raft::NodeId> disk_may_not_match_;
   Faults faults_{*this};
   Maintenance maintenance_{*this};
+  std::optional<TestRunner> tests_;
   std::optional<ReplicaSampler> sampler_;
   std::optional<LeaderGuess> guess_;        // if the kinds report no roles
   std::set<std::uint64_t> guess_commands_;  // that ask for its totals

@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/start_date.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/scenario/values.h"
 #include "orchestrator/workloads/workload.h"
@@ -219,6 +220,7 @@ Value scenario_value(Scenario& s) {
             "only the first step of a scenario can be 'while_starting'");
     f.optional("thresholds", as_criterion(thresholds_value(s.thresholds)));
     f.optional("finish", as_criterion(finish_value(s.finish)));
+    tests_field(f, s);
     f.optional("checks", as_criterion(checks_value(s.checks)));
     f.optional("promises",
                as_criterion(maybe<Scenario::HeldTo>(

@@ -18,6 +18,7 @@
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/operator_steps.h"
 #include "orchestrator/scenario/target.h"
+#include "orchestrator/scenario/tests.h"
 #include "orchestrator/workloads/spec.h"
 #include "proxy/faults.h"
 #include "proxy/selection.h"
@@ -373,6 +374,7 @@ struct Scenario {
   std::uint64_t seed = 1;
   ClusterSpec cluster{};
   std::optional<WorkloadSpec> workload{};
+  std::optional<TestsSpec> tests{};
   std::vector<Step> steps;
   Finish finish{};
   std::vector<std::string> checks{};  // of check_names(); empty: all checks that apply

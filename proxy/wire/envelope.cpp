@@ -92,7 +92,7 @@ bool fields_valid(const Envelope& envelope) {
   const bool with_clients = envelope.src == kClients || envelope.dst == kClients;
   return static_cast<std::size_t>(envelope.type) < kMessageTypes &&
          static_cast<std::size_t>(envelope.kind) < kMessageKinds &&
-         with_clients == (envelope.type == MessageType::client) &&
+         (envelope.is_packet() || with_clients == (envelope.type == MessageType::client)) &&
          envelope.src_incarnation != Incarnation::unknown && envelope.id != 0;
 }
 

@@ -29,24 +29,27 @@ std::string failure_to(std::string_view step) {
 }
 
 // A machine may be called n1 itself. Its line would add a second address to that name.
-std::string without_names_of_nodes(const std::string& line) {
+std::string without_names_of_nodes(const std::string& line, const HostAliases& aliases) {
   std::istringstream words(line.substr(0, line.find('#')));
   std::string address;
   std::string names;
   words >> address;
   for (std::string name; words >> name;) {
-    if (!node_from_name(name)) names += ' ' + name;
+    if (!node_from_name(name) && !aliases.contains(name)) names += ' ' + name;
   }
   return names.empty() ? "" : address + names + '\n';
 }
 
-std::string hosts_text(std::uint64_t nodes, std::string_view of_machine) {
+std::string hosts_text(std::uint64_t nodes, const HostAliases& aliases,
+                       std::string_view of_machine) {
   std::string text;
   for (raft::NodeId node{1}; node.value <= nodes; ++node)
     text += fmt::format("{} {}\n", address_of(node), node_name(node));
+  for (const auto& [alias, name] : aliases)
+    text += fmt::format("{} {}\n", address_of(host_from_name(name).value()), alias);
   std::istringstream lines{std::string(of_machine)};
   for (std::string line; std::getline(lines, line);)
-    text += without_names_of_nodes(line);
+    text += without_names_of_nodes(line, aliases);
   return text;
 }
 
@@ -66,10 +69,13 @@ bool paths_change_with_namespace() {
   return status != 0;
 }
 
-bool write_host_names(std::uint64_t nodes, const std::filesystem::path& file) {
+bool write_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
+                      const std::filesystem::path& file) {
+  HostAliases all = aliases;
+  if (self == kClientHost) all[node_name(self)] = node_name(self);
   std::string of_machine;
   std::getline(std::ifstream(kHostsFile), of_machine, '\0');
-  return static_cast<bool>(std::ofstream(file) << hosts_text(nodes, of_machine) << std::flush);
+  return static_cast<bool>(std::ofstream(file) << hosts_text(nodes, all, of_machine) << std::flush);
 }
 
 bool show_host_names(const char* file) noexcept {
@@ -78,9 +84,9 @@ bool show_host_names(const char* file) noexcept {
   return true;
 }
 
-std::string enter_host_names(raft::NodeId self, std::uint64_t nodes,
+std::string enter_host_names(raft::NodeId self, std::uint64_t nodes, const HostAliases& aliases,
                              const std::filesystem::path& file) {
-  if (!write_host_names(nodes, file)) return failure_to("write " + file.string());
+  if (!write_host_names(self, nodes, aliases, file)) return failure_to("write " + file.string());
   if (paths_change_with_namespace()) return "squall runs in a chroot";
   if (::unshare(CLONE_NEWNS | CLONE_NEWUTS) != 0) return failure_to("make a mount namespace");
   // Only after this step does a mount stay in the namespace.

@@ -3,9 +3,7 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-#include <nlohmann/json.hpp>
-
+#include "node/hosts/binary/sdk_assertion.h"
 #include "node/protocol/crash_identity.h"
 #include "proxy/wire/utf8.h"
 
@@ -15,25 +13,7 @@ namespace {
 constexpr std::size_t kMaxScannedLine = 1 << 20;
 constexpr std::size_t kMaxSightingBytes = 500;
 constexpr std::size_t kBytesBeforeMatch = 200;
-constexpr int kMaxAssertionDepth = 20;
 constexpr std::string_view kUndefinedBehaviour = ": runtime error: ";
-
-// Sometimes and Reachable concern a whole campaign, so one run cannot fail them.
-bool has_failed(const nlohmann::json& assertion) {
-  if (!assertion.value("hit", false)) return false;  // only an entry of the catalog
-  const std::string type = assertion.value("assert_type", "");
-  if (type == "always") return !assertion.value("condition", true);
-  return type == "reachability" && !assertion.value("must_hit", true);
-}
-
-std::string place_and_details(const nlohmann::json& assertion) {
-  const nlohmann::json place = assertion.value("location", nlohmann::json::object());
-  const nlohmann::json details = assertion.value("details", nlohmann::json());
-  std::string text = fmt::format("{}:{}", place.value("file", "?"), place.value("begin_line", 0));
-  if (!details.empty())
-    text += ' ' + details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  return std::string(squall::first_bytes(text, kMaxSightingBytes));
-}
 
 // These are forbidden for every kind. Go's race detector is ThreadSanitizer with another headline.
 const std::vector<ForbiddenOutput>& sanitizer_reports() {
@@ -72,19 +52,6 @@ std::string name_of_report(std::string_view line, std::size_t at) {
   }
   line.remove_prefix(at);
   return without_values(line.substr(0, std::min(line.find(" on "), line.find(" (pid"))));
-}
-
-// The C++ SDK copies any bytes into its strings, and Python's writes NaN and Infinity.
-std::string as_strict_json(std::string text) {
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return c < ' ' || c >= 0x80; }, '?');
-  for (const std::string_view word :
-       {"-Infinity", "Infinity", "NaN", "-nan", "nan", "-inf", "inf"}) {
-    for (std::size_t at = 1; (at = text.find(word, at)) != std::string::npos; ++at) {
-      if (text.find_first_of(",]}", at) == at + word.size()) text.replace(at, word.size(), "null");
-    }
-  }
-  return text;
 }
 
 }  // namespace
@@ -135,26 +102,19 @@ std::optional<Sighting> OutputScanner::sight(const ForbiddenOutput& rule, const 
   return Sighting{&rule, name, std::string(squall::first_bytes(line, kMaxSightingBytes))};
 }
 
-std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) try {
-  const auto shallow = [](int depth, nlohmann::json::parse_event_t, nlohmann::json&) {
-    return depth <= kMaxAssertionDepth;
-  };
-  nlohmann::json record = nlohmann::json::parse(line, shallow, false);
-  if (record.is_discarded())
-    record = nlohmann::json::parse(as_strict_json(std::string(line)), shallow);
-  const nlohmann::json& assertion = record.at("antithesis_assert");
+std::optional<Sighting> OutputScanner::on_sdk_line(std::string_view line) {
+  const std::optional<SdkAssertion> assertion = read_sdk_assertion(line);
+  if (!assertion) return std::nullopt;
   ++assertions_read_;
-  if (!has_failed(assertion)) return std::nullopt;
-  const std::string message = assertion.at("message");
+  if (assertion->state != SdkAssertion::State::failed) return std::nullopt;
+  const std::string& message = assertion->message;
   const auto rule = std::ranges::find_if(forbidden_, [&message](const ForbiddenOutput& one) {
     return one.is_assertion && (one.text == ForbiddenOutput::kAnyAssertion ||
                                 message.find(one.text) != std::string::npos);
   });
   if (rule == forbidden_.end() || !is_news(*rule, message)) return std::nullopt;
   return Sighting{&*rule, std::string(squall::first_bytes(message, kMaxSightingBytes)),
-                  place_and_details(assertion)};
-} catch (const nlohmann::json::exception&) {
-  return std::nullopt;
+                  assertion->place_and_details};
 }
 
 // An excused line must not hide a later one, which may have no excuse.

@@ -44,8 +44,8 @@ bool Pump::forward(Instant now) {
   for (std::size_t i = 0; i < packets.size(); ++i) {
     const std::string_view bytes = packets[i];
     const auto packet = parse_packet(bytes);
-    if (!packet || packet->dst.value == 0 || packet->dst.value > nodes_ || packet->dst == self_)
-      continue;
+    if (!packet || packet->dst.value == 0 || packet->dst == self_) continue;
+    if (packet->dst.value > nodes_ && packet->dst != kClientHost) continue;
     const bool goes_on = flows_.on_sent(*packet, bytes, true_time(now), added_);
     pass_added(now);
     if (goes_on && !(is_in_virtual_time_ && is_needless_ack(*packet, packets.subspan(i + 1))))

@@ -101,6 +101,16 @@ WatchedProcess::Plan ServerCommands::decoder() const {
   return plan;
 }
 
+WatchedProcess::Plan ServerCommands::test(const ServerSpec::Command& command) const {
+  Variables stated;
+  auto word = command.begin();
+  for (; word != command.end() && is_assignment(*word); ++word)
+    stated[word->substr(0, word->find('='))] = word->substr(word->find('=') + 1);
+  WatchedProcess::Plan plan = plan_for("the test", {word, command.end()}, folder_.work(), stated);
+  plan.options.errors = ProgramOptions::Errors::in_output;
+  return plan;
+}
+
 ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& command,
                                                  const std::vector<raft::NodeId>& states) const {
   constexpr std::string_view kShared = "{shared}";
@@ -139,7 +149,8 @@ WatchedProcess::Plan ServerCommands::as_server(WatchedProcess::Plan plan) const 
 
 WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
                                               const ServerSpec::Command& command,
-                                              const std::filesystem::path& folder) const {
+                                              const std::filesystem::path& folder,
+                                              Variables stated) const {
   if (command.empty()) throw std::runtime_error(fmt::format("{} has no command", what));
   WatchedProcess::Plan plan{.folder = folder};
   plan.options.site = &site_;
@@ -149,7 +160,8 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
     plan.command.push_back(values.fill(word));
   plan.options.inherits = inherits_;
   Variables& environment = plan.options.environment;
-  for (const auto& [name, value] : spec_.environment)
+  stated.insert(spec_.environment.begin(), spec_.environment.end());
+  for (const auto& [name, value] : stated)
     environment[name] = values.fill(value);
   // The user's PATH chooses the program, even if the program does not inherit it.
   const std::string folders =

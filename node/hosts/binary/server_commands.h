@@ -34,6 +34,8 @@ class ServerCommands {
                                         const ServerSpec::Command& command) const;
   WatchedProcess::Plan driver() const;
   WatchedProcess::Plan decoder() const;
+  // The command may begin with words NAME=VALUE, as in a shell.
+  WatchedProcess::Plan test(const ServerSpec::Command& command) const;
 
   // Fills in {shared}, and repeats a word with {states} for each of these nodes. The commands of
   // actions, recoveries, steps and the final check get that even for ${shared}.
@@ -47,7 +49,7 @@ class ServerCommands {
  private:
   WatchedProcess::Plan as_server(WatchedProcess::Plan plan) const;
   WatchedProcess::Plan plan_for(std::string_view what, const ServerSpec::Command& command,
-                                const std::filesystem::path& folder) const;
+                                const std::filesystem::path& folder, Variables stated = {}) const;
 
   Site& site_;
   const ServerSpec& spec_;

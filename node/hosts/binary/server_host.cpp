@@ -7,12 +7,11 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/client_driver.h"
+#include "node/hosts/binary/client_host.h"
 #include "node/hosts/binary/cluster_bootstrap.h"
 #include "node/hosts/binary/operator_commands.h"
-#include "node/hosts/binary/private_dirs.h"
 #include "node/hosts/binary/pump.h"
 #include "node/hosts/binary/server_lifecycle.h"
-#include "node/hosts/binary/shared_memory.h"
 #include "node/hosts/binary/wire_log.h"
 #include "node/hosts/host.h"
 #include "node/protocol/rpc_texts.h"
@@ -27,26 +26,6 @@ constexpr unsigned kDriverBit = 4;
 constexpr unsigned kBootstrapBit = 8;
 constexpr unsigned kOperatorBit = 16;
 
-std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
-  std::vector<std::string> paths{work, spec.here};
-  // Any word may be a path, also after the = of a flag.
-  const auto add = [&paths](const ServerProcess::Command& command) {
-    for (const std::string& word : command)
-      paths.push_back(word.starts_with('-') ? word.substr(word.find('=') + 1) : word);
-  };
-  for (const ServerProcess& process : spec.processes)
-    add(process.command);
-  add(spec.driver);
-  for (const auto& [name, value] : spec.environment)
-    paths.push_back(value);
-  // A server that is told to use /dev/shm itself gets its own.
-  const auto is_shm = [](const std::string& path) {
-    return path == "/dev/shm" || path == "/dev/shm/";
-  };
-  paths.erase(std::remove_if(paths.begin() + 2, paths.end(), is_shm), paths.end());
-  return paths;
-}
-
 // Connects the packets, the server's lifecycle, the cluster's bootstrap, the operator's commands
 // and the driver with each other and with the run. They do not know each other.
 class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owner {
@@ -57,9 +36,9 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
         pump_(*how.site, status_.node, nodes_, spec_.pcap,
               [this](const Packet& packet, std::string_view bytes) { to_peer(packet, bytes); }),
         folder_(how.folder, spec_.private_dirs),
-        commands_(
-            *how.site, spec_, folder_, settings_, nodes_, how.inherits,
-            how.site->enter_names(status_.node, nodes_, folder_.work().parent_path() / "hosts")),
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits,
+                  how.site->enter_names(status_.node, nodes_, {},
+                                        folder_.work().parent_path() / "hosts")),
         lifecycle_(*this, spec_, settings_, folder_, commands_, poller_, kServerBit),
         bootstrap_(spec_, commands_, poller_, kBootstrapBit,
                    [this](std::string_view text) { log_printed(text); }),
@@ -68,10 +47,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
             [this](Maintained end) { on_maintained(std::move(end)); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
     poller_.add(pump_.descriptor(), kPacketsBit);
-    if (!how.site->is_in_virtual_time()) {
-      enter_own_shared_memory(paths_needed_by(spec_, how.folder));
-      enter_private_dirs(spec_.private_dirs, folder_.work());
-    }
+    if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
     if (spec_.wire.port != 0) tap_wire();
   }
 
@@ -85,7 +61,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
                     return evidence_.line(event, text, status_.term, status_.role, "debug");
                   });
     pump_.watch_deliveries([this](const Packet& packet, std::string_view bytes) {
-      wire_->on_packet(packet, bytes, now_.mono - now_.error);
+      if (packet.src != kClientHost) wire_->on_packet(packet, bytes, now_.mono - now_.error);
     });
   }
 
@@ -243,14 +219,11 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   // From the pump
 
   void to_peer(const Packet& packet, std::string_view bytes) {
+    out_.frames.push_back(addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
+    if (packet.dst == kClientHost) return;
     if (packet.is_from_a_program()) lifecycle_.on_peer_called();
-    squall_message message{};
-    message.peer = packet.dst.value;
-    message.bytes = {bytes.data(), bytes.size()};
-    proxy::Envelope& envelope = out_.frames.emplace_back(addressed(message)).envelope;
-    envelope.kind = proxy::MessageKind::one_way;
-    envelope.ports = {packet.src_port, packet.dst_port};
-    if (wire_) envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);
+    if (wire_)
+      out_.frames.back().envelope.carried = wire_->on_packet(packet, bytes, now_.mono - now_.error);
   }
 
   // From the server's lifecycle
@@ -371,6 +344,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
 std::unique_ptr<Node> host_server(const Launch& how, const ServerSettings& settings) {
   auto spec = decode_server_spec(how.words.at(0));
   if (!spec) throw std::runtime_error("the word after '--' describes no server: " + spec.error());
+  if (settings.raft.self == kClientHost) return host_tests(how, settings, *std::move(spec));
   return std::make_unique<ServerHost>(how, settings, *std::move(spec));
 }
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "node/hosts/binary/sdk_assertion.h"
 #include "node/server/exit_codes.h"
 
 namespace node {
@@ -304,8 +305,7 @@ void ServerLifecycle::read_assertions() {
       const std::uint64_t before = scanner_.assertions_read();
       if (const auto sighting = scanner_.on_sdk_line(line)) owner_.on_forbidden(*sighting);
       if (before == 0 && scanner_.assertions_read() == 1) owner_.on_notice(Notice::first_assertion);
-      if (before == scanner_.assertions_read() &&
-          line.find("antithesis_assert") != std::string::npos)
+      if (before == scanner_.assertions_read() && looks_like_sdk_assertion(line))
         owner_.on_notice(Notice::unreadable_assertion);
     }
   }

@@ -11,8 +11,8 @@
 
 #include "node/disk/faults.h"
 #include "node/hosts/binary/private_dirs.h"
+#include "node/hosts/binary/shared_memory.h"
 #include "node/protocol/protocol.h"
-#include "node/protocol/server_spec.h"
 #include "proxy/edge/descriptor.h"
 
 namespace node {
@@ -33,6 +33,26 @@ void replace_file(const std::filesystem::path& path, std::string_view text) {
 bool is_executable_file(const std::filesystem::path& path) {
   std::error_code ignored;
   return std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+}
+
+std::vector<std::string> paths_needed_by(const ServerSpec& spec, const std::string& work) {
+  std::vector<std::string> paths{work, spec.here};
+  // Any word may be a path, also after the = of a flag.
+  const auto add = [&paths](const ServerProcess::Command& command) {
+    for (const std::string& word : command)
+      paths.push_back(word.starts_with('-') ? word.substr(word.find('=') + 1) : word);
+  };
+  for (const ServerProcess& process : spec.processes)
+    add(process.command);
+  add(spec.driver);
+  for (const auto& [name, value] : spec.environment)
+    paths.push_back(value);
+  // A server that is told to use /dev/shm itself gets its own.
+  const auto is_shm = [](const std::string& path) {
+    return path == "/dev/shm" || path == "/dev/shm/";
+  };
+  paths.erase(std::remove_if(paths.begin() + 2, paths.end(), is_shm), paths.end());
+  return paths;
 }
 
 }  // namespace
@@ -149,6 +169,11 @@ void unset_proxy_variables() {
   for (const auto& [name, value] : exported_variables()) {
     if (is_proxy_variable(name)) ::unsetenv(name.c_str());
   }
+}
+
+void isolate_files(const ServerSpec& spec, const std::string& work) {
+  enter_own_shared_memory(paths_needed_by(spec, work));
+  enter_private_dirs(spec.private_dirs, std::filesystem::absolute(work));
 }
 
 std::vector<Listener> read_listeners(const std::string& process) {

@@ -13,6 +13,7 @@
 
 #include "node/hosts/binary/listeners.h"
 #include "node/hosts/program/environment.h"
+#include "node/protocol/server_spec.h"
 
 namespace node {
 
@@ -81,6 +82,10 @@ Variables exported_variables();
 // Removes those that name a proxy from this process. No proxy can be reached from a node. Not
 // thread-safe.
 void unset_proxy_variables();
+
+// For a host in real time: gives this process shared memory and private folders of its own. Call it
+// after enter_host_names(), and before the process starts threads. Throws std::system_error.
+void isolate_files(const ServerSpec& spec, const std::string& work);
 
 // Of the network namespace of the process with this folder in /proc.
 std::vector<Listener> read_listeners(const std::string& process);

@@ -105,6 +105,7 @@ class ServiceMetFaults final : public Check {
     finishing_ = at;
     converges_ = finishing.converge;
   }
+  void note(const evidence::TestEvent&, raft::Time) { has_tests_ = true; }
   template <class Other>
   void note(const Other&, raft::Time) {}
 
@@ -113,6 +114,10 @@ class ServiceMetFaults final : public Check {
   Conclusion conclude(const Ending&) override {
     // The other checks say why a run ended early.
     if (run().offers(evidence::offer::kApplied) || !finishing_) return {{}, {}, false};
+    // The user's tests may be the only clients, and squall cannot see what those write and read.
+    const bool has_own_clients = first_invoked_ && *first_invoked_ < *finishing_;
+    if (!run().offers(evidence::offer::kRequests) || (has_tests_ && !has_own_clients))
+      judges_history_ = false;
     for (const std::string& gap :
          {lack_of_service(), unseen_power_losses(), lack_of_writes(), fault_without_time()}) {
       if (!gap.empty()) return cannot_tell(gap);
@@ -187,6 +192,7 @@ class ServiceMetFaults final : public Check {
   bool judges_history_ = true;
   std::set<std::string> watched_;  // keys on which a put hides no earlier write
   bool has_formed_ = false;
+  bool has_tests_ = false;
   bool converges_ = true;
   bool struck_at_a_call_ = false;  // a power loss may then test an in-flight write
   bool answered_late_ = false;     // the history then lacks answers that the nodes gave

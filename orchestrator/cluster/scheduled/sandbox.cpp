@@ -168,7 +168,9 @@ Sandbox::Sandbox(const Plan& plan) {
   const node::NamespaceSetup setup;
   SandboxPaths paths{plan.state.parent_path(), plan.state / "hosts", node::node_name(plan.node),
                      last_pid_before(plan.incarnation), root_for(plan)};
-  if (!plan.has_network || !node::write_host_names(plan.nodes, paths.hosts)) paths.hosts.clear();
+  if (!plan.has_network ||
+      !node::write_host_names(plan.node, plan.nodes, plan.aliases, paths.hosts))
+    paths.hosts.clear();
   namespaces_ = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC |
                 (setup.needs_user() ? CLONE_NEWUSER : 0);
   ::signal(SIGCHLD, SIG_DFL);  // if it is ignored, children leave no exit status

@@ -27,6 +27,7 @@ class Sandbox {
     bool has_network = false;       // otherwise only a loopback device
     std::uint32_t incarnation = 1;
     node::PrivateDirs private_dirs{};
+    node::HostAliases aliases{};
   };
 
   explicit Sandbox(const Plan& plan);

@@ -96,6 +96,7 @@ proxy::Descriptor ScheduledSite::enter_network(raft::NodeId /*self*/) {
 }
 
 std::string ScheduledSite::enter_names(raft::NodeId /*self*/, std::uint64_t /*nodes*/,
+                                       const node::HostAliases& /*aliases*/,
                                        const std::filesystem::path& /*file*/) {
   return sandbox_.why_no_host_names();
 }

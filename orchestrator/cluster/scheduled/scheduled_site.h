@@ -24,7 +24,7 @@ class ScheduledSite final : public node::Site {
   void print(std::string_view bytes) override;
   void sync(const std::filesystem::path& folder) override;
   proxy::Descriptor enter_network(raft::NodeId self) override;
-  std::string enter_names(raft::NodeId self, std::uint64_t nodes,
+  std::string enter_names(raft::NodeId self, std::uint64_t nodes, const node::HostAliases& aliases,
                           const std::filesystem::path& file) override;
   std::vector<node::Listener> listeners() const override;
 

@@ -48,7 +48,10 @@ void Witness::on_fault(const evidence::FaultEvent& event) {
 
 // Python's cache of compiled modules is the same on all nodes.
 void Witness::on_write_outside(const std::filesystem::path& file) {
-  if (std::ranges::count(file, out_) > 0 || std::ranges::count(file, "__pycache__") > 0) return;
+  const auto is_harmless = [this](const std::filesystem::path& name) {
+    return name == out_ || name == "__pycache__";
+  };
+  if (std::any_of(file.begin(), file.end(), is_harmless)) return;
   std::string folder = file.parent_path();
   for (const std::string temporary : {"/tmp", "/var/tmp"}) {
     if (file.native().starts_with(temporary + '/')) folder = temporary;

@@ -146,6 +146,9 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario);
 // Sets RunContext::formed if its outcome is met. The nodes were `started` then.
 Running begin_forming(raft::Time started, raft::Duration limit, RunContext& context);
 
+// Ends with the present stage of the user's tests. It has no outcome: their check judges them.
+Running await_tests();
+
 // For servers without a driver, in place of the forming and of the final requests. They have an
 // outcome only if the commands of the kind do not succeed in time.
 Running begin_quiet_start(raft::Duration limit, RunContext& context);

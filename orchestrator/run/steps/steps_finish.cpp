@@ -41,6 +41,7 @@ class RunningFinish final : public RunningStep {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
+    if (context.tests()) context.tests()->wind_down();
     if (!finish.converge) return;
     context.faults().heal_all();
     restart_ = begin_restart(context.view().all(), context);
@@ -78,6 +79,7 @@ class RunningFinish final : public RunningStep {
       case Phase::requesting:
         return requests_->wake_at();
       case Phase::settling:
+      case Phase::testing:
       case Phase::inspecting:
         return inspection_->wake_at();
       default:
@@ -109,6 +111,7 @@ class RunningFinish final : public RunningStep {
     reading,
     converging,
     settling,  // without a driver, in place of the four before it
+    testing,
     inspecting,
     over
   };
@@ -177,17 +180,20 @@ class RunningFinish final : public RunningStep {
       case Phase::converging:
         if (!sees_entries_) {  // the check compares the answers to the reads
           context.record(Converged{});
-          inspection_ = begin_final_inspection(context);
-          phase_ = Phase::inspecting;
-          return;
+          return close_tests(context);
         }
         if (probe(context)) check_convergence(context);
         return;
       case Phase::settling:
         if (!inspection_->advance(context)) return;
         outcome = inspection_->outcome;
-        if (!outcome) inspection_ = begin_final_inspection(context);
-        phase_ = outcome ? Phase::over : Phase::inspecting;
+        if (!outcome) return close_tests(context);
+        phase_ = Phase::over;
+        return;
+      case Phase::testing:
+        if (!inspection_->advance(context)) return;
+        inspection_ = begin_final_inspection(context);
+        phase_ = Phase::inspecting;
         return;
       case Phase::inspecting:
         if (!inspection_->advance(context)) return;
@@ -197,6 +203,14 @@ class RunningFinish final : public RunningStep {
       case Phase::over:
         return;
     }
+  }
+
+  // The user's last commands find a cluster that serves, and the inspection one that they have left
+  // alone.
+  void close_tests(RunContext& context) {
+    if (context.tests()) context.tests()->begin_closing();
+    inspection_ = context.tests() ? await_tests() : begin_final_inspection(context);
+    phase_ = context.tests() ? Phase::testing : Phase::inspecting;
   }
 
   // Commits an entry in the term of the latest leader; returns true once that is done. A leader

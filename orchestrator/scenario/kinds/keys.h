@@ -39,8 +39,7 @@ void process_fields(Form& f, NodeKind& kind);
 // An empty list only removes its key.
 void replace_keys(YamlNode& file, const YamlNode& keys);
 
-// Whether the word is NAME=VALUE.
-bool is_assignment(std::string_view word);
+using node::is_assignment;
 
 // Reads the names of the options. Their keys are read as a part of with_options().
 Value options_value(NodeKind::Words& names);

@@ -277,17 +277,6 @@ std::size_t colon_after_kind(const std::string& source, const std::filesystem::p
   return source.find(':');
 }
 
-bool is_program(const std::string& name) {
-  if (name.find('{') != std::string::npos) return true;  // the host fills in placeholders
-  if (name.find('/') != std::string::npos) return is_present(name);
-  const char* path = std::getenv("PATH");
-  std::vector<std::filesystem::path> folders = extra_program_folders();
-  std::istringstream listed(path != nullptr ? path : "");
-  for (std::string folder; std::getline(listed, folder, ':');)
-    folders.emplace_back(folder);
-  return std::ranges::any_of(folders, [&](const auto& one) { return is_present(one / name); });
-}
-
 // The first one that a process of the kind needs; empty if all are there.
 std::string missing_program(const NodeKind& kind) {
   if (!kind.speaks.is_installed) return {};
@@ -401,6 +390,17 @@ bool runs_in_simulator(const NodeKind& kind) {
 
 bool is_scheduled(const NodeKind& kind) {
   return kind.speaks.has_own_files && !kind.program.lockstep;
+}
+
+bool is_program(const std::string& name) {
+  if (name.find('{') != std::string::npos) return true;  // the host fills in placeholders
+  if (name.find('/') != std::string::npos) return is_present(name);
+  const char* path = std::getenv("PATH");
+  std::vector<std::filesystem::path> folders = extra_program_folders();
+  std::istringstream listed(path != nullptr ? path : "");
+  for (std::string folder; std::getline(listed, folder, ':');)
+    folders.emplace_back(folder);
+  return std::ranges::any_of(folders, [&](const auto& one) { return is_present(one / name); });
 }
 
 std::string why_unavailable(const NodeKind& kind, bool simulated) {

@@ -33,6 +33,8 @@ bool runs_in_simulator(const NodeKind& kind);
 // clock, and in the simulator it runs their threads.
 bool is_scheduled(const NodeKind& kind);
 
+// Whether the first word of a command is a file, or the name of one in PATH or the extra folders.
+bool is_program(const std::string& name);
 // Why the kind cannot run on this machine, or in the simulator; empty if nothing says so.
 std::string why_unavailable(const NodeKind& kind, bool simulated);
 Value kind_value(std::optional<NodeKind>& field);

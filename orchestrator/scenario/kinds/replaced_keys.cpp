@@ -35,15 +35,6 @@ void replace_keys(YamlNode& file, const YamlNode& keys) {
   }
 }
 
-bool is_assignment(std::string_view word) {
-  const auto is_of_name = [](unsigned char c) {
-    return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
-  };
-  const std::size_t sign = word.find('=');
-  return sign != std::string_view::npos && sign > 0 &&
-         std::ranges::all_of(word.substr(0, sign), is_of_name);
-}
-
 Value options_value(NodeKind::Words& names) {
   Value value{.expected = "a map from NAME=VALUE to keys"};
   value.read = [&names, expected = value.expected](const YamlNode& node, Reading& reading) {

@@ -92,38 +92,6 @@ void replace_binary(NodeKind& kind, const std::string& binary) {
   kind.packages.clear();
 }
 
-// As a shell splits them, with quotes but without any expansion. A backslash escapes only a space.
-squall::Result<ServerCommand> words_in(std::string_view text) {
-  ServerCommand words;
-  bool in_word = false;
-  char quote = 0;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const bool is_escaped = quote == 0 && text.substr(at).starts_with("\\ ");
-    const char c = text[is_escaped ? ++at : at];
-    if (quote == 0 && c == ' ' && !is_escaped) {
-      in_word = false;
-      continue;
-    }
-    if (!std::exchange(in_word, true)) words.emplace_back();
-    if (quote == 0 ? c == '\'' || c == '"' : c == quote) {
-      quote = quote == 0 ? c : '\0';
-    } else {
-      words.back() += c;
-    }
-  }
-  if (quote != 0) return squall::Error{"a quote is not closed"};
-  return words;
-}
-
-std::string quoted_word(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos && !word.ends_with('\\'))
-    return word;
-  std::string text = "'";
-  for (const char c : word)
-    text += c == '\'' ? std::string("'\"'\"'") : std::string(1, c);
-  return text + "'";
-}
-
 // Only the final check runs for a list of nodes. A shell's ${states} is no placeholder.
 bool misplaces_states(const NodeKind& kind) {
   const auto has_it = [](const std::string& word) {
@@ -137,7 +105,7 @@ bool misplaces_states(const NodeKind& kind) {
 
 void check_keys_that_need_driver(Form& f, const NodeKind& kind) {
   if (f.has("driver")) return;
-  for (const char* key : {"operations", "workloads", "watches", "evidence", "serves"})
+  for (const char* key : {"workloads", "evidence", "serves"})
     f.check(!f.has(key), {key}, fmt::format("'{}' needs a 'driver'", key));
   const auto is_request = [](const auto& action) { return !action.second.request.empty(); };
   f.check(std::ranges::none_of(kind.server.actions, is_request), {"actions"},
@@ -278,8 +246,9 @@ std::vector<std::string> caveats_for(const Scenario& scenario,
 std::string unchecked_without_driver(const Scenario& scenario) {
   if (offers(scenario, "requests")) return {};
   return fmt::format(
-      "Without a driver, squall does not check for lost writes, stale reads, outages or diverging "
-      "replicas{}.",
+      "Without a driver, squall {}does not check for lost writes, stale reads, outages or "
+      "diverging replicas{}.",
+      scenario.tests ? "itself " : "",
       offers(scenario, "wire") ? "" : "; without `wire`, not the Raft messages either");
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -56,6 +57,37 @@ std::size_t length_of_placeholder(std::string_view text) {
 std::string with_home(const std::string& path) {
   const char* home = std::getenv("HOME");
   return home != nullptr && path.starts_with("~/") ? home + path.substr(1) : path;
+}
+
+squall::Result<NodeKind::Words> words_in(std::string_view text) {
+  NodeKind::Words words;
+  bool in_word = false;
+  char quote = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool is_escaped = quote == 0 && text.substr(at).starts_with("\\ ");
+    const char c = text[is_escaped ? ++at : at];
+    if (quote == 0 && c == ' ' && !is_escaped) {
+      in_word = false;
+      continue;
+    }
+    if (!std::exchange(in_word, true)) words.emplace_back();
+    if (quote == 0 ? c == '\'' || c == '"' : c == quote) {
+      quote = quote == 0 ? c : '\0';
+    } else {
+      words.back() += c;
+    }
+  }
+  if (quote != 0) return squall::Error{"a quote is not closed"};
+  return words;
+}
+
+std::string quoted_word(const std::string& word) {
+  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos && !word.ends_with('\\'))
+    return word;
+  std::string text = "'";
+  for (const char c : word)
+    text += c == '\'' ? std::string("'\"'\"'") : std::string(1, c);
+  return text + "'";
 }
 
 std::string with_plain_spaces(std::string path) {

@@ -12,6 +12,11 @@
 
 namespace scenario {
 
+// As a shell splits them, with quotes but without any expansion. A backslash escapes only a space.
+squall::Result<NodeKind::Words> words_in(std::string_view text);
+// So that words_in() reads it as one word.
+std::string quoted_word(const std::string& word);
+
 // Expands "~/" to the home directory. No shell does that in a file or after a colon.
 std::string with_home(const std::string& path);
 // The same for the library, and for those words of the kind's commands that name files.

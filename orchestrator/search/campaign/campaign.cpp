@@ -57,6 +57,8 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
   add_activity(activity, trial.activity);
   recoveries.add(trial.recoveries);
   add_event_counts(events, trial.events);
+  for (const Sometimes& one : trial.sometimes)
+    add_sometimes(sometimes, one);
   if (!trial.workload.empty()) ++workloads[trial.workload];
   for (const Documented& amount : trial.documented)
     add_to_documented(documented, amount);
@@ -100,6 +102,8 @@ void Campaign::merge(const Campaign& other) {
     add_to_documented(documented, amount);
   recoveries.add(other.recoveries);
   add_event_counts(events, other.events);
+  for (const Sometimes& one : other.sometimes)
+    add_sometimes(sometimes, one);
   growth.insert(other.growth.begin(), other.growth.end());
   for (const Group& group : other.groups)
     add_to_groups(groups, group);

@@ -13,6 +13,7 @@
 #include "orchestrator/search/campaign/coverage.h"
 #include "orchestrator/search/campaign/recoveries.h"
 #include "orchestrator/search/campaign/server_events.h"
+#include "orchestrator/search/campaign/user_tests.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "proxy/wire/json.h"
 #include "proxy/wire/result.h"
@@ -69,6 +70,7 @@ struct Trial {
   Recoveries recoveries{};
   std::vector<std::string> options{};  // of its kinds, after a failure
   EventCounts events{};
+  std::vector<Sometimes> sometimes{};
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };
@@ -123,7 +125,8 @@ struct Campaign {
   std::vector<Documented> documented;              // sorted
   std::map<std::string, std::string> growth;  // by resource: its text in the first seed with one
   Recoveries recoveries;
-  EventCounts events;  // empty unless the nodes are servers
+  EventCounts events;                // empty unless the nodes are servers
+  std::vector<Sometimes> sometimes;  // sorted
 
   // Adds the next seed. Returns its group, valid until the next call, or null if it passed.
   Group* add(const Lineage& lineage, const Trial& trial);

@@ -15,11 +15,16 @@ template <class T>
 concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
     std::is_same_v<T, checks::BrokenRule> || std::is_same_v<T, Recoveries> ||
     std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount> ||
-    std::is_same_v<T, EventCount>;
+    std::is_same_v<T, EventCount> || std::is_same_v<T, Sometimes>;
 
 template <class Io>
 void list_fields(Io& io, EventCount& e) {
   io("times", e.times)("seeds", e.seeds)("missing", e.missing);
+}
+
+template <class Io>
+void list_fields(Io& io, Sometimes& s) {
+  io("message", s.message)("held", s.has_held);
 }
 
 template <class Io>
@@ -62,6 +67,7 @@ void list_fields(Io& io, Trial& t) {
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
   io("random_offsets", t.random_offsets)("growth", t.growth);
   io("recoveries", t.recoveries)("options", t.options)("events", t.events);
+  io("sometimes", t.sometimes);
 }
 
 template <class Io>
@@ -79,6 +85,7 @@ void list_fields(Io& io, Campaign& c) {
   io("groups", c.groups)("coverage", c.coverage)("corpus", c.corpus)("planned", c.planned);
   io.optional("workloads", c.workloads).optional("documented", c.documented);
   io.optional("growth", c.growth).optional("recoveries", c.recoveries).optional("events", c.events);
+  io.optional("sometimes", c.sometimes);
 }
 
 struct FieldWriter {

@@ -222,10 +222,14 @@ void Coverage::on_fault(const evidence::FaultEvent& event) {
       faults_.push_back({started->id, started->fault, started->targets, event.at});
   } else if (const auto* ended = std::get_if<evidence::FaultEnded>(&event.detail)) {
     end(ended->id);
-  } else if (const auto* node = std::get_if<evidence::NodeStarted>(&event.detail)) {
-    if (node->incarnation > 1) ++activity_["restarts"];
+  } else if (const auto* start = std::get_if<evidence::NodeStarted>(&event.detail)) {
+    if (start->incarnation > 1) ++activity_["restarts"];
   } else if (std::holds_alternative<evidence::NodeKilled>(event.detail)) {
     ++activity_["kills"];
+  } else if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) {
+    if (!node::ends_test(test->report.what)) return;
+    ++activity_["test_runs"];
+    activity_["faults_before_a_test"] = activity_["faults"];
   } else if (const auto* disk = std::get_if<evidence::DiskEvent>(&event.detail)) {
     const node::DiskReport& met = disk->report;
     if (met.file.empty() || points_.size() >= kMostPoints) return;

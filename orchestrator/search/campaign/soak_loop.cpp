@@ -54,6 +54,12 @@ std::string drawing_flags(const SoakOptions& options) {
   if (!limits.kind.empty()) flags += fmt::format("--kind {} ", engine::shell_quoted(limits.kind));
   if (!limits.upgrade_from.empty())
     flags += fmt::format("--upgrade-from {} ", engine::shell_quoted(limits.upgrade_from));
+  for (const std::string& command : limits.tests.commands)
+    flags += fmt::format("--test {} ", engine::shell_quoted(command));
+  for (const std::string& alias : limits.tests.aliases)
+    flags += fmt::format("--alias {} ", engine::shell_quoted(alias));
+  if (limits.tests.timeout)
+    flags += fmt::format("--test-timeout {} ", scenario::duration_text(*limits.tests.timeout));
   if (!limits.faults.empty()) flags += fmt::format("--faults {} ", fmt::join(limits.faults, ","));
   flags += flag_with_words("--without", limits.without);
   if (options.disk_faults == false) flags += "--disk-faults no ";
@@ -115,6 +121,7 @@ class Soak {
       report_once();
       return exit_code;
     }
+    if (const int exit_code = try_tests()) return exit_code;
     if (const int signal = run_seeds()) exit_code_ = engine::kSignalled + signal;
     make_folders_of_outputs();  // a run removes its folder if it is empty
     status_.erase();
@@ -248,6 +255,20 @@ class Soak {
       options_.limits.fails_over = measured.fails_over;
     }
     return 0;
+  }
+
+  // Returns the exit code if the user's tests do not pass without faults, or 0.
+  int try_tests() {
+    const raft::Time began = proxy::monotonic_now();
+    const Baseline baseline =
+        run_tests_without_faults(scenario_of({options_.seed}), run_options(options_, ""), console_);
+    began_ += proxy::monotonic_now() - began;  // --for is the time of the seeds
+    if (baseline.exit_code == engine::kPass) return 0;
+    note_trouble(baseline.exit_code,
+                 "The tests do not pass without faults. " + baseline.record.message);
+    exit_code_ = baseline.exit_code;
+    report_once();
+    return exit_code_;
   }
 
   std::filesystem::path file() const {

@@ -57,14 +57,28 @@ std::array<std::string, 2> activity_lines(Activity activity) {
     reported += ", ";
   }
   if (activity["commits"] > 0) reported += of("commit") + ", ";
+  if (activity["test_runs"] > 0)
+    reported += evidence::count(activity["test_runs"], "test run") + ", ";
   return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
           fmt::format("{}{} checked", reported, of("operation"))};
 }
 
+// Empty if the tests have met every fault.
+std::string untested_faults_fact(Activity activity) {
+  const std::uint64_t late = activity["faults"] - activity["faults_before_a_test"];
+  if (activity["test_runs"] == 0 || late == 0) return {};
+  return fmt::format(
+      "{} of {} began after the last test had ended; a longer test, or a serial_driver_, meets "
+      "them all",
+      evidence::grouped(late), evidence::count(activity["faults"], "fault"));
+}
+
 std::vector<std::string> under_faults_facts(Activity activity) {
   constexpr std::uint64_t kFewPercent = 5;
-  // The campaigns of 158627f lack the counts.
-  if (activity["faults"] == 0 || !activity.contains("ended_under_faults")) return {};
+  // The campaigns of 158627f lack the counts. Without a driver there are no operations.
+  if (activity["faults"] == 0 || activity["operations"] == 0 ||
+      !activity.contains("ended_under_faults"))
+    return {};
   const std::uint64_t ended = activity["ended_under_faults"];
   const std::uint64_t succeeded = activity["succeeded_under_faults"];
   const std::string text =
@@ -345,6 +359,12 @@ std::vector<std::string> facts_of(const Campaign& campaign) {
     facts.push_back(documented_fact(sum, campaign.seeds));
   for (const auto& [resource, growth] : campaign.growth)
     facts.push_back(growth);
+  if (std::string late = untested_faults_fact(campaign.activity); !late.empty())
+    facts.push_back(std::move(late));
+  for (const Sometimes& one : campaign.sometimes) {
+    if (!one.has_held)
+      facts.push_back(fmt::format("no seed reached the assertion '{}'", one.message));
+  }
   return facts;
 }
 

@@ -63,6 +63,7 @@ class TrialObservers final : public evidence::Observer {
   }
   void on_fault(const evidence::FaultEvent& event) override {
     events_.on_fault(event);
+    if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) on_test(test->report);
     if (coverage_) coverage_->on_fault(event);
   }
   void on_network(const evidence::NetworkEvent& event) override {
@@ -73,11 +74,19 @@ class TrialObservers final : public evidence::Observer {
   }
   const engine::StuckNodes& stuck() const { return stuck_; }
   const ServerEvents& events() const { return events_; }
+  const std::vector<Sometimes>& sometimes() const { return sometimes_; }
 
  private:
+  void on_test(const node::TestReport& report) {
+    const bool has_held = report.what == node::TestNews::sometimes_held;
+    if (has_held || report.what == node::TestNews::sometimes_missed)
+      add_sometimes(sometimes_, {report.assertion, has_held});
+  }
+
   evidence::Observer* coverage_;
   engine::StuckNodes stuck_;
   ServerEvents events_;
+  std::vector<Sometimes> sometimes_;
 };
 
 // No rule is broken, so only the first words tell the reasons of one check apart.
@@ -193,6 +202,7 @@ Trial run_trial(const TrialRequest& request, Coverage* coverage) {
     trial.stuck = observers.stuck().waits();
   }
   trial.nodes = request.scenario.cluster.nodes;
+  trial.sometimes = observers.sometimes();
   if (!coverage) return trial;
   trial.activity = coverage->activity();
   trial.events = observers.events().counts(scenario::kind_of(request.scenario.cluster.settings));

@@ -314,6 +314,7 @@ class Generator {
     put(root, "description", free_text(fmt::format("Drawn from the grammar '{}'.", grammar_.name)));
     put(root, "seed", scalar(std::to_string(seed)));
     if (limits_.rate) put(entry(root, "workload"), "rate", scalar(std::to_string(*limits_.rate)));
+    if (!limits_.tests.commands.empty()) put(root, "tests", limits_.tests.tree());
     if (!limits_.checks.empty()) put(root, "checks", {.kind = Tree::Kind::sequence});
     for (const std::string& check : limits_.checks)
       entry(root, "checks").children.push_back(scalar(check));

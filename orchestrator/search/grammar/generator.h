@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/search/grammar/grammar.h"
 
 namespace search {
@@ -28,6 +29,7 @@ struct Limits {
   std::vector<std::string> workloads{};  // one of these, named as in the workloads
   std::string start_date{};
   std::string upgrade_from{};  // the binary with which the servers begin
+  scenario::TestOptions tests{};
 };
 
 // The seeds that made a scenario. The first draws it, each further one varies its list of motifs,

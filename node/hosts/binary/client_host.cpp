@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/client_host.h"
+
+#include <stdexcept>
+
+#include "node/hosts/binary/pump.h"
+#include "node/hosts/binary/test_processes.h"
+#include "node/hosts/host.h"
+
+namespace node {
+namespace {
+
+class ClientHost final : public Host {
+ public:
+  ClientHost(const Launch& how, const ServerSettings& settings, ServerSpec spec)
+      : Host(settings, how.nodes),
+        spec_(std::move(spec)),
+        pump_(*how.site, kClientHost, nodes_, spec_.pcap,
+              [this](const Packet& packet, std::string_view bytes) {
+                out_.frames.push_back(
+                    addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
+              }),
+        folder_(how.folder, spec_.private_dirs),
+        why_no_host_names_(how.site->enter_names(kClientHost, nodes_, spec_.aliases,
+                                                 folder_.work().parent_path() / "hosts")),
+        commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, why_no_host_names_),
+        tests_(
+            commands_, folder_.config(), poller_, kTestsBit,
+            [this](std::string_view text) { log_output(transcript_, text); },
+            [this](TestReport report) { out_.replies.emplace_back(std::move(report)); }) {
+    if (!spec_.aliases.empty() && !why_no_host_names_.empty())
+      throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);
+    poller_.add(pump_.descriptor(), kPacketsBit);
+    if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
+  }
+
+  int descriptor() const override { return poller_.descriptor(); }
+
+ private:
+  static constexpr unsigned kPacketsBit = 1;
+  static constexpr unsigned kTestsBit = 2;
+
+  bool hears_before_go() const override { return true; }
+
+  void on_start() override {
+    commands_.configure(settings_.raft.first_configuration.members());
+    tests_.tell_of_nodes(why_no_host_names_.empty());
+    report_ready();
+  }
+
+  void on_go() override {}
+  void on_requests(std::vector<ClientRequest>& /*requests*/) override {}
+  void on_maintain(const Maintain& order) override { tests_.start(order); }
+
+  void on_wake() override {
+    const unsigned readable = poller_.readable();
+    if ((readable & kPacketsBit) != 0) pump_.forward(now_);
+    if ((readable & kTestsBit) != 0) tests_.read();
+  }
+
+  void on_step_end() override {
+    if (now_.mono >= pulse_at_) {
+      pulse_at_ = now_.mono + kPulse;
+      pump_.retransmit(now_);
+      tests_.read_assertions();
+    }
+    const bool needs_pulse = pump_.needs_pulse() || !tests_.is_idle();
+    kind_wake_at_ = needs_pulse ? std::optional(pulse_at_) : std::nullopt;
+    pump_.flush();
+  }
+
+  void on_message(const squall_message& message) override {
+    pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
+  }
+
+  void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {
+    pump_.on_peer_reset(peer, ports.src, ports.dst, now_);
+  }
+
+  void on_stop() override { tests_.kill_all(); }
+
+  const ServerSpec spec_;
+  Pump pump_;
+  const ServerFolder folder_;
+  const std::string why_no_host_names_;
+  ServerCommands commands_;
+  Poller poller_;
+  TestProcesses tests_;
+  Transcript transcript_;
+  raft::Time pulse_at_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Node> host_tests(const Launch& how, const ServerSettings& settings,
+                                 ServerSpec spec) {
+  return std::make_unique<ClientHost>(how, settings, std::move(spec));
+}
+
+}  // namespace node

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// The user's own test commands run to their ends, exit with 0, and fail no assertion. At least one
+// of them must have met the faults, or their pass would say nothing.
+#include <map>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "orchestrator/checks/servers/from_servers.h"
+#include "orchestrator/evidence/describe.h"
+
+namespace checks::from_servers {
+namespace {
+
+const Rule kTestExit{"tests.exit_code", Rule::safety, "The tests",
+                     "each test command exits with 0."};
+const Rule kTestAssertion{"tests.assertion", Rule::safety, "The tests",
+                          "no test command fails an Antithesis assertion."};
+const Rule kTestWithoutFaults{"tests.without_faults", Rule::safety, "The tests",
+                              "each test command passes while there is no fault."};
+
+class TestsPass final : public Check {
+ public:
+  void on_fault(const evidence::FaultEvent& event) override {
+    if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) on_test(event, *test);
+    if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail))
+      is_complete_ = ended->reason == evidence::RunEnded::Reason::completed;
+    if (!std::holds_alternative<evidence::FaultStarted>(event.detail)) return;
+    has_faults_ = true;
+    // A fault of `while_starting` is over before any test begins.
+    if (!commands_.empty()) ++later_faults_;
+  }
+
+ private:
+  using News = node::TestNews;
+
+  void on_test(const evidence::FaultEvent& event, const evidence::TestEvent& test) {
+    const node::TestReport& report = test.report;
+    if (report.what == News::started) running_[report.id] = test.command;
+    if (node::ends_test(report.what)) running_.erase(report.id);
+    switch (report.what) {
+      case News::started:
+        commands_.insert(test.command);
+        return;
+      case News::passed:
+        ++passed_;
+        met_faults_ = later_faults_;
+        return;
+      case News::failed:
+        return found(kTestExit, test.command, event, test);
+      case News::assertion_failed:
+        return found(kTestAssertion, report.assertion, event, test);
+      case News::sometimes_missed:
+      case News::sometimes_held:
+        sometimes_[report.assertion] |= report.what == News::sometimes_held;
+        return;
+      case News::not_loaded:
+      case News::unfinished:
+      case News::unreadable_assertion:
+        if (unjudged_.empty()) unjudged_ = evidence::sentence_of(test);
+        return;
+      case News::unmodelled:
+        unmodelled_ = evidence::sentence_of(test);
+        return;
+    }
+  }
+
+  // A change of the members disturbs clients too, though it is no fault.
+  void found(const Rule& rule, const std::string& detail, const evidence::FaultEvent& event,
+             const evidence::TestEvent& test) {
+    const bool is_calm = !has_faults_ && !run().incidents().promises().members_may_change;
+    std::string account =
+        fmt::format("{} {}. Its output is in nodes/client.stderr.",
+                    is_calm ? "Without any fault," : "Under faults,", evidence::sentence_of(test));
+    if (!unmodelled_.empty()) account += fmt::format(" Before that, {}.", unmodelled_);
+    report({.broken = {is_calm ? kTestWithoutFaults : rule, detail},
+            .account = std::move(account),
+            .lines = {event.where},
+            .seen = event.at});
+  }
+
+  Conclusion conclude(const Ending& /*ending*/) override {
+    if (commands_.empty()) return {{}, {}, false};
+    std::vector<std::string> missed;
+    for (const auto& [message, has_held] : sometimes_) {
+      if (!has_held) missed.push_back('\'' + message + '\'');
+    }
+    std::string saw = fmt::format("{} of {} passed", evidence::count(passed_, "run"),
+                                  evidence::count(commands_.size(), "command"));
+    if (later_faults_ > 0)
+      saw += fmt::format(", after {} of {}", met_faults_, evidence::count(later_faults_, "fault"));
+    if (!missed.empty()) saw += fmt::format("; never reached: {}", fmt::join(missed, ", "));
+    return having_seen(std::move(saw), why_unjudged());
+  }
+
+  std::string why_unjudged() const {
+    if (!unjudged_.empty()) return unjudged_;
+    if (!running_.empty())
+      return fmt::format("the run ended before the test {} did", running_.begin()->second);
+    if (!is_complete_) return "the run ended before all tests had their turn";
+    if (met_faults_ > 0 || later_faults_ == 0) return {};
+    return "the tests had ended before the first fault began. Let them run longer, or begin a "
+           "name with serial_driver_ to have it repeated";
+  }
+
+  std::set<std::string> commands_;
+  std::map<std::uint64_t, std::string> running_;
+  std::map<std::string, bool> sometimes_;  // whether each has held
+  std::uint64_t passed_ = 0;
+  std::string unjudged_;    // the first reason
+  std::string unmodelled_;  // the last such behaviour
+  bool has_faults_ = false;
+  std::uint64_t later_faults_ = 0;  // since the first test began
+  std::uint64_t met_faults_ = 0;    // those of them before the end of a test
+  bool is_complete_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Check> tests() {
+  return std::make_unique<TestsPass>();
+}
+
+}  // namespace checks::from_servers

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/run/tests/test_runner.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/run/steps/running_step.h"
+
+namespace run {
+namespace {
+
+class AwaitingTests final : public RunningStep {
+ public:
+  bool advance(RunContext& context) override {
+    context.tests()->run_due();
+    return context.tests()->is_stage_over();
+  }
+};
+
+}  // namespace
+
+Running await_tests() {
+  return std::make_unique<AwaitingTests>();
+}
+
+void TestRunner::begin_first() {
+  enter(Stage::first);
+  composer_.begin_first();
+}
+
+void TestRunner::begin_drivers() {
+  enter(Stage::drivers);
+  composer_.begin_drivers();
+  run_due();
+}
+
+void TestRunner::begin_closing() {
+  enter(Stage::closing);
+}
+
+bool TestRunner::is_stage_over() const {
+  return has_given_up_ || (is_host_ready_ && stage_ != Stage::closing && composer_.is_idle());
+}
+
+void TestRunner::on_message(const node::FromNode& message) {
+  if (const auto* report = std::get_if<node::TestReport>(&message)) on_report(*report);
+  if (!std::holds_alternative<node::Ready>(message)) return;
+  is_host_ready_ = true;
+  run_.send(node::kClientHost, node::Go{});
+}
+
+void TestRunner::on_disk_report(const node::DiskReport& report) {
+  if (report.effect != node::DiskEffect::differed && report.effect != node::DiskEffect::preempted)
+    return;
+  run_.record(evidence::TestEvent{{}, {0, node::TestNews::unmodelled, {}, report.text}});
+}
+
+void TestRunner::run_due() {
+  if (!is_host_ready_ || has_given_up_) return;
+  for (const auto& [id, one] : running_) {
+    if (!has_deadlines() || run_.now() < deadline_of(one)) continue;
+    return on_report(
+        {id,
+         node::TestNews::unfinished,
+         {},
+         fmt::format("it still ran after {} without faults; --test-timeout gives it more time",
+                     scenario::duration_text(tests_.timeout))});
+  }
+  if (stage_ == Stage::closing && composer_.is_idle()) {
+    enter(Stage::last);
+    composer_.begin_last();
+  }
+  while (const std::optional<std::size_t> next = composer_.start_next(run_.now())) {
+    const scenario::TestCommand& command = tests_.commands.at(*next);
+    running_[++last_id_] = {*next, run_.now()};
+    on_report({last_id_, node::TestNews::started});
+    run_.send(node::kClientHost, node::Maintain{last_id_, command.name(), command.words});
+  }
+}
+
+std::optional<raft::Time> TestRunner::wake_at() const {
+  if (!is_host_ready_ || has_given_up_) return std::nullopt;
+  std::optional<raft::Time> next = composer_.wake_at();
+  for (const auto& [id, one] : running_) {
+    if (has_deadlines()) next = earlier(next, deadline_of(one));
+  }
+  return next;
+}
+
+// While it waits, the limit is always one timeout away.
+raft::Duration TestRunner::time_without_steps() const {
+  return waited_ +
+         (has_deadlines() ? run_.now() - stage_began_ + tests_.timeout : raft::Duration{});
+}
+
+void TestRunner::enter(Stage stage) {
+  if (has_deadlines()) waited_ += run_.now() - stage_began_;
+  stage_ = stage;
+  stage_began_ = run_.now();
+}
+
+raft::Time TestRunner::deadline_of(const Running& one) const {
+  return std::max(one.since, stage_began_) + tests_.timeout;
+}
+
+void TestRunner::on_report(const node::TestReport& report) {
+  const auto one = running_.find(report.id);
+  if (one == running_.end()) return;  // its time was up
+  const std::size_t command = one->second.command;
+  run_.record(evidence::TestEvent{tests_.commands.at(command).name(), report});
+  has_failed_ = has_failed_ || report.what == node::TestNews::failed ||
+                report.what == node::TestNews::assertion_failed;
+  if (!node::ends_test(report.what)) return;
+  has_given_up_ = has_given_up_ || report.what != node::TestNews::passed;
+  running_.erase(one);
+  composer_.on_ended(command);
+}
+
+}  // namespace run

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/test_keys.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "orchestrator/scenario/kinds/kinds.h"
+#include "orchestrator/scenario/kinds/server_kinds.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/text_check.h"
+#include "orchestrator/scenario/values.h"
+
+namespace scenario {
+namespace {
+
+namespace fs = std::filesystem;
+using TestWords = std::vector<std::string>;
+
+constexpr std::size_t kMaxTestCommandLength = 8192;
+
+bool is_test_folder(const std::string& word) {
+  std::error_code unreadable;
+  return word.starts_with('/') && fs::is_directory(word, unreadable);
+}
+
+// A command runs in a folder of its own, so each word that names a file becomes absolute. A plain
+// word such as `put` could match a file by chance.
+squall::Result<TestWords> test_words(const std::string& text, const fs::path& beside) {
+  squall::Result<TestWords> words = words_in(text);
+  if (!words) return words;
+  auto program = std::ranges::find_if_not(*words, node::is_assignment);
+  if (program == words->end()) return squall::Error{"expected a program or a folder"};
+  TestWords command(program, words->end());
+  words->erase(program, words->end());
+  join_words_of_binary(command, beside);
+  for (std::string& word : command) {
+    const bool is_path = word.find_first_of("./") != std::string::npos ||
+                         (&word == command.data() && !is_program(word));
+    const fs::path path = fs::absolute(beside / with_home(word)).lexically_normal();
+    std::error_code unreadable;
+    if (is_path && !word.empty() && fs::exists(path, unreadable))
+      word = path.has_filename() ? path : path.parent_path();
+    words->push_back(word);
+  }
+  return words;
+}
+
+std::string text_of_test(const TestWords& words) {
+  std::string text;
+  for (const std::string& word : words)
+    text += (text.empty() ? "" : " ") + quoted_word(word);
+  return text;
+}
+
+squall::Result<void> check_program_of_test(const std::string& program, bool states_path) {
+  const bool is_path = program.find('/') != std::string::npos;
+  if (program.find('{') != std::string::npos || (states_path && !is_path)) return {};
+  if (is_path ? !program.starts_with('/') || !is_program(program) : !is_program(program))
+    return squall::Error{
+        fmt::format("the test '{}' is no file, no folder, and not in PATH", program)};
+  if (is_path && ::access(program.c_str(), X_OK) != 0)
+    return squall::Error{fmt::format("the test {0} is not executable: chmod +x {0}", program)};
+  return {};
+}
+
+// One command, or those of a folder. Antithesis ignores the other files there, such as helper_*.
+squall::Result<std::vector<TestCommand>> commands_of_test(TestWords words) {
+  const auto program = std::ranges::find_if_not(words, node::is_assignment);
+  const bool states_path = std::any_of(
+      words.begin(), program, [](const std::string& word) { return word.starts_with("PATH="); });
+  const std::string named = *program;
+  std::set<std::string> programs;
+  std::error_code unreadable;
+  if (!is_test_folder(named)) programs.insert(named);
+  for (fs::directory_iterator file(named, unreadable), end; is_test_folder(named) && file != end;
+       file.increment(unreadable)) {
+    const bool is_backup = file->path().native().ends_with('~');
+    if (TestCommand{{file->path()}}.role() != TestRole::plain && !is_backup &&
+        !is_test_folder(file->path()))
+      programs.insert(file->path());
+  }
+  if (programs.empty()) {
+    return squall::Error{fmt::format(
+        "no file in {} begins with first_, parallel_driver_, serial_driver_, singleton_driver_, "
+        "anytime_, eventually_ or finally_; name a single template, or a file",
+        named)};
+  }
+  std::vector<TestCommand> commands;
+  for (const std::string& one : programs) {
+    if (const auto runs = check_program_of_test(one, states_path); !runs)
+      return squall::Error{runs.error()};
+    *program = one;
+    commands.push_back({words});
+  }
+  return commands;
+}
+
+// The scenario of a run lists the commands of a folder, so a file that is added there later does
+// not change it.
+Value test_commands_value(std::vector<TestCommand>& field) {
+  Value value{.expected = "a list of commands, files or folders"};
+  value.read = [&field, expected = value.expected](const YamlNode& all, Reading& reading) {
+    if (all.kind != YamlNode::Kind::sequence || all.children.empty())
+      return reading.refuse(all, expected);
+    for (const YamlNode& one : all.children) {
+      if (one.kind != YamlNode::Kind::scalar || one.text.size() > kMaxTestCommandLength) {
+        reading.refuse(one, "a command on one line, as in a shell");
+        continue;
+      }
+      const auto words = test_words(one.text, fs::path(reading.file).parent_path() / ".");
+      const auto commands = words ? commands_of_test(*words) : squall::Error{words.error()};
+      if (!commands) return reading.fail(one.at, commands.error());
+      field.insert(field.end(), commands->begin(), commands->end());
+    }
+  };
+  value.write = [&field] {
+    YamlNode all{.kind = YamlNode::Kind::sequence};
+    for (const TestCommand& command : field)
+      all.children.push_back(
+          {.kind = YamlNode::Kind::scalar, .text = text_of_test(command.words), .quoted = true});
+    return all;
+  };
+  value.sample = [](Sampler& sampler) {
+    return sampler.edited(
+        R"({"type": "array", "minItems": 1, "items": {"type": "string"}})", [](Sampler& s) {
+          return YamlNode{.kind = YamlNode::Kind::sequence, .children = {s.word({"true"})}};
+        });
+  };
+  return value;
+}
+
+bool is_host_alias(const std::string& name) {
+  constexpr const char* kLetters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+  return !name.empty() && name.find_first_not_of(kLetters) == std::string::npos &&
+         !node::host_from_name(name) && name != "localhost";
+}
+
+Value aliases_value(std::map<std::string, std::string>& field) {
+  Value value{.expected = "a map from host names to nodes"};
+  value.read = [&field, expected = value.expected](const YamlNode& all, Reading& reading) {
+    if (all.kind != YamlNode::Kind::map) return reading.refuse(all, expected);
+    for (const YamlNode& one : all.children) {
+      if (!is_host_alias(one.key))
+        reading.fail(one.key_at,
+                     fmt::format("'{}' cannot be an alias; write ALIAS: NODE", shown(one.key)));
+      raft::NodeId named;
+      node(named).read(one, reading);
+      field[one.key] = node::node_name(named);
+    }
+  };
+  value.write = [&field]() -> std::optional<YamlNode> {
+    if (field.empty()) return std::nullopt;
+    YamlNode all{.kind = YamlNode::Kind::map};
+    for (const auto& [alias, name] : field)
+      all.children.push_back({.kind = YamlNode::Kind::scalar, .text = name, .key = alias});
+    return all;
+  };
+  value.sample = [](Sampler& sampler) {
+    return sampler.edited(R"({"type": "object", "additionalProperties": {"type": "string"}})",
+                          [](Sampler&) { return YamlNode{.kind = YamlNode::Kind::map}; });
+  };
+  return value;
+}
+
+// The time scale of a kind says nothing about the length of a test.
+Value test_timeout_value(Duration& field) {
+  Value value = duration(field, std::chrono::milliseconds(1), std::chrono::hours(24));
+  value.read = [read = value.read](const YamlNode& node, Reading& reading) {
+    const unsigned scale = std::exchange(reading.time_scale, 1);
+    read(node, reading);
+    reading.time_scale = scale;
+  };
+  return value;
+}
+
+}  // namespace
+
+void tests_field(Form& f, Scenario& scenario) {
+  f.optional("tests", as_criterion(maybe<TestsSpec>(scenario.tests, [](TestsSpec& tests) {
+               return map("tests", [&tests](Form& inside) {
+                 inside.required("commands", test_commands_value(tests.commands));
+                 inside.optional("aliases", aliases_value(tests.aliases));
+                 inside.optional("timeout", test_timeout_value(tests.timeout));
+               });
+             })));
+  check_own_network(f, "tests", "tests");
+  f.check(!scenario.tests || scenario.finish.converge, {"tests"},
+          "the tests end after the cluster has been healed, so 'finish' needs 'converge: true'");
+}
+
+squall::Result<void> TestOptions::add_command(const std::string& text) {
+  const auto words = test_words(text, ".");
+  if (!words) return squall::Error{words.error()};
+  if (const auto runs = commands_of_test(*words); !runs) return squall::Error{runs.error()};
+  commands.push_back(text_of_test(*words));
+  return {};
+}
+
+YamlNode TestOptions::tree() const {
+  YamlNode list{.kind = YamlNode::Kind::sequence, .key = "commands"};
+  for (const std::string& command : commands)
+    list.children.push_back({.kind = YamlNode::Kind::scalar, .text = command, .quoted = true});
+  YamlNode tests{.kind = YamlNode::Kind::map, .children = {list}};
+  YamlNode names{.kind = YamlNode::Kind::map, .key = "aliases"};
+  for (const std::string& alias : aliases) {
+    const std::size_t sign = alias.find('=');
+    names.children.push_back({.kind = YamlNode::Kind::scalar,
+                              .text = alias.substr(sign + 1),
+                              .key = alias.substr(0, sign)});
+  }
+  if (!aliases.empty()) tests.children.push_back(std::move(names));
+  if (timeout)
+    tests.children.push_back(
+        {.kind = YamlNode::Kind::scalar, .text = duration_text(*timeout), .key = "timeout"});
+  return tests;
+}
+
+}  // namespace scenario

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// The user's own test commands, which run on a client host beside the servers. Their names follow
+// the test templates of Antithesis. docs/reference/tests.md explains them.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace scenario {
+
+// By the prefix of a command's name. `plain` has none.
+enum class TestRole : std::uint8_t {
+  plain,
+  first,
+  parallel_driver,
+  serial_driver,
+  singleton_driver,
+  anytime,
+  eventually,
+  finally,
+};
+
+struct TestCommand {
+  // That of its file, or of the script that an interpreter runs.
+  std::string name() const;
+  TestRole role() const;
+
+  std::vector<std::string> words{};  // any NAME=VALUE, the program, and its arguments
+
+  friend bool operator==(const TestCommand&, const TestCommand&) = default;
+};
+
+struct TestsSpec {
+  std::vector<TestCommand> commands{};
+  std::map<std::string, std::string> aliases{};  // more names for nodes, such as etcd0 for n1
+  // Of each command, while no step runs.
+  std::chrono::microseconds timeout = std::chrono::minutes(2);
+
+  friend bool operator==(const TestsSpec&, const TestsSpec&) = default;
+};
+
+}  // namespace scenario

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/search/campaign/user_tests.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/engine/output/run_again.h"
+#include "orchestrator/evidence/look_up.h"
+#include "orchestrator/report/wrap.h"
+#include "orchestrator/run/tests/composer.h"
+#include "orchestrator/search/campaign/soak_reports.h"
+#include "orchestrator/search/campaign/soak_text.h"
+#include "orchestrator/search/campaign/trial.h"
+#include "orchestrator/search/campaign/trials.h"
+
+namespace search {
+namespace {
+
+// Long enough for a repeated command to meet the state that its first run has left.
+constexpr scenario::Duration kBaselineTime = std::chrono::seconds(2);
+
+scenario::Scenario without_steps(scenario::Scenario scenario, std::uint64_t seed) {
+  scenario.name = "without faults";
+  scenario.description.clear();
+  scenario.seed = seed;
+  scenario.steps = {{.action = scenario::SleepStep{kBaselineTime}}};
+  scenario.thresholds = {};
+  scenario.time_limit = std::max(scenario.time_limit, scenario::Scenario{}.time_limit);
+  return scenario;
+}
+
+bool lacks_a_program(const std::string& folder) {
+  bool lacks = false;
+  if (folder.empty()) return lacks;
+  evidence::each_event<evidence::FaultEvent>(
+      folder, evidence::Where::kFaults, [&](const evidence::FaultEvent& event) {
+        const auto* test = std::get_if<evidence::TestEvent>(&event.detail);
+        lacks = test != nullptr && test->report.what == node::TestNews::not_loaded;
+        return !lacks;
+      });
+  return lacks;
+}
+
+Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
+                    report::ConsoleLog& console) {
+  const bool has_failed = trial.verdict == TrialVerdict::fail;
+  console.prose(
+      report::indented(has_failed ? "The tests fail without any fault, so squall injects none."
+                                  : "The tests do not pass without faults, so squall injects none.",
+                       0));
+  console.prose(trial.account.empty() ? report::indented(trial.reason, 2) : trial.account);
+  std::string command;
+  if (!trial.folder.empty()) {
+    const evidence::RunFolder folder{trial.folder};
+    command = fmt::format("{} run {}{}", engine::program(), engine::cluster_flags(simulate, false),
+                          engine::shell_quoted_path(folder.scenario()));
+    console.prose(fmt::format("their output: {}\nrun it again: {}\n",
+                              engine::shell_quoted_path(folder.node_output(node::kClientHost)),
+                              command));
+  }
+  console.json(soaked_json(seed, trial));
+  Baseline baseline{lacks_a_program(trial.folder) ? engine::kUsage : exit_code_of(trial.verdict),
+                    record_of(seed, trial, command)};
+  baseline.record.name = "the tests without faults";
+  return baseline;
+}
+
+}  // namespace
+
+Baseline run_tests_without_faults(const scenario::Scenario& scenario,
+                                  engine::ScenarioRunOptions options, report::ConsoleLog& console) {
+  if (!scenario.tests) return {};
+  const std::uint64_t turns = run::Composer(scenario.tests->commands, 0).turns();
+  options.keep = engine::Keep::failed;
+  options.is_latest = false;
+  Baseline baseline;
+  TrialSeries series;
+  series.request = [&](std::uint64_t place) -> std::optional<TrialRequest> {
+    if (place >= turns) return std::nullopt;
+    return TrialRequest{without_steps(scenario, scenario.seed + place), options};
+  };
+  series.report = [&](std::uint64_t place, const Trial& trial) {
+    // Any other check judges the server, and the runs with faults report that as usual.
+    const auto is_of_tests = [](const std::string& signature) {
+      return signature.starts_with("tests");
+    };
+    if (trial.verdict != TrialVerdict::harness_error &&
+        std::ranges::none_of(trial.signatures, is_of_tests))
+      return true;
+    baseline = stop_after(trial, scenario.seed + place, options.simulate, console);
+    return false;
+  };
+  console.prose("The tests run without faults first.\n");
+  if (const int signal = run_trials(series)) return {engine::kSignalled + signal};
+  return baseline;
+}
+
+void add_sometimes(std::vector<Sometimes>& all, const Sometimes& more) {
+  const auto known = std::ranges::lower_bound(all, more.message, {}, &Sometimes::message);
+  if (known == all.end() || known->message != more.message) {
+    all.insert(known, more);
+  } else {
+    known->has_held = known->has_held || more.has_held;
+  }
+}
+
+}  // namespace search
