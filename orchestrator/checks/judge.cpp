@@ -114,10 +114,10 @@ class Judge::Impl final : public evidence::Observer {
     for (const NamedCheck& c : checks_)
       result.checks.push_back(conclude(c));
     result.verdict = overall(result.checks);
-    std::string problem = unsound.empty() ? facts_.cut_short(result.verdict) : unsound;
-    if (problem.empty()) problem = first_of(of_nodes_);
     for (const NamedCheck& c : mandatory_)
       add(result, conclude(c));
+    std::string problem = unsound.empty() ? facts_.cut_short(result.verdict) : unsound;
+    if (problem.empty()) problem = first_of(of_nodes_);
     if (!unknown_check_.empty()) {
       add(result, {"checks", Verdict::unknown, {}, unknown_check_, {}});
     }
