@@ -48,8 +48,9 @@ void Composer::begin_last() {
 
 void Composer::wind_down() {
   for (Lane& lane : lanes_) {
+    if (lane.repeated.empty()) continue;
+    lane.upcoming.assign(lane.repeated.begin(), lane.repeated.end());
     lane.repeated.clear();
-    std::erase_if(lane.upcoming, [this](std::size_t one) { return started_.contains(one); });
   }
 }
 
@@ -61,7 +62,6 @@ std::optional<std::size_t> Composer::start_next(raft::Time now) {
     lane.running.insert(command);
     lane.ready_at = now + draw_pause();
     refill(lane);
-    started_.insert(command);
     return command;
   }
   return std::nullopt;

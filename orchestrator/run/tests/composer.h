@@ -26,7 +26,7 @@ class Composer {
   void begin_first();
   void begin_drivers();
   void begin_last();
-  // No driver starts again. One that has not run yet still gets its turn.
+  // Each repeated command runs once more, and so sees what the last fault has done.
   void wind_down();
 
   // Call it until it returns nothing. The command then counts as running.
@@ -59,7 +59,6 @@ class Composer {
   raft::Random random_;
   std::size_t max_parallel_;
   std::vector<Lane> lanes_;
-  std::set<std::size_t> started_;
 };
 
 }  // namespace run
