@@ -150,6 +150,16 @@ std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::
   return files;
 }
 
+std::map<std::string, evidence::Provenance::File> files_of_tests(
+    const scenario::Scenario& scenario) {
+  if (!scenario.tests) return {};
+  scenario::NodeKind as_kind;
+  for (const scenario::TestCommand& test : scenario.tests->commands)
+    as_kind.server.setup.emplace_back(std::ranges::find_if_not(test.words, node::is_assignment),
+                                      test.words.end());
+  return files_of_kind(as_kind);
+}
+
 std::string missing_tool(const scenario::Scenario& scenario) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
   std::vector<scenario::NodeKind::Words> needed = kind.server.setup;

@@ -42,6 +42,8 @@ std::string setting_text(const std::string& system, bool simulate);
 // The programs of the kind's commands and the files among their arguments, by the word that names
 // them.
 std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::NodeKind& kind);
+std::map<std::string, evidence::Provenance::File> files_of_tests(
+    const scenario::Scenario& scenario);
 
 // The first program that the setup or a step of the scenario runs and that is not installed; empty
 // if there is none.

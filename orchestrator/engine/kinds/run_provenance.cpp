@@ -149,6 +149,7 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
     for (const auto& [variable, value] : inherited_by(*kind))
       found.variables.insert(variable);
   }
+  found.files.merge(files_of_tests(scenario));
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     found.program_folders.push_back(folder);
   return simulate ? as_seen_by_nodes(found, node::moved_paths()) : found;

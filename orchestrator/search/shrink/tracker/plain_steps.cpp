@@ -224,6 +224,9 @@ std::string plain_steps(const scenario::Scenario& scenario) {
     list.add_sentence("Start again any node that is down.");
   }
   if (scenario.workload) list.add_sentence(clients_sentence(*scenario.workload));
+  if (scenario.tests)
+    list.add_sentence(
+        "From another machine, start the commands under `tests` in the scenario below.");
   for (; next < scenario.steps.size(); ++next)
     list.add(scenario.steps[next]);
   if (scenario.finish.converge)

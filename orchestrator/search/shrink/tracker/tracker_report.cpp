@@ -153,6 +153,8 @@ std::string own_files_section(const scenario::Scenario& scenario) {
         "it names. The reporter should attach them.\n",
         without_markup(std::filesystem::path(kind->file).filename().string()));
   }
+  if (scenario.tests)
+    text += "\nIt needs the test commands under `tests` too. The reporter should attach them.\n";
   return text;
 }
 
@@ -163,6 +165,9 @@ std::string without_local_paths(std::string text, const scenario::Scenario& scen
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     folders.push_back(kind->folder);
   folders.push_back(std::filesystem::current_path());
+  for (const auto& [word, file] : engine::files_of_tests(scenario)) {
+    if (word == file.path) folders.push_back(std::filesystem::path(word).parent_path());
+  }
   for (const std::string& folder : folders) {
     if (std::ranges::count(folder, '/') < 2) continue;  // such as /data, which the setup uses
     for (const std::string& written : {folder + '/', without_markup(folder + '/', 1000)}) {
