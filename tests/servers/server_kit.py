@@ -34,6 +34,20 @@ for line in sys.stdin:
     for _ in range(2 if op.get("key") == "twice" else 1):
         print(json.dumps({"body": reply}), flush=True)
 """
+COUNTER = """
+import os, socket, sys
+listener = socket.create_server(("", 7000))
+with open("count", "w" if "forgets" in sys.argv else "a", buffering=1) as file:
+    while True:
+        with listener.accept()[0] as link:
+            try:
+                if link.recv(9).startswith(b"add"):
+                    file.write("\\n")
+                    os.fsync(file.fileno())
+                link.send(b"%d\\n" % os.path.getsize("count"))
+            except OSError:
+                pass
+"""
 ONLY_CRASHES = "checks: [no_crash]\nfinish: {converge: false}"
 SERVERS = ROOT / "scenarios/servers"
 LOAD = "workload: {rate: 60}"
@@ -89,6 +103,20 @@ class ToyCase(Case):
     def first_exit(self):
         line = self.events("node_exited")[0]
         return line["exit_code"], line["signal"], line["reason"]
+
+
+def needs_own_root(case):
+    is_mount = " / " in pathlib.Path("/proc/self/mounts").read_text()
+    return unittest.skipUnless(is_mount, "a chroot allows no root and no host names of a node")(case)
+
+
+class CounterCase(ToyCase):
+    def counter(self, *, before="true", forgets=False, **keys):
+        """A kind without a driver. Each node has a counter, which a restart may reset."""
+        self.write("counter.py", COUNTER)
+        command = ["sh", "-c", before + '; exec "$@"', "sh", *PYTHON, "{here}/counter.py"]
+        return self.kind(speaks="ip", time_scale=1, inherits=[], ready={"port": 7000},
+                         command=command + ["forgets"] * forgets, **keys)
 
 
 @needs_namespaces
