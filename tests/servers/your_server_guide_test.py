@@ -17,7 +17,11 @@ class FilesOfPage(Case):
     def setUp(self):
         super().setUp()
         page = (ROOT / "docs/your-server.md").read_text()
-        self.write("mine.yaml", re.search("```yaml\n(.*?)```", page, re.S)[1] + "time_scale: 2\n")
+        self.rungs = [re.search(f"## {rung}\\. .*?```yaml\n(.*?)```", page, re.S)[1]
+                      for rung in (1, 3, 4)]
+        self.write("mine.yaml", self.rungs[0] + self.rungs[1])
+        self.write("writes.sh", re.search("```sh\n(#!.*?)```", page, re.S)[1])
+        (self.folder / "writes.sh").chmod(0o755)
         self.write("driver.py", re.search("```python\n(.*?)```", page, re.S)[1])
 
 
@@ -27,6 +31,25 @@ class WrongDriver(FilesOfPage):
         driver = (self.folder / "driver.py").read_text()
         self.write("driver.py", driver.replace('op["to"]', '"wrong"'))
         self.squall(1, "kinds", "--verify", "mine.yaml", says="FAILED step 3.*answered 'wrong'")
+
+
+@needs_namespaces
+class Rungs(FilesOfPage):
+    def test_a_command_and_a_script_are_enough(self):
+        self.write("mine.yaml", self.rungs[0])
+        self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 2")
+        self.squall(PASS, "soak", "--kind", "mine.yaml", "--simulate", "--test", "./writes.sh",
+                    "--seeds", 1, says="1 test run")
+
+    def test_the_script_fails_if_etcd_loses_its_data(self):
+        self.write("mine.yaml", self.rungs[0].replace("{state}/data", "/dev/shm/data"))
+        steps = "sleep: 3s, {fault: kill, target: all, restart_after: 0ms}, sleep: 1s"
+        self.squall(1, "run", "--simulate", "--test", "./writes.sh",
+                    self.scenario("mine.yaml", steps, ""), says="tests.exit_code.*k[0-9]")
+
+    def test_the_wire_needs_no_driver(self):
+        self.write("mine.yaml", self.rungs[0] + self.rungs[2])
+        self.squall(PASS, "kinds", "--verify", "mine.yaml", says="ok step 3: the Raft messages")
 
 
 @needs_namespaces
