@@ -106,7 +106,7 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
 void ProcessCluster::create_private_dirs(NodeId id) {
   node::PrivateDirs own = private_dirs_of(scenario_, id);
   const std::string sockets = endpoints_.network.substr(std::string_view("ipc://").size());
-  own.visible.insert(own.visible.end(), {folder_.root, binaries_, sockets});
+  own.visible.insert(own.visible.end(), {folder_.root, binaries_.parent_path(), sockets});
   evidence::or_harness_error([&] { own.create(folder_.node_state(id) / node::kWorkFolder); });
 }
 

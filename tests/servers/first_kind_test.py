@@ -2,6 +2,8 @@
 """A kind without a driver, and the keys that servers with habits of their own need."""
 import os
 import pathlib
+import shutil
+import tempfile
 
 from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import CounterCase, needs_own_root
@@ -85,6 +87,19 @@ class PrivateDirs(FirstKindCase):
                           setup=[["mkdir", own, self.DATA + "/db"]], before=f"ls {own} || exit 9")
             self.assertFalse(any(map(os.path.exists, (own, self.DATA))))
             self.assertTrue((self.folder / "counter.py").exists())
+
+    def test_the_neighbours_of_a_program_are_private_too(self):
+        theirs = pathlib.Path(tempfile.mkdtemp(dir="/var/tmp"))
+        self.addCleanup(shutil.rmtree, theirs)
+        (theirs / "db").mkdir()
+        (theirs / "db/file").write_text("the user's")
+        (theirs / "db/init").write_text(f"#!/bin/sh\necho >{theirs}/db/file\n")
+        (theirs / "db/init").chmod(0o755)
+        steps = "{fault: wipe, target: n1, restart_after: 0ms}"
+        for flags in self.FLAGS:
+            self.simulate(PASS, steps, flags=flags, private_dirs=[str(theirs)],
+                          setup=[[f"{theirs}/db/init"]])
+            self.assertEqual((theirs / "db/file").read_text(), "the user's")
 
     def test_a_power_loss_takes_what_was_not_synced(self):
         steps = (f"run: {{target: n1, command: [sh, -c, 'cd {self.DATA}; echo a >kept; sync kept .; "

@@ -4,15 +4,13 @@
 #include <algorithm>
 #include <cerrno>
 #include <optional>
+#include <set>
 #include <system_error>
 
 #include "node/protocol/server_spec.h"
 
 namespace node {
 namespace {
-
-// Where a node with private folders sees the root of the machine.
-constexpr std::string_view kMachineRoot = "/.machine";
 
 // The name in `dir` below which the path lies.
 std::optional<std::filesystem::path> entry_above(const std::filesystem::path& path,
@@ -26,6 +24,23 @@ std::filesystem::path on_machine(const std::filesystem::path& path) {
   return kMachineRoot / path.relative_path();
 }
 
+// A program may need its neighbours, as in ../lib. In a folder for all, such as /tmp, those are the
+// tree that somebody has unpacked there. Elsewhere they may be the data of the user's own server.
+void link_to_machine(const std::filesystem::path& path, const std::filesystem::path& dir,
+                     const std::filesystem::path& own, bool is_for_all) {
+  namespace fs = std::filesystem;
+  const auto entry = entry_above(path, dir);
+  if (!entry) return;
+  const fs::path inside = is_for_all ? *entry : path.lexically_relative(dir);
+  fs::path link = own;
+  for (const fs::path& name : inside) {
+    if (fs::is_symlink(link /= name)) return;
+  }
+  if (fs::exists(link)) return;
+  fs::create_directories(link.parent_path());
+  fs::create_symlink(on_machine(dir / inside), link);
+}
+
 bool is_link_to_machine(const std::filesystem::path& path) {
   std::error_code no_link;
   return std::filesystem::read_symlink(path, no_link).native().starts_with(kMachineRoot);
@@ -33,16 +48,14 @@ bool is_link_to_machine(const std::filesystem::path& path) {
 
 void remove_all_but(const std::filesystem::path& folder,
                     const std::vector<std::filesystem::path>& mounted) {
-  const bool is_mounted = std::ranges::count(mounted, folder) > 0;
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
-    const auto leads_there = [&entry](const std::filesystem::path& one) {
-      return one == entry.path() || entry_above(one, entry.path());
-    };
-    if (!entry.is_symlink() && std::ranges::any_of(mounted, leads_there)) {
+    if (is_link_to_machine(entry.path())) continue;
+    if (!entry.is_symlink() && entry.is_directory()) {
       remove_all_but(entry.path(), mounted);
-    } else if (!is_mounted || !is_link_to_machine(entry.path())) {
-      std::filesystem::remove_all(entry.path());
+      if (std::ranges::count(mounted, entry.path()) > 0 || !std::filesystem::is_empty(entry.path()))
+        continue;
     }
+    std::filesystem::remove(entry.path());
   }
 }
 
@@ -50,20 +63,21 @@ void remove_all_but(const std::filesystem::path& folder,
 
 void PrivateDirs::create(const std::filesystem::path& work) const {
   namespace fs = std::filesystem;
+  std::set<fs::path> paths;  // each folder before its contents, whose links it makes needless
+  for (const std::string& path : visible) {
+    std::error_code absent;
+    // A program behind a link finds its libraries by its real path.
+    for (const fs::path& spelled : {fs::path(path).lexically_normal(), fs::canonical(path, absent)})
+      paths.insert(spelled.has_filename() ? spelled : spelled.parent_path());
+  }
   for (const std::string& dir : dirs) {
     const fs::path own = work / private_folder_of(dir);
     std::error_code absent;
     const fs::perms of_machine = fs::status(dir, absent).permissions();
     const bool is_for_all = !absent && (of_machine & fs::perms::sticky_bit) != fs::perms::none;
     if (fs::create_directories(own) && is_for_all) fs::permissions(own, of_machine);
-    for (const std::string& path : visible) {
-      // A program behind a link finds its libraries by its real path.
-      for (const fs::path& spelled : {fs::path(path), fs::canonical(path, absent)}) {
-        const auto entry = entry_above(spelled, dir);
-        if (entry && !fs::exists(fs::symlink_status(own / *entry)))
-          fs::create_symlink(on_machine(dir / *entry), own / *entry);
-      }
-    }
+    for (const fs::path& path : paths)
+      link_to_machine(path, dir, own, is_for_all);
   }
 }
 

@@ -8,11 +8,15 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "node/hosts/binary/moved_paths.h"
 
 namespace node {
+
+// Where a node with private folders sees the root of the machine.
+inline constexpr std::string_view kMachineRoot = "/.machine";
 
 struct PrivateDirs {
   // Creates the folders and their links in `work`, as far as they are missing. Throws

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/hosts/binary/private_dirs.h"
 #include "orchestrator/report/sentence.h"
 #include "orchestrator/report/wrap.h"
 
@@ -52,6 +53,10 @@ void Witness::on_write_outside(const std::filesystem::path& file) {
     return name == out_ || name == "__pycache__";
   };
   if (std::any_of(file.begin(), file.end(), is_harmless)) return;
+  if (file.native().starts_with(node::kMachineRoot)) {
+    linked_ = file.native().substr(node::kMachineRoot.size());
+    return;
+  }
   std::string folder = file.parent_path();
   for (const std::string temporary : {"/tmp", "/var/tmp"}) {
     if (file.native().starts_with(temporary + '/')) folder = temporary;
@@ -74,6 +79,12 @@ std::string Witness::quotes(std::size_t indent) const {
 }
 
 std::string Witness::advice_on_shared_files() const {
+  if (shared_.empty() && !linked_.empty()) {
+    return fmt::format(
+        "The nodes write {} on this machine. It is not private, since it lies with the kind or "
+        "with a program. Give the server a path in {{state}}.",
+        linked_);
+  }
   if (shared_.empty()) return {};
   std::vector<std::string> folders;
   std::vector<std::string> files;

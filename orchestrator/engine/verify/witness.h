@@ -37,6 +37,7 @@ class Witness final : public evidence::Observer {
   std::vector<std::string> answers_;
   std::vector<std::string> of_drivers_;
   std::map<std::string, std::string> shared_;  // by folder: its first such file
+  std::string linked_;  // a file that was written through a link in a private folder
   unsigned ready_ = 0;
   bool hides_writes_ = false;
   bool has_begun_steps_ = false;
