@@ -453,7 +453,7 @@ FromNode read_from_node(Reader& in) {
   if (type == "machine_changed") return MachineChanged{in.number("id")};
   if (type == "sampled") return Sampled{in.number("id"), in.position()};
   if (type == "maintained") {
-    return Maintained{in.number("id"), in.one_of("outcome", Maintained::Outcome::aborted),
+    return Maintained{in.number("id"), in.one_of("outcome", Maintained::Outcome::not_loaded),
                       in.text("text")};
   }
   if (type == "test_report") {

@@ -240,8 +240,9 @@ struct Maintain {
 struct Maintained {
   enum class Outcome : std::uint8_t {
     done,
-    failed,   // it ran to its end
-    aborted,  // it could not start, or did not end
+    failed,      // it ran to its end
+    aborted,     // its node was down, or it did not end
+    not_loaded,  // it, or a program that it calls, cannot be executed
   };
   std::uint64_t id = 0;
   Outcome outcome = Outcome::done;
@@ -260,12 +261,20 @@ enum class TestNews : std::uint8_t {
   sometimes_missed,  // an assertion that must hold at least once in a campaign has not held so far
   sometimes_held,
   unreadable_assertion,
+  overwritten_assertions,  // several of its programs have used the same file for them
   unmodelled,  // the supervisor has shown the client host a behaviour that Linux does not have
 };
-constexpr std::array<std::string_view, 10> words_of(TestNews) {
-  return {"started",          "passed",         "failed",
-          "not_loaded",       "unfinished",     "assertion_failed",
-          "sometimes_missed", "sometimes_held", "unreadable_assertion",
+constexpr std::array<std::string_view, 11> words_of(TestNews) {
+  return {"started",
+          "passed",
+          "failed",
+          "not_loaded",
+          "unfinished",
+          "assertion_failed",
+          "sometimes_missed",
+          "sometimes_held",
+          "unreadable_assertion",
+          "overwritten_assertions",
           "unmodelled"};
 }
 const char* name_of(TestNews news);

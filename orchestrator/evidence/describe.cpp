@@ -105,6 +105,11 @@ std::string sentence_of(const TestEvent& event) {
       return fmt::format("{} reached '{}'", test, report.assertion);
     case News::unreadable_assertion:
       return test + " wrote an assertion that squall cannot read";
+    case News::overwritten_assertions:
+      return test +
+             " ran several programs that may have overwritten each other's assertions. Give each "
+             "its own "
+             "ANTITHESIS_SDK_LOCAL_OUTPUT, a .jsonl file in $ANTITHESIS_OUTPUT_DIR";
     case News::unmodelled:
       break;
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/readiness.h"
+#include "node/protocol/exit_codes.h"
 
 namespace node {
 namespace {
@@ -56,7 +57,7 @@ void ClusterBootstrap::read() {
                                   ? ""
                                   : fmt::format("{} ended with {}{}", command_title(), end->text(),
                                                 process_->tail().last_lines());
-  const bool was_not_loaded = end->exit_code == 126 || end->exit_code == 127;
+  const bool was_not_loaded = means_not_loaded(end->exit_code);
   if (initiate_.empty() && !was_not_loaded) return on_answer(failure);
   if (!failure.empty()) throw std::runtime_error(failure);
   initiate_.pop_front();

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/exit_codes.h"
+
 namespace node {
 
 void OperatorCommands::start(const Maintain& order, const ServerSpec::Command& command) {
@@ -13,7 +15,7 @@ void OperatorCommands::start(const Maintain& order, const ServerSpec::Command& c
   try {
     plan = commands_.in_config_folder("the command", commands_.with_folders(command, order.states));
   } catch (const std::runtime_error& error) {
-    return answer_({order.id, Maintained::Outcome::aborted, error.what()});
+    return answer_({order.id, Maintained::Outcome::not_loaded, error.what()});
   }
   plan.options.grace_seconds = 0;  // the node forwards no packets while it waits for the end
   const std::string program = std::filesystem::path(plan.command.front()).filename();
@@ -43,8 +45,9 @@ bool OperatorCommands::read_from(Running& one) {
     answer_({one.id});
     return true;
   }
-  const bool was_not_loaded = end->exit_code == 126 || end->exit_code == 127;
-  answer_({one.id, was_not_loaded ? Maintained::Outcome::aborted : Maintained::Outcome::failed,
+  answer_({one.id,
+           means_not_loaded(end->exit_code) ? Maintained::Outcome::not_loaded
+                                            : Maintained::Outcome::failed,
            fmt::format("it ended with {}{}", end->text(), one.process.tail().last_lines())});
   return true;
 }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "node/hosts/binary/sdk_assertion.h"
+#include "node/protocol/exit_codes.h"
 #include "node/server/exit_codes.h"
 
 namespace node {
@@ -398,7 +399,7 @@ void ServerLifecycle::throw_for_end(const NodeProcess& process, const NodeProces
   const bool was_ready = serves || (end.was_ready && processes_.size() > 1);
   const std::string text =
       fmt::format("{} ended with {}{}", title, how.text(), was_ready ? "" : " before it was ready");
-  const bool was_not_loaded = !serves && (how.exit_code == 126 || how.exit_code == 127);
+  const bool was_not_loaded = !serves && means_not_loaded(how.exit_code);
   if (!has_run() || was_not_loaded || (how.signal != 0 && ended_by_environment(-1, how.signal))) {
     throw std::runtime_error(text + (serves ? tail.last_lines() : tail.first_and_last_lines()) +
                              (has_run() ? "" : commands_.advice_on_root(tail)));

@@ -119,17 +119,21 @@ void ServerFolder::empty_work() const {
 }
 
 std::vector<std::string> FollowedFile::new_lines() {
-  std::error_code absent;
-  const std::uintmax_t size = std::filesystem::file_size(path_, absent);
-  if (absent || size == read_) return {};
-  if (size < read_) read_ = 0;
   std::ifstream file(path_);
+  if (!file) return {};
+  if (read_ > 0) {
+    std::string there;
+    file.seekg(static_cast<std::streamoff>(read_ - last_line_.size() - 1));
+    if (!std::getline(file, there) || file.eof() || there != last_line_) read_ = 0;
+    file.clear();
+  }
   file.seekg(static_cast<std::streamoff>(read_));
   std::vector<std::string> lines;
   for (std::string line; std::getline(file, line) && !file.eof();) {
     read_ += line.size() + 1;
     lines.push_back(line);
   }
+  if (!lines.empty()) last_line_ = lines.back();
   return lines;
 }
 

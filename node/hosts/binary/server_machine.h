@@ -69,6 +69,7 @@ class FollowedFile {
  private:
   std::filesystem::path path_;
   std::uintmax_t read_ = 0;  // bytes
+  std::string last_line_;    // it ends there, unless the file was truncated
 };
 
 // PATH, followed by these folders. All are separated by colons.

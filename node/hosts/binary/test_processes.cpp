@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "node/hosts/binary/test_processes.h"
 
-#include <fstream>
 #include <stdexcept>
 
 #include <fmt/format.h>
@@ -21,8 +20,7 @@ constexpr std::size_t kMaxReportedAssertions = 2000;
 
 TestNews news_of(const Program::End& end) {
   if (end.exit_code == 0) return TestNews::passed;
-  // A shell and the spawning code report a program that cannot be executed by these codes.
-  if (end.exit_code == 126 || end.exit_code == 127) return TestNews::not_loaded;
+  if (means_not_loaded(end.exit_code)) return TestNews::not_loaded;
   const bool is_from_outside = end.signal != 0 && ended_by_environment(-1, end.signal);
   return is_from_outside ? TestNews::unfinished : TestNews::failed;
 }
@@ -45,7 +43,6 @@ void TestProcesses::tell_of_nodes(bool has_host_names) {
                {"SQUALL_ADDRESSES", fmt::format("{}", fmt::join(addresses, " "))}};
 }
 
-// Each run of a command has a file of its own, because Python's SDK truncates it at its start.
 void TestProcesses::start(const Maintain& order) {
   WatchedProcess::Plan plan;
   try {
@@ -54,7 +51,7 @@ void TestProcesses::start(const Maintain& order) {
     return report_({order.id, TestNews::not_loaded, {}, error.what()});
   }
   const std::filesystem::path file = folder_ / std::to_string(order.id) / "sdk.jsonl";
-  std::filesystem::create_directories(file.parent_path());
+  files_.open(file);
   Variables& environment = plan.options.environment;
   environment.insert(of_nodes_.begin(), of_nodes_.end());
   environment["ANTITHESIS_SDK_LOCAL_OUTPUT"] = file;
@@ -69,7 +66,7 @@ void TestProcesses::read() {
 
 void TestProcesses::read_assertions() {
   for (Running& one : running_)
-    read_assertions_of(one);
+    report_assertions(one.id, one.assertions.new_lines());
 }
 
 void TestProcesses::kill_all() {
@@ -86,14 +83,11 @@ bool TestProcesses::read_from(Running& one) {
   }
   const std::optional<Program::End>& end = one.process.program().end();
   if (!end) return false;
-  const std::filesystem::path& file = one.assertions.path();
-  if (std::filesystem::exists(file))
-    std::ofstream(file, std::ios::app) << '\n';  // ends its last line
-  read_assertions_of(one);
+  const AssertionFiles::Contents contents = files_.close(one.assertions.path());
+  report_assertions(one.id, contents.lines);
+  if (contents.may_be_overwritten) report_({one.id, TestNews::overwritten_assertions});
   const TestNews news = news_of(*end);
   if (news == TestNews::passed) {
-    std::error_code ignored;
-    std::filesystem::remove(file.parent_path(), ignored);  // only if it is empty
     report_({one.id, news});
   } else {
     report_({one.id,
@@ -104,14 +98,14 @@ bool TestProcesses::read_from(Running& one) {
   return true;
 }
 
-void TestProcesses::read_assertions_of(Running& one) {
-  for (const std::string& line : one.assertions.new_lines()) {
+void TestProcesses::report_assertions(std::uint64_t id, const std::vector<std::string>& lines) {
+  for (const std::string& line : lines) {
     const std::optional<SdkAssertion> assertion = read_sdk_assertion(line);
     if (assertion ? assertion->state == SdkAssertion::State::fine : !looks_like_sdk_assertion(line))
       continue;
-    TestReport report{one.id, TestNews::unreadable_assertion};
+    TestReport report{id, TestNews::unreadable_assertion};
     if (assertion) {
-      report = {one.id, news_of(assertion->state),
+      report = {id, news_of(assertion->state),
                 std::string(squall::first_bytes(assertion->message, kMaxMessageBytes)),
                 assertion->place_and_details};
     }

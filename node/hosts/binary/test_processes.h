@@ -8,7 +8,9 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "node/hosts/binary/assertion_files.h"
 #include "node/hosts/binary/output_limit.h"
 #include "node/hosts/binary/server_commands.h"
 #include "node/protocol/protocol.h"
@@ -55,7 +57,7 @@ class TestProcesses {
 
   // Returns true if the command has ended.
   bool read_from(Running& one);
-  void read_assertions_of(Running& one);
+  void report_assertions(std::uint64_t id, const std::vector<std::string>& lines);
 
   const ServerCommands& commands_;
   const std::filesystem::path folder_;
@@ -64,6 +66,7 @@ class TestProcesses {
   const Log log_;
   const Report report_;
   Variables of_nodes_;
+  AssertionFiles files_;
   std::list<Running> running_;
   std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
   OutputLimit output_;

@@ -26,14 +26,23 @@ class TestsPass final : public Check {
     if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) on_test(event, *test);
     if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail))
       is_complete_ = ended->reason == evidence::RunEnded::Reason::completed;
-    if (!std::holds_alternative<evidence::FaultStarted>(event.detail)) return;
+    const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (fault == nullptr) return;
     has_faults_ = true;
     // A fault of `while_starting` is over before any test begins.
-    if (!commands_.empty()) ++later_faults_;
+    if (commands_.empty()) return;
+    ++(fault->fault == evidence::FaultStarted::kMaintenance ? commands_run_ : faults_).begun;
   }
 
  private:
   using News = node::TestNews;
+  struct Disturbances {
+    std::uint64_t begun = 0;  // since the first test began
+    std::uint64_t met = 0;    // those of them before the end of a test
+  };
+
+  // A `run` step may be harmless, so it counts only in a run that has nothing else.
+  Disturbances disturbances() const { return faults_.begun > 0 ? faults_ : commands_run_; }
 
   void on_test(const evidence::FaultEvent& event, const evidence::TestEvent& test) {
     const node::TestReport& report = test.report;
@@ -45,7 +54,8 @@ class TestsPass final : public Check {
         return;
       case News::passed:
         ++passed_;
-        met_faults_ = later_faults_;
+        faults_.met = faults_.begun;
+        commands_run_.met = commands_run_.begun;
         return;
       case News::failed:
         return found(kTestExit, test.command, event, test);
@@ -58,6 +68,7 @@ class TestsPass final : public Check {
       case News::not_loaded:
       case News::unfinished:
       case News::unreadable_assertion:
+      case News::overwritten_assertions:
         if (unjudged_.empty()) unjudged_ = evidence::sentence_of(test);
         return;
       case News::unmodelled:
@@ -88,8 +99,8 @@ class TestsPass final : public Check {
     }
     std::string saw = fmt::format("{} of {} passed", evidence::count(passed_, "run"),
                                   evidence::count(commands_.size(), "command"));
-    if (later_faults_ > 0)
-      saw += fmt::format(", after {} of {}", met_faults_, evidence::count(later_faults_, "fault"));
+    if (const Disturbances faults = disturbances(); faults.begun > 0)
+      saw += fmt::format(", after {} of {}", faults.met, evidence::count(faults.begun, "fault"));
     if (!missed.empty()) saw += fmt::format("; never reached: {}", fmt::join(missed, ", "));
     return having_seen(std::move(saw), why_unjudged());
   }
@@ -99,7 +110,7 @@ class TestsPass final : public Check {
     if (!running_.empty())
       return fmt::format("the run ended before the test {} did", running_.begin()->second);
     if (!is_complete_) return "the run ended before all tests had their turn";
-    if (met_faults_ > 0 || later_faults_ == 0) return {};
+    if (disturbances().met > 0 || disturbances().begun == 0) return {};
     return "the tests had ended before the first fault began. Let them run longer, or begin a "
            "name with serial_driver_ to have it repeated";
   }
@@ -111,8 +122,8 @@ class TestsPass final : public Check {
   std::string unjudged_;    // the first reason
   std::string unmodelled_;  // the last such behaviour
   bool has_faults_ = false;
-  std::uint64_t later_faults_ = 0;  // since the first test began
-  std::uint64_t met_faults_ = 0;    // those of them before the end of a test
+  Disturbances faults_;
+  Disturbances commands_run_;  // by `run` steps
   bool is_complete_ = false;
 };
 

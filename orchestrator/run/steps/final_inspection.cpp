@@ -35,11 +35,10 @@ class FinalInspection final : public RunningStep {
     if (!end) return false;
     const std::string program = std::filesystem::path(command_.front()).filename();
     const bool is_done = end->outcome == node::Maintained::Outcome::done;
-    outcome =
-        StepResult{is_done, fmt::format("the final check by {} passes", program),
-                   is_done ? "it does" : end->text,
-                   end->outcome == node::Maintained::Outcome::aborted ? Expectation::About::scenario
-                                                                      : Expectation::About::safety};
+    const bool has_ended = is_done || end->outcome == node::Maintained::Outcome::failed;
+    outcome = StepResult{is_done, fmt::format("the final check by {} passes", program),
+                         is_done ? "it does" : end->text,
+                         has_ended ? Expectation::About::safety : Expectation::About::scenario};
     return true;
   }
 

@@ -50,7 +50,7 @@ class RunningMaintenance final : public RunningStep {
     const std::string text = fmt::format("{} succeeds", name_);
     if (is_refuted_) {
       outcome = StepResult{false, text, failure_, Expectation::About::safety};
-    } else if (!failure_.empty() && !step_.may_fail) {
+    } else if (!failure_.empty() && (!step_.may_fail || cannot_assert_)) {
       outcome = impossible(text, failure_);
     } else if (failure_.empty() && step_.asserts) {
       outcome = StepResult{true, text, "it does", Expectation::About::safety};
@@ -64,7 +64,9 @@ class RunningMaintenance final : public RunningStep {
   void on_end(raft::NodeId node, const node::Maintained& end) {
     if (end.outcome == node::Maintained::Outcome::done || is_refuted_) return;
     is_refuted_ = step_.asserts && end.outcome == node::Maintained::Outcome::failed;
-    if (is_refuted_ || failure_.empty())
+    const bool is_missing = step_.asserts && end.outcome == node::Maintained::Outcome::not_loaded;
+    cannot_assert_ = cannot_assert_ || is_missing;
+    if (is_refuted_ || is_missing || failure_.empty())
       failure_ = fmt::format("on {}, {}", node::node_name(node), end.text);
   }
 
@@ -84,6 +86,7 @@ class RunningMaintenance final : public RunningStep {
   std::map<std::uint64_t, raft::NodeId> open_;
   std::string failure_;  // the first one, or the one that refutes the assertion
   bool is_refuted_ = false;
+  bool cannot_assert_ = false;
 };
 
 // All old servers are gone before the first new one starts, so the two clusters never meet.
