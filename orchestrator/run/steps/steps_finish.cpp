@@ -41,7 +41,6 @@ class RunningFinish final : public RunningStep {
     const scenario::Finish& finish = context.scenario().finish;
     context.record(Finishing{finish.converge});
     if (context.workload()) context.workload()->pause();
-    if (context.tests()) context.tests()->wind_down();
     if (!finish.converge) return;
     context.faults().heal_all();
     restart_ = begin_restart(context.view().all(), context);

@@ -37,6 +37,7 @@ void TestRunner::begin_drivers() {
 
 void TestRunner::begin_closing() {
   enter(Stage::closing);
+  composer_.wind_down();
 }
 
 bool TestRunner::is_stage_over() const {

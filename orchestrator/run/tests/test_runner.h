@@ -22,7 +22,7 @@ class TestRunner {
   // The stages, in their order. Only in the second one do the commands have no time limit.
   void begin_first();
   void begin_drivers();
-  void wind_down() { composer_.wind_down(); }
+  // Call it once the cluster serves again, so that each repeated command sees its last state.
   void begin_closing();
   bool is_stage_over() const;
   // A command has not passed, so no further one starts.
