@@ -21,10 +21,24 @@ namespace fs = std::filesystem;
 using TestWords = std::vector<std::string>;
 
 constexpr std::size_t kMaxTestCommandLength = 8192;
+constexpr std::string_view kShellSigns = "|&;<>$`";
 
 bool is_test_folder(const std::string& word) {
   std::error_code unreadable;
   return word.starts_with('/') && fs::is_directory(word, unreadable);
+}
+
+// Passed on as an argument, the second half of `load && check` would never run.
+squall::Result<void> refuse_shell_syntax(std::string_view text) {
+  char quote = 0;
+  for (const char sign : text) {
+    if (quote == 0 && kShellSigns.find(sign) != std::string_view::npos) {
+      return squall::Error{fmt::format(
+          "no shell reads a test command: quote the {}, or write sh -c '...' or a script", sign)};
+    }
+    if (quote == 0 ? sign == '\'' || sign == '"' : sign == quote) quote = quote == 0 ? sign : '\0';
+  }
+  return {};
 }
 
 // A command runs in a folder of its own, so each word that names a file becomes absolute. A plain
@@ -32,14 +46,17 @@ bool is_test_folder(const std::string& word) {
 squall::Result<TestWords> test_words(const std::string& text, const fs::path& beside) {
   squall::Result<TestWords> words = words_in(text);
   if (!words) return words;
+  if (const auto plain = refuse_shell_syntax(text); !plain) return squall::Error{plain.error()};
   auto program = std::ranges::find_if_not(*words, node::is_assignment);
   if (program == words->end()) return squall::Error{"expected a program or a folder"};
   TestWords command(program, words->end());
   words->erase(program, words->end());
   join_words_of_binary(command, beside);
-  for (std::string& word : command) {
-    const bool is_path = word.find_first_of("./") != std::string::npos ||
-                         (&word == command.data() && !is_program(word));
+  const std::optional<std::size_t> script = TestCommand{command}.script();
+  for (std::size_t place = 0; place < command.size(); ++place) {
+    std::string word = command[place];
+    const bool is_path = word.find_first_of("./") != std::string::npos || place == script ||
+                         (place == 0 && !is_program(word));
     const fs::path path = fs::absolute(beside / with_home(word)).lexically_normal();
     std::error_code unreadable;
     if (is_path && !word.empty() && fs::exists(path, unreadable))
@@ -52,8 +69,32 @@ squall::Result<TestWords> test_words(const std::string& text, const fs::path& be
 std::string text_of_test(const TestWords& words) {
   std::string text;
   for (const std::string& word : words)
-    text += (text.empty() ? "" : " ") + quoted_word(word);
+    text += (text.empty() ? "" : " ") + quoted_word(word, kShellSigns);
   return text;
+}
+
+// As a list, a command is taken as it is. So no word of it comes to name a file beside another copy
+// of the scenario, such as the history.jsonl in the folder of a run.
+YamlNode list_of_test(const TestWords& words) {
+  YamlNode list{.kind = YamlNode::Kind::sequence};
+  for (const std::string& word : words)
+    list.children.push_back({.kind = YamlNode::Kind::scalar, .text = word, .quoted = true});
+  return list;
+}
+
+squall::Result<TestWords> read_test(const YamlNode& node, const fs::path& beside) {
+  const auto is_text = [](const YamlNode& one) {
+    return one.kind == YamlNode::Kind::scalar && one.text.size() <= kMaxTestCommandLength;
+  };
+  if (is_text(node)) return test_words(node.text, beside);
+  if (node.kind != YamlNode::Kind::sequence || !std::ranges::all_of(node.children, is_text))
+    return squall::Error{"expected a command on one line, or a list of its words"};
+  TestWords words;
+  for (const YamlNode& word : node.children)
+    words.push_back(word.text);
+  if (std::ranges::all_of(words, node::is_assignment))
+    return squall::Error{"expected a program or a folder"};
+  return words;
 }
 
 squall::Result<void> check_program_of_test(const std::string& program, bool states_path) {
@@ -73,8 +114,14 @@ squall::Result<std::vector<TestCommand>> commands_of_test(TestWords words) {
   const bool states_path = std::any_of(
       words.begin(), program, [](const std::string& word) { return word.starts_with("PATH="); });
   const std::string named = *program;
-  std::set<std::string> programs;
   std::error_code unreadable;
+  if (const auto script = TestCommand{words}.script()) {
+    const std::string& file = words[*script];
+    if (file.find('{') == std::string::npos &&
+        !(file.starts_with('/') && fs::exists(file, unreadable)))
+      return squall::Error{fmt::format("the test script '{}' does not exist", file)};
+  }
+  std::set<std::string> programs;
   if (!is_test_folder(named)) programs.insert(named);
   for (fs::directory_iterator file(named, unreadable), end; is_test_folder(named) && file != end;
        file.increment(unreadable)) {
@@ -107,11 +154,7 @@ Value test_commands_value(std::vector<TestCommand>& field) {
     if (all.kind != YamlNode::Kind::sequence || all.children.empty())
       return reading.refuse(all, expected);
     for (const YamlNode& one : all.children) {
-      if (one.kind != YamlNode::Kind::scalar || one.text.size() > kMaxTestCommandLength) {
-        reading.refuse(one, "a command on one line, as in a shell");
-        continue;
-      }
-      const auto words = test_words(one.text, fs::path(reading.file).parent_path() / ".");
+      const auto words = read_test(one, fs::path(reading.file).parent_path() / ".");
       const auto commands = words ? commands_of_test(*words) : squall::Error{words.error()};
       if (!commands) return reading.fail(one.at, commands.error());
       field.insert(field.end(), commands->begin(), commands->end());
@@ -120,13 +163,13 @@ Value test_commands_value(std::vector<TestCommand>& field) {
   value.write = [&field] {
     YamlNode all{.kind = YamlNode::Kind::sequence};
     for (const TestCommand& command : field)
-      all.children.push_back(
-          {.kind = YamlNode::Kind::scalar, .text = text_of_test(command.words), .quoted = true});
+      all.children.push_back(list_of_test(command.words));
     return all;
   };
   value.sample = [](Sampler& sampler) {
     return sampler.edited(
-        R"({"type": "array", "minItems": 1, "items": {"type": "string"}})", [](Sampler& s) {
+        R"({"type": "array", "minItems": 1, "items": {"type": ["string", "array"]}})",
+        [](Sampler& s) {
           return YamlNode{.kind = YamlNode::Kind::sequence, .children = {s.word({"true"})}};
         });
   };
@@ -193,6 +236,11 @@ void tests_field(Form& f, Scenario& scenario) {
           "the tests end after the cluster has been healed, so 'finish' needs 'converge: true'");
 }
 
+std::string test_with_paths_beside(const std::string& text, const fs::path& folder) {
+  const auto words = test_words(text, folder);
+  return words ? text_of_test(*words) : text;
+}
+
 squall::Result<void> TestOptions::add_command(const std::string& text) {
   const auto words = test_words(text, ".");
   if (!words) return squall::Error{words.error()};
@@ -204,7 +252,7 @@ squall::Result<void> TestOptions::add_command(const std::string& text) {
 YamlNode TestOptions::tree() const {
   YamlNode list{.kind = YamlNode::Kind::sequence, .key = "commands"};
   for (const std::string& command : commands)
-    list.children.push_back({.kind = YamlNode::Kind::scalar, .text = command, .quoted = true});
+    list.children.push_back(list_of_test(*words_in(command)));
   YamlNode tests{.kind = YamlNode::Kind::map, .children = {list}};
   YamlNode names{.kind = YamlNode::Kind::map, .key = "aliases"};
   for (const std::string& alias : aliases) {

@@ -2,6 +2,7 @@
 // The key `tests` of a scenario, and the options of the command line that stand for it.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,5 +24,8 @@ struct TestOptions {
   std::vector<std::string> aliases{};  // NAME=NODE
   std::optional<Duration> timeout{};
 };
+
+// The command, with an absolute path for each word that names a file in `folder`.
+std::string test_with_paths_beside(const std::string& text, const std::filesystem::path& folder);
 
 }  // namespace scenario

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ struct TestCommand {
   // That of its file, or of the script that an interpreter runs.
   std::string name() const;
   TestRole role() const;
+  // The place of the script among the words, if the program is a well-known interpreter.
+  std::optional<std::size_t> script() const;
 
   std::vector<std::string> words{};  // any NAME=VALUE, the program, and its arguments
 

@@ -81,8 +81,9 @@ squall::Result<NodeKind::Words> words_in(std::string_view text) {
   return words;
 }
 
-std::string quoted_word(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos && !word.ends_with('\\'))
+std::string quoted_word(const std::string& word, std::string_view special) {
+  if (!word.empty() && word.find_first_of(" '\"") == std::string::npos &&
+      word.find_first_of(special) == std::string::npos && !word.ends_with('\\'))
     return word;
   std::string text = "'";
   for (const char c : word)

@@ -14,8 +14,9 @@ namespace scenario {
 
 // As a shell splits them, with quotes but without any expansion. A backslash escapes only a space.
 squall::Result<NodeKind::Words> words_in(std::string_view text);
-// So that words_in() reads it as one word.
-std::string quoted_word(const std::string& word);
+// So that words_in() reads it as one word. It also gets quotes if it has one of the `special`
+// signs.
+std::string quoted_word(const std::string& word, std::string_view special = {});
 
 // Expands "~/" to the home directory. No shell does that in a file or after a colon.
 std::string with_home(const std::string& path);

@@ -10,6 +10,7 @@
 #include "orchestrator/scenario/guesses.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/suggest.h"
+#include "orchestrator/scenario/test_keys.h"
 #include "orchestrator/scenario/writer.h"
 
 namespace search {
@@ -75,10 +76,15 @@ Tree with_base(const Tree& root) {
 }
 
 // The working directory comes first, because the releases looked only there.
-void find_kinds_beside(Tree& tree, const std::filesystem::path& folder, bool is_kind = false) {
+void find_files_beside(Tree& tree, const std::filesystem::path& folder, bool is_kind = false) {
   is_kind = is_kind || tree.key == "kind";
   for (Tree& child : tree.children)
-    find_kinds_beside(child, folder, is_kind);
+    find_files_beside(child, folder, is_kind);
+  if (tree.key == "commands") {
+    for (Tree& test : tree.children) {
+      if (!test.text.empty()) test.text = scenario::test_with_paths_beside(test.text, folder);
+    }
+  }
   if (!is_kind || tree.text.empty() ||
       std::holds_alternative<scenario::NodeKind>(scenario::find_kind(tree.text)))
     return;
@@ -158,7 +164,7 @@ Grammar read_grammar(const scenario::Document& document, const std::filesystem::
       {"grammar", "description", "extends", "most_down", "let", "rules", "scenario", "motif_count",
        "swarm", "first", "between", "last", "motifs", "workloads", "focus", "upgrade"});
   Tree own = document.root;
-  if (!folder.empty()) find_kinds_beside(own, folder);
+  if (!folder.empty()) find_files_beside(own, folder);
   const Tree root = with_base(own);
   Grammar grammar;
   grammar.name = text_at(root, "grammar");

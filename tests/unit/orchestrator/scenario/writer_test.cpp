@@ -122,10 +122,9 @@ TEST(Writer, random_scenarios_use_every_key) {
     // Only a server has ports, locks, watches, processes, output and operators; shipped files have
     // them.
     const std::set<std::string> of_servers = {
-        "port",       "ttl",     "process", "text",
-        "new",        "deletes", "jumps",   "progress_requests",
-        "slow_reads", "run",     "recover", "may_lose",
-        "machine"};
+        "port",    "ttl",      "process",           "text",       "new",
+        "deletes", "jumps",    "progress_requests", "slow_reads", "run",
+        "recover", "may_lose", "machine",           "tests"};
     if (replaced.contains(word.key) || of_servers.contains(word.key) ||
         of_servers.contains(word.map))
       continue;
