@@ -58,7 +58,8 @@ const std::vector<KindNeed>& kind_needs() {
   static const std::vector<KindNeed> all = {
       {[](const NodeKind& k) { return k.takes_requests(); },
        "has no driver",
-       {"get", "put", "cas", "append", "acknowledged", "operation"}},
+       {"get", "put", "cas", "append", "acknowledged", "operation", "availability_gap",
+        "throughput", "thresholds.latency"}},
       {reports_roles, "reports no roles", {"=leader", "=follower", "=followers"}, true},
       {reports_roles,
        "reports no roles",
