@@ -78,13 +78,13 @@ raft::Time first_needed_time(const fs::path& folder, const report::LogRequest& r
 raft::Duration start_of_tail(const evidence::RunFolder& run, const LogsOptions& options,
                              const report::Layout& layout) {
   if (!options.tail || !options.words.around.empty()) return {};
-  report::LogRequest request = *report::read_request(options.words, run.logged_nodes());
+  report::LogRequest request = *report::read_request(options.words, run.logged_hosts());
   const raft::Duration length = evidence::end_of(run.root) - evidence::start_of(run.root);
   const raft::Duration start = std::min(request.to, length) - std::chrono::minutes(1);
   request.from = start;
   const raft::Time from = first_needed_time(run.root, request, true);
   if (from == raft::Time{}) return {};
-  report::Merge merge(run.root, {.nodes = run.logged_nodes(), .from = from});
+  report::Merge merge(run.root, {.nodes = run.logged_hosts(), .from = from});
   // The first lines may be earlier faults, of which the timeline shows only a few.
   constexpr std::size_t kSpareLines = 4;
   std::size_t lines = 0;
@@ -147,7 +147,7 @@ int logs(const LogsOptions& options) {
             ? fmt::format("{} is not the folder of a run: it has no faults.jsonl", folder.string())
             : fmt::format("no such run: {}; 'squall ls runs' lists the runs", folder.string()));
   }
-  const std::vector<raft::NodeId> all = run.logged_nodes();
+  const std::vector<raft::NodeId> all = run.logged_hosts();
   squall::Result<report::LogRequest> request = report::read_request(options.words, all);
   if (!request) return usage_error(request.error());
   if (request->line && is_line_of_wire(folder, *request->line)) request->filter.messages = true;

@@ -114,7 +114,7 @@ std::uint64_t Fields::digest_of(json::JsonValue value, std::string_view label) {
 }
 
 raft::NodeId Fields::node_of(json::JsonValue value, std::string_view label) {
-  const auto node = node::node_from_name(value.text().value_or(""));
+  const auto node = node::host_from_name(value.text().value_or(""));
   if (node.value_or(raft::NodeId{}) == raft::NodeId{}) fail(fmt::format("{} is not a node", label));
   return node.value_or(raft::NodeId{});
 }

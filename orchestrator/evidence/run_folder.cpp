@@ -77,13 +77,19 @@ void RunFolder::make_nodes() const {
 
 // A log has parts that are named after it (proxy/edge/log_file.h).
 std::vector<raft::NodeId> RunFolder::logged_nodes() const {
+  std::vector<raft::NodeId> logged = logged_hosts();
+  std::erase(logged, node::kClientHost);
+  return logged;
+}
+
+std::vector<raft::NodeId> RunFolder::logged_hosts() const {
   std::set<raft::NodeId> logged;
   std::error_code missing;
   for (const auto& entry : fs::directory_iterator(nodes(), missing)) {
     const std::string name = entry.path().filename().string();
     const std::size_t end = name.find(".jsonl");
     if (end == std::string::npos) continue;
-    if (const auto node = node::node_from_name(name.substr(0, end))) logged.insert(*node);
+    if (const auto node = node::host_from_name(name.substr(0, end))) logged.insert(*node);
   }
   return {logged.begin(), logged.end()};
 }

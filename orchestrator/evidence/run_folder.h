@@ -23,8 +23,7 @@ struct RunFolder {
   std::filesystem::path history_log() const { return root / file_name(Where::kHistory); }
   std::filesystem::path network_log() const { return root / file_name(Where::kNetwork); }
   std::filesystem::path node_log(raft::NodeId node) const {
-    return node == node::kClientHost ? node_state(node).replace_extension("jsonl")
-                                     : root / file_name(file_of(node));
+    return root / file_name(file_of(node));
   }
 
   std::filesystem::path nodes() const { return root / "nodes"; }
@@ -62,6 +61,8 @@ struct RunFolder {
   void make_nodes() const;
   // The nodes that have a log, sorted.
   std::vector<raft::NodeId> logged_nodes() const;
+  // The same, and the client host if the run had tests.
+  std::vector<raft::NodeId> logged_hosts() const;
 };
 
 // Creates a new folder for a run. `wall` is the time since 1970. Throws HarnessError.

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/protocol.h"
+
 namespace evidence {
 
 std::string file_name(std::uint32_t file) {
@@ -17,12 +19,14 @@ std::string file_name(std::uint32_t file) {
     case Where::kNetwork:
       return "network.jsonl";
     default:
+      if (file == file_of(node::kClientHost)) return "nodes/client.jsonl";
       return fmt::format("nodes/n{}.jsonl", file - Where::kNodes);
   }
 }
 
 std::optional<std::uint32_t> file_from(std::string_view name) {
-  for (const std::uint32_t file : {Where::kFaults, Where::kHistory, Where::kNetwork}) {
+  for (const std::uint32_t file :
+       {Where::kFaults, Where::kHistory, Where::kNetwork, file_of(node::kClientHost)}) {
     if (name == file_name(file)) return file;
   }
   constexpr std::string_view kFolder = "nodes/n";

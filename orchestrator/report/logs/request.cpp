@@ -39,7 +39,7 @@ squall::Error unknown(std::string_view kind, const std::string& word,
 squall::Result<void> read_nodes(const LogWords& words, const std::vector<raft::NodeId>& all,
                                 LogRequest& request) {
   for (const std::string& name : words.nodes) {
-    const auto node = node::node_from_name(name);
+    const auto node = node::host_from_name(name);
     if (!node || std::find(all.begin(), all.end(), *node) == all.end()) {
       return squall::Error{fmt::format("the run has no node '{}'; its nodes are {}", name,
                                        evidence::names_of_nodes(all))};
