@@ -67,11 +67,36 @@ void warn_of_surprises(const std::vector<engine::ScenarioFile>& files,
   report::standard_error().flush();
 }
 
+// In place of the results of the scenarios, which do not run.
+std::string result_line(const search::Baseline& baseline, bool simulate) {
+  const engine::RunRecord& record = baseline.record;
+  std::string line;
+  proxy::JsonLine json(line);
+  json.field("event", "result")
+      .field("scenario", record.name)
+      .field("seed", record.seed)
+      .field("cluster", simulate ? "simulated" : "processes")
+      .field("exit_code", baseline.exit_code)
+      .field("folder", record.folder);
+  if (record.figures.exit_code == engine::kHarnessError) {
+    json.field("error", record.message);
+  } else {
+    json.field("verdict", record.figures.exit_code == engine::kFail ? "fail" : "unknown");
+  }
+  engine::add_rules(json, record.broken, false);
+  json.end_line();
+  return line;
+}
+
 // Each distinct set of tests runs once. A scenario without a fault is such a run itself.
 search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
                            const engine::RunOptions& options, report::ConsoleLog& console) {
   const auto is_fault = [](const scenario::Step* step) {
-    return std::holds_alternative<scenario::FaultStep>(step->action);
+    return std::holds_alternative<scenario::FaultStep>(step->action) ||
+           std::holds_alternative<scenario::RunStep>(step->action) ||
+           std::holds_alternative<scenario::RecoverStep>(step->action) ||
+           std::holds_alternative<scenario::MembersStep>(step->action) ||
+           std::holds_alternative<scenario::DisconnectStep>(step->action);
   };
   std::vector<std::pair<scenario::TestsSpec, std::string>> tried;  // with the kind
   for (const auto& [path, scenario] : files) {
@@ -87,7 +112,10 @@ search::Baseline try_tests(const std::vector<engine::ScenarioFile>& files,
                                                                   .commit = options.commit},
                                                                  console);
     baseline.record.path = path;
-    if (baseline.exit_code != engine::kPass) return baseline;
+    if (baseline.exit_code == engine::kPass) continue;
+    if (baseline.exit_code < engine::kSignalled)
+      console.json(result_line(baseline, options.simulate));
+    return baseline;
   }
   return {};
 }

@@ -264,6 +264,7 @@ class Soak {
         run_tests_without_faults(scenario_of({options_.seed}), run_options(options_, ""), console_);
     began_ += proxy::monotonic_now() - began;  // --for is the time of the seeds
     if (baseline.exit_code == engine::kPass) return 0;
+    console_.json(baseline.soaked);
     note_trouble(baseline.exit_code,
                  "The tests do not pass without faults. " + baseline.record.message);
     exit_code_ = baseline.exit_code;

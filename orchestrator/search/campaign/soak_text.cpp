@@ -57,10 +57,11 @@ std::array<std::string, 2> activity_lines(Activity activity) {
     reported += ", ";
   }
   if (activity["commits"] > 0) reported += of("commit") + ", ";
-  if (activity["test_runs"] > 0)
-    reported += evidence::count(activity["test_runs"], "test run") + ", ";
+  if (activity["test_runs"] > 0) reported += evidence::count(activity["test_runs"], "test run");
+  if (activity["test_runs"] == 0 || activity["operations"] > 0)
+    reported += fmt::format("{}{} checked", activity["test_runs"] > 0 ? ", " : "", of("operation"));
   return {fmt::format("{}, {}, {}, {}", of("fault"), of("kill"), of("restart"), of("partition")),
-          fmt::format("{}{} checked", reported, of("operation"))};
+          reported};
 }
 
 // Empty if the tests have met every fault.

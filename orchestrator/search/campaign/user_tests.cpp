@@ -60,9 +60,8 @@ Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
                               engine::shell_quoted_path(folder.node_output(node::kClientHost)),
                               command));
   }
-  console.json(soaked_json(seed, trial));
   Baseline baseline{lacks_a_program(trial.folder) ? engine::kUsage : exit_code_of(trial.verdict),
-                    record_of(seed, trial, command)};
+                    record_of(seed, trial, command), soaked_json(seed, trial)};
   baseline.record.name = "the tests without faults";
   return baseline;
 }
@@ -94,6 +93,14 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
   };
   console.prose("The tests run without faults first.\n");
   if (const int signal = run_trials(series)) return {engine::kSignalled + signal};
+  if (baseline.exit_code != engine::kPass) return baseline;
+  console.prose(report::indented(
+      turns == 1 ? "They pass."
+                 : fmt::format("They pass. A run has only one first_ command, and either one "
+                               "singleton or the other drivers: it takes {} consecutive seeds "
+                               "until each has met faults.",
+                               turns),
+      0));
   return baseline;
 }
 

@@ -14,6 +14,7 @@ namespace search {
 struct Baseline {
   int exit_code = engine::kPass;  // otherwise the command ends with it
   engine::RunRecord record{};     // of the run that did not pass
+  std::string soaked{};           // the same, as a line of a soak's JSON
 };
 
 // Runs the tests of the scenario on its cluster, without its steps. A test that fails there would
