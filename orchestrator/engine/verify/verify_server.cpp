@@ -312,6 +312,12 @@ VerifiedServer verify_server(const scenario::NodeKind& kind, unsigned nodes, Pag
     if (failed.empty()) verified.exit_code = run.exit_code;
     failed[number] = verify_step.shows;
   }
+  if (failed.empty() && !kind.takes_requests()) {
+    page.print(report::indented(
+        "Without a driver, this does not show that the nodes form a cluster or keep their data. "
+        "A soak with --test does.",
+        2));
+  }
   page.flush();
   if (failed.empty() || std::filesystem::is_empty(out)) std::filesystem::remove_all(out);
   return verified;

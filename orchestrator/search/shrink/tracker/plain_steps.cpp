@@ -230,9 +230,9 @@ std::string plain_steps(const scenario::Scenario& scenario) {
   for (; next < scenario.steps.size(); ++next)
     list.add(scenario.steps[next]);
   if (scenario.finish.converge)
-    list.add_sentence(
-        "If nothing has failed yet: end all faults, start any node that is down, and read all "
-        "data.");
+    list.add_sentence(fmt::format(
+        "If nothing has failed yet: end all faults, start any node that is down, and {}.",
+        scenario::offers(scenario, "requests") ? "read all data" : "wait"));
   if (scenario.time_scale == 1) return list.text();
   return fmt::format("{}\nMultiply each time by {}, and divide each rate by it.\n", list.text(),
                      scenario.time_scale);

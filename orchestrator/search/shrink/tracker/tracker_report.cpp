@@ -149,9 +149,10 @@ std::string own_files_section(const scenario::Scenario& scenario) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (!kind->source.starts_with('/') || !seen.insert(kind->file).second) continue;
     text += fmt::format(
-        "\nIt needs the kind file {} in the same folder, with the driver and the other files that "
+        "\nIt needs the kind file {} in the same folder, with the {}files that "
         "it names. The reporter should attach them.\n",
-        without_markup(std::filesystem::path(kind->file).filename().string()));
+        without_markup(std::filesystem::path(kind->file).filename().string()),
+        kind->takes_requests() ? "driver and the other " : "");
   }
   if (scenario.tests)
     text += "\nIt needs the test commands under `tests` too. The reporter should attach them.\n";
