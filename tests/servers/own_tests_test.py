@@ -63,8 +63,29 @@ class Verdicts(TestCommandCase):
         said = self.run_test(FAIL, self.script("t", "sleep 1.5; exit 3"),
                              says="fail without any fault.*tests.without_faults.*exit code 3")
         self.assertNotIn("killed", said)
+        self.run_test(FAIL, "t", "--json", says='"event":"result".*"verdict":"fail"')
+
+    def test_the_last_run_of_a_repeated_test_meets_the_restarted_node(self):
+        test = self.script("serial_driver_t", "n=$(ask get) || exit 0; touch seen\n"
+                           "[ $n -ge $(wc -l <seen) ] || exit 1; ask add && echo >>seen; :")
+        for forgets, verdict in ((False, PASS), (True, FAIL)):
+            self.run_test(verdict, test, steps="sleep: 2s, {fault: kill, target: n1, machine: up}",
+                          forgets=forgets, before="sleep 1")
+
+    def test_shell_syntax_is_refused_and_not_passed_on(self):
+        test = self.script("serial_driver_t", '[ "$*" = "a&&b" ]')
+        self.run_test(USAGE, f"{test} && false", says="no shell reads a test command")
+        self.run_test(PASS, f"{test} 'a&&b'")
+
+    def test_a_replay_keeps_the_arguments_and_logs_show_the_output(self):
+        test = self.script("serial_driver_t", "echo got $1; [ $1 = history.jsonl ]")
+        self.run_test(PASS, f"/bin/bash {test} history.jsonl")
+        self.squall(PASS, "run", "--simulate", (self.folder / "runs/latest/scenario.yaml").resolve())
+        for flags in ([], ["--node", "client"]):
+            self.squall(PASS, "logs", "--just", "stderr", *flags, says="got history.jsonl")
 
     def test_a_missing_program_is_a_usage_error(self):
+        self.run_test(USAGE, "python3 typo.py", says="'typo.py' does not exist")
         self.run_test(USAGE, "no-such-test", says="no file, no folder, and not in PATH")
         self.run_test(USAGE, self.script("t", "no-such-tool"), says="no-such-tool: command not")
         self.run_test(USAGE, "./" + self.write("plain", "true"), says="chmod")
@@ -78,6 +99,8 @@ class Verdicts(TestCommandCase):
     def test_a_test_that_meets_no_fault_is_no_pass_unless_it_repeats(self):
         self.run_test(UNKNOWN, self.script("t", "true"), says="ended before the first fault")
         self.run_test(PASS, self.script("serial_driver_t", "true"))
+        self.run_test(UNKNOWN, self.script("t", "sleep 0.5"), says="ended before the first fault",
+                      steps="run: {command: ['true']}, " + KILL)
 
     def test_a_run_step_fails_only_if_it_asserts(self):
         for keys, verdict in (("", UNKNOWN), ("may_fail: true", PASS), ("assert: true", FAIL),
@@ -85,6 +108,8 @@ class Verdicts(TestCommandCase):
             steps = f"run: {{command: [sh, -c, 'echo lost 3; exit 1'], {keys}}}"
             self.squall(verdict, "run", "--simulate", self.scenario(self.counter(), steps, ""),
                         says="" if verdict == PASS else "sh succeeds.*lost 3")
+        steps = "run: {command: [no-such-tool], assert: true, may_fail: true}"
+        self.squall(UNKNOWN, "run", "--simulate", self.scenario(self.counter(), steps, ""))
 
 
 @needs_namespaces
@@ -103,6 +128,20 @@ class Templates(TestCommandCase):
         test = self.script("anytime_t", "ask get || " + assertion("always", "it answers", False))
         self.run_test(FAIL, test, steps="{fault: kill, target: n1, machine: up}, sleep: 2s",
                       says="tests.assertion.*anytime_t failed its assertion 'it answers'")
+
+    def test_an_assertion_that_a_second_program_erases_is_no_pass(self):
+        bad, good = (assertion("always", "it holds", held).replace(">>", ">") + "\n"
+                     for held in (False, True))
+        other = "ANTITHESIS_SDK_LOCAL_OUTPUT=$ANTITHESIS_OUTPUT_DIR/other.jsonl\n"
+        for verdict, body in ((PASS, good), (UNKNOWN, bad + good), (FAIL, good + "sleep 1\n" + bad),
+                              (FAIL, good + other + bad), (PASS, good + other + good)):
+            self.run_test(verdict, self.script("anytime_t", body), steps="sleep: 100ms")
+
+    def test_the_tests_of_a_grammar_lie_beside_it(self):
+        self.script("sub/anytime_t", "true")
+        grammar = GRAMMAR.replace("3}}", "3}, tests: {commands: [./anytime_t]}}")
+        self.squall(PASS, "soak", "--simulate", self.write("sub/g.yaml", grammar), "--seeds", 1,
+                    "--kind", self.counter(), says="test runs")
 
     def test_a_soak_lists_what_no_seed_reached(self):
         test = self.script("anytime_t", "\n".join([
