@@ -38,7 +38,7 @@ class WithoutDriver(FirstKindCase):
 
 @needs_namespaces
 class ServiceHabits(FirstKindCase):
-    """From its second start on, the server ends after a second, until it has done so LIMIT times."""
+    """From its second start on, the server ends after a second, up to LIMIT times."""
     ENDS = ('echo >>starts; n=$(wc -l <starts); if [ $n -gt 1 -a $n -le {limit} ]; then '
             'sleep 1; echo "{words}"; exit {code}; fi')
 
@@ -102,8 +102,9 @@ class PrivateDirs(FirstKindCase):
             self.assertEqual((theirs / "db/file").read_text(), "the user's")
 
     def test_a_power_loss_takes_what_was_not_synced(self):
-        steps = (f"run: {{target: n1, command: [sh, -c, 'cd {self.DATA}; echo a >kept; sync kept .; "
-                 "echo b >lost']}, {fault: power_loss, target: n1, restart_after: 0ms, loses: all}")
+        steps = (f"run: {{target: n1, command: [sh, -c, 'cd {self.DATA}; echo a >kept; "
+                 "sync kept .; echo b >lost']}, "
+                 "{fault: power_loss, target: n1, restart_after: 0ms, loses: all}")
         for flags in self.FLAGS:
             self.simulate(PASS, steps, flags=flags, private_dirs=self.DIRS)
             data = self.folder / "runs/latest/nodes/n1/work/private" / self.DATA[1:]

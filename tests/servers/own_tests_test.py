@@ -57,7 +57,8 @@ class Verdicts(TestCommandCase):
         self.run_test(PASS, test, says="Without a driver, squall itself does not check")
         self.run_test(FAIL, test, "--junit", "r.xml", forgets=True,
                       says=r"tests.exit_code.*my count.sh failed.*acknowledged \d+, counted")
-        self.assertIn("my count.sh", ElementTree.parse(self.folder / "r.xml").findtext(".//failure"))
+        failure = ElementTree.parse(self.folder / "r.xml").findtext(".//failure")
+        self.assertIn("my count.sh", failure)
 
     def test_a_test_that_fails_without_faults_is_reported_as_that(self):
         said = self.run_test(FAIL, self.script("t", "sleep 1.5; exit 3"),
@@ -80,7 +81,7 @@ class Verdicts(TestCommandCase):
     def test_a_replay_keeps_the_arguments_and_logs_show_the_output(self):
         test = self.script("serial_driver_t", "echo got $1; [ $1 = history.jsonl ]")
         self.run_test(PASS, f"/bin/bash {test} history.jsonl")
-        self.squall(PASS, "run", "--simulate", (self.folder / "runs/latest/scenario.yaml").resolve())
+        self.squall(PASS, "run", "--simulate", "runs/latest/scenario.yaml")
         for flags in ([], ["--node", "client"]):
             self.squall(PASS, "logs", "--just", "stderr", *flags, says="got history.jsonl")
 

@@ -107,7 +107,7 @@ class ToyCase(Case):
 
 def needs_own_root(case):
     is_mount = " / " in pathlib.Path("/proc/self/mounts").read_text()
-    return unittest.skipUnless(is_mount, "a chroot allows no root and no host names of a node")(case)
+    return unittest.skipUnless(is_mount, "a chroot gives a node no root and no host names")(case)
 
 
 class CounterCase(ToyCase):

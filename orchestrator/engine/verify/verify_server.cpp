@@ -67,8 +67,7 @@ std::vector<VerifyStep> steps_with_driver() {
 - put: {key: k1, value: two, timeout: 1m}
 - get: {key: k1, value: two, timeout: 1m})",
        "A system with a fixed primary cannot pass this step. If yours fails over, do the logs show "
-       "a "
-       "new leader? If they do, a driver may block forever, or talk to the server of another "
+       "a new leader? If they do, a driver may block forever, or talk to the server of another "
        "node."},
       {"all nodes restart from their state folders", "", R"(
 - put: {key: k1, value: one, timeout: 1m}
@@ -93,6 +92,12 @@ std::vector<VerifyStep> steps_with_driver() {
 - get: {key: k1, value: "", timeout: 1m})",
        "Disk faults reach only {state}. Give the server that folder for all its data.",
        kForms | kServes | kRestarts, 0, false, true},
+  };
+}
+
+// They follow those above.
+std::vector<VerifyStep> steps_of_optional_keys() {
+  return {
       {"the leadership moves to a follower", "transfer", R"(
 - wait_for: {leader: stable, timeout: 1m}
 - transfer: {to: follower, timeout: 1m})",
@@ -107,8 +112,7 @@ std::vector<VerifyStep> steps_with_driver() {
 - get: {key: k1, value: one, at: leaving, timeout: 1m})",
        "Check `left`, `join`, and the driver's answers to `change_members` and `status`. With "
        "`setup_to_join`, the node starts only after `change_members` is answered, so the driver "
-       "must "
-       "answer before the node has joined.",
+       "must answer before the node has joined.",
        kForms | kServes | kNamesLeader},
       {"replicas at the same position report the same digest", "replicas", "- sleep: 1s",
        "Check the driver's answer to `replica`. It must read the local copy, and its position and "
@@ -124,20 +128,20 @@ std::vector<VerifyStep> steps_with_driver() {
   };
 }
 
-// Those of the steps above that need no request, and a restart without one.
+// These need no request.
 std::vector<VerifyStep> steps_without_driver() {
-  std::vector<VerifyStep> steps{
-      {"the nodes get ready", "", "- sleep: 1ms", "", 0, kForms | kServes},
-      {"all nodes get ready again after a crash", "",
-       "- {fault: kill, target: all}\n- restart: n1\n- restart: all\n- sleep: 3s",
-       "If a node does not get ready, `ready` may depend on the others.", kForms, kRestarts}};
-  std::ranges::copy_if(steps_with_driver(), std::back_inserter(steps),
-                       [](const VerifyStep& one) { return one.word == "wire"; });
-  return steps;
+  return {{"the nodes get ready", "", "- sleep: 1ms", "", 0, kForms | kServes},
+          {"all nodes get ready again after a crash", "",
+           "- {fault: kill, target: all}\n- restart: n1\n- restart: all\n- sleep: 3s",
+           "If a node does not get ready, `ready` may depend on the others.", kForms, kRestarts}};
 }
 
 std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   std::vector steps = kind.takes_requests() ? steps_with_driver() : steps_without_driver();
+  const auto can_run = [&kind](const VerifyStep& one) {
+    return kind.takes_requests() || one.word == "wire";
+  };
+  std::ranges::copy_if(steps_of_optional_keys(), std::back_inserter(steps), can_run);
   for (const workloads::Descriptor* workload : workloads::all()) {
     const auto& own = workload->verification;
     steps.push_back({std::string(own.title), workload->name, std::string(own.steps), own.advice});

@@ -27,7 +27,8 @@ constexpr std::string_view kCalibrationScenario = R"(
 version: 1
 name: calibration
 time_limit: 3m
-workload: {clients: 400, keys: 1, rate: 30, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
+workload:
+  {clients: 400, keys: 1, rate: 30, mix: {put: 1}, request_timeout: 800ms, give_up_after: 900ms}
 checks: [no_crash]
 finish: {converge: false}
 steps:
