@@ -4,8 +4,11 @@
 
 #include <chrono>
 #include <functional>
+#include <string>
 
 #include <sched.h>
+
+#include "proxy/edge/descriptor.h"
 
 namespace engine {
 
@@ -33,9 +36,16 @@ class CpuBudget {
   Duration next_look_;
 };
 
+// Holds `name` on this machine for as long as the socket is open, or until its process dies.
+// Returns false if another socket holds it.
+bool claim_name(const proxy::Descriptor& socket, const std::string& name);
+
 // Pins this process and its children to one CPU for the lifetime of the object. Simulated programs
 // and servers take turns with the simulator, so a second CPU does no work for them. But waking a
 // process there costs more than most steps do.
+//
+// The kernel cannot move pinned processes apart. So each pin claims its CPU, and takes a claimed
+// one only if none is free. Otherwise two squalls could share one CPU while another is idle.
 class CpuPin {
  public:
   CpuPin();
@@ -44,6 +54,7 @@ class CpuPin {
   CpuPin& operator=(const CpuPin&) = delete;
 
  private:
+  const proxy::Descriptor claim_;
   cpu_set_t allowed_{};
   bool is_pinned_ = false;
 };

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "orchestrator/engine/monitor/cpu.h"
 
@@ -25,6 +27,17 @@ TEST(CpuBudget, lasts_longer_on_a_busy_machine) {
 
 TEST(CpuBudget, ends_for_programs_that_only_sleep) {
   EXPECT_EQ(seconds_until_spent(0ms), 300);
+}
+
+TEST(CpuPin, a_name_has_one_holder_until_that_closes_its_socket) {
+  const std::string name = "squall-test-" + std::to_string(::getpid());
+  const auto new_socket = [] { return proxy::Descriptor(::socket(AF_UNIX, SOCK_STREAM, 0), ""); };
+  proxy::Descriptor first = new_socket();
+  const proxy::Descriptor second = new_socket();
+  EXPECT_TRUE(engine::claim_name(first, name));
+  EXPECT_FALSE(engine::claim_name(second, name));
+  { const proxy::Descriptor closed = std::move(first); }
+  EXPECT_TRUE(engine::claim_name(second, name));
 }
 
 }  // namespace
