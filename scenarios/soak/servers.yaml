@@ -119,7 +119,18 @@ first:
 # so only a long absence shows a failover that never comes. Few requests suffice for that.
 last:
   - one_of:
-      - ~
+      - one_of:
+          - ~
+          # The heir raises its term, and nobody learns of it. It must find its way back.
+          - - {name: a_transfer_comes_to_nothing, heal: all}
+            - restart: all
+            - set: {rate: 2}
+            - $settle
+            - {mark: heir, nodes: follower}
+            - {fault: partition, isolate: heir, direction: from}
+            - transfer: {to: heir, timeout: 1T}
+            - {fault: reset, target: heir}
+            - sleep: 2T
       - weight: 4
         value:
           - {name: a_minority_stays_away, heal: all}
