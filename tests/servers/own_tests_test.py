@@ -3,7 +3,7 @@
 import json
 import xml.etree.ElementTree as ElementTree
 
-from kit import FAIL, PASS, UNKNOWN, USAGE, needs_namespaces
+from kit import FAIL, HARNESS_ERROR, PASS, UNKNOWN, USAGE, needs_namespaces
 from server_kit import CounterCase, needs_own_root
 
 KILL = "sleep: 1s, {fault: kill, target: n1, restart_after: 100ms, machine: up}, sleep: 1s"
@@ -65,6 +65,13 @@ class Verdicts(TestCommandCase):
                              says="fail without any fault.*tests.without_faults.*exit code 3")
         self.assertNotIn("killed", said)
         self.run_test(FAIL, "t", "--json", says='"event":"result".*"verdict":"fail"')
+
+    def test_a_server_that_does_not_start_is_not_blamed_on_the_tests(self):
+        kind = self.write("dead.yaml", "name: dead\nspeaks: ip\ncommand: [/bin/false]\n"
+                          "ready: {port: 7000}\n")
+        said = self.squall(HARNESS_ERROR, "soak", "--simulate", "--kind", kind, "--seeds", 1,
+                           "--test", self.script("t", "true"), says="could not be made")
+        self.assertNotIn("tests do not pass", said)
 
     def test_the_last_run_of_a_repeated_test_meets_the_restarted_node(self):
         test = self.script("serial_driver_t", "n=$(ask get) || exit 0; touch seen\n"

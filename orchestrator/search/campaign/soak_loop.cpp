@@ -265,8 +265,7 @@ class Soak {
     began_ += proxy::monotonic_now() - began;  // --for is the time of the seeds
     if (baseline.exit_code == engine::kPass) return 0;
     console_.json(baseline.soaked);
-    note_trouble(baseline.exit_code,
-                 "The tests do not pass without faults. " + baseline.record.message);
+    note_trouble(baseline.exit_code, baseline.finding + ". " + baseline.record.message);
     exit_code_ = baseline.exit_code;
     report_once();
     return exit_code_;

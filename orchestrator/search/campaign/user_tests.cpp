@@ -43,13 +43,17 @@ bool lacks_a_program(const std::string& folder) {
   return lacks;
 }
 
+std::string finding_of(TrialVerdict verdict) {
+  if (verdict == TrialVerdict::fail) return "The tests fail without any fault";
+  // The server may be what does not start, so this does not blame the tests.
+  if (verdict == TrialVerdict::harness_error) return "The run without faults could not be made";
+  return "The tests do not pass without faults";
+}
+
 Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
                     report::ConsoleLog& console) {
-  const bool has_failed = trial.verdict == TrialVerdict::fail;
-  console.prose(
-      report::indented(has_failed ? "The tests fail without any fault, so squall injects none."
-                                  : "The tests do not pass without faults, so squall injects none.",
-                       0));
+  const std::string finding = finding_of(trial.verdict);
+  console.prose(report::indented(finding + ", so squall injects none.", 0));
   console.prose(trial.account.empty() ? report::indented(trial.reason, 2) : trial.account);
   std::string command;
   if (!trial.folder.empty()) {
@@ -61,7 +65,7 @@ Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
                               command));
   }
   Baseline baseline{lacks_a_program(trial.folder) ? engine::kUsage : exit_code_of(trial.verdict),
-                    record_of(seed, trial, command), soaked_json(seed, trial)};
+                    record_of(seed, trial, command), soaked_json(seed, trial), finding};
   baseline.record.name = "the tests without faults";
   return baseline;
 }

@@ -15,6 +15,7 @@ struct Baseline {
   int exit_code = engine::kPass;  // otherwise the command ends with it
   engine::RunRecord record{};     // of the run that did not pass
   std::string soaked{};           // the same, as a line of a soak's JSON
+  std::string finding{};          // what that run means, as a sentence without its full stop
 };
 
 // Runs the tests of the scenario on its cluster, without its steps. A test that fails there would
