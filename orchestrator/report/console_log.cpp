@@ -160,7 +160,7 @@ void ConsoleLog::clients(const run::Counts& counts, raft::Duration since_start) 
   if (!style_.prose) return;
   if (since_start >= group_.since + kGroupInterval) print_group();
   if (since_start < printed_at_ + progress_interval_) return;
-  if (!tests_.empty() && counts.ok + counts.fail + counts.info == 0) return;
+  if (counts.ok + counts.fail + counts.info == 0) return;  // the run may have no clients
   const double rate =
       static_cast<double>(counts.ok - printed_counts_.ok) / seconds(since_start - printed_at_);
   show_progress(fmt::format("{:7.2f}  clients: {} ok ({:.0f}/s), {} failed, {} unknown",
