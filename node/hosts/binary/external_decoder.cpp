@@ -6,6 +6,22 @@
 #include "proxy/wire/utf8.h"
 
 namespace node {
+namespace {
+
+// Every byte of the peers' traffic passes here, and fmt is slow at formatting them one by one.
+std::string hex_of(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string hex;
+  hex.reserve(2 * bytes.size());
+  for (const char byte : bytes) {
+    const auto value = static_cast<unsigned char>(byte);
+    hex += kDigits[value / kDigits.size()];
+    hex += kDigits[value % kDigits.size()];
+  }
+  return hex;
+}
+
+}  // namespace
 
 class ExternalDecoder::Connection final : public decoders::Decoder {
  public:
@@ -28,10 +44,9 @@ std::unique_ptr<decoders::Decoder> ExternalDecoder::open_connection() {
 void ExternalDecoder::decode(std::uint64_t connection, decoders::Side from, std::string_view bytes,
                              decoders::Decoded& out) {
   constexpr std::size_t kMaxMessages = 1'000'000;
-  const auto* const first = reinterpret_cast<const unsigned char*>(bytes.data());
-  program_.send(fmt::format(R"({{"connection":{},"from":"{}","hex":"{:02x}","closed":[{}]}})",
+  program_.send(fmt::format(R"({{"connection":{},"from":"{}","hex":"{}","closed":[{}]}})",
                             connection, from == decoders::kClient ? "client" : "server",
-                            fmt::join(first, first + bytes.size(), ""), fmt::join(closed_, ",")));
+                            hex_of(bytes), fmt::join(closed_, ",")));
   closed_.clear();
   std::string problem;
   std::size_t lines = 0;
