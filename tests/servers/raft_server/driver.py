@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The client driver of raft_server. node/protocol/protocol.h describes the messages.
 
-Every server answers reads, but only the leader takes writes. No request is sent twice.
+Every server answers reads, but only the leader takes writes. Like a client library, the driver
+repeats a write whose answer is late, and relies on its session to have it executed once.
 """
 import asyncio
 import contextlib
@@ -14,6 +15,8 @@ from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, TROUBLE, UN
 
 PORT = 7001
 LONGEST_VALUE = 1 << 20
+RETRY_AFTER = 0.06  # seconds
+MOST_RETRIES = 2
 # After any other error, the command may still take effect.
 DEFINITE = {"not_leader", "transferring", "overloaded", "unconfirmed", "expired", "malformed"}
 REFUSALS = {"no_change": NOTHING_TO_CHANGE, "invalid": IMPOSSIBLE}
@@ -32,16 +35,20 @@ class RaftServer(Driver):
         self.seen_index = 0
         self.members = {}
 
-    async def exchange(self, number, message):
+    async def exchange(self, number, message, retries=0):
+        """Returns the first answer, and whether the message was sent more than once."""
         async with self.connecting:
             if self.writer is None:
                 reader, self.writer = await connect(self.address, PORT)
                 spawn(self.receive(reader))
         frame = json.dumps(message).encode()
-        self.waiting[number] = asyncio.get_running_loop().create_future()
+        answer = self.waiting[number] = asyncio.get_running_loop().create_future()
         try:
-            self.writer.write(len(frame).to_bytes(4, "little") + frame)
-            return await self.waiting[number]
+            for attempt in range(retries + 1):
+                self.writer.write(len(frame).to_bytes(4, "little") + frame)
+                await asyncio.wait([answer], timeout=RETRY_AFTER if attempt < retries else None)
+                if answer.done():
+                    return answer.result(), attempt > 0
         finally:
             del self.waiting[number]
 
@@ -66,18 +73,20 @@ class RaftServer(Driver):
         number = next(self.numbers)
         idle = self.idle_sessions
         session = idle.pop() if idle else f"{self.session_prefix}.{number}"
-        reply = await self.exchange(number, {
+        reply, repeated = await self.exchange(number, {
             "type": "request", "client": session, "request": number, "since": self.seen_index,
-            "op": op, "key": key, **texts})
+            "op": op, "key": key, **texts}, retries=0 if op == "get" else MOST_RETRIES)
         idle.append(session)
         self.seen_index = max(self.seen_index, reply.get("log_index", 0))
         if reply["outcome"] != "ok":
-            raise Failure(NO_EFFECT if reply["error"] in DEFINITE else UNKNOWN, reply["error"])
+            # The refusal of one copy says nothing about another.
+            definite = reply["error"] in DEFINITE and not repeated
+            raise Failure(NO_EFFECT if definite else UNKNOWN, reply["error"])
         return reply
 
     async def control(self, request, **fields):
         number = next(self.numbers)
-        answer = await self.exchange(number, {"type": request, "id": number, **fields})
+        answer, _ = await self.exchange(number, {"type": request, "id": number, **fields})
         if answer.get("outcome") == "refused":
             raise Failure(REFUSALS.get(answer["reason"], NO_EFFECT), answer["reason"])
         return answer
