@@ -57,6 +57,9 @@ rules:
         - {call: {one_of: [write, sync]}, nth: 1..10}
         - {call: {one_of: [create, rename, sync_folder]}, nth: 1..3}
   _at_a_disk_call: {fault: power_loss, with: {one_of: [{before: $_disk_point}, {after: $_disk_point}]}, timeout: 2T}
+  # A server puts a file in place by a rename, and the sync of its folder makes that count.
+  _stage: {call: {one_of: [rename, rename, sync_folder]}, nth: 1..3}
+  _while_replacing_a_file: {fault: power_loss, with: {one_of: [{before: $_stage}, {after: $_stage}]}, timeout: 3T, restart_after: 0ms}
   _event:
     one_of:
       - {weight: 3, value: {type: printed, new: true, nth: 1..4}}
@@ -261,18 +264,32 @@ motifs:
           - ~
           - $_break_the_snapshot
           - {with: $_at_a_disk_call, target: $who, restart_after: 0ms}
-          # A server puts a snapshot in place by a rename, and the next syncs make it count.
-          - weight: 3
-            value:
-              fault: power_loss
-              target: $who
-              with: {one_of: [{before: {call: rename, nth: 1..3}}, {after: {call: rename, nth: 1..3}}]}
-              timeout: 3T
-              restart_after: 0ms
+          - {weight: 3, value: {with: $_while_replacing_a_file, target: $who}}
           - {when: {event: {type: disk_call, new: true, nth: 1..3, by: $who}, timeout: 2T}, with: $_strike}
           - - {when: {message: {messages: [install_snapshot], dst: $who}, timeout: 3T}, sleep: 1ms..0.3T}
             - $_strike
       - {one_of: [$settle, $_let_it_lead]}
+
+  # A node must be able to start from each stage of its own snapshots and of its log's compaction.
+  power_loss_while_compacting:
+    weight: 8
+    let: {who: $node}
+    steps:
+      - repeat: {times: 2..3, steps: [{with: $_while_replacing_a_file, target: $who}, {sleep: 0.5T..1T}]}
+      - {one_of: [$settle, $_let_it_lead]}
+
+  # The leader's own copy completes a bare quorum, and its disk is slow. The backward nodes return
+  # as it loses its power, and the others are cut off.
+  leader_is_the_slowest_copy:
+    weight: 6
+    steps:
+      - {mark: old, nodes: leader}
+      - {fault: partition, id: behind, isolate: {of: minority, except: old}, duration: 1T}
+      - {fault: slow_disk, target: old, calls: sync, latency: 0.1T..0.4T, duration: 1T}
+      - sleep: 0.9T
+      - {fault: partition, isolate: {of: all, except: [old, behind]}, duration: 4T}
+      - {fault: power_loss, target: old, restart_after: 0ms}
+      - sleep: 4T
 
   # A vote or an acknowledgement is a promise, which the next leader must keep from its first moment.
   strike_at_a_promise:
@@ -313,6 +330,26 @@ motifs:
       - sleep: 3T
       - set: {rate: $usual_rate}
 
+  # The successor overwrites the leader's tail, which with five nodes a follower has acknowledged.
+  # When the first leader leads again, what it remembers of its followers is wrong.
+  deposed_leader_leads_again:
+    only_for: clerks
+    weight: 8
+    let: {who: old}
+    steps:
+      - {mark: old, nodes: leader}
+      - set: {rate: 2}
+      - {only_if: {count: {of: followers, at_most: 2}}, fault: partition, isolate: old}
+      - {only_if: {count: {of: followers, at_least: 3}}, fault: partition, groups: [[old, old+1]]}
+      - put: {with: $_once, client: early, key: tail, at: old, times: 15..30, timeout: 0.01T}
+      - wait_for: {leader: one, is_not: old, timeout: 3T}
+      - heal: all
+      - $settle
+      - {one_of: [{transfer: {to: old, timeout: 2T}}, $_let_it_lead]}
+      - {fault: hold, src: {of: all, except: [old, old+2]}, dst: old, duration: 0.4T}
+      - put: {with: $_once, client: writer, at: old}
+      - set: {rate: $usual_rate}
+
   burst_during_a_fault:
     weight: 4
     let: {who: $victim}
@@ -350,10 +387,14 @@ motifs:
   # Only the frail node leaves, so that the others stay a quorum without it.
   fault_within_a_change_of_members:
     only_for: members
-    weight: 2
+    weight: 5
     let: {who: {one_of: [actor, actor+1]}}
     steps:
-      - remove: {nodes: $frail, timeout: 10T}
+      - {mark: old, nodes: leader}
+      - $_slow_quorum
+      - parallel:
+          - remove: {nodes: $frail, timeout: 10T}
+          - serial: [{sleep: 1ms..0.2T}, {one_of: [~, {weight: 3, value: $depose}]}]
       - parallel:
           - add: {nodes: $frail, timeout: 12T}
           - {when: {event: $_event, as: actor, timeout: 12T}, with: $_strike}
@@ -459,11 +500,14 @@ motifs:
       - repeat: {times: 1..4, steps: [{fault: reset, target: $victim}, {sleep: 0.2T..1T}]}
 
   failing_disk:
-    weight: 2
+    weight: 4
     steps:
       - one_of:
           - {fault: disk_error, target: $frail, calls: {one_of: [sync, write]}, nth: 1..5, duration: 1T}
           - {fault: disk_full, target: $frail, after_bytes: 0..5000, duration: 1T}
+          # A file that cannot be read at the start is not an empty file.
+          - - {fault: disk_error, target: $frail, calls: read, duration: 1T}
+            - {with: $_kill, target: $frail, restart_after: 0ms}
       - sleep: 1.5T
       - restart: all
       - sleep: 1T
