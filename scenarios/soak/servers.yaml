@@ -140,6 +140,13 @@ last:
           - restart: all
           - set: {rate: 10}
           - $settle
+          # A quorum must follow the members. The frail node goes first, and three voters remain.
+          - one_of:
+              - {weight: 2, value: ~}
+              - - {mark: weak, nodes: $frail}
+                - {only_if: {count: {of: followers, at_least: 3}}, remove: {nodes: weak, timeout: 10T}}
+                - {only_if: {count: {of: followers, at_least: 3}}, remove: {nodes: weak+1, timeout: 10T}}
+                - $settle
           - {mark: away, nodes: {one_of: [leader, leader, leader, follower]}}
           - one_of: [{with: $_kill, target: away}, {fault: pause, target: away}, {fault: partition, isolate: away}]
           - {one_of: [~, [{sleep: 3T}, {transfer: {to: away, timeout: 1T}}]]}
