@@ -183,7 +183,8 @@ class AnswersCome final : public Check {
   void found(const Rule& rule, const Obligation& owed, replay::Interval time, evidence::Where line,
              raft::Duration margin, const std::string& what) {
     const std::string who =
-        owed.is_of_all ? "all nodes" : evidence::names_of_nodes(owed.nodes) + ", a majority,";
+        owed.is_of_all ? "all nodes"
+                       : evidence::names_of_nodes(owed.nodes) + ", with a majority of the voters,";
     Violation violation{
         .broken = {rule},
         .account = fmt::format("{} {}, although {} had been healthy and connected since {}.",
