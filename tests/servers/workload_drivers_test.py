@@ -120,6 +120,22 @@ class EtcdDriver(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.renew(2, lock(8, term=4)), MISMATCH)
         self.assertEqual(await self.renew(2, Failure(NO_EFFECT, "no leader")), UNKNOWN)
 
+    async def test_progress_covers_a_watch_only_once_it_is_created(self):
+        progress = {"header": {"revision": "32"}}
+        created = {"created": True}
+        event = {"events": [{"kv": {"mod_revision": "32", "value": "eA=="}}]}
+
+        async def changes(*results):
+            async def lines(*_):
+                for result in results:
+                    yield json.dumps({"result": result}).encode()
+            driver = Etcd(INIT)
+            driver.http.lines = lines
+            return [one async for one in driver.watch_with_progress("k", 31, asyncio.Event())]
+        self.assertEqual(await changes(progress, created, event), [(32, "x")])
+        # This order is a bug of the server, which the check must see.
+        self.assertEqual(await changes(created, progress, event), [(32,), (32, "x")])
+
     async def test_half_a_change_of_members_is_no_refusal(self):
         refusal = Failure(NO_EFFECT, "unhealthy cluster")
         for answers, code in [([refusal], NO_EFFECT), ([{}, refusal], UNKNOWN)]:

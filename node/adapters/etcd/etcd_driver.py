@@ -219,6 +219,7 @@ class Etcd(Driver):
                 yield json.dumps({"progress_request": {}})
 
         lines = self.http.lines("POST /v3/watch", requests(), WATCH_HEADERS)
+        created = False
         async with contextlib.aclosing(lines):
             async for line in lines:
                 result = result_of(parse(line))
@@ -230,7 +231,11 @@ class Etcd(Driver):
                     value = decode(event["kv"].get("value", ""))
                     yield (int(event["kv"]["mod_revision"]),
                            None if event.get("type") == "DELETE" else value)
-                if not result.get("events") and not result.get("created"):
+                # The answer to a progress request is for the stream. As in etcd's own client, it
+                # covers only the watches whose creation the server has confirmed.
+                if result.get("created"):
+                    created = True
+                elif created and not result.get("events"):
                     yield Progress(int(result["header"]["revision"]))
 
     async def replica(self, position: int | None) -> Replica:
