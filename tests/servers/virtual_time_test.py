@@ -171,6 +171,7 @@ class KnownBugs(ClockCase):
              "etcd/ack_from_page_cache.yaml": "fail acknowledged_when_dur.* fail no_stale_read",
              "etcd/delete_lost_at_compaction.yaml": "fail watch.missing_event.* got a delete",
              "etcd/early_progress.yaml": "fail watch.early_progress",
+             "etcd/power_loss_at_first_start.yaml": "fail no_crash.*snap/db. was not synced",
              "etcd/progress_before_start.yaml": "fail watch.* revisions went back",
              "etcd/range_at_compacted_revision.yaml": "fail state_machine_safety.replicas_differ",
              "etcd/watch_across_snapshot.yaml": "fail watch.repeated_event.* on the same stream",
