@@ -73,8 +73,11 @@ std::string ActionCount::text(const std::string& name) const {
 }
 
 void WireCoverage::add(const WireCoverage& more) {
-  *this = {messages + more.messages, decoded + more.decoded, undecoded + more.undecoded,
-           std::max(problem, more.problem)};
+  // A run may end before its first message. That says nothing about the port if others had traffic.
+  const auto has_traffic = [](const WireCoverage& one) { return one.messages + one.undecoded > 0; };
+  std::string worst = std::max(problem, more.problem);
+  if (has_traffic(*this) != has_traffic(more)) worst = has_traffic(more) ? more.problem : problem;
+  *this = {messages + more.messages, decoded + more.decoded, undecoded + more.undecoded, worst};
 }
 
 std::string WireCoverage::text() const {

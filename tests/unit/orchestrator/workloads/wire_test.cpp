@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/checks/check.h"
+#include "orchestrator/checks/operations.h"
 
 namespace wire_stories {
 namespace {
@@ -348,6 +349,21 @@ TEST(OnTheWire, a_read_index_needs_the_first_commit_of_its_term) {
     if (!is_wrong) s.call(2, 3, append(2, 1, 1, 1, {{2, "b"}}), ack(2, 2));
     s.pass(2, 3, of_read(heartbeat, 2));
   });
+}
+
+TEST(OnTheWire, a_soak_blames_the_port_only_if_no_run_had_traffic) {
+  const checks::WireCoverage silent{.problem = "silent"};
+  const checks::WireCoverage decoded{.messages = 5, .decoded = 100};
+  const checks::WireCoverage encrypted{.undecoded = 100, .problem = "encrypted"};
+  const auto problem_of = [](std::initializer_list<checks::WireCoverage> runs) {
+    checks::WireCoverage all;
+    for (const checks::WireCoverage& run : runs)
+      all.add(run);
+    return all.problem;
+  };
+  EXPECT_EQ(problem_of({silent, silent}), "silent");
+  EXPECT_EQ(problem_of({silent, decoded, silent}), "");
+  EXPECT_EQ(problem_of({silent, encrypted, decoded}), "encrypted");
 }
 
 }  // namespace
