@@ -2,7 +2,7 @@
 """The client driver of raft_server. node/protocol/protocol.h describes the messages.
 
 Every server answers reads, but only the leader takes writes. Like a client library, the driver
-repeats a write whose answer is late, and relies on its session to have it executed once.
+may retry a write whose answer is late, and relies on its session to have it executed once.
 """
 import asyncio
 import contextlib
@@ -16,7 +16,7 @@ from server_driver import (IMPOSSIBLE, NO_EFFECT, NOTHING_TO_CHANGE, TROUBLE, UN
 PORT = 7001
 LONGEST_VALUE = 1 << 20
 RETRY_AFTER = 0.06  # seconds
-MOST_RETRIES = 2
+MAX_RETRIES = 2
 # After any other error, the command may still take effect.
 DEFINITE = {"not_leader", "transferring", "overloaded", "unconfirmed", "expired", "malformed"}
 REFUSALS = {"no_change": NOTHING_TO_CHANGE, "invalid": IMPOSSIBLE}
@@ -73,9 +73,12 @@ class RaftServer(Driver):
         number = next(self.numbers)
         idle = self.idle_sessions
         session = idle.pop() if idle else f"{self.session_prefix}.{number}"
+        # A retry makes a late refusal indefinite, which would hide a false one. So only every
+        # other write is retried.
+        retries = MAX_RETRIES if op != "get" and number % 2 else 0
         reply, repeated = await self.exchange(number, {
             "type": "request", "client": session, "request": number, "since": self.seen_index,
-            "op": op, "key": key, **texts}, retries=0 if op == "get" else MOST_RETRIES)
+            "op": op, "key": key, **texts}, retries)
         idle.append(session)
         self.seen_index = max(self.seen_index, reply.get("log_index", 0))
         if reply["outcome"] != "ok":
