@@ -70,7 +70,7 @@ class Verdicts(TestCommandCase):
         kind = self.write("dead.yaml", "name: dead\nspeaks: ip\ncommand: [/bin/false]\n"
                           "ready: {port: 7000}\n")
         said = self.squall(HARNESS_ERROR, "soak", "--simulate", "--kind", kind, "--seeds", 1,
-                           "--test", self.script("t", "true"), says="could not be made")
+                           "--test", self.script("t", "true"), says="had a harness error")
         self.assertNotIn("tests do not pass", said)
 
     def test_the_last_run_of_a_repeated_test_meets_the_restarted_node(self):

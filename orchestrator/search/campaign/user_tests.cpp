@@ -46,7 +46,7 @@ bool lacks_a_program(const std::string& folder) {
 std::string finding_of(TrialVerdict verdict) {
   if (verdict == TrialVerdict::fail) return "The tests fail without any fault";
   // The server may be what does not start, so this does not blame the tests.
-  if (verdict == TrialVerdict::harness_error) return "The run without faults could not be made";
+  if (verdict == TrialVerdict::harness_error) return "The run without faults had a harness error";
   return "The tests do not pass without faults";
 }
 
