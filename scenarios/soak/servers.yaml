@@ -6,7 +6,7 @@ extends: blackbox
 let:
   # A server has fixed times of its own, such as those of its retries. Some end within an election
   # timeout only if that is long.
-  T: {one_of: [{weight: 4, value: 300ms}, 600ms]}
+  T: {one_of: [300ms, 300ms, 600ms]}
   # Only one node's disk fails, because a server may never start from it again.
   frail: {one_of: [n1, n2, n3]}
 
@@ -186,10 +186,11 @@ upgrade:
 
 motifs:
   # One direction of a link waits while a node is away, and arrives just after a request to that
-  # node. If its peer has lagged before, it holds retries and late replies too.
+  # node. If its peer has lagged before, it holds retries and late replies too. The other clients
+  # keep quiet, because their older requests would use up those replies.
   held_across_an_absence:
     only_for: clerks
-    weight: 14
+    weight: 20
     let:
       peer: {one_of: [old+1, old+2]}
       with:
@@ -199,6 +200,7 @@ motifs:
           - {leave: {fault: kill, target: old}, return: {restart: all}}
     steps:
       - {mark: old, nodes: {one_of: [{weight: 7, value: leader}, one]}}
+      - set: {rate: 1}
       - {one_of: [~, {weight: 3, value: {fault: hold, src: old, dst: $peer, duration: 0.4T..1T}}]}
       - get: {with: $_once, client: early, at: $peer, wait: false}
       - sleep: 1ms..0.2T
@@ -212,6 +214,7 @@ motifs:
           - get: {with: $_once, client: reader, at: old}
           - serial: [{sleep: 1ms..0.1T}, {heal: late}]
       - heal: all
+      - set: {rate: $usual_rate}
 
   ask_the_deposed_leader_first:
     only_for: clerks
@@ -607,7 +610,7 @@ motifs:
   # it catches up from peers that have restarted.
   watchers_fall_behind:
     only_for: watch
-    weight: 30
+    weight: 40
     steps:
       - {mark: old, nodes: $victim}
       - {fault: partition, isolate: old, duration: 2T..4T}

@@ -211,6 +211,13 @@ class KnownBugs(ClockCase):
                 else:
                     self.squall(PASS, "run", "--simulate", path)
 
+    def test_the_default_soak_finds_the_stale_read_of_the_readme(self):
+        # The bug needs a long election timeout and a rare motif, so a grammar loses it easily.
+        # The first seed has it. After a change of the grammar, one of the others must.
+        self.squall(FAIL, "soak", "--simulate", "--kind", "etcd:RANGES=present", "--workload",
+                    "register", "--seed", 9546, "--seeds", 100, "--no-shrink",
+                    says="fail no_stale_read.stale_read")
+
 
 if __name__ == "__main__":
     unittest.main()
