@@ -106,6 +106,10 @@ class ShrinkAndConfirm(Installed):
         for part in ("# db 1.0: panic: \\*used\\*", "bin/db ./server.py n1", "BUG=1",
                      "2. Kill n1 with SIGKILL", "No node crashes", "````text\nstarted as"):
             self.assertIn(part, " ".join(report.split(" \\\n  ")))
+        # The reader has none of the reporter's paths, only the attached files.
+        self.assertNotIn(str(self.folder), report)
+        self.assertIn("It needs the kind file db.yaml in the same folder", report)
+        shutil.copytree(self.folder / "old/kind", self.folder, dirs_exist_ok=True)
         self.write("pasted.yaml", re.search(r"```text\n(version: 1.*?)```", report, re.S)[1])
         self.squall(FAIL, "run", "--simulate", "pasted.yaml", says="panic")
 
