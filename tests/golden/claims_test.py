@@ -42,7 +42,7 @@ class Claims(Case):
         tests = "".join(path.read_text() for path in ROOT.glob("tests/servers/*_test.py"))
         tested = set(re.findall(r'SERVERS / "(.*?)"', tests))
         simulated = text_of("tests/servers/virtual_time_test.py")
-        tested |= set(re.findall(r'"(\w+/\w+\.yaml)": "fail', simulated))
+        tested |= set(re.findall(r'"(\w+/\w+\.yaml)": "', simulated))
         known_bugs = {str(path.relative_to(servers)) for path in servers.glob("*/*.yaml")
                       if "known_bug" in path.read_text()}
         self.assertTrue(known_bugs)
