@@ -41,8 +41,9 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Without this sloppiness, ccache refuses every unit that uses a precompiled header. The base
-# directory and the prefix map let a clone in another folder hit the same cache. The depend mode
-# saves a run of the preprocessor, and huge pages save the compiler many page faults.
+# directory and the prefix map let a clone in another folder hit the same cache, but not for unity
+# sources, which contain absolute paths. The depend mode saves a run of the preprocessor, and huge
+# pages save the compiler many page faults.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
