@@ -52,6 +52,15 @@ std::string advice_to_install(const NodeKind& kind) {
   return kind.packages.empty() ? "" : fmt::format(": install {}", fmt::join(kind.packages, " "));
 }
 
+// The package may be installed already, in a version that the kind's library does not build with.
+std::string advice_to_build(const NodeKind& kind) {
+  if (kind.packages.empty()) return ", which does not exist";
+  const std::string advice = advice_to_install(kind) + " and build again";
+  if (kind.description.empty()) return advice;
+  return fmt::format("{}. If it is installed, check its version: the kind is for {}", advice,
+                     kind.description);
+}
+
 void start_fields(Form& f, NodeKind& k) {
   std::vector<std::string_view> names(node::kWaysIn.size());
   std::ranges::transform(node::kWaysIn, names.begin(), &node::WayIn::name);
@@ -415,9 +424,7 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
                        program, advice_to_install(kind), advice_on_relative_paths(kind));
   }
   if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
-  return fmt::format("the kind {} needs {}{}", kind.name, kind.library,
-                     kind.packages.empty() ? ", which does not exist"
-                                           : advice_to_install(kind) + " and build again");
+  return fmt::format("the kind {} needs {}{}", kind.name, kind.library, advice_to_build(kind));
 }
 
 Value kind_value(std::optional<NodeKind>& field) {

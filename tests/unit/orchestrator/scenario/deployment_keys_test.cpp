@@ -170,6 +170,16 @@ processes:
   EXPECT_THAT(kind(kOne + "package: a").packages, ElementsAre("a"));
 }
 
+TEST_F(DeploymentKeys, a_library_that_is_not_built_points_to_the_version_of_its_package) {
+  NodeKind unbuilt;
+  unbuilt.library = "/squall/has/no/such/library.so";
+  EXPECT_THAT(why_unavailable(unbuilt, false), HasSubstr("library.so, which does not exist"));
+  unbuilt.packages = {"libfoo-dev"};
+  EXPECT_THAT(why_unavailable(unbuilt, false), testing::EndsWith("libfoo-dev and build again"));
+  unbuilt.description = "Foo 0.15";
+  EXPECT_THAT(why_unavailable(unbuilt, false), HasSubstr("its version: the kind is for Foo 0.15"));
+}
+
 TEST_F(DeploymentKeys, each_mistake_gets_one_error_that_names_it) {
   const std::pair<std::string, std::string> mistakes[] = {
       {kTwo + "command: [db]", "'command' belongs to one of the processes"},
