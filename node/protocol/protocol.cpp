@@ -506,8 +506,17 @@ const char* name_of(ProcessState state) {
 }
 
 const char* name_of(Maintained::Outcome outcome) {
-  constexpr std::array kNames{"done", "failed", "aborted"};
-  return kNames.at(static_cast<std::size_t>(outcome));
+  switch (outcome) {
+    case Maintained::Outcome::done:
+      return "done";
+    case Maintained::Outcome::failed:
+      return "failed";
+    case Maintained::Outcome::aborted:
+      return "aborted";
+    case Maintained::Outcome::not_loaded:
+      break;
+  }
+  return "not_loaded";
 }
 
 const char* name_of(TestNews news) {

@@ -116,8 +116,14 @@ class Verdicts(TestCommandCase):
             steps = f"run: {{command: [sh, -c, 'echo lost 3; exit 1'], {keys}}}"
             self.squall(verdict, "run", "--simulate", self.scenario(self.counter(), steps, ""),
                         says="" if verdict == PASS else "sh succeeds.*lost 3")
-        steps = "run: {command: [no-such-tool], assert: true, may_fail: true}"
-        self.squall(UNKNOWN, "run", "--simulate", self.scenario(self.counter(), steps, ""))
+
+    def test_a_missing_program_of_a_run_step_is_named_and_asserts_nothing(self):
+        for mode in (["--simulate"], []):
+            for keys, verdict in (("may_fail: true", PASS),
+                                  ("assert: true, may_fail: true", UNKNOWN)):
+                steps = f"run: {{command: [no-such-tool], {keys}}}"
+                self.squall(verdict, "run", *mode, self.scenario(self.counter(), steps, ""),
+                            says="no-such-tool")
 
 
 @needs_namespaces

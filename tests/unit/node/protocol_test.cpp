@@ -66,6 +66,8 @@ const std::vector<std::pair<FromNode, std::string>> kFromNode{
      R"({"type":"reply","client":"c1","request":7,"outcome":"error","error":"expired",)"
      R"("log_index":31})"},
     {MachineChanged{7}, R"({"type":"machine_changed","id":7})"},
+    {Maintained{7, Maintained::Outcome::not_loaded, "why"},
+     R"({"type":"maintained","id":7,"outcome":"not_loaded","text":"why"})"},
     {Logged{"vote_granted"}, R"({"type":"logged","event":"vote_granted"})"},
     {Answer{4, raft::Proposal::Refusal::none, {}}, R"({"type":"answer","id":4,"outcome":"ok"})"},
     {Answer{4, raft::Proposal::Refusal::not_leader, {2}},
@@ -128,6 +130,19 @@ TEST(Protocol, encodes_and_decodes_messages_from_a_node_as_documented) {
     ASSERT_TRUE(decoded) << json << ": " << decoded.error();
     EXPECT_EQ(encode(*decoded), json);
   }
+}
+
+// The decoder tries each name of an enum in turn, so one that is missing shows on an unknown word.
+TEST(Protocol, an_unknown_word_is_an_error_for_every_enum) {
+  for (const char* json : {R"({"type":"answer","id":4,"outcome":"refused","reason":"x"})",
+                           R"({"type":"reply","client":"c","request":7,"outcome":"error"})",
+                           R"({"type":"status","id":3,"node":"n1","inc":2,"role":"x"})",
+                           R"({"type":"maintained","id":1,"outcome":"x","text":""})",
+                           R"({"type":"test_report","id":1,"what":"x","assertion":"","text":""})"})
+    EXPECT_FALSE(decode_from_node(json)) << json;
+  for (const char* json : {R"({"type":"set_process","id":9,"process":"db","state":"x"})",
+                           R"({"type":"request","client":"c1","request":7,"op":"x","key":"k"})"})
+    EXPECT_FALSE(decode_to_node(json)) << json;
 }
 
 TEST(Protocol, ignores_unknown_fields_order_and_spaces) {
