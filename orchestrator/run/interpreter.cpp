@@ -163,7 +163,6 @@ bool Interpreter::on_client_host_event(const cluster::Event& event) {
   if (exited) throw evidence::HarnessError("the client host: " + exited->reason);
   if (message) context_.tests()->on_message(message->message);
   if (disk) context_.tests()->on_disk_report(disk->report);
-  if (context_.tests()->has_failed()) end(RunEnded::Reason::violation);
   return true;
 }
 
@@ -272,6 +271,9 @@ void Interpreter::on_network_report(const cluster::NetworkReport& event) {
 
 void Interpreter::advance() {
   if (phase_ == Phase::over) return;
+  // A test may notice a fault before that is confirmed, and the evidence must have its cause.
+  if (scenario_.tests && context_.tests()->has_failed() && context_.faults().is_settled(""))
+    return end(RunEnded::Reason::violation);
   context_.run_due();
   for (raft::NodeId node : context_.view().all()) {
     const NodeView& view = context_.view().at(node);

@@ -110,6 +110,20 @@ class Verdicts(TestCommandCase):
         self.run_test(UNKNOWN, self.script("t", "sleep 0.5"), says="ended before the first fault",
                       steps="run: {command: ['true']}, " + KILL)
 
+    def test_a_fault_counts_before_it_is_confirmed_but_not_before_its_step(self):
+        self.counter(before="trap 'kill $!; sleep 1; exit' TERM; \"$@\" & wait")
+        kind = json.loads((self.folder / "kind.yaml").read_text())
+        process = {key: kind.pop(key) for key in ("command", "ready")}
+        slow_to_stop = self.kind(**kind, processes={"db": process, "idle": {
+            "command": ["sh", "-c", "echo up; exec sleep 1000"], "ready": {"text": "up"}}})
+        test = self.script("anytime_t", "ask get")
+        for keys in ("", ", process: db"):
+            scenario = self.scenario(slow_to_stop, f"{{fault: terminate, target: n1{keys}}}", "")
+            self.squall(FAIL, "run", "--simulate", scenario, "--test", test, says="tests.exit_code")
+        late = self.script("anytime_t", "sleep 1; echo >>runs; [ $(wc -l <runs) -lt 8 ]")
+        self.run_test(FAIL, late, steps="sleep: 20s, {fault: terminate, target: n1}",
+                      says="They pass.*tests.without_faults")
+
     def test_a_run_step_fails_only_if_it_asserts(self):
         for keys, verdict in (("", UNKNOWN), ("may_fail: true", PASS), ("assert: true", FAIL),
                               ("assert: true, may_fail: true", FAIL)):

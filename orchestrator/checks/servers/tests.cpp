@@ -3,6 +3,8 @@
 // of them must have met the faults, or their pass would say nothing.
 #include <map>
 #include <set>
+#include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -27,8 +29,11 @@ class TestsPass final : public Check {
     if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail))
       is_complete_ = ended->reason == evidence::RunEnded::Reason::completed;
     const auto* fault = std::get_if<evidence::FaultStarted>(&event.detail);
+    if (fault != nullptr || std::holds_alternative<evidence::NodeKilled>(event.detail)) {
+      has_faults_ = true;
+      report_failures();
+    }
     if (fault == nullptr) return;
-    has_faults_ = true;
     // A fault of `while_starting` is over before any test begins.
     if (commands_.empty()) return;
     ++(fault->fault == evidence::FaultStarted::kMaintenance ? commands_run_ : faults_).begun;
@@ -39,6 +44,13 @@ class TestsPass final : public Check {
   struct Disturbances {
     std::uint64_t begun = 0;  // since the first test began
     std::uint64_t met = 0;    // those of them before the end of a test
+  };
+  struct Failure {
+    const Rule* rule = nullptr;
+    std::string detail;
+    std::string account;
+    evidence::Where where;
+    raft::Time at;
   };
 
   // A `run` step may be harmless, so it counts only in a run that has nothing else.
@@ -78,20 +90,31 @@ class TestsPass final : public Check {
   }
 
   // A change of the members disturbs clients too, though it is no fault.
+  bool is_calm() const { return !has_faults_ && !run().incidents().promises().members_may_change; }
+
   void found(const Rule& rule, const std::string& detail, const evidence::FaultEvent& event,
              const evidence::TestEvent& test) {
-    const bool is_calm = !has_faults_ && !run().incidents().promises().members_may_change;
     std::string account =
-        fmt::format("{} {}. Its output is in nodes/client.stderr.",
-                    is_calm ? "Without any fault," : "Under faults,", evidence::sentence_of(test));
+        fmt::format("{}. Its output is in nodes/client.stderr.", evidence::sentence_of(test));
     if (!unmodelled_.empty()) account += fmt::format(" Before that, {}.", unmodelled_);
-    report({.broken = {is_calm ? kTestWithoutFaults : rule, detail},
-            .account = std::move(account),
-            .lines = {event.where},
-            .seen = event.at});
+    unreported_.push_back({&rule, detail, std::move(account), event.where, event.at});
+    // A fault is logged once it is confirmed, but a server closes its port long before it exits.
+    // After a failure, a run goes on only for such confirmations, so the rest of it decides.
+    if (!is_calm()) report_failures();
+  }
+
+  void report_failures() {
+    const std::string_view when = is_calm() ? "Without any fault" : "Under faults";
+    for (const Failure& failure : std::exchange(unreported_, {})) {
+      report({.broken = {is_calm() ? kTestWithoutFaults : *failure.rule, failure.detail},
+              .account = fmt::format("{}, {}", when, failure.account),
+              .lines = {failure.where},
+              .seen = failure.at});
+    }
   }
 
   Conclusion conclude(const Ending& /*ending*/) override {
+    report_failures();
     if (commands_.empty()) return {{}, {}, false};
     std::vector<std::string> missed;
     for (const auto& [message, has_held] : sometimes_) {
@@ -122,6 +145,7 @@ class TestsPass final : public Check {
   std::string unjudged_;    // the first reason
   std::string unmodelled_;  // the last such behaviour
   bool has_faults_ = false;
+  std::vector<Failure> unreported_;
   Disturbances faults_;
   Disturbances commands_run_;  // by `run` steps
   bool is_complete_ = false;
