@@ -271,7 +271,7 @@ void Interpreter::on_network_report(const cluster::NetworkReport& event) {
 
 void Interpreter::advance() {
   if (phase_ == Phase::over) return;
-  // A test may notice a fault before that is confirmed, and the evidence must have its cause.
+  // A test can fail on a fault that is not confirmed yet. Wait, so that the fault gets logged.
   if (scenario_.tests && context_.tests()->has_failed() && context_.faults().is_settled(""))
     return end(RunEnded::Reason::violation);
   context_.run_due();

@@ -99,7 +99,7 @@ class TestsPass final : public Check {
     if (!unmodelled_.empty()) account += fmt::format(" Before that, {}.", unmodelled_);
     unreported_.push_back({&rule, detail, std::move(account), event.where, event.at});
     // A fault is logged once it is confirmed, but a server closes its port long before it exits.
-    // After a failure, a run goes on only for such confirmations, so the rest of it decides.
+    // The run waits for that confirmation, so defer the report until a fault or the end is logged.
     if (!is_calm()) report_failures();
   }
 

@@ -132,7 +132,7 @@ TEST(Protocol, encodes_and_decodes_messages_from_a_node_as_documented) {
   }
 }
 
-// The decoder tries each name of an enum in turn, so one that is missing shows on an unknown word.
+// An unknown word makes the decoder try every enumerator, which exposes any that has no name.
 TEST(Protocol, an_unknown_word_is_an_error_for_every_enum) {
   for (const char* json : {R"({"type":"answer","id":4,"outcome":"refused","reason":"x"})",
                            R"({"type":"reply","client":"c","request":7,"outcome":"error"})",
