@@ -73,8 +73,23 @@ FIFTH_COMMANDS = FOURTH_COMMANDS + [
     ("merge --json 9c9e08b/failed_campaign", FAIL),
     ("merge --json --known-file 9c9e08b/known.txt 9c9e08b/failed_campaign", PASS),
 ]
+# By the name of the stored run: the words after `run --simulate`, and the exit code.
+SIXTH_RUNS = {
+    "wire_passing": ("wire/failover.yaml", PASS),
+    "wire_failing": ("wire/failover.yaml --kind etcd:--unsafe-no-fsync", FAIL),
+    "wire_external": ("wire/failover.yaml --kind wire/ovsdb.yaml", PASS),
+    "tests_passing": ("own_tests/restart.yaml --test own_tests/template", PASS),
+    "tests_failing": ("own_tests/restart.yaml --test own_tests/template "
+                      "--kind own_tests/counter.yaml:FORGETS=yes", FAIL),
+    "resources": ("own_tests/leak.yaml", FAIL),
+}
+SIXTH_COMMANDS = FIFTH_COMMANDS + [
+    *((f"check --json 7542ff7/runs/{name}/*", run[-1]) for name, run in SIXTH_RUNS.items()),
+    *((f"{command} --json 7542ff7/runs/{name}/*", PASS)
+      for command in ("logs --messages", "report") for name in SIXTH_RUNS),
+]
 COMMANDS = {"352fe76": FIRST_COMMANDS, "158627f": SECOND_COMMANDS, "6794225": THIRD_COMMANDS,
-            "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS}
+            "8042863": FOURTH_COMMANDS, "9c9e08b": FIFTH_COMMANDS, "7542ff7": SIXTH_COMMANDS}
 
 
 def call(squall: str, folder: pathlib.Path, words: str) -> "subprocess.CompletedProcess[str]":

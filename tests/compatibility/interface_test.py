@@ -9,7 +9,7 @@ import subprocess
 import interface
 from interface import FAIL, PASS
 from kit import needs_namespaces
-from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SQUALL, THIRD, Case
+from stored import FIFTH, FOURTH, HERE, RELEASES, ROOT, SECOND, SIXTH, SQUALL, THIRD, Case
 
 COMPILE_C = [os.environ.get("CXX", "c++"), "-x", "c"]
 CRASH = """version: 1
@@ -88,9 +88,10 @@ class CommandLine(Case):
             self.assertIn(part, said)
 
     def test_every_rule_can_still_be_listed_as_known(self):
-        self.assertIn("set.lost_write", (self.folder / FIFTH / "known.txt").read_text())
-        self.assertIn("3 failed (3 known)", self.complaint(
-            PASS, f"merge --known-file {FIFTH}/known.txt {FIFTH}/failed_campaign"))
+        for release in RELEASES[4:]:
+            self.assertIn("set.lost_write", (self.folder / release / "known.txt").read_text())
+            self.assertIn("3 failed (3 known)", self.complaint(
+                PASS, f"merge --known-file {release}/known.txt {release}/failed_campaign"))
 
 
 class Kinds(Case):
@@ -116,7 +117,7 @@ class Kinds(Case):
         shipped = [f"adapters/{name}/{name}.yaml" for name in
                    ("dqlite", "etcd", "nats", "ovsdb", "redis-sentinel", "zookeeper")]
         for kind in ("toy/toy.yaml", *shipped):
-            self.squall(PASS, f"validate {FOURTH}/{kind} {FIFTH}/{kind}")
+            self.squall(PASS, f"validate {FOURTH}/{kind} {FIFTH}/{kind} {SIXTH}/{kind}")
         for kind, promise in [("toy/toy.yaml:PROMISE=snapshot_isolation", "snapshot_isolation"),
                               ("adapters/etcd/etcd.yaml:READS=serializable", "read_set"),
                               ("adapters/zookeeper/zookeeper.yaml", "at_most_once")]:
@@ -143,3 +144,17 @@ class Servers(Case):
     def test_the_scenarios_keep_their_verdicts(self):
         self.squall(PASS, f"run {THIRD}/server/faults.yaml")
         self.assertIn("With SYNC=no", self.squall(FAIL, f"run {THIRD}/server/lost_write.yaml"))
+
+    def run_again(self, name):
+        """Returns the checks that pass."""
+        words, exit_code = interface.SIXTH_RUNS[name]
+        interface.output_of(SQUALL, self.folder / SIXTH, f"run --simulate {words}", exit_code)
+        result = json.loads((self.folder / SIXTH / "runs/latest/result.json").read_text())
+        return {check["name"] for check in result["checks"] if check["verdict"] == "pass"}
+
+    def test_the_external_decoder_is_understood(self):
+        self.assertIn("commit_safety", self.run_again("wire_external"))
+
+    def test_the_test_template_keeps_its_verdicts(self):
+        self.assertIn("tests", self.run_again("tests_passing"))
+        self.assertNotIn("tests", self.run_again("tests_failing"))

@@ -129,6 +129,21 @@ def record_operations(work: pathlib.Path, checkout: pathlib.Path, stored: pathli
     write_lines(stored / "known.txt", {"# every rule", "panic: log not found", *rules})
 
 
+def record_wire_and_tests(work: pathlib.Path, checkout: pathlib.Path, stored: pathlib.Path) -> None:
+    """The external decoder is the one of the release's manual."""
+    wire = shutil.copytree(checkout / "node/adapters/ovsdb", work / "wire")
+    chapter = (checkout / "docs/wire.md").read_text()
+    (wire / "decoder.py").write_text(re.findall(r"(?s)```python\n(.*?)```", chapter)[0])
+    key = 'wire: {port: 6644, decoder: [/usr/bin/python3, -SB, "{here}/decoder.py"]}'
+    kind = wire / "ovsdb.yaml"
+    kind.write_text(re.sub(r"(?m)^wire:.*", key, kind.read_text()))
+    for folder in ("wire", "own_tests"):
+        shutil.copytree(HERE / folder, work / folder, dirs_exist_ok=True)
+        shutil.copytree(work / folder, stored / folder)
+    record_runs(work, stored, [(name, f"--simulate {words}", exit_code)
+                               for name, (words, exit_code) in interface.SIXTH_RUNS.items()])
+
+
 def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = member.mtime = 0
     member.uname = member.gname = ""
@@ -152,9 +167,9 @@ def write_lines(file: pathlib.Path, lines: set[str]) -> None:
 def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
     shutil.copytree(HERE / "scenarios", work, dirs_exist_ok=True)
     # A copy, because a run stores the folders beside the program in which it looked for servers.
-    shutil.copytree(checkout / "build/bin", work / "bin")
-    for folder in ("share", "lib"):
-        (work / folder).symlink_to(checkout / "build" / folder)
+    for folder in ("bin", "lib", "programs"):
+        shutil.copytree(checkout / "build" / folder, work / folder, symlinks=True)
+    (work / "share").symlink_to(checkout / "build/share")
     if release not in interface.output_of(SQUALL, work, "--version"):
         sys.exit(f"{checkout} was not built from {release}")
     out = HERE / release
@@ -170,6 +185,8 @@ def record(release: str, checkout: pathlib.Path, work: pathlib.Path) -> None:
         record_workloads(work, checkout, stored)
     if (checkout / "docs/reference/rules.md").is_file():
         record_operations(work, checkout, stored)
+    if (checkout / "docs/wire.md").is_file():
+        record_wire_and_tests(work, checkout, stored)
     pack(stored, out / "stored.tar.xz", [checkout, HERE, pathlib.Path.home() / ".cache"])
 
     for earlier in set(interface.COMMANDS) - {release}:  # some commands read their runs

@@ -8,8 +8,8 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from interface import FAIL, OPERATED_RUNS, PASS, UNKNOWN, USAGE, WORKLOAD_RUNS
-from stored import FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SQUALL, THIRD, Case
+from interface import FAIL, OPERATED_RUNS, PASS, SIXTH_RUNS, UNKNOWN, USAGE, WORKLOAD_RUNS
+from stored import FIFTH, FIRST, FOURTH, HERE, RELEASES, SECOND, SIXTH, SQUALL, THIRD, Case
 
 EXIT_CODES = {"passing": PASS, "failing": FAIL, "on_processes": PASS, "backlog": PASS}
 SINCE_THIRD = {"server_passing": PASS, "server_failing": FAIL, "disks": PASS,
@@ -24,6 +24,10 @@ def verdicts(result):
     """The releases differ in when `liveness` has something to judge."""
     found = {check["name"]: check["verdict"] for check in result["checks"]}
     return {**found, "liveness": found["liveness"].replace("not_applicable", "pass")}
+
+
+def rules(result):
+    return {rule for check in result["checks"] for rule in check.get("rules", [])}
 
 
 def result_of(run):
@@ -185,9 +189,6 @@ class Workloads(Case):
                 self.assertEqual(now["numbers"], result_of(run)["numbers"])
 
     def test_check_gives_the_stored_rules(self):
-        def rules(result):
-            return {rule for check in result["checks"] for rule in check.get("rules", [])}
-
         for name, (*_, exit_code) in {**WORKLOAD_RUNS, **OPERATED_RUNS}.items():
             with self.subTest(name):
                 run = self.run_of(FIFTH, name)
@@ -214,6 +215,37 @@ class Workloads(Case):
             data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
             self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
             self.assertTrue(contents(run) == before, f"{run} was changed")
+
+
+class WireTestsAndResources(Case):
+    def test_check_gives_the_stored_verdicts_and_rules(self):
+        for name, (*_, exit_code) in {**SIXTH_RUNS, **WORKLOAD_RUNS, **OPERATED_RUNS}.items():
+            with self.subTest(name):
+                run = self.run_of(SIXTH, name)
+                stored = result_of(run)
+                now = json.loads(self.squall(exit_code, f"check --json {self.name_of(run)}"))
+                self.assertLessEqual(verdicts(stored).items(), verdicts(now).items())
+                self.assertEqual((rules(now), now["numbers"]), (rules(stored), stored["numbers"]))
+
+    def test_logs_and_report_read_every_line(self):
+        for name in SIXTH_RUNS:
+            run = self.run_of(SIXTH, name)
+            text = self.squall(PASS, f"logs --json --messages {self.name_of(run)}")
+            printed = {(line["file"], line["line"]): line.get("evidence")
+                       for line in map(json.loads, text.splitlines())}
+            for file in (run / "faults.jsonl", *run.glob("nodes/n*.jsonl")):
+                for number, line in enumerate(file.read_text().splitlines(), 1):
+                    place, event = (str(file.relative_to(run)), number), json.loads(line)
+                    if event["event"] != "wire_totals":  # counters, which `logs` does not print
+                        self.assertEqual(printed.get(place), event, (name, place))
+            data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
+            self.assertEqual((data["result"], data["damage"]), (result_of(run), []))
+
+    def test_the_report_has_every_resource_sample(self):
+        run = self.run_of(SIXTH, "resources")
+        data = json.loads(self.squall(PASS, f"report --json {self.name_of(run)}"))
+        samples = (run / "resources.csv").read_text().splitlines()[1:]
+        self.assertEqual(data["resources"]["count"], len(samples))
 
 
 class Damaged(Case):

@@ -12,7 +12,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 SQUALL = os.path.abspath(os.environ.get("SQUALL", ROOT / "build/bin/squall"))
 RELEASES = list(interface.COMMANDS)
-FIRST, SECOND, THIRD, FOURTH, FIFTH = RELEASES[:5]
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH = RELEASES[:6]
 
 
 class Case(unittest.TestCase):
