@@ -5,7 +5,7 @@
 function(squall_part name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "PCH" "HEADERS;PUBLIC;PRIVATE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${name}/*.cpp)
-  list(FILTER sources EXCLUDE REGEX "/(commands/[a-z_]*options|checks/policy/[a-z_]*)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "/commands/[a-z_]*options\\.cpp$")
   squall_library(${name} FOLDERS orchestrator/${name} ${arg_HEADERS} SOURCES ${sources}
     PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE} PCH ${arg_PCH})
 endfunction()
@@ -16,9 +16,7 @@ squall_part(linearizability PUBLIC proxy_wire PRIVATE text)
 squall_part(history PUBLIC linearizability PRIVATE text)
 squall_part(evidence PUBLIC node_server json proxy PRIVATE zstd Threads::Threads)
 squall_part(replay PUBLIC evidence)
-file(GLOB policy_sources CONFIGURE_DEPENDS checks/policy/*.cpp)
-squall_library(policy FOLDERS orchestrator/checks/policy orchestrator/checks/verdict.h
-  SOURCES ${policy_sources} PUBLIC replay)
+squall_part(policy PUBLIC replay)
 squall_part(workloads PUBLIC policy history)
 squall_part(scenario PUBLIC workloads PRIVATE yaml-cpp::yaml-cpp)
 squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node_server proxy_edge

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace checks {
 

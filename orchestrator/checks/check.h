@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "orchestrator/checks/policy/model.h"
-#include "orchestrator/checks/policy/policy.h"
-#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/evidence/format.h"
+#include "orchestrator/policy/model.h"
+#include "orchestrator/policy/policy.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/replay.h"
 #include "proxy/wire/result.h"
 

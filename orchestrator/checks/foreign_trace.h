@@ -8,7 +8,7 @@
 #include <set>
 
 #include "orchestrator/checks/judge.h"
-#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks {
 

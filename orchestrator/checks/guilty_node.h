@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace checks {
 

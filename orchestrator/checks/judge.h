@@ -12,7 +12,7 @@
 
 #include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/operations.h"
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 #include "orchestrator/replay/horizon.h"
 
 namespace evidence {

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/checks/amounts.h"
-#include "orchestrator/checks/policy/causes.h"
+#include "orchestrator/policy/causes.h"
 #include "raft/assert.h"
 
 namespace checks {

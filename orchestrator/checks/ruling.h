@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "orchestrator/checks/policy/policy.h"
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/policy.h"
+#include "orchestrator/policy/violation.h"
 
 namespace checks {
 

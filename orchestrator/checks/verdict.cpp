@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 
 #include <algorithm>
 

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/policy/rule.h"
 #include "orchestrator/engine/exit_codes.h"
+#include "orchestrator/policy/rule.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/suggest.h"

@@ -2,7 +2,7 @@
 // The exit codes of the program `squall`.
 #pragma once
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace engine {
 

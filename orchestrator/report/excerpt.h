@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace report {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/checks/verdict.h"
 #include "orchestrator/history/read_history.h"
 #include "orchestrator/linearizability/check.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace report {
 

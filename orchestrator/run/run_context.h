@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"
 #include "orchestrator/run/clients/submissions.h"

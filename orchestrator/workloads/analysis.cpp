@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "orchestrator/checks/policy/policy.h"
+#include "orchestrator/policy/policy.h"
 #include "orchestrator/workloads/workload.h"
 #include "raft/assert.h"
 

@@ -5,8 +5,8 @@
 #include <initializer_list>
 #include <string>
 
-#include "orchestrator/checks/policy/model.h"
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/model.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/workloads/picture.h"
 #include "orchestrator/workloads/record.h"
 

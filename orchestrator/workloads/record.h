@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "node/protocol/requests.h"
-#include "orchestrator/checks/policy/violation.h"
 #include "orchestrator/evidence/events.h"
 #include "orchestrator/history/models/transactions.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/incidents.h"
 
 namespace workloads {

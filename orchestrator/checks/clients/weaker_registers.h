@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "orchestrator/checks/policy/model.h"
 #include "orchestrator/linearizability/history.h"
+#include "orchestrator/policy/model.h"
 
 namespace checks::from_clients {
 

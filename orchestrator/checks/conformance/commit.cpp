@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/policy/shared_rules.h"
 
 namespace checks::spec {
 namespace {

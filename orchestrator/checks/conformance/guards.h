@@ -13,7 +13,7 @@
 #include <string>
 
 #include "orchestrator/checks/conformance/state.h"
-#include "orchestrator/checks/policy/rule.h"
+#include "orchestrator/policy/rule.h"
 
 namespace checks::spec {
 

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "orchestrator/checks/conformance/guards.h"
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/replay.h"
 #include "orchestrator/replay/surroundings.h"
 

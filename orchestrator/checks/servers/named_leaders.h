@@ -3,7 +3,7 @@
 // so a leader that lasts only a moment may go unseen.
 #pragma once
 
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/incidents.h"
 
 namespace checks::from_servers {

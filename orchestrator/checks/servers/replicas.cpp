@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/policy/causes.h"
 #include "orchestrator/checks/servers/from_servers.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/policy/causes.h"
 
 namespace checks::from_servers {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/policy/policy.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/harness_error.h"
+#include "orchestrator/policy/policy.h"
 #include "proxy/wire/utf8.h"
 
 namespace engine {

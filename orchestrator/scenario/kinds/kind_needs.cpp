@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/meaning.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `wire` of a server's kind. docs/reference/wire.md explains it.
-#include "orchestrator/checks/policy/shared_rules.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/keys.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/suggest.h"

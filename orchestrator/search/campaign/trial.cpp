@@ -9,9 +9,9 @@
 #include <sys/resource.h>
 
 #include "node/protocol/crash_identity.h"
-#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/report/wrap.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "orchestrator/checks/policy/rule.h"
+#include "orchestrator/policy/rule.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 
 namespace search {

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace search {

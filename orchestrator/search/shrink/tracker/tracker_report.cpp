@@ -9,12 +9,12 @@
 
 #include "node/hosts/binary/packet.h"
 #include "node/hosts/binary/placeholders.h"
-#include "orchestrator/checks/policy/shared_rules.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/run_folder.h"
+#include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/writer.h"

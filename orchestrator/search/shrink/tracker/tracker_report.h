@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 #include "orchestrator/search/grammar/tree.h"
 #include "orchestrator/search/shrink/reruns.h"
 #include "orchestrator/search/shrink/shrinker.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "orchestrator/checks/judge.h"
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/verdict.h"
 #include "tests/unit/orchestrator/checks/node_script.h"
 
 namespace checks {

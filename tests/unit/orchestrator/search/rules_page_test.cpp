@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/checks/policy/rule.h"
+#include "orchestrator/policy/rule.h"
 
 namespace checks {
 namespace {

@@ -3,7 +3,7 @@
 // any of the three must fail.
 #include <functional>
 
-#include "orchestrator/checks/policy/policy.h"
+#include "orchestrator/policy/policy.h"
 #include "tests/unit/orchestrator/workloads/written_run.h"
 
 namespace workloads {

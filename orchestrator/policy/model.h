@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/protocol/promises.h"
-#include "orchestrator/checks/policy/losses.h"
+#include "orchestrator/policy/losses.h"
 
 namespace checks {
 

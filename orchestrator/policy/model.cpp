@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/policy/model.h"
+#include "orchestrator/policy/model.h"
 
 #include <algorithm>
 

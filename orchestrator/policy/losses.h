@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/incidents.h"
 
 namespace checks {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/replay.h"
 
 namespace checks {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/checks/policy/shared_rules.h"
-#include "orchestrator/checks/verdict.h"
+#include "orchestrator/policy/shared_rules.h"
+#include "orchestrator/policy/verdict.h"
 
 namespace checks {
 

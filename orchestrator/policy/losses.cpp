@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/policy/losses.h"
+#include "orchestrator/policy/losses.h"
 
 #include <algorithm>
 #include <utility>

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/checks/policy/losses.h"
-#include "orchestrator/checks/policy/violation.h"
+#include "orchestrator/policy/losses.h"
+#include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/amnesia.h"
 #include "orchestrator/replay/replay.h"
 

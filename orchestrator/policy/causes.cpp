@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/policy/causes.h"
+#include "orchestrator/policy/causes.h"
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/policy/rule.h"
+#include "orchestrator/policy/rule.h"
 
 #include <algorithm>
 

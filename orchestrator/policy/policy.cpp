@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "orchestrator/checks/policy/policy.h"
+#include "orchestrator/policy/policy.h"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 // The rules that more than one file reports or names.
 #pragma once
 
-#include "orchestrator/checks/policy/rule.h"
+#include "orchestrator/policy/rule.h"
 
 namespace checks {
 
