@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/shared_memory.h"
+#include "node/hosts/binary/lifecycle/shared_memory.h"
 #include "node/loop.h"
 #include "node/process/debugging.h"
 #include "node/server/exit_codes.h"

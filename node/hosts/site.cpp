@@ -9,9 +9,9 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/host_names.h"
-#include "node/hosts/binary/network_namespace.h"
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/binary/packets/host_names.h"
+#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/keeper.h"
 
 namespace node {

@@ -14,8 +14,8 @@
 
 #include <sys/types.h>
 
-#include "node/hosts/binary/host_names.h"
-#include "node/hosts/binary/listeners.h"
+#include "node/hosts/binary/lifecycle/listeners.h"
+#include "node/hosts/binary/packets/host_names.h"
 #include "node/hosts/program/environment.h"
 #include "proxy/edge/descriptor.h"
 #include "raft/types.h"

@@ -129,7 +129,7 @@ struct ServerSpec {
 
   std::map<std::string, std::string> environment{};  // of all commands, and of the driver
   std::map<std::string, std::string> files{};        // by name; written to {config} at each start
-  std::vector<std::string> private_dirs{};           // see node/hosts/binary/private_dirs.h
+  std::vector<std::string> private_dirs{};           // see hosts/binary/lifecycle/private_dirs.h
   std::vector<Command> setup{};                      // before the first start on an empty disk
   std::vector<Command> setup_of_first{};             // if not empty, in its place on n1
   std::vector<Command> initiate{};  // once in a run, on the first member, when all nodes are ready

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"

@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/packet.h"
+#include "node/hosts/binary/packets/packet.h"
 
 namespace debugging {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <stdexcept>
 
-#include "node/hosts/binary/pump.h"
-#include "node/hosts/binary/test_processes.h"
+#include "node/hosts/binary/packets/pump.h"
+#include "node/hosts/binary/user_tests/test_processes.h"
 #include "node/hosts/host.h"
 
 namespace node {

@@ -6,13 +6,13 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/client_driver.h"
 #include "node/hosts/binary/client_host.h"
-#include "node/hosts/binary/cluster_bootstrap.h"
-#include "node/hosts/binary/operator_commands.h"
-#include "node/hosts/binary/pump.h"
-#include "node/hosts/binary/server_lifecycle.h"
-#include "node/hosts/binary/wire_log.h"
+#include "node/hosts/binary/decoding/wire_log.h"
+#include "node/hosts/binary/drivers/client_driver.h"
+#include "node/hosts/binary/lifecycle/cluster_bootstrap.h"
+#include "node/hosts/binary/lifecycle/operator_commands.h"
+#include "node/hosts/binary/lifecycle/server_lifecycle.h"
+#include "node/hosts/binary/packets/pump.h"
 #include "node/hosts/host.h"
 #include "node/protocol/rpc_texts.h"
 #include "proxy/wire/utf8.h"

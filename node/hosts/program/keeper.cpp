@@ -12,7 +12,7 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/other_user.h"
 #include "node/process/debugging.h"
 #include "node/process/descendants.h"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/lockstep.h"
 #include "node/hosts/program/maelstrom.h"
 #include "node/hosts/program/numbering.h"

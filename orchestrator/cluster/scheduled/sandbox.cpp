@@ -17,10 +17,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/hosts/binary/host_names.h"
-#include "node/hosts/binary/moved_paths.h"
-#include "node/hosts/binary/network_namespace.h"
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/moved_paths.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/binary/packets/host_names.h"
+#include "node/hosts/binary/packets/network_namespace.h"
 #include "node/hosts/program/other_user.h"
 #include "node/process/spawn.h"
 #include "node/protocol/protocol.h"

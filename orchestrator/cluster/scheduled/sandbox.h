@@ -8,7 +8,7 @@
 
 #include <sys/types.h>
 
-#include "node/hosts/binary/private_dirs.h"
+#include "node/hosts/binary/lifecycle/private_dirs.h"
 #include "node/hosts/site.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/moved_paths.h"
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/moved_paths.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "orchestrator/evidence/harness_error.h"
 #include "proxy/edge/diagnostics.h"
 

@@ -18,7 +18,7 @@
 #include <xxhash.h>
 
 #include "node/encoding/digest.h"
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "node/hosts/program/program.h"
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/scenario/kinds/kinds.h"

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/network_namespace.h"
+#include "node/hosts/binary/packets/network_namespace.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/time_scale.h"
 #include "orchestrator/supervisor/supervisor.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "node/hosts/binary/moved_paths.h"
+#include "node/hosts/binary/lifecycle/moved_paths.h"
 #include "orchestrator/evidence/provenance.h"
 #include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"

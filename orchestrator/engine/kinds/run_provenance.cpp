@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 #include <sys/utsname.h>
 
-#include "node/hosts/binary/server_machine.h"
+#include "node/hosts/binary/lifecycle/server_machine.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "node/hosts/binary/packet.h"
-#include "node/hosts/binary/placeholders.h"
+#include "node/hosts/binary/lifecycle/placeholders.h"
+#include "node/hosts/binary/packets/packet.h"
 #include "orchestrator/cluster/node_kind.h"
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/engine/output/output_file.h"

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/decoding/external_decoder.h"
+
+#include <fmt/format.h>
+
+#include "proxy/wire/utf8.h"
+
+namespace node {
+namespace {
+
+// Every byte of the peers' traffic passes here, and fmt is slow at formatting them one by one.
+std::string hex_of(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string hex;
+  hex.reserve(2 * bytes.size());
+  for (const char byte : bytes) {
+    const auto value = static_cast<unsigned char>(byte);
+    hex += kDigits[value / kDigits.size()];
+    hex += kDigits[value % kDigits.size()];
+  }
+  return hex;
+}
+
+}  // namespace
+
+class ExternalDecoder::Connection final : public decoders::Decoder {
+ public:
+  explicit Connection(ExternalDecoder& owner) : owner_(owner), id_(++owner.connections_) {}
+  ~Connection() override { owner_.closed_.push_back(id_); }
+
+  void feed(decoders::Side from, std::string_view bytes, decoders::Decoded& out) override {
+    owner_.decode(id_, from, bytes, out);
+  }
+
+ private:
+  ExternalDecoder& owner_;
+  const std::uint64_t id_;
+};
+
+std::unique_ptr<decoders::Decoder> ExternalDecoder::open_connection() {
+  return std::make_unique<Connection>(*this);
+}
+
+void ExternalDecoder::decode(std::uint64_t connection, decoders::Side from, std::string_view bytes,
+                             decoders::Decoded& out) {
+  constexpr std::size_t kMaxMessages = 1'000'000;
+  program_.send(fmt::format(R"({{"connection":{},"from":"{}","hex":"{}","closed":[{}]}})",
+                            connection, from == decoders::kClient ? "client" : "server",
+                            hex_of(bytes), fmt::join(closed_, ",")));
+  closed_.clear();
+  std::string problem;
+  std::size_t lines = 0;
+  for (std::string line = await_line(); !line.empty(); line = await_line()) {
+    if (++lines > kMaxMessages) fail("never ends its answer with an empty line");
+    try {
+      out.messages.push_back(decoders::read_message_line(line));
+    } catch (const decoders::Undecodable& error) {
+      problem = error.what();
+    } catch (const std::invalid_argument& error) {
+      fail(fmt::format("wrote `{}`: {}", squall::first_bytes(line, 200), error.what()));
+    }
+  }
+  if (!problem.empty()) throw decoders::Undecodable(problem);
+}
+
+// It counts its polls instead of reading a clock, since the time of a pause is not the decoder's.
+std::string ExternalDecoder::await_line() {
+  constexpr std::chrono::milliseconds kPoll{10};
+  constexpr std::chrono::seconds kPatience{20};
+  for (auto polls = kPatience / kPoll; unread_.find('\n') == std::string::npos; --polls) {
+    if (program_.end()) fail("ended with " + program_.end()->text());
+    if (polls == 0)
+      fail("does not answer. It must end each answer with an empty line, and flush stdout");
+    program_.await_exchange(unread_, kPoll);
+    for (std::string part; program_.read_errors(part); part.clear())
+      errors_.add(part);
+  }
+  std::string line = unread_.substr(0, unread_.find('\n'));
+  unread_.erase(0, line.size() + 1);
+  if (line.ends_with('\r')) line.pop_back();
+  return line;
+}
+
+void ExternalDecoder::fail(const std::string& how) const {
+  throw std::runtime_error("the decoder " + how + errors_.last_lines());
+}
+
+}  // namespace node

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/decoding/wire_log.h"
+
+#include "proxy/wire/parameters.h"
+
+namespace node {
+
+WireLog::WireLog(raft::NodeId self, const ServerSpec& spec, const ServerFolder& folder,
+                 const ServerCommands& commands, BeginLine begin_line)
+    : self_(self),
+      spec_(spec.wire),
+      folder_(folder),
+      commands_(commands),
+      begin_line_(std::move(begin_line)),
+      syncs_(SyncCounter::open(spec.sync_counter)),
+      tap_(self, spec_.port, [this] { return make_decoder(); }) {}
+
+std::unique_ptr<decoders::Decoder> WireLog::make_decoder() {
+  if (!spec_.decoder.empty() && !external_) external_.emplace(commands_.decoder());
+  return decoders::behind_preamble(spec_.first_byte, external_
+                                                         ? external_->open_connection()
+                                                         : decoders::built_in(spec_.protocol));
+}
+
+proxy::Carried WireLog::on_packet(const Packet& packet, std::string_view bytes, raft::Time now) {
+  constexpr std::chrono::seconds kTotalsInterval{1};
+  if (!tap_.concerns(packet)) return {};
+  // Before the decoder runs, which may take longer than the sync that an early reply has skipped.
+  log_syncs();
+  const std::string_view data = tcp_data(packet, bytes);
+  const WireTap::News news = tap_.on_packet(packet, data, now);
+  proxy::Carried carried{.seq = packet.tcp->seq, .size = static_cast<std::uint16_t>(data.size())};
+  if (news.snapshot_term) carried.add(label_of({WireType::install_snapshot, *news.snapshot_term}));
+  const bool is_sent = packet.src == self_;
+  std::uint64_t number = news.earlier_messages;
+  for (const WireMessage& message : news.messages) {
+    if (is_sent && (message.acknowledges() || message.grants_vote())) look_for_log();
+    carried.add(label_of(message));
+    proxy::JsonLine line = begin_line_("wire_message", squall::json_value(message.type));
+    line.field(is_sent ? "dst" : "src", node_name(is_sent ? packet.dst : packet.src));
+    line.field("connection", news.connection).field("number", ++number).begin_object("message");
+    append_fields(line, message);
+    line.end_object().end_line();
+  }
+  if (!news.is_other_protocol) (news.problem.empty() ? decoded_ : undecoded_) += news.bytes;
+  const bool is_first_problem = problem_.empty() && !news.problem.empty();
+  if (is_first_problem) problem_ = news.problem;
+  if (is_first_problem || (now >= totals_due_ && decoded_ + undecoded_ > 0)) {
+    totals_due_ = now + kTotalsInterval;
+    log_totals();
+  }
+  return carried;
+}
+
+void WireLog::flush() {
+  log_syncs();
+  log_totals();
+}
+
+// A server whose log is not where its kind says would seem never to sync.
+void WireLog::look_for_log() {
+  if (std::exchange(has_looked_for_log_, true) || logged_syncs_ > 0 ||
+      folder_.has_file(spec_.log_files))
+    return;
+  syncs_.reset();
+  log_totals();
+}
+
+// The count goes on across restarts, so that a kill hides no sync.
+void WireLog::log_syncs() {
+  const std::uint64_t count = syncs_ ? syncs_->count() : 0;
+  if (count == logged_syncs_) return;
+  begin_line_("log_synced", "has synced its log")
+      .field("syncs", count)
+      .field("first_us", syncs_->time_after(logged_syncs_).count())
+      .end_line();
+  logged_syncs_ = count;
+}
+
+void WireLog::log_totals() {
+  proxy::JsonLine line = begin_line_("wire_totals", "has its traffic decoded");
+  line.field("decoded", std::exchange(decoded_, 0))
+      .field("undecoded", std::exchange(undecoded_, 0));
+  line.field("sees_syncs", syncs_ != nullptr).field("built_in", spec_.decoder.empty());
+  if (!problem_.empty()) line.field("problem", problem_);
+  line.end_line();
+}
+
+}  // namespace node

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/lifecycle/server_commands.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <stdexcept>
+
+#include <fmt/format.h>
+
+#include "node/hosts/program/other_user.h"
+
+namespace node {
+namespace {
+
+// The word "root" inside a path says nothing about the user.
+bool may_refuse_root(std::string output) {
+  std::ranges::transform(output, output.begin(), [](unsigned char letter) {
+    return static_cast<char>(std::tolower(letter));
+  });
+  constexpr std::array kWords{" root",     "\"root\"",     "'root'",
+                              "superuser", "unprivileged", "non-root"};
+  return std::ranges::any_of(
+      kWords, [&output](const char* word) { return output.find(word) != std::string::npos; });
+}
+
+std::string with_replaced(std::string text, std::string_view from, const std::string& to) {
+  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+  return text;
+}
+
+// The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
+// added to `path`, because any change of the environment can change a simulated run.
+std::string path_for_script(const ServerSpec::Command& command, std::string path,
+                            const std::string& users_path) {
+  const auto shell = std::ranges::adjacent_find(command, [](const auto& word, const auto& next) {
+    return word.ends_with("sh") && next == "-c";
+  });
+  if (command.end() - shell < 3) return path;
+  std::string script = shell[2];
+  std::ranges::replace_if(
+      script,
+      [](char c) { return std::string_view(";&|()`'\"").find(c) != std::string_view::npos; }, ' ');
+  std::istringstream words(script);
+  for (std::string word; words >> word;) {
+    if (!find_program(word, path, "/").empty()) continue;
+    const std::filesystem::path found = find_program(word, users_path, "/");
+    if (!found.empty()) path += ':' + found.parent_path().string();
+  }
+  return path;
+}
+
+}  // namespace
+
+ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerFolder& folder,
+                               const ServerSettings& settings, std::uint64_t nodes,
+                               Inherits inherits, std::string why_no_host_names)
+    : site_(site),
+      spec_(spec),
+      folder_(folder),
+      inherits_(std::move(inherits)),
+      placeholders_{settings,
+                    nodes,
+                    {},
+                    folder.work(),
+                    folder.config(),
+                    spec.here,
+                    std::move(why_no_host_names)} {
+  if (!spec.user.empty() && runs_as_root()) user_ = find_user(spec.user);
+}
+
+void ServerCommands::configure(std::vector<raft::NodeId> members) {
+  placeholders_.members = std::move(members);
+  for (const auto& [name, text] : spec_.files)
+    folder_.write_config(name, site_.as_seen(placeholders_.fill(text)));
+  if (user_) folder_.give_to(user_->uid, user_->gid);
+}
+
+WatchedProcess::Plan ServerCommands::in_work_folder(std::string_view what,
+                                                    const ServerSpec::Command& command) const {
+  return as_server(plan_for(what, command, folder_.work()));
+}
+
+WatchedProcess::Plan ServerCommands::in_config_folder(std::string_view what,
+                                                      const ServerSpec::Command& command) const {
+  return as_server(plan_for(what, command, folder_.config()));
+}
+
+WatchedProcess::Plan ServerCommands::driver() const {
+  WatchedProcess::Plan plan = plan_for("the driver", spec_.driver, folder_.config());
+  plan.options.errors = ProgramOptions::Errors::own_pipe;
+  return plan;
+}
+
+WatchedProcess::Plan ServerCommands::decoder() const {
+  WatchedProcess::Plan plan = plan_for("the decoder", spec_.wire.decoder, folder_.config());
+  plan.options.errors = ProgramOptions::Errors::own_pipe;
+  plan.options.site = &site_of_this_process();
+  plan.options.grace_seconds = 0;
+  return plan;
+}
+
+WatchedProcess::Plan ServerCommands::test(const ServerSpec::Command& command) const {
+  Variables stated;
+  auto word = command.begin();
+  for (; word != command.end() && is_assignment(*word); ++word)
+    stated[word->substr(0, word->find('='))] = word->substr(word->find('=') + 1);
+  WatchedProcess::Plan plan = plan_for("the test", {word, command.end()}, folder_.work(), stated);
+  plan.options.errors = ProgramOptions::Errors::in_output;
+  return plan;
+}
+
+ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& command,
+                                                 const std::vector<raft::NodeId>& states) const {
+  constexpr std::string_view kShared = "{shared}";
+  constexpr std::string_view kStates = "{states}";
+  ServerSpec::Command filled;
+  for (std::string word : command) {
+    if (word.find(kShared) != std::string::npos)
+      word = with_replaced(word, kShared, folder_.shared());
+    if (states.empty() || word.find(kStates) == std::string::npos) {
+      filled.push_back(std::move(word));
+      continue;
+    }
+    for (const raft::NodeId node : states)
+      filled.push_back(with_replaced(word, kStates, folder_.work_of(node)));
+  }
+  return filled;
+}
+
+std::string ServerCommands::program_of(const ServerSpec::Command& command) const {
+  return placeholders_.fill(command.front());
+}
+
+std::string ServerCommands::advice_on_root(const OutputTail& output) const {
+  if (user_ || !runs_as_root() || !may_refuse_root(output.first_and_last_lines())) return {};
+  return ". If it refuses to run as root, add `user: nobody` to the kind's file";
+}
+
+WatchedProcess::Plan ServerCommands::as_server(WatchedProcess::Plan plan) const {
+  plan.options.errors = ProgramOptions::Errors::in_output;
+  plan.options.user = user_;
+  if (!user_) return plan;
+  for (const char* name : {"USER", "LOGNAME"})
+    plan.options.environment.try_emplace(name, spec_.user);
+  return plan;
+}
+
+WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
+                                              const ServerSpec::Command& command,
+                                              const std::filesystem::path& folder,
+                                              Variables stated) const {
+  if (command.empty()) throw std::runtime_error(fmt::format("{} has no command", what));
+  WatchedProcess::Plan plan{.folder = folder};
+  plan.options.site = &site_;
+  Placeholders values = placeholders_;
+  values.shared = [this] { return folder_.shared().string(); };
+  for (const std::string& word : command)
+    plan.command.push_back(values.fill(word));
+  plan.options.inherits = inherits_;
+  Variables& environment = plan.options.environment;
+  stated.insert(spec_.environment.begin(), spec_.environment.end());
+  for (const auto& [name, value] : stated)
+    environment[name] = values.fill(value);
+  // The user's PATH chooses the program, even if the program does not inherit it.
+  const std::string folders =
+      environment.contains("PATH") ? environment["PATH"] : search_path_with(spec_.path);
+  const bool inherits_path = !inherits_ || matches_variable(*inherits_, "PATH");
+  const std::string fixed = fmt::format("{}:{}", kFixedPath, spec_.path);
+  environment.try_emplace("PATH",
+                          inherits_path ? folders : path_for_script(command, fixed, folders));
+  const std::string name = plan.command[0];
+  plan.command[0] = find_program(name, folders, folder);
+  if (!plan.command[0].empty()) return plan;
+  const bool is_path = name.find('/') != std::string::npos;
+  throw std::runtime_error(
+      fmt::format("cannot run {}: '{}' is {}", what, name,
+                  is_path ? "not an executable file" : "not installed, or not in PATH"));
+}
+
+}  // namespace node

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/packets/flows.h"
+
+#include <tuple>
+#include <utility>
+
+namespace node {
+namespace {
+
+// The kernel waits 120 s at most before it retransmits a segment, and 1 s before the second SYN.
+constexpr std::chrono::seconds kMaxFlowSilence{130};
+constexpr std::chrono::milliseconds kSilenceAfterSyn{1500};
+constexpr std::chrono::seconds kResetLinger{5};
+// A server may have given up on a connection without a packet, so an old SYN is sent less often.
+constexpr std::chrono::seconds kAgeOfOldSyn{2};
+constexpr std::chrono::seconds kIntervalOfOldSyn{1};
+// A server may count on a keep-alive to end a connection that its peer has forgotten.
+constexpr raft::Duration kKeepAliveTime = std::chrono::seconds(2);
+
+// Many more than a fast retransmit needs.
+constexpr unsigned kMaxDuplicateAcks = 64;
+
+// Sequence numbers wrap around.
+bool is_after(std::uint32_t one, std::uint32_t other) {
+  return static_cast<std::int32_t>(one - other) > 0;
+}
+
+// If the kernel had to retransmit its SYN-ACK, it would have no RTT sample, and would then
+// retransmit data after three real seconds. So it gets the peer's ACK at once.
+std::string handshake_ack(const Packet& answer) {
+  const Segment& segment = answer.tcp.value();
+  const Segment last{
+      .seq = segment.ack, .ack = segment.end, .flags = Segment::kAck, .window = segment.window};
+  return tcp_packet({answer.dst, answer.src, answer.dst_port, answer.src_port, last});
+}
+
+}  // namespace
+
+bool Flows::on_sent(const Packet& packet, std::string_view bytes, raft::Time now, Added& added) {
+  if (!packet.tcp) return true;
+  const Segment& segment = *packet.tcp;
+  const Key key{packet.dst.value, packet.src_port, packet.dst_port};
+  if (segment.has(Segment::kRst)) {
+    flows_.erase(key);
+    return true;
+  }
+  if (kernel_timers_disabled_ && is_excess_duplicate_ack(key, segment)) return false;
+  auto found = flows_.find(key);
+  const bool is_known = found != flows_.end();
+  if (!is_known && segment.end == segment.seq) return true;
+  // No sysctl disables the SYN retransmission timer.
+  if (kernel_timers_disabled_ && is_known && segment.has(Segment::kSyn) &&
+      segment.end == found->second.sent)
+    return false;
+  if (!is_known || (segment.has(Segment::kSyn) && segment.end != found->second.sent)) {
+    const Flow fresh{.sent = segment.seq, .acknowledged = segment.seq, .begun_at = now};
+    found = flows_.insert_or_assign(key, fresh).first;
+  }
+  Flow& flow = found->second;
+  if (flow.is_reset) {
+    // The kernel accepts a RST only with the exact sequence number, which this ACK reveals.
+    flow.expected = segment.ack;
+    reset_own_end(key, flow, now, added);
+    return false;
+  }
+  if (segment.has(Segment::kAck)) {
+    if (!flow.is_open || is_after(segment.ack, flow.expected)) flow.expected = segment.ack;
+    flow.is_open = true;
+  }
+  flow.has_own_fin = flow.has_own_fin || segment.has(Segment::kFin);
+  flow.own_window = segment.window;
+  flow.active_at = now;
+  if (segment.end != segment.seq) remember(flow, segment, bytes, now);
+  if (kernel_timers_disabled_ && segment.has(Segment::kSyn) && segment.has(Segment::kAck))
+    added.push_back(handshake_ack(packet));
+  return true;
+}
+
+// The kernel answers each segment outside its window with an ACK, and its rate limit on those uses
+// real time, so it is off. Two kernels may then answer each other for ever, and a link that
+// duplicates packets doubles them in each direction.
+bool Flows::is_excess_duplicate_ack(const Key& key, const Segment& segment) {
+  if (segment.flags != Segment::kAck || segment.end != segment.seq) return false;
+  DuplicateAcks& last = last_acks_[key];
+  const auto content = [](const Segment& one) { return std::tie(one.seq, one.ack, one.window); };
+  if (content(last.segment) != content(segment)) last = {segment};
+  return ++last.count > kMaxDuplicateAcks;
+}
+
+void Flows::remember(Flow& flow, const Segment& segment, std::string_view bytes, raft::Time now) {
+  if (!is_after(segment.end, flow.acknowledged)) return;
+  std::deque<Unacknowledged>& waiting = flow.waiting;
+  if (waiting.empty() || !is_after(segment.seq, waiting.front().segment.seq)) {
+    // The kernel may coalesce segments when it retransmits, and then waits for the ACK of all.
+    while (!waiting.empty() && !is_after(waiting.front().segment.end, segment.end))
+      waiting.pop_front();
+    waiting.push_front({segment, std::string(bytes)});
+    flow.retransmit_at = now + kRetransmitInterval;
+  } else if (is_after(segment.end, flow.sent)) {
+    waiting.push_back({segment, std::string(bytes)});
+  }
+  if (is_after(segment.end, flow.sent)) flow.sent = segment.end;
+}
+
+bool Flows::on_received(const Packet& packet, std::uint32_t incarnation, raft::Time now,
+                        Added& added) {
+  std::uint32_t& newest = incarnations_[packet.src.value];
+  if (incarnation < newest) return false;
+  if (incarnation > newest) {
+    newest = incarnation;
+    on_peer_reset(packet.src, 0, 0, now, added);
+  }
+  if (!packet.tcp) return true;
+  const auto found = flows_.find({packet.src.value, packet.dst_port, packet.src_port});
+  if (found == flows_.end() || found->second.is_reset) return true;
+  const Segment& segment = *packet.tcp;
+  Flow& flow = found->second;
+  // For the kernel the handshake is over, and retransmit() answers this SYN again.
+  if (kernel_timers_disabled_ && segment.flags == Segment::kSyn && segment.end == flow.expected)
+    return false;
+  // The kernel discards a RST with an inexact sequence number, and a segment from before its
+  // window. If the flow believed one of them, it would stop retransmitting, and the kernel would
+  // wait for ever.
+  if (kernel_timers_disabled_ && flow.is_open && segment.has(Segment::kRst) &&
+      segment.seq != flow.expected) {
+    const bool refuses_old_syn = segment.seq == 0;
+    if (!refuses_old_syn) reset_own_end(found->first, flow, now, added);
+    return false;
+  }
+  if (kernel_timers_disabled_ && flow.is_open && is_after(flow.expected, segment.end)) return true;
+  if (segment.has(Segment::kAck) && is_after(segment.ack, flow.acknowledged) &&
+      !is_after(segment.ack, flow.sent)) {
+    flow.acknowledged = segment.ack;
+    flow.retransmit_at = now + kRetransmitInterval;
+    while (!flow.waiting.empty() && !is_after(flow.waiting.front().segment.end, segment.ack))
+      flow.waiting.pop_front();
+    // The link works again, and the other segments of its outage are probably lost too.
+    if (std::exchange(flow.has_retransmitted, false)) {
+      for (const Unacknowledged& lost : flow.waiting)
+        added.push_back(lost.bytes);
+    }
+  }
+  if (segment.has(Segment::kAck) && segment.ack == flow.acknowledged)
+    flow.peer_window = segment.window;
+  if (flow.is_open && !is_after(segment.seq, flow.expected) && is_after(segment.end, flow.expected))
+    flow.expected = segment.end;
+  flow.has_peer_fin = flow.has_peer_fin || segment.has(Segment::kFin);
+  if (segment.has(Segment::kRst) || (flow.has_own_fin && flow.has_peer_fin && flow.waiting.empty()))
+    flows_.erase(found);
+  return true;
+}
+
+// No packet tells that a server has given up on a connection attempt, or the kernel on a segment.
+// It shows when the kernel misses its next retransmission.
+bool Flows::is_abandoned(const Flow& flow, raft::Time now) const {
+  const raft::Duration silence = now - flow.active_at;
+  if (flow.is_reset) return silence > kResetLinger;
+  if (flow.waiting.empty()) return !flow.is_open && silence > kMaxFlowSilence;
+  if (kernel_timers_disabled_) return false;
+  if (!flow.waiting.front().segment.has(Segment::kSyn)) return silence > kMaxFlowSilence;
+  return silence > (flow.active_at - flow.begun_at) * 5 / 4 + kSilenceAfterSyn;
+}
+
+void Flows::retransmit(raft::Time now, Added& added) {
+  last_acks_.clear();
+  std::erase_if(flows_, [this, now](const auto& entry) { return is_abandoned(entry.second, now); });
+  for (auto& [key, flow] : flows_) {
+    if (now < flow.retransmit_at) continue;
+    if (!flow.waiting.empty()) {
+      added.push_back(flow.waiting.front().bytes);
+      flow.retransmit_at = now + kRetransmitInterval;
+    }
+    if (kernel_timers_disabled_ && !flow.is_reset) emulate_kernel_timers(key, flow, now, added);
+  }
+}
+
+void Flows::emulate_kernel_timers(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+  if (flow.waiting.empty()) {
+    const bool is_idle = now - flow.active_at >= kKeepAliveTime;
+    if (!flow.is_open || flow.has_own_fin || (flow.peer_window >= kMtu && !is_idle)) return;
+    // The peer answers an old segment with its current window, or with a reset.
+    const Segment probe{.seq = flow.sent - 1,
+                        .ack = flow.expected,
+                        .flags = Segment::kAck,
+                        .window = flow.own_window};
+    added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, probe}));
+    flow.retransmit_at = now + (flow.peer_window < kMtu ? kRetransmitInterval : kKeepAliveTime);
+  } else if (!flow.waiting.front().segment.has(Segment::kSyn)) {
+    flow.has_retransmitted = true;
+  } else if (now - flow.begun_at > kMaxFlowSilence) {
+    reset_own_end(key, flow, now, added);
+  } else if (now - flow.begun_at > kAgeOfOldSyn) {
+    flow.retransmit_at = now + kIntervalOfOldSyn;
+  }
+}
+
+std::size_t Flows::reset(std::uint16_t port, raft::Time now, Added& added) {
+  std::size_t count = 0;
+  for (auto& [key, flow] : flows_) {
+    if (!flow.is_open || flow.is_reset) continue;
+    if (port != 0 && port != key.own_port && port != key.peer_port) continue;
+    // If the peer has missed a segment, it answers with an ACK, and the kernel with a second reset.
+    const Segment segment{
+        .seq = flow.sent, .ack = flow.expected, .flags = Segment::kRst | Segment::kAck};
+    added.push_back(tcp_packet({self_, {key.peer}, key.own_port, key.peer_port, segment}));
+    reset_own_end(key, flow, now, added);
+    ++count;
+  }
+  return count;
+}
+
+void Flows::on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                          raft::Time now, Added& added) {
+  for (auto& [key, flow] : flows_) {
+    const bool is_meant = own_port == 0 ? key.peer == peer.value && flow.is_open
+                                        : key == Key{peer.value, own_port, peer_port};
+    if (is_meant && !flow.is_reset) reset_own_end(key, flow, now, added);
+  }
+}
+
+void Flows::reset_own_end(const Key& key, Flow& flow, raft::Time now, Added& added) const {
+  Segment segment{.seq = flow.expected, .flags = Segment::kRst};
+  if (!flow.is_open) segment = {.ack = flow.sent, .flags = Segment::kRst | Segment::kAck};
+  added.push_back(tcp_packet({{key.peer}, self_, key.peer_port, key.own_port, segment}));
+  flow.is_reset = true;
+  flow.active_at = now;
+  flow.waiting.clear();
+}
+
+}  // namespace node

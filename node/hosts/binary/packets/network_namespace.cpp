@@ -1,0 +1,369 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/packets/network_namespace.h"
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <fstream>
+#include <stdexcept>
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <libmnl/libmnl.h>
+#include <linux/capability.h>
+#include <linux/ethtool.h>
+#include <linux/if_ether.h>
+#include <linux/if_link.h>
+#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
+#include <linux/sockios.h>
+#include <linux/veth.h>
+#include <net/if.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+// The probe runs the setup in the child of a process with threads. So the functions up to
+// make_namespace() do not allocate or throw: they return false, with errno.
+namespace node {
+namespace {
+
+constexpr const char* kNodeDevice = "eth0";
+constexpr const char* kFarDevice = "squall";
+constexpr int kPacketBuffer = 8 << 20;
+
+// Each belongs to the namespace. A kernel may lack one, and a container may refuse all.
+constexpr std::array<std::array<const char*, 2>, 7> kNamespaceSettings{{
+    {"/proc/sys/net/ipv6/conf/default/disable_ipv6", "1"},
+    {"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
+    {"/proc/sys/net/ipv4/tcp_rto_max_ms", "1000"},
+    // With that limit, the default of 15 would end a connection after as many seconds.
+    {"/proc/sys/net/ipv4/tcp_retries2", "255"},
+    {"/proc/sys/net/ipv4/tcp_no_metrics_save", "1"},
+    // The ACK of a segment that Flows retransmits must not count as an RTT of many seconds, by
+    // which other congestion control algorithms would pace the connection.
+    {"/proc/sys/net/ipv4/tcp_timestamps", "0"},
+    {"/proc/sys/net/ipv4/tcp_congestion_control", "reno"},
+}};
+
+// These settings and Netlink::stop_timers() turn the timers of TCP off, or make them very long.
+constexpr std::array<std::array<const char*, 2>, 15> kSettingsOfStoppedTimers{{
+    {"/proc/sys/net/ipv4/tcp_rto_max_ms", "120000"},
+    {"/proc/sys/net/ipv4/tcp_syn_retries", "127"},
+    {"/proc/sys/net/ipv4/tcp_syn_linear_timeouts", "0"},
+    {"/proc/sys/net/ipv4/tcp_fin_timeout", "86400"},
+    {"/proc/sys/net/ipv4/tcp_early_retrans", "0"},
+    {"/proc/sys/net/ipv4/tcp_sack", "0"},
+    {"/proc/sys/net/ipv4/tcp_frto", "0"},
+    {"/proc/sys/net/ipv4/tcp_slow_start_after_idle", "0"},
+    {"/proc/sys/net/ipv4/tcp_autocorking", "0"},
+    {"/proc/sys/net/ipv4/tcp_moderate_rcvbuf", "0"},
+    {"/proc/sys/net/ipv4/tcp_invalid_ratelimit", "0"},
+    {"/proc/sys/net/ipv4/tcp_fastopen", "0"},
+    {"/proc/sys/net/ipv4/icmp_ratemask", "0"},
+    {"/proc/sys/net/ipv4/tcp_ecn", "0"},
+    // So that Flows can read a window without knowing its scale.
+    {"/proc/sys/net/ipv4/tcp_window_scaling", "0"},
+}};
+constexpr std::uint32_t kMaxRtoMs = 119'000;  // the kernel allows 120 s
+
+using SetupResult = NamespaceSetup::Result;
+using SetupStep = SetupResult::Step;
+constexpr std::array kSetupSteps{
+    "make a network namespace",      "map the user in a user namespace",
+    "configure a network namespace", "make a veth pair",
+    "configure a veth pair",         "open a packet socket"};
+
+bool write_setting(const char* path, std::string_view text) {
+  const int file = ::open(path, O_WRONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  const bool written = ::write(file, text.data(), text.size()) >= 0;
+  const int error = errno;
+  ::close(file);
+  errno = error;
+  return written;
+}
+
+bool has_network_capabilities() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> data{};
+  constexpr std::uint32_t kNeeded = 1U << CAP_SYS_ADMIN | 1U << CAP_NET_ADMIN | 1U << CAP_NET_RAW;
+  return ::syscall(SYS_capget, &header, data.data()) == 0 &&
+         (data[0].effective & kNeeded) == kNeeded;
+}
+
+// Uses a plain socket, because that of libmnl allocates.
+class Netlink {
+ public:
+  Netlink() : socket_(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {}
+  ~Netlink() { ::close(socket_); }
+  Netlink(const Netlink&) = delete;
+
+  bool set_up(const char* device) {
+    put_link(begin(RTM_NEWLINK, 0), device, IFF_UP);
+    return request();
+  }
+
+  // Without ARP, the node's device sends to its own MAC address. The far end has another one, so
+  // the kernel leaves those packets to the packet socket.
+  bool add_veth() {
+    nlmsghdr* message = begin(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+    put_link(message, kNodeDevice, IFF_NOARP);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    mnl_attr_put(message, IFLA_ADDRESS, kNodeMac.size(), kNodeMac.data());
+    nlattr* info = mnl_attr_nest_start(message, IFLA_LINKINFO);
+    mnl_attr_put_strz(message, IFLA_INFO_KIND, "veth");
+    nlattr* data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
+    nlattr* peer = mnl_attr_nest_start(message, VETH_INFO_PEER);
+    put_link(message, kFarDevice, IFF_NOARP);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    for (nlattr* nest : {peer, data, info})
+      mnl_attr_nest_end(message, nest);
+    return request();
+  }
+
+  bool add_address(std::uint32_t ip) {
+    nlmsghdr* message = begin(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL);
+    *static_cast<ifaddrmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifaddrmsg))) = {
+        AF_INET, kSubnetBits, 0, RT_SCOPE_UNIVERSE, ::if_nametoindex(kNodeDevice)};
+    mnl_attr_put_u32(message, IFA_LOCAL, htonl(ip));
+    return request();
+  }
+
+  // Otherwise the kernel sizes and defers its segments by the measured RTT.
+  bool send_single_segments(const char* device) {
+    nlmsghdr* message = begin(RTM_NEWLINK, 0);
+    put_link(message, device, IFF_UP);
+    mnl_attr_put_u32(message, IFLA_GSO_MAX_SEGS, 1);
+    mnl_attr_put_u32(message, IFLA_MTU, kMtu);
+    return request();
+  }
+
+  // Replaces a route by one with no delayed ACKs and the max retransmission timeout.
+  bool stop_timers(const char* device, std::uint32_t ip, std::uint8_t bits, std::uint8_t type) {
+    nlmsghdr* message = begin(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
+    auto* route = static_cast<rtmsg*>(mnl_nlmsg_put_extra_header(message, sizeof(rtmsg)));
+    route->rtm_family = AF_INET;
+    route->rtm_dst_len = bits;
+    route->rtm_table = type == RTN_LOCAL ? RT_TABLE_LOCAL : RT_TABLE_MAIN;
+    route->rtm_protocol = RTPROT_KERNEL;
+    route->rtm_scope = type == RTN_LOCAL ? RT_SCOPE_HOST : RT_SCOPE_LINK;
+    route->rtm_type = type;
+    mnl_attr_put_u32(message, RTA_DST, htonl(ip));
+    mnl_attr_put_u32(message, RTA_OIF, ::if_nametoindex(device));
+    nlattr* metrics = mnl_attr_nest_start(message, RTA_METRICS);
+    mnl_attr_put_u32(message, RTAX_QUICKACK, 1);
+    mnl_attr_put_u32(message, RTAX_RTO_MIN, kMaxRtoMs);
+    mnl_attr_put_u32(message, RTAX_LOCK, 1U << RTAX_RTO_MIN);
+    mnl_attr_nest_end(message, metrics);
+    return request();
+  }
+
+  bool is_running(const char* name) const {
+    ifreq device{};
+    std::strncpy(device.ifr_name, name, IFNAMSIZ - 1);
+    return ::ioctl(socket_, SIOCGIFFLAGS, &device) == 0 && (device.ifr_flags & IFF_RUNNING) != 0;
+  }
+
+  // With the offload, packets would leave without their checksums.
+  bool compute_checksums() const {
+    ethtool_value off{ETHTOOL_STXCSUM, 0};
+    ifreq device{};
+    std::strncpy(device.ifr_name, kNodeDevice, IFNAMSIZ - 1);
+    device.ifr_data = reinterpret_cast<char*>(&off);
+    return ::ioctl(socket_, SIOCETHTOOL, &device) == 0;
+  }
+
+ private:
+  nlmsghdr* begin(std::uint16_t type, std::uint16_t flags) {
+    bytes_.fill(0);
+    nlmsghdr* message = mnl_nlmsg_put_header(bytes_.data());
+    message->nlmsg_type = type;
+    message->nlmsg_flags = flags | NLM_F_REQUEST | NLM_F_ACK;
+    return message;
+  }
+
+  static void put_link(nlmsghdr* message, const char* device, unsigned flags) {
+    auto* link = static_cast<ifinfomsg*>(mnl_nlmsg_put_extra_header(message, sizeof(ifinfomsg)));
+    link->ifi_flags = link->ifi_change = flags;
+    mnl_attr_put_strz(message, IFLA_IFNAME, device);
+  }
+
+  bool request() {
+    const auto* message = reinterpret_cast<const nlmsghdr*>(bytes_.data());
+    if (::send(socket_, message, message->nlmsg_len, 0) < 0) return false;
+    const ssize_t size = ::recv(socket_, bytes_.data(), bytes_.size(), 0);
+    return size > 0 && mnl_cb_run(bytes_.data(), static_cast<std::size_t>(size), 0, 0, nullptr,
+                                  nullptr) != MNL_CB_ERROR;
+  }
+
+  int socket_;
+  alignas(nlmsghdr) std::array<char, 2048> bytes_{};
+};
+
+int open_packet_socket() {
+  const int socket = ::socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (socket < 0) return -1;
+  // Only the machine's root may exceed net.core.rmem_max.
+  if (::setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, &kPacketBuffer, sizeof kPacketBuffer) != 0)
+    ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kPacketBuffer, sizeof kPacketBuffer);
+  ::setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &kPacketBuffer, sizeof kPacketBuffer);
+  sockaddr_ll far_end{};
+  far_end.sll_family = AF_PACKET;
+  far_end.sll_protocol = htons(ETH_P_IP);
+  far_end.sll_ifindex = static_cast<int>(::if_nametoindex(kFarDevice));
+  return ::bind(socket, reinterpret_cast<sockaddr*>(&far_end), sizeof far_end) == 0 ? socket : -1;
+}
+
+// The kernel drops a device's packets until a thread of its own has noticed the link.
+bool await_link(const Netlink& netlink) {
+  constexpr int kMaxPolls = 10'000;
+  for (int polls = 0; polls < kMaxPolls; ++polls) {
+    if (netlink.is_running(kFarDevice) && netlink.is_running(kNodeDevice)) return true;
+    ::poll(nullptr, 0, 1);
+  }
+  errno = ENETDOWN;
+  return false;
+}
+
+bool stop_timers_of_loopback(Netlink& netlink) {
+  for (const auto& [path, value] : kSettingsOfStoppedTimers)
+    write_setting(path, value);
+  return netlink.send_single_segments("lo") &&
+         netlink.stop_timers("lo", INADDR_LOOPBACK, 32, RTN_LOCAL);
+}
+
+bool stop_timers_of_node(Netlink& netlink, raft::NodeId self) {
+  return await_link(netlink) && netlink.send_single_segments(kNodeDevice) &&
+         netlink.stop_timers(kNodeDevice, kSubnet, kSubnetBits, RTN_UNICAST) &&
+         netlink.stop_timers(kNodeDevice, ip_of(self), 32, RTN_LOCAL);
+}
+
+SetupResult make_namespace(raft::NodeId self, const NamespaceSetup& setup) {
+  if (::unshare(CLONE_NEWNET | (setup.needs_user() ? CLONE_NEWUSER : 0)) != 0)
+    return {SetupStep::unshare, errno};
+  return setup.finish(self, KernelTimers::running);
+}
+
+bool setting_is(const char* path, std::string_view value) {
+  std::string text;
+  std::ifstream(path) >> text;
+  return text == value;
+}
+
+// The root of a chroot is usually no mount point, and then the list of mounts lacks it.
+bool is_in_chroot() {
+  std::ifstream mounts("/proc/self/mounts");
+  if (!mounts) return true;
+  for (std::string mount; std::getline(mounts, mount);) {
+    if (mount.find(" / ") != std::string::npos) return false;
+  }
+  return true;
+}
+
+const char* remedy_for(const SetupResult& result) {
+  if (result.failed == SetupStep::veth && result.error == EOPNOTSUPP)
+    return "the kernel has no veth devices: run `sudo modprobe veth`";
+  if (result.failed == SetupStep::socket && result.error == EAFNOSUPPORT)
+    return "the kernel has no packet sockets: run `sudo modprobe af_packet`";
+  if (result.error == ENOSPC) {
+    return "the limit is reached: run `sudo sysctl user.max_user_namespaces=10000 "
+           "user.max_net_namespaces=10000`";
+  }
+  if (::access("/.dockerenv", F_OK) == 0 || ::access("/run/.containerenv", F_OK) == 0)
+    return "start the container with `--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add NET_RAW`, "
+           "and run squall in it as root";
+  if (setting_is("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1"))
+    return "run `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`";
+  if (setting_is("/proc/sys/kernel/unprivileged_userns_clone", "0"))
+    return "run `sudo sysctl kernel.unprivileged_userns_clone=1`";
+  if (is_in_chroot()) return "a chroot allows no user namespace: run squall as root";
+  return "run squall as root, with the capabilities SYS_ADMIN, NET_ADMIN and NET_RAW";
+}
+
+std::string explain_setup(const SetupResult& result) {
+  return fmt::format("cannot {} ({}); {}", kSetupSteps.at(static_cast<std::size_t>(result.failed)),
+                     std::generic_category().message(result.error), remedy_for(result));
+}
+
+std::string probe_namespaces() {
+  std::array<int, 2> ends{-1, -1};
+  const proxy::Descriptor reader(::pipe2(ends.data(), O_CLOEXEC) == 0 ? ends[0] : -1, "pipe");
+  proxy::Descriptor writer(ends[1], "pipe");
+  const NamespaceSetup setup;
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const SetupResult result = make_namespace(raft::NodeId{1}, setup);
+    ::_exit(::write(writer.get(), &result, sizeof result) < 0 ? 1 : 0);
+  }
+  // A seccomp filter may kill the child instead of refusing its call.
+  SetupResult result{SetupStep::unshare, child < 0 ? errno : EPERM};
+  writer = proxy::Descriptor();
+  if (child > 0) {
+    while (::read(reader.get(), &result, sizeof result) < 0 && errno == EINTR) {
+    }
+    while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
+    }
+  }
+  return result.failure();
+}
+
+}  // namespace
+
+NamespaceSetup::NamespaceSetup()
+    : needs_user_(!has_network_capabilities()),
+      user_map_(fmt::format("{0} {0} 1", ::geteuid())),
+      group_map_(fmt::format("{0} {0} 1", ::getegid())) {}
+
+std::string NamespaceSetup::Result::failure() const {
+  return failed == Step::done ? "" : explain_setup(*this);
+}
+
+SetupResult NamespaceSetup::finish(raft::NodeId self, KernelTimers timers) const noexcept {
+  if (needs_user_ && !(write_setting("/proc/self/setgroups", "deny") &&
+                       write_setting("/proc/self/uid_map", user_map_) &&
+                       write_setting("/proc/self/gid_map", group_map_))) {
+    return {SetupStep::map_user, errno};
+  }
+  for (const auto& [path, value] : kNamespaceSettings)
+    write_setting(path, value);
+  const bool stops_timers = timers == KernelTimers::stopped;
+  Netlink netlink;
+  if (!netlink.set_up("lo") || (stops_timers && !stop_timers_of_loopback(netlink)))
+    return {SetupStep::loopback, errno};
+  if (self == raft::NodeId{}) return {SetupStep::done};
+  if (!netlink.add_veth()) return {SetupStep::veth, errno};
+  if (!netlink.compute_checksums() || !netlink.add_address(ip_of(self)) ||
+      !netlink.set_up(kFarDevice) || !netlink.set_up(kNodeDevice) ||
+      (stops_timers && !stop_timers_of_node(netlink, self))) {
+    return {SetupStep::address, errno};
+  }
+  const int socket = open_packet_socket();
+  return {socket < 0 ? SetupStep::socket : SetupStep::done, errno, socket};
+}
+
+proxy::Descriptor enter_network_namespace(raft::NodeId self) {
+  if (self.value > kMaxAddresses)
+    throw std::runtime_error(fmt::format("the subnet has only {} addresses", kMaxAddresses));
+  // A change of credentials can clear the signal.
+  int death_signal = 0;
+  ::prctl(PR_GET_PDEATHSIG, &death_signal);
+  const pid_t parent = ::getppid();
+  const SetupResult result = make_namespace(self, NamespaceSetup());
+  if (result.failed != SetupStep::done) throw std::runtime_error(explain_setup(result));
+  ::prctl(PR_SET_PDEATHSIG, death_signal);
+  if (death_signal != 0 && ::getppid() != parent) ::raise(death_signal);
+  return {result.socket, "packet socket"};
+}
+
+std::string why_no_namespaces() {
+  static const std::string why = probe_namespaces();
+  return why;
+}
+
+}  // namespace node

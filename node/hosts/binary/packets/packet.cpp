@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/packets/packet.h"
+
+#include <fmt/format.h>
+
+namespace node {
+namespace {
+
+constexpr std::size_t kIpHeader = 20;
+constexpr std::size_t kTcpHeader = 20;
+constexpr std::size_t kUdpHeader = 8;
+constexpr std::uint32_t kTcp = 6;
+constexpr std::uint32_t kUdp = 17;
+
+std::uint32_t big_endian_at(std::string_view bytes, std::size_t at, std::size_t size) {
+  std::uint32_t number = 0;
+  for (const char byte : bytes.substr(at, size))
+    number = number << 8 | static_cast<std::uint8_t>(byte);
+  return number;
+}
+
+void put_big_endian(std::string& bytes, std::size_t at, std::size_t size, std::size_t number) {
+  for (; size > 0; --size, number >>= 8)
+    bytes[at + size - 1] = static_cast<char>(number & 0xff);
+}
+
+raft::NodeId node_at_ip(std::uint32_t ip) {
+  return {(ip & ~0xffU) == kSubnet ? ip & 0xffU : 0};
+}
+
+// RFC 1071
+std::size_t internet_checksum(std::string_view bytes, std::size_t sum) {
+  for (std::size_t at = 0; at < bytes.size(); ++at)
+    sum += std::size_t{static_cast<std::uint8_t>(bytes[at])} << (at % 2 == 0 ? 8 : 0);
+  while (sum > 0xffff)
+    sum = (sum & 0xffff) + (sum >> 16);
+  return ~sum & 0xffff;
+}
+
+std::optional<Segment> parse_segment(std::string_view bytes) {
+  if (bytes.size() < kTcpHeader) return std::nullopt;
+  const std::size_t header = std::size_t{big_endian_at(bytes, 12, 1) >> 4} * 4;
+  if (header < kTcpHeader || header > bytes.size()) return std::nullopt;
+  Segment segment{.seq = big_endian_at(bytes, 4, 4),
+                  .ack = big_endian_at(bytes, 8, 4),
+                  .flags = static_cast<std::uint8_t>(bytes[13]),
+                  .window = static_cast<std::uint16_t>(big_endian_at(bytes, 14, 2))};
+  segment.end = segment.seq + static_cast<std::uint32_t>(bytes.size() - header) +
+                (segment.has(Segment::kSyn) ? 1U : 0U) + (segment.has(Segment::kFin) ? 1U : 0U);
+  return segment;
+}
+
+}  // namespace
+
+std::string address_of(raft::NodeId node) {
+  const std::uint32_t ip = ip_of(node);
+  return fmt::format("{}.{}.{}.{}", ip >> 24, ip >> 16 & 0xff, ip >> 8 & 0xff, ip & 0xff);
+}
+
+std::optional<Packet> parse_packet(std::string_view bytes) {
+  if (bytes.size() < kIpHeader || big_endian_at(bytes, 0, 1) >> 4 != 4) return std::nullopt;
+  const std::size_t header = std::size_t{big_endian_at(bytes, 0, 1) & 0xf} * 4;
+  const std::size_t size = big_endian_at(bytes, 2, 2);
+  if (header < kIpHeader || header > size || size > bytes.size()) return std::nullopt;
+  Packet packet{node_at_ip(big_endian_at(bytes, 12, 4)), node_at_ip(big_endian_at(bytes, 16, 4))};
+  const std::uint32_t protocol = big_endian_at(bytes, 9, 1);
+  const bool is_later_fragment = (big_endian_at(bytes, 6, 2) & 0x1fff) != 0;
+  const std::string_view inner = bytes.substr(header, size - header);
+  if (is_later_fragment || (protocol != kTcp && protocol != kUdp) || inner.size() < kUdpHeader)
+    return packet;
+  packet.src_port = static_cast<std::uint16_t>(big_endian_at(inner, 0, 2));
+  packet.dst_port = static_cast<std::uint16_t>(big_endian_at(inner, 2, 2));
+  if (protocol == kTcp) packet.tcp = parse_segment(inner);
+  return packet;
+}
+
+std::string_view tcp_data(const Packet& packet, std::string_view bytes) {
+  const Segment& segment = packet.tcp.value();
+  const std::size_t size = segment.end - segment.seq - (segment.has(Segment::kSyn) ? 1U : 0U) -
+                           (segment.has(Segment::kFin) ? 1U : 0U);
+  return bytes.substr(big_endian_at(bytes, 2, 2) - size, size);
+}
+
+std::string tcp_packet(const Packet& packet, std::string_view data) {
+  const Segment& segment = packet.tcp.value();
+  std::string bytes(kIpHeader + kTcpHeader, '\0');
+  bytes += data;
+  put_big_endian(bytes, 0, 1, 0x40 | kIpHeader / 4);
+  put_big_endian(bytes, 2, 2, bytes.size());
+  put_big_endian(bytes, 8, 1, 64);  // time to live
+  put_big_endian(bytes, 9, 1, kTcp);
+  put_big_endian(bytes, 12, 4, ip_of(packet.src));
+  put_big_endian(bytes, 16, 4, ip_of(packet.dst));
+  put_big_endian(bytes, 10, 2, internet_checksum(std::string_view(bytes).substr(0, kIpHeader), 0));
+  put_big_endian(bytes, kIpHeader, 2, packet.src_port);
+  put_big_endian(bytes, kIpHeader + 2, 2, packet.dst_port);
+  put_big_endian(bytes, kIpHeader + 4, 4, segment.seq);
+  put_big_endian(bytes, kIpHeader + 8, 4, segment.ack);
+  put_big_endian(bytes, kIpHeader + 12, 1, kTcpHeader / 4 << 4);
+  put_big_endian(bytes, kIpHeader + 13, 1, segment.flags);
+  put_big_endian(bytes, kIpHeader + 14, 2, segment.window);
+  // The pseudo-header: the two addresses, which end the IP header, the protocol and the length.
+  put_big_endian(
+      bytes, kIpHeader + 16, 2,
+      internet_checksum(std::string_view(bytes).substr(12), kTcp + bytes.size() - kIpHeader));
+  return bytes;
+}
+
+}  // namespace node

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Carries IP packets between the node's network namespace and its peers.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "node/hosts/binary/packets/capture.h"
+#include "node/hosts/binary/packets/flows.h"
+#include "node/hosts/binary/packets/packet_socket.h"
+#include "node/hosts/site.h"
+#include "node/server/server.h"
+
+namespace node {
+
+class Pump {
+ public:
+  using ToPeer = std::function<void(const Packet& packet, std::string_view bytes)>;
+
+  // Enters the network of the site. `pcap` may be empty.
+  Pump(Site& site, raft::NodeId self, std::uint64_t nodes, const std::string& pcap, ToPeer to_peer);
+
+  // From now on `watch` sees each packet before the node's kernel does. In real time, the kernel
+  // then gets it only in release(), so that a kill cannot come between a packet and its evidence.
+  void watch_deliveries(ToPeer watch) { watch_ = std::move(watch); }
+  void release();
+
+  // Readable when forward() has something to do.
+  int descriptor() const { return socket_.descriptor(); }
+  // Passes some waiting packets to the peers. Returns false if there were none.
+  bool forward(Instant now);
+  void forward_all(Instant now);
+  void deliver(std::string_view bytes, std::uint32_t incarnation, Instant now);
+  // See Flows.
+  void retransmit(Instant now);
+  bool needs_pulse() const { return flows_.has_timers(); }
+  std::size_t reset(std::uint16_t port, Instant now);
+  void on_peer_reset(raft::NodeId peer, std::uint16_t peer_port, std::uint16_t own_port,
+                     Instant now);
+  // Writes the captured packets.
+  void flush();
+
+ private:
+  void pass(const Packet& packet, std::string_view bytes, Instant now);
+  void pass_added(Instant now);
+
+  raft::NodeId self_;
+  std::uint64_t nodes_;
+  ToPeer to_peer_;
+  ToPeer watch_;
+  std::vector<std::string> unreleased_;
+  bool is_in_virtual_time_;
+  PacketSocket socket_;
+  Flows flows_;
+  Flows::Added added_;
+  std::optional<Capture> capture_;
+};
+
+}  // namespace node

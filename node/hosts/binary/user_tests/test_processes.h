@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the user's test commands on the client host, and reports their ends and their assertions.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <list>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "node/hosts/binary/lifecycle/output_limit.h"
+#include "node/hosts/binary/lifecycle/server_commands.h"
+#include "node/hosts/binary/user_tests/assertion_files.h"
+#include "node/protocol/protocol.h"
+
+namespace node {
+
+class TestProcesses {
+ public:
+  using Log = std::function<void(std::string_view line)>;
+  using Report = std::function<void(TestReport report)>;
+
+  // The commands write their assertions into `folder`. `bit` is in poller.readable() when read()
+  // has something to do.
+  TestProcesses(const ServerCommands& commands, std::filesystem::path folder, Poller& poller,
+                unsigned bit, Log log, Report report)
+      : commands_(commands),
+        folder_(std::move(folder)),
+        poller_(poller),
+        bit_(bit),
+        log_(std::move(log)),
+        report_(std::move(report)) {}
+
+  // Sets the variables that list the members. Without host names, both have their addresses.
+  void tell_of_nodes(bool has_host_names);
+  // `order.action` is the name of the command.
+  void start(const Maintain& order);
+  void read();
+  // An SDK writes to a file, which no poll watches.
+  void read_assertions();
+  bool is_idle() const { return running_.empty(); }
+  void kill_all();
+
+ private:
+  struct Running {
+    Running(const Maintain& order, const std::filesystem::path& file,
+            const WatchedProcess::Plan& plan, Poller& poller, unsigned bit)
+        : id(order.id), name(order.action), assertions(file), process(plan, poller, bit) {}
+
+    std::uint64_t id;
+    std::string name;
+    FollowedFile assertions;
+    WatchedProcess process;
+  };
+
+  // Returns true if the command has ended.
+  bool read_from(Running& one);
+  void report_assertions(std::uint64_t id, const std::vector<std::string>& lines);
+
+  const ServerCommands& commands_;
+  const std::filesystem::path folder_;
+  Poller& poller_;
+  const unsigned bit_;
+  const Log log_;
+  const Report report_;
+  Variables of_nodes_;
+  AssertionFiles files_;
+  std::list<Running> running_;
+  std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
+  OutputLimit output_;
+};
+
+}  // namespace node
