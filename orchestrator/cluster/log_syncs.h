@@ -14,7 +14,7 @@ inline supervisor::SyncWatch log_syncs_of(const scenario::Scenario& scenario,
   if (!scenario::offers(scenario, "wire") || node == node::kClientHost) return {};
   supervisor::SyncWatch watch{folder.node_syncs(node)};
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    const std::vector<std::string>& own = kind->server.wire.log_files;
+    const std::vector<std::string>& own = kind->server().spec.wire.log_files;
     watch.files.insert(watch.files.end(), own.begin(), own.end());
     if (own.empty()) watch.files.emplace_back("*");
   }

@@ -29,7 +29,7 @@ void add_paths_of_tests(const scenario::TestsSpec& tests, const scenario::NodeKi
           scenario::with_here(word.substr(word.starts_with('/') ? 0 : word.find('=') + 1), kind),
           named);
   }
-  for (const auto& [name, value] : kind.server.environment)
+  for (const auto& [name, value] : kind.server().spec.environment)
     add_folders(scenario::with_here(value, kind), named);
   for (const std::string& path : named)
     paths.insert(paths.end(), {path, std::filesystem::path(path).parent_path()});
@@ -40,26 +40,30 @@ void add_paths_of_tests(const scenario::TestsSpec& tests, const scenario::NodeKi
 scenario::Scenario with_client_host(scenario::Scenario scenario) {
   if (!scenario.tests) return scenario;
   scenario::NodeSettings settings = scenario.cluster.settings;
-  scenario::NodeKind& kind = settings.kind.value();
-  kind.server = {.environment = kind.server.environment, .aliases = scenario.tests->aliases};
-  if (node::can_move_paths()) kind.server.private_dirs = {"/tmp"};
-  if (kind.inherits) kind.inherits->emplace_back("PATH");  // a script calls the user's tools
+  scenario::NodeKind kind = scenario::kind_of(settings);
+  scenario::ServerKind& server = kind.as_server();
+  server.spec = {.environment = server.spec.environment, .aliases = scenario.tests->aliases};
+  if (node::can_move_paths()) server.spec.private_dirs = {"/tmp"};
+  // A script calls the user's tools.
+  if (server.process.inherits) server.process.inherits->emplace_back("PATH");
+  settings.kind = std::move(kind);
   scenario.cluster.node_settings[node::kClientHost] = std::move(settings);
   return scenario;
 }
 
 node::PrivateDirs private_dirs_of(const scenario::Scenario& scenario, raft::NodeId node) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(scenario.cluster, node));
-  node::PrivateDirs own{kind.server.private_dirs, {kind.folder}};
+  node::PrivateDirs own{kind.server().spec.private_dirs, {kind.folder}};
   if (own.dirs.empty()) return {};
   for (const scenario::NodeKind::Words* command : scenario::all_commands(kind)) {
     if (!command->empty()) own.visible.push_back(command->front());
   }
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
     own.visible.push_back(folder);
-  const auto stated = kind.server.environment.find("PATH");
-  add_folders(stated != kind.server.environment.end() ? stated->second : node::search_path_with({}),
-              own.visible);
+  const auto stated = kind.server().spec.environment.find("PATH");
+  add_folders(
+      stated != kind.server().spec.environment.end() ? stated->second : node::search_path_with({}),
+      own.visible);
   if (const char* temporary = std::getenv("TMPDIR")) own.visible.emplace_back(temporary);
   if (node == node::kClientHost) add_paths_of_tests(scenario.tests.value(), kind, own.visible);
   std::erase_if(own.visible, [](const std::string& path) {
@@ -73,7 +77,7 @@ std::vector<std::string> all_private_dirs(const scenario::Scenario& scenario, ra
   std::vector<std::string> dirs = private_dirs_of(scenario, node).dirs;
   if (node == node::kClientHost) return dirs;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
-    std::ranges::copy(kind->server.private_dirs, std::back_inserter(dirs));
+    std::ranges::copy(kind->server().spec.private_dirs, std::back_inserter(dirs));
   return dirs;
 }
 

@@ -28,7 +28,7 @@ node::ServerSpec spec_of(const scenario::NodeKind& kind, const evidence::RunFold
   const auto plain = [paths](const std::filesystem::path& folder) {
     return paths != nullptr ? paths->to(folder) : folder;
   };
-  node::ServerSpec spec = kind.server;
+  node::ServerSpec spec = kind.server().spec;
   spec.processes.front().command = kind.command;
   spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
@@ -43,7 +43,7 @@ bool is_plain(const scenario::NodeKind& kind) {
 }
 
 std::vector<std::string> words_of_kind(const scenario::NodeKind& kind) {
-  return kind.library.empty() ? kind.command : std::vector{kind.library};
+  return kind.library().path.empty() ? kind.command : std::vector{kind.library().path};
 }
 
 void fill_in(std::vector<std::string>& argv, const scenario::ClusterSpec& cluster,
@@ -52,7 +52,7 @@ void fill_in(std::vector<std::string>& argv, const scenario::ClusterSpec& cluste
   const NodeId self = settings.raft.self;
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   const auto name_of = [&kind](NodeId id) {
-    return 'n' + std::to_string(id.value - 1 + kind.names_from);
+    return 'n' + std::to_string(id.value - 1 + kind.program().names_from);
   };
   std::string peers;
   for (NodeId peer{1}; peer.value <= cluster.nodes; ++peer) {
@@ -133,7 +133,7 @@ bool use_own_exit(const std::filesystem::path& state, std::optional<Time> killed
 std::string environment_failure(const scenario::NodeKind& kind, const NodeExited& exited) {
   const std::string name = node::node_name(exited.node);
   // The host's exit code would pass for that of the program, which the reason has.
-  if (kind.speaks.has_own_files && exited.exit_code == node::kCannotRun)
+  if (kind.has_own_processes() && exited.exit_code == node::kCannotRun)
     return fmt::format("{}: {}", name, exited.reason);
   return fmt::format("{} ({}): {}", name, evidence::how_ended(exited.exit_code, exited.signal),
                      exited.reason);
@@ -144,20 +144,20 @@ node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerS
   const NodeId self = settings.raft.self;
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   node::Launch how{kind.speaks, words_of_kind(kind), cluster.nodes};
-  if (!kind.speaks.has_own_files) return how;
+  if (!kind.has_own_processes()) return how;
   how.folder = folder.node_state(self) / node::kWorkFolder;
-  how.inherits = kind.inherits;
+  how.inherits = kind.process().inherits;
   if (kind.speaks.is_binary()) {
     how.words = {node::encode_server_spec(spec_of(kind, folder, self, keeps_packets, paths))};
     return how;
   }
-  how.steps_in_lockstep = kind.program.lockstep;
-  if (how.steps_in_lockstep && !kind.program.lockstep_command.empty())
-    how.words = kind.program.lockstep_command;
+  how.steps_in_lockstep = kind.program().lockstep;
+  if (how.steps_in_lockstep && !kind.program().lockstep_command.empty())
+    how.words = kind.program().lockstep_command;
   fill_in(how.words, cluster, settings, {}, {}, folder);
-  how.names_from = kind.names_from;
+  how.names_from = kind.program().names_from;
   how.plain = is_plain(kind);
-  how.hears_losses = kind.program.hears_losses;
+  how.hears_losses = kind.program().hears_losses;
   how.error_file = folder.node_log(self).replace_extension("stderr");
   return how;
 }
@@ -166,7 +166,7 @@ node::Launch launch_of_clerks(const scenario::ClusterSpec& cluster,
                               const node::ServerSettings& settings,
                               const evidence::RunFolder& folder) {
   node::Launch how = launch_of(cluster, settings, folder);
-  how.words = scenario::kind_of(cluster.settings).program.clerks;
+  how.words = scenario::kind_of(cluster.settings).program().clerks;
   fill_in(how.words, cluster, settings, {}, {}, folder);
   how.steps_in_lockstep = true;
   how.folder = folder.clerks() / node::kWorkFolder;
@@ -187,12 +187,13 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
     std::ranges::replace(argv, std::string("{name}"), node::node_name(self));  // as squall calls it
     argv.insert(argv.end(), {"--speaks", std::string(kind.speaks.name), "--nodes",
                              std::to_string(cluster.nodes)});
-    if (kind.names_from == 0) argv.insert(argv.end(), {"--names-from", "0"});
+    if (kind.program().names_from == 0) argv.insert(argv.end(), {"--names-from", "0"});
     if (is_plain(kind)) argv.emplace_back("--plain");
     if (kind.speaks.is_program() && kind.speaks.has_texts) argv.emplace_back("--texts");
-    if (kind.program.hears_losses) argv.emplace_back("--hears-losses");
-    if (kind.inherits)
-      argv.insert(argv.end(), {"--inherits", fmt::format("{}", fmt::join(*kind.inherits, ","))});
+    if (kind.program().hears_losses) argv.emplace_back("--hears-losses");
+    if (kind.process().inherits)
+      argv.insert(argv.end(),
+                  {"--inherits", fmt::format("{}", fmt::join(*kind.process().inherits, ","))});
     argv.emplace_back("--");
     const std::vector<std::string> words = words_of_kind(kind);
     if (!kind.speaks.is_binary()) argv.insert(argv.end(), words.begin(), words.end());
@@ -229,7 +230,7 @@ std::vector<std::string> proxy_command(const std::filesystem::path& binaries,
                                 "--nodes",
                                 std::to_string(scenario.cluster.nodes)};
   if (scenario.deliver_stale) argv.push_back("--deliver-stale");
-  if (scenario::kind_of(scenario.cluster.settings).program.hears_losses)
+  if (scenario::kind_of(scenario.cluster.settings).program().hears_losses)
     argv.emplace_back("--tell-losses");
   if (const std::uint64_t cap = network_log_cap(scenario); cap != proxy::kLogCap)
     argv.insert(argv.end(), {"--log-cap", std::to_string(cap)});

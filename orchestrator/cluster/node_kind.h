@@ -10,6 +10,7 @@
 #include "node/hosts/launch.h"
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/cluster/plain_paths.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace cluster {

@@ -34,7 +34,7 @@ constexpr Time kPatience = std::chrono::seconds(10);
 constexpr Time kPauseLook = std::chrono::microseconds(500);
 
 std::string keeper_of(const scenario::NodeKind& kind, const std::string& process) {
-  const auto& all = kind.server.processes;
+  const auto& all = kind.server().spec.processes;
   const auto found = std::ranges::find(all, process, &node::ServerProcess::name);
   return node::keeper_name_of(static_cast<std::size_t>(found - all.begin()));
 }
@@ -97,8 +97,8 @@ void ProcessCluster::start(NodeId id, std::uint32_t incarnation) {
       folder_.node_output(id),
       [disk = node.disk.get()] { return disk == nullptr || disk->enter(); });
   const auto& kind = scenario::kind_of(scenario::settings_of(scenario_.cluster, id));
-  if (kind.speaks.has_own_files) node.tree.emplace(node.process->pid());
-  node.stop_timeout = kind.stop_timeout;
+  if (kind.has_own_processes()) node.tree.emplace(node.process->pid());
+  node.stop_timeout = kind.process().stop_timeout;
   node.killed_after.reset();
 }
 
@@ -382,7 +382,7 @@ void ProcessCluster::on_node_exit(Node& node, const ProcessExit& exit, bool hung
         excuse_for(kind, exit.exit_code, [&node](bool copes) { return node.disk->excuse(copes); });
   }
   // The program has a process of its own, so a signal that ends its host never accuses it.
-  const bool is_crash_of_host = kind.speaks.has_own_files && exit.signal != 0;
+  const bool is_crash_of_host = kind.has_own_processes() && exit.signal != 0;
   // next() throws this failure after it has returned NodeExited, so that the evidence has both.
   if (!expected && !hung && excuse == node::DiskExcuse::none &&
       (is_crash_of_host || node::ended_by_environment(exit.exit_code, exit.signal))) {

@@ -58,7 +58,7 @@ bool SimulatedNode::is_harness_error(const std::exception& error,
                                      const scenario::ClusterSpec& cluster) const {
   if (supervisor && dynamic_cast<const evidence::HarnessError*>(&error) != nullptr) return true;
   // A program has a process of its own, so an assertion that fails in this one is squall's.
-  return scenario::kind_of(scenario::settings_of(cluster, id)).speaks.has_own_files &&
+  return scenario::kind_of(scenario::settings_of(cluster, id)).has_own_processes() &&
          End::by(error).signal != 0;
 }
 
@@ -97,8 +97,8 @@ NodeExited SimulatedNode::end(End how, const scenario::NodeKind& kind,
   wake_at.reset();
   wake_scheduled.reset();
 
-  if (kind.speaks.has_own_files &&
-      use_own_exit(folder.node_state(id), killed_after, kind.stop_timeout, exited))
+  if (kind.has_own_processes() &&
+      use_own_exit(folder.node_state(id), killed_after, kind.process().stop_timeout, exited))
     exited.disk = of_disk(false);
   return exited;
 }

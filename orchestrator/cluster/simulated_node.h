@@ -16,6 +16,7 @@
 #include "orchestrator/cluster/buffered_log.h"
 #include "orchestrator/cluster/cluster.h"
 #include "orchestrator/cluster/simulated_disk.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {

@@ -40,7 +40,7 @@ squall::Result<void> replace_binary(ConfirmOptions& options) {
   if (valid == nullptr || options.binary.empty()) return {};
   const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(*valid);
   if (kinds.size() > 1) return squall::Error{"--binary needs a scenario whose nodes have one kind"};
-  if (!kinds.front()->speaks.is_binary()) {
+  if (!kinds.front()->can_be_varied()) {
     return squall::Error{"--binary replaces the binary of a server, and " + kinds.front()->name +
                          " is none: use --kind"};
   }

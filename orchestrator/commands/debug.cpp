@@ -40,7 +40,7 @@ std::optional<engine::OutputProblem> problem_with_kind(const debugging::Plan& pl
     return engine::OutputProblem{engine::kHarnessError, why};
   const scenario::NodeKind& kind =
       scenario::kind_of(scenario::settings_of(plan.scenario.cluster, plan.stop.node));
-  if (kind.speaks.has_own_files || !plan.request.dlv) return std::nullopt;
+  if (kind.has_own_processes() || !plan.request.dlv) return std::nullopt;
   return engine::OutputProblem{
       engine::kUsage,
       fmt::format("the kind {} runs in squall's own process; use --gdb", kind.name)};

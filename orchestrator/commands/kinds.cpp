@@ -26,7 +26,8 @@ std::string kind_text(const scenario::NodeKind& kind) {
     text += fmt::format("  {:12}{}\n", name,
                         report::hanging(fmt::format("{}", fmt::join(words, ", ")), 14));
   };
-  const std::string missing = kind.argument.empty() ? scenario::why_unavailable(kind, false) : "";
+  const std::string missing =
+      kind.program().argument.empty() ? scenario::why_unavailable(kind, false) : "";
   row("runs", {!missing.empty()                    ? "not here: " + missing
                : scenario::runs_in_simulator(kind) ? "on processes and simulated"
                                                    : "on processes"});
@@ -35,23 +36,23 @@ std::string kind_text(const scenario::NodeKind& kind) {
   row("settings", kind.settings);
   row("ignores", kind.ignores);
   row("operations", kind.operations);
-  row("workloads", kind.workloads);
-  row("promises", scenario::weaker_promises(kind.promises));
+  row("workloads", kind.server().workloads);
+  row("promises", scenario::weaker_promises(kind.server().promises));
   row("processes", scenario::process_names(kind));
-  row("data_files", kind.data_files);
-  row("options", kind.options);
-  if (kind.inherits)
-    row("inherits",
-        kind.inherits->empty() ? scenario::NodeKind::Words{"no variable"} : *kind.inherits);
+  row("data_files", kind.server().data_files);
+  row("options", kind.server().options);
+  if (kind.process().inherits)
+    row("inherits", kind.process().inherits->empty() ? scenario::NodeKind::Words{"no variable"}
+                                                     : *kind.process().inherits);
   std::vector<std::string> thresholds;
-  for (const auto& [name, values] : kind.thresholds)
+  for (const auto& [name, values] : kind.server().thresholds)
     thresholds.push_back(name);
   row("thresholds", thresholds);
   row("serves", kind.serves);
   row("evidence", kind.evidence);
   if (!kind.persists) row("persists", {"nothing"});
   if (kind.time_scale) row("time_scale", {std::to_string(*kind.time_scale)});
-  if (!kind.argument.empty()) row("argument", {kind.argument});
+  if (!kind.program().argument.empty()) row("argument", {kind.program().argument});
   return text;
 }
 

@@ -57,7 +57,7 @@ const scenario::NodeKind& Inspector::kind_of(raft::NodeId node) const {
 }
 
 bool Inspector::is_in_process(raft::NodeId node) const {
-  return is_simulated() && !kind_of(node).speaks.has_own_files;
+  return is_simulated() && !kind_of(node).has_own_processes();
 }
 
 std::int64_t Inspector::simulated_disk_use(raft::NodeId node) const {
@@ -73,7 +73,7 @@ std::vector<Inspector::Program> Inspector::programs_of(raft::NodeId node) const 
   if (!is_simulated()) {
     const auto host = dynamic_cast<const cluster::ProcessCluster&>(cluster_).pid_of(node);
     if (!host) return {};
-    if (!kind_of(node).speaks.has_own_files) return {{process_with(*host)}};
+    if (!kind_of(node).has_own_processes()) return {{process_with(*host)}};
     for (const pid_t keeper : node::children_of(*host))
       programs.push_back(processes_below(keeper));
   } else if (const auto& supervisor = simulated_->node_at(node).supervisor) {

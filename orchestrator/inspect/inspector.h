@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include "orchestrator/cluster/cluster.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/supervisor/serial/serial_supervisor.h"
 
 namespace cluster {

@@ -58,7 +58,7 @@ void measure_usage(const Inspector& inspector, evidence::ResourceSample& sample)
     if (part >= 0) sum = std::max<std::int64_t>(sum, 0) + part;
   };
   // Any program that began after those of the kind is a command of an operator.
-  const std::size_t programs = std::max<std::size_t>(kind.server.processes.size(), 1);
+  const std::size_t programs = std::max<std::size_t>(kind.server().spec.processes.size(), 1);
   for (const Process& process : inspector.processes_of(node, programs)) {
     const std::string status = proc_text(process.pid, "status");
     // Mapped files do not count, because the kernel decides how much of them is resident.

@@ -37,7 +37,8 @@ Interpreter::Interpreter(const scenario::Scenario& scenario, Origin origin)
     if (!kind->speaks.is_polled) continue;
     polled_roles_.emplace(scenario::first_configuration(scenario.cluster));
     // The host of the server says better why it is not ready.
-    ready_timeout_ = std::max(ready_timeout_, kReadyTimeout + 2 * kind->server.ready_timeout);
+    ready_timeout_ =
+        std::max(ready_timeout_, kReadyTimeout + 2 * kind->server().spec.ready_timeout);
   }
 }
 

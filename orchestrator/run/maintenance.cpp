@@ -19,7 +19,7 @@ constexpr raft::Duration kMaxTimeOfRequest = std::chrono::seconds(30);
 
 // Empty if the server keeps running. A kind may lose writes when a process exits.
 std::string process_stopped_by(const node::Maintain& order, const scenario::Scenario& scenario) {
-  const node::ServerSpec& server = scenario::kind_of(scenario.cluster.settings).server;
+  const node::ServerSpec& server = scenario::kind_of(scenario.cluster.settings).server().spec;
   const auto action = server.actions.find(order.action);
   if (action == server.actions.end() || !action->second.stops) return {};
   const std::string& name = server.processes.front().name;
@@ -37,13 +37,14 @@ std::uint64_t Maintenance::begin(raft::NodeId node, node::Maintain order, const 
   Work work{node, run_.now() + order.timeout + kWaitForHostTimeout, {}};
   const std::string stopped = process_stopped_by(order, run_.scenario());
   const scenario::NodeKind& kind = scenario::kind_of(run_.scenario().cluster.settings);
-  const node::ServerAction action = kind.server.actions.contains(order.action)
-                                        ? kind.server.actions.at(order.action)
+  const node::ServerAction action = kind.server().spec.actions.contains(order.action)
+                                        ? kind.server().spec.actions.at(order.action)
                                         : node::ServerAction{order.command};
   work.began = run_.now();
   work.stops = action.stops;
   if (action.stops)
-    work.restart_due = work.deadline + kind.stop_timeout + kind.server.ready_timeout;
+    work.restart_due =
+        work.deadline + kind.process().stop_timeout + kind.server().spec.ready_timeout;
   // Nothing cancels a request, so the server may still be busy with it when its step is over.
   if (!action.request.empty()) work.restart_due = work.deadline + kMaxTimeOfRequest;
   if (uses_shared_folder(action.command))

@@ -132,7 +132,10 @@ const scenario::NodeSettings* RunContext::settings_for_start(raft::NodeId node) 
   if (usual == nullptr) usual = &scenario::settings_of(scenario_.cluster, node);
   special->second.has_begun = true;
   scenario::NodeSettings& settings = special_settings_.emplace_back(*usual);
-  settings.kind.value().server.start_as = special->second.as;
+  scenario::NodeKind kind = scenario::kind_of(settings);
+  if (auto* server = std::get_if<scenario::ServerKind>(&kind.type))
+    server->spec.start_as = special->second.as;
+  settings.kind = std::move(kind);
   return &settings;
 }
 

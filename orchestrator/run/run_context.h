@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "node/protocol/server_spec.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/run/clients/clerks.h"
 #include "orchestrator/run/clients/known_writes.h"

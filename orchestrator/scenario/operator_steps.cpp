@@ -36,7 +36,7 @@ Value declared_name(std::string& field, const char* plural, Declared declared) {
 
 Value action_name(std::string& field) {
   return declared_name(
-      field, "actions", [](const NodeKind& kind) -> const auto& { return kind.actions; });
+      field, "actions", [](const NodeKind& kind) -> const auto& { return kind.server().actions; });
 }
 
 // `run: compact` is `run: {action: compact}`.
@@ -65,7 +65,7 @@ void run_fields(Form& f, RunStep& step) {
 void recover_fields(Form& f, RecoverStep& step) {
   f.required("recover", as_criterion(map("recover", [&step](Form& inside) {
                const auto recoveries = [](const NodeKind& kind) -> const auto& {
-                 return kind.server.recoveries;
+                 return kind.server().spec.recoveries;
                };
                inside.required("by", declared_name(step.by, "recoveries", recoveries));
                inside.optional("nodes", target(step.nodes));

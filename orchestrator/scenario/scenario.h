@@ -15,7 +15,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/scenario/client_steps.h"
 #include "orchestrator/scenario/conditions.h"
-#include "orchestrator/scenario/kinds/kind.h"
+#include "orchestrator/scenario/kinds/optional_kind.h"
 #include "orchestrator/scenario/operator_steps.h"
 #include "orchestrator/scenario/target.h"
 #include "orchestrator/scenario/tests.h"
@@ -403,10 +403,7 @@ struct Scenario {
 Scenario in_real_time(const Scenario& scenario);
 
 // Whether the kind's own clients perform the operations, in place of squall's.
-inline bool has_clerks(const Scenario& scenario) {
-  const std::optional<NodeKind>& kind = scenario.cluster.settings.kind;
-  return kind && kind->has_clerks();
-}
+bool has_clerks(const Scenario& scenario);
 
 // Whether the clients of the workload send their requests through the proxy.
 inline bool has_remote_clients(const Scenario& scenario) {

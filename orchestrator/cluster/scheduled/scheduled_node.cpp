@@ -59,8 +59,9 @@ std::unique_ptr<supervisor::SerialSupervisor> serial_supervisor_for(
       .disk_seed = disk_seed(scenario, node),
       .reports_calls = scenario::disk_needs_of(scenario).reports,
       .sees_reads = scenario::disk_needs_of(scenario).reads,
-      .sysmon_doze =
-          std::ranges::all_of(scenario::kinds_of(scenario), &scenario::NodeKind::sysmon_doze),
+      .sysmon_doze = std::ranges::all_of(
+          scenario::kinds_of(scenario),
+          [](const scenario::NodeKind* one) { return one->process().sysmon_doze; }),
       .sync_latency = DrawnLatencies(scenario.seed).sync,
       .syscall_trace = scenario.log_syscalls ? folder.node_syscalls(node) : std::filesystem::path(),
       .syncs = log_syncs_of(scenario, folder, node)});
@@ -76,10 +77,10 @@ ScheduledNode::ScheduledNode(supervisor::SerialSupervisor& supervisor,
              made_state_folder(folder, settings.raft.self),
              kind_at(scenario, settings.raft.self).speaks.has_own_network, settings.incarnation,
              private_dirs_of(scenario, settings.raft.self),
-             kind_at(scenario, settings.raft.self).server.aliases},
+             kind_at(scenario, settings.raft.self).server().spec.aliases},
             folder.node_output(settings.raft.self)),
       paths_(made_state_folder(folder, settings.raft.self)),
-      stop_limit_(kind_at(scenario, settings.raft.self).stop_timeout) {
+      stop_limit_(kind_at(scenario, settings.raft.self).process().stop_timeout) {
   // A longer one would be a fault, which only the scenario may inject.
   supervisor_.boot(settings.seed, settings.raft.election_timeout_min / 2);
   node::Launch how =

@@ -58,7 +58,7 @@ void explain_error(const scenario::Scenario& scenario, bool simulate, FinishedRu
 
 void explain_verdict(const scenario::Scenario& scenario, bool simulate, FinishedRun& run) {
   run.reason = report::reason_for(run.result, run.folder);
-  run.options = scenario::kind_of(scenario.cluster.settings).chosen;
+  run.options = scenario::kind_of(scenario.cluster.settings).server().chosen;
   find_faults_before_failure(scenario, run);
   if (const std::string unchecked = scenario::unchecked_without_driver(scenario);
       !unchecked.empty() && run.exit_code == kPass)
@@ -68,7 +68,7 @@ void explain_verdict(const scenario::Scenario& scenario, bool simulate, Finished
     if (kind.has_clerks()) run.stuck = service_failure_report(run.folder, run.result);
     if (kind.speaks.is_program())
       run.stuck += stuck_nodes_text(run.folder) + failing_rpcs_text(run.folder);
-    if (kind.speaks.has_own_files && kind.program.has_disk)
+    if (kind.speaks.has_own_files && kind.program().has_disk)
       run.stuck += empty_state_text(run.folder);
     for (const checks::CheckResult& check : run.result.checks) {
       const auto caveat = kind.caveats.find(check.name);

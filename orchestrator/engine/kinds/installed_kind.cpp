@@ -57,7 +57,7 @@ std::string hash_of_file(const std::string& path) {
 // Those whose value is the same on all nodes.
 node::Variables stated_variables(const scenario::NodeKind& kind) {
   node::Variables stated;
-  for (const auto& [name, value] : kind.server.environment) {
+  for (const auto& [name, value] : kind.server().spec.environment) {
     std::string filled = scenario::with_here(value, kind);
     if (filled.find('{') == std::string::npos) stated.emplace(name, std::move(filled));
   }
@@ -119,7 +119,7 @@ std::string output_in_isolation(const std::vector<std::string>& command,
     node::Program program(command, home + "/work",
                           {.errors = node::ProgramOptions::Errors::in_output,
                            .environment = stated_variables(kind),
-                           .inherits = kind.inherits,
+                           .inherits = kind.process().inherits,
                            .grace_seconds = 0,
                            .is_offline = true});
     const auto deadline = std::chrono::steady_clock::now() + kVersionTimeout;
@@ -142,7 +142,7 @@ std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::
     if (path.empty()) return;
     if (std::string hash = hash_of_file(path); !hash.empty()) files[word] = {path, std::move(hash)};
   };
-  if (kind.library != "builtin") add(kind.library, kind.library);
+  if (kind.library().path != "builtin") add(kind.library().path, kind.library().path);
   for (const scenario::NodeKind::Words* command : scenario::all_commands(kind)) {
     for (const std::string& word : *command)
       add(word, &word == command->data() ? program_path(word, kind) : argument_path(word, kind));
@@ -153,27 +153,27 @@ std::map<std::string, evidence::Provenance::File> files_of_kind(const scenario::
 std::map<std::string, evidence::Provenance::File> files_of_tests(
     const scenario::Scenario& scenario) {
   if (!scenario.tests) return {};
-  scenario::NodeKind as_kind;
+  scenario::ServerKind server;
   for (const scenario::TestCommand& test : scenario.tests->commands)
-    as_kind.server.setup.emplace_back(std::ranges::find_if_not(test.words, node::is_assignment),
-                                      test.words.end());
-  return files_of_kind(as_kind);
+    server.spec.setup.emplace_back(std::ranges::find_if_not(test.words, node::is_assignment),
+                                   test.words.end());
+  return files_of_kind({.type = std::move(server)});
 }
 
 std::string missing_tool(const scenario::Scenario& scenario) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-  std::vector<scenario::NodeKind::Words> needed = kind.server.setup;
+  std::vector<scenario::NodeKind::Words> needed = kind.server().spec.setup;
   for (const scenario::Step* step : scenario::all_steps(scenario.steps)) {
     if (const auto* run = std::get_if<scenario::RunStep>(&step->action); run && !run->may_fail) {
       needed.push_back(run->action.empty() ? run->command
-                                           : kind.server.actions.at(run->action).command);
+                                           : kind.server().spec.actions.at(run->action).command);
     } else if (const auto* recover = std::get_if<scenario::RecoverStep>(&step->action)) {
-      const auto& setup = kind.server.recoveries.at(recover->by).setup;
+      const auto& setup = kind.server().spec.recoveries.at(recover->by).setup;
       needed.insert(needed.end(), setup.begin(), setup.end());
     }
   }
   // A path may lead to a file that only the run creates.
-  if (kind.server.environment.contains("PATH")) return {};
+  if (kind.server().spec.environment.contains("PATH")) return {};
   for (const scenario::NodeKind::Words& command : needed) {
     if (command.empty() || command.front().find_first_of("/{") != std::string::npos) continue;
     if (program_path(command.front(), kind).empty()) return command.front();
@@ -182,9 +182,9 @@ std::string missing_tool(const scenario::Scenario& scenario) {
 }
 
 std::string version_of_kind(const scenario::NodeKind& kind) {
-  if (kind.version_command.empty()) return {};
+  if (kind.process().version_command.empty()) return {};
   std::vector<std::string> command;
-  for (const std::string& word : kind.version_command)
+  for (const std::string& word : kind.process().version_command)
     command.push_back(scenario::with_here(word, kind));
   command.front() = program_path(command.front(), kind);
   if (command.front().empty()) return {};

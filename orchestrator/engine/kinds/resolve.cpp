@@ -23,7 +23,7 @@ std::string why_not_scheduled(const scenario::Scenario& scenario) {
 }
 
 std::string why_no_private_dirs(const scenario::NodeKind& kind) {
-  const std::vector<std::string>& dirs = kind.server.private_dirs;
+  const std::vector<std::string>& dirs = kind.server().spec.private_dirs;
   if (!dirs.empty() && !node::can_move_paths())
     return "`private_dirs` needs a root of the node's own, which a chroot does not allow";
   if (std::ranges::count(dirs, kind.folder) == 0) return {};
@@ -48,13 +48,13 @@ std::string why_not_here(const scenario::Scenario& scenario, bool simulate) {
 
 std::string why_no_disk_faults(const scenario::NodeKind& kind, bool simulate) {
   if (!simulate) return supervisor::why_no_supervisor();
-  return kind.program.lockstep
+  return kind.program().lockstep
              ? "the files of a program in lockstep meet disk faults only on processes"
              : "";
 }
 
 bool reproduces(const scenario::Scenario& scenario, bool simulate) {
-  const auto is_program = [](const scenario::NodeKind* kind) { return kind->speaks.has_own_files; };
+  const auto is_program = [](const scenario::NodeKind* kind) { return kind->has_own_processes(); };
   return simulate && std::ranges::none_of(scenario::kinds_of(scenario), is_program);
 }
 

@@ -36,24 +36,25 @@ std::vector<const scenario::NodeKind*> foreign_kinds_of(const scenario::Scenario
 }
 
 node::Variables inherited_by(const scenario::NodeKind& kind) {
-  if (!kind.speaks.has_own_files) return {};
-  node::Variables inherited = node::inherited_from(node::exported_variables(), kind.inherits,
-                                                   node::SessionVariables::dropped);
-  for (const auto& [name, value] : kind.server.environment)
+  if (!kind.has_own_processes()) return {};
+  node::Variables inherited = node::inherited_from(
+      node::exported_variables(), kind.process().inherits, node::SessionVariables::dropped);
+  for (const auto& [name, value] : kind.server().spec.environment)
     inherited.erase(name);
   return inherited;
 }
 
 // The exported variables that seem to be meant for the kind, and do not reach it.
 std::vector<std::string> ignored_variables(const scenario::NodeKind& kind) {
-  if (!kind.inherits) return {};
-  std::vector<std::string> patterns = kind.warns_about;
-  for (const std::string& option : kind.options)
+  if (!kind.process().inherits) return {};
+  std::vector<std::string> patterns = kind.process().warns_about;
+  for (const std::string& option : kind.server().options)
     patterns.push_back(option.substr(0, option.find('=')));
   std::vector<std::string> names;
   for (const auto& [name, value] : node::exported_variables()) {
-    if (node::matches_variable(patterns, name) && !node::matches_variable(*kind.inherits, name) &&
-        !kind.server.environment.contains(name))
+    if (node::matches_variable(patterns, name) &&
+        !node::matches_variable(*kind.process().inherits, name) &&
+        !kind.server().spec.environment.contains(name))
       names.push_back(name);
   }
   return names;
@@ -70,7 +71,7 @@ std::string notice_of_ignored(const scenario::NodeKind& kind,
   const std::string ignores =
       fmt::format("The kind {} ignores the exported {} {}. To pass {}", kind.name,
                   is_one ? "variable" : "variables", fmt::join(names, ", "), is_one ? "it" : "one");
-  if (!kind.speaks.is_binary())
+  if (!kind.can_be_varied())
     return report::indented(ignores + ", add it to `inherits` in " + kind.file, 0);
   return report::indented(ignores + ":", 0) + flag_that_sets(kind, names.front() + "=VALUE");
 }
@@ -80,7 +81,7 @@ std::string notices_of_inherited_options(const scenario::NodeKind& kind) {
   std::string text;
   for (const auto& [name, value] : inherited_by(kind)) {
     const std::string option = fmt::format("{}={}", name, value);
-    if (std::ranges::count(kind.options, option) == 0) continue;
+    if (std::ranges::count(kind.server().options, option) == 0) continue;
     text += report::indented(fmt::format("The kind {} inherits the exported variable {}, which "
                                          "does not select its option. To select it:",
                                          kind.name, name),
@@ -144,7 +145,9 @@ std::optional<evidence::Provenance> provenance_of(const scenario::Scenario& scen
       name = fmt::format("{} #{}", kind->name, number);
     found.kinds[name] = {kind->source, version_of_kind(*kind), kind->file, text_of_kind(*kind),
                          simulate && scenario::is_scheduled(*kind) &&
-                             std::ranges::all_of(kinds, &scenario::NodeKind::sysmon_doze)};
+                             std::ranges::all_of(kinds, [](const scenario::NodeKind* one) {
+                               return one->process().sysmon_doze;
+                             })};
     found.files.merge(files_of_kind(*kind));
     for (const auto& [variable, value] : inherited_by(*kind))
       found.variables.insert(variable);

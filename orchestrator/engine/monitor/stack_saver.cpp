@@ -20,8 +20,8 @@ void StackSaver::on_event(const run::RunEvent& event, raft::Duration since_start
   if (const auto* killed = run::get_event<evidence::NodeKilled>(event)) {
     const scenario::NodeKind& kind =
         scenario::kind_of(scenario::settings_of(scenario_.cluster, killed->node));
-    if (killed->how == node::ProcessEnd::terminated && kind.speaks.has_own_files)
-      inspect_at_.try_emplace(killed->node, since_start + kind.stop_timeout * 9 / 10);
+    if (killed->how == node::ProcessEnd::terminated && kind.has_own_processes())
+      inspect_at_.try_emplace(killed->node, since_start + kind.process().stop_timeout * 9 / 10);
   }
   if (const auto* exited = run::get_event<evidence::NodeExited>(event)) {
     inspect_at_.erase(exited->node);
@@ -60,14 +60,14 @@ void StackSaver::on_failed(const std::vector<std::string>& checks) {
 // Raft, and programs in lockstep.
 bool StackSaver::needs_forecast() const {
   const auto is_slow = [this](const scenario::NodeKind* kind) {
-    return is_simulated_ ? scenario::is_scheduled(*kind) : kind->speaks.has_own_files;
+    return is_simulated_ ? scenario::is_scheduled(*kind) : kind->has_own_processes();
   };
   return has_not_converged_ || std::ranges::all_of(scenario::kinds_of(scenario_), is_slow);
 }
 
 void StackSaver::save_if_stuck() try {
   const auto has_threads = [this](const scenario::NodeKind* kind) {
-    return !is_simulated_ || kind->speaks.has_own_files;
+    return !is_simulated_ || kind->has_own_processes();
   };
   if (cluster::Interrupts::has_come() ||
       std::ranges::none_of(scenario::kinds_of(scenario_), has_threads))

@@ -54,7 +54,7 @@ std::string suspects_in(const std::string& library) {
 }
 
 std::string suspects_of(const scenario::NodeKind& kind) {
-  if (!scenario::is_scheduled(kind)) return suspects_in(kind.library);
+  if (!scenario::is_scheduled(kind)) return suspects_in(kind.library().path);
   return "Look for a file outside its state folder, or random numbers from the CPU (rdrand).";
 }
 

@@ -148,7 +148,7 @@ std::vector<VerifyStep> verify_steps(const scenario::NodeKind& kind) {
   }
   // A server may have nothing to compact or to back up before its first write.
   const char* write = kind.takes_requests() ? "- put: {key: k1, value: one, timeout: 1m}\n" : "";
-  for (const auto& [name, use] : kind.actions) {
+  for (const auto& [name, use] : kind.server().actions) {
     steps.push_back({fmt::format("the action {} works", name), "",
                      fmt::format("{}- run: {{action: \"{}\", timeout: 1m}}", write, name),
                      "Check its entry under `actions`. A command must exit with 0.", kForms});
@@ -165,7 +165,8 @@ bool applies(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
   };
   return verify_step.word.empty() ||
          std::ranges::any_of(
-             std::array{&kind.operations, &kind.evidence, &kind.serves, &kind.workloads}, lists_it);
+             std::array{&kind.operations, &kind.evidence, &kind.serves, &kind.server().workloads},
+             lists_it);
 }
 
 // The reader needs the kind for the names of its actions. It must not scale these times.
@@ -196,8 +197,8 @@ scenario::Scenario scenario_of_workload(const VerifyStep& verify_step,
 }
 
 scenario::Scenario scenario_for(const VerifyStep& verify_step, const scenario::NodeKind& kind) {
-  if (std::ranges::count(kind.workloads, verify_step.word) > 0 || verify_step.word == "replicas" ||
-      verify_step.word == "wire")
+  if (std::ranges::count(kind.server().workloads, verify_step.word) > 0 ||
+      verify_step.word == "replicas" || verify_step.word == "wire")
     return scenario_of_workload(verify_step, kind);
   const std::string text = fmt::format(
       "version: 1\nname: verify\ntime_limit: 10m\nchecks: [no_crash]\nfinish: {{converge: false}}\n"

@@ -24,7 +24,7 @@ std::string nodes_have(unsigned number) {
 std::string members_not_following(raft::NodeId leader, const Facts& facts) {
   const bool names_leader =
       facts.bound.run == nullptr ||
-      scenario::kind_of(facts.bound.run->scenario().cluster.settings).program.names_leader;
+      scenario::kind_of(facts.bound.run->scenario().cluster.settings).program().names_leader;
   std::string others;
   for (const raft::NodeId node : facts.connected_members()) {
     const node::Status& status = *facts.status(node);

@@ -36,8 +36,8 @@ class ConfirmationWait {
   // A single process of a server confirms once it has ended, or is ready again.
   static raft::Duration confirm_timeout_for(const scenario::Scenario& scenario) {
     const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
-    if (kind.server.processes.front().name.empty()) return kConfirmPatience;
-    return kConfirmPatience + kind.stop_timeout + 2 * kind.server.ready_timeout;
+    if (kind.server().spec.processes.front().name.empty()) return kConfirmPatience;
+    return kConfirmPatience + kind.process().stop_timeout + 2 * kind.server().spec.ready_timeout;
   }
 
   std::string id_;

@@ -343,7 +343,7 @@ bool ends_process(const FaultStarted& fault) {
 void Faults::begin_for_process(FaultStarted fault, std::optional<raft::Duration> duration) {
   const scenario::NodeKind& kind = scenario::kind_of(run_.scenario().cluster.settings);
   // Without its main process, a node is no leader or follower to aim the next fault at.
-  const bool is_main = kind.server.processes.front().name == fault.process;
+  const bool is_main = kind.server().spec.processes.front().name == fault.process;
   active_[fault.id] = {
       .duration = duration, .fault = fault, .isolated = is_main ? fault.targets : Nodes{}};
   if (is_main) run_.view().isolate(fault.id, fault.targets);
@@ -351,22 +351,22 @@ void Faults::begin_for_process(FaultStarted fault, std::optional<raft::Duration>
   for (const raft::NodeId node : fault.targets)
     update_process(node, fault.process, change.awaited);
   if (node::fault_of_one_process(fault.fault)->state == node::ProcessState::terminated) {
-    call_at(
-        run_.now() + kind.stop_timeout, fault.id, [this, &kind, id = fault.id](RunContext& run) {
-          const FaultStarted& overdue = active_.at(id).fault;
-          // A host confirms the fault once the process has ended.
-          if (const auto begin = std::ranges::find(changes_, id, &Change::id);
-              begin != changes_.end()) {
-            for (const Confirmation& missing : begin->awaited) {
-              run.record_overdue(checks::kHung, missing.node, kind.stop_timeout,
-                                 "did not stop its process " + overdue.process +
-                                     " within its kind's `stop_timeout`");
-            }
-          }
-          for (const raft::NodeId node : overdue.targets)
-            run.send(node,
-                     node::SetProcess{run.new_id(), overdue.process, node::ProcessState::killed});
-        });
+    call_at(run_.now() + kind.process().stop_timeout, fault.id,
+            [this, &kind, id = fault.id](RunContext& run) {
+              const FaultStarted& overdue = active_.at(id).fault;
+              // A host confirms the fault once the process has ended.
+              if (const auto begin = std::ranges::find(changes_, id, &Change::id);
+                  begin != changes_.end()) {
+                for (const Confirmation& missing : begin->awaited) {
+                  run.record_overdue(checks::kHung, missing.node, kind.process().stop_timeout,
+                                     "did not stop its process " + overdue.process +
+                                         " within its kind's `stop_timeout`");
+                }
+              }
+              for (const raft::NodeId node : overdue.targets)
+                run.send(node, node::SetProcess{run.new_id(), overdue.process,
+                                                node::ProcessState::killed});
+            });
   }
   add(std::move(change));
 }

@@ -96,8 +96,8 @@ void ProcessTermination::end_next(RunContext& context) {
   exits_.emplace(step_.id, context);
   if (how.end != node::ProcessEnd::terminated) return;
   for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
-    if (kind->speaks.has_own_files)
-      stopped_by_ = std::max(stopped_by_, context.now() + kind->stop_timeout);
+    if (kind->has_own_processes())
+      stopped_by_ = std::max(stopped_by_, context.now() + kind->process().stop_timeout);
   }
 }
 
@@ -109,8 +109,9 @@ void ProcessTermination::order_disks(const Nodes& nodes, RunContext& context) {
     if (fault_.how.end != node::ProcessEnd::damaged) continue;
     node::CorruptFile corruption = fault_.corruption;
     if (corruption.file == node::CorruptFile{}.file) {
-      corruption.among =
-          scenario::kind_of(scenario::settings_of(context.scenario().cluster, node)).data_files;
+      corruption.among = scenario::kind_of(scenario::settings_of(context.scenario().cluster, node))
+                             .server()
+                             .data_files;
     }
     context.order_disk(node, corruption, step_.may_not_match);
   }

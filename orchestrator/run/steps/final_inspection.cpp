@@ -18,7 +18,7 @@ constexpr int kElectionsToLevel = 5;
 class FinalInspection final : public RunningStep {
  public:
   explicit FinalInspection(RunContext& context)
-      : command_(scenario::kind_of(context.scenario().cluster.settings).final_check),
+      : command_(scenario::kind_of(context.scenario().cluster.settings).server().final_check),
         began_(context.now()),
         interval_(context.scenario().cluster.settings.raft.election_timeout_max),
         grace_(context.with_start_up(scenario::promises_of(context.scenario()).grace(interval_))),

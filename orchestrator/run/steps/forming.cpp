@@ -32,14 +32,14 @@ class RunningFormation final : public RunningStep {
         began_(context.now()),
         limit_(limit),
         time_for_followers_(kMinFormingLimit / 3) {
-    if (scenario::kind_of(context.scenario().cluster.settings).serves_within)
+    if (scenario::kind_of(context.scenario().cluster.settings).server().serves_within)
       time_for_followers_ = limit / 3;
     // Not those of the view: a first node that has founded the cluster may still be alone in it.
     for (const raft::NodeId node :
          scenario::first_configuration(context.scenario().cluster).members())
       members_[node].ask_at = began_;
     for (const scenario::NodeKind* kind : scenario::kinds_of(context.scenario())) {
-      const node::ServerSpec& server = kind->server;
+      const node::ServerSpec& server = kind->server().spec;
       if (!server.initiate.empty() || !server.after_start.empty() || !server.formed.empty())
         poll_hosts_at_ = began_;
     }
@@ -138,7 +138,7 @@ class RunningFormation final : public RunningStep {
     const bool is_alone = nodes.size() == 1 && !scenario::knows_leader(context.scenario()) &&
                           context.now() >= *written_at_ + time_for_followers_;
     const bool joins_by_itself =
-        !scenario::kind_of(context.scenario().cluster.settings).server.setup_to_join.empty();
+        !scenario::kind_of(context.scenario().cluster.settings).server().spec.setup_to_join.empty();
     return std::ranges::all_of(members_, [&](const auto& entry) {
       const auto& [node, member] = entry;
       const std::optional<node::Status>& status = context.view().at(node).status;
@@ -215,7 +215,7 @@ std::optional<raft::Duration> forming_limit(const scenario::Scenario& scenario) 
   std::optional<raft::Duration> limit;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
     if (kind->speaks.serves_late)
-      limit = std::max(limit, std::optional(kind->serves_within.value_or(usual)));
+      limit = std::max(limit, std::optional(kind->server().serves_within.value_or(usual)));
   }
   return limit;
 }

@@ -66,7 +66,7 @@ class QuietStart final : public RunningStep {
 
 Running begin_quiet_start(raft::Duration limit, RunContext& context) {
   const bool knows_when =
-      !scenario::kind_of(context.scenario().cluster.settings).server.formed.empty();
+      !scenario::kind_of(context.scenario().cluster.settings).server().spec.formed.empty();
   return std::make_unique<QuietStart>(limit, knows_when ? raft::Duration{} : kTimeToElect,
                                       context.now());
 }
@@ -76,7 +76,7 @@ Running begin_quiet_finish(RunContext& context) {
   const raft::Duration election = scenario.cluster.settings.raft.election_timeout_max;
   raft::Duration quiet = std::max(kTimeToElect, 2 * election);
   // An exit by design fails the run only after the grace period.
-  if (!scenario::kind_of(scenario.cluster.settings).server.restart_on.empty())
+  if (!scenario::kind_of(scenario.cluster.settings).server().spec.restart_on.empty())
     quiet += scenario::promises_of(scenario).grace(election);
   return std::make_unique<QuietStart>(context.finish_timeout(), quiet, context.now());
 }

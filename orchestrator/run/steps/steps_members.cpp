@@ -177,14 +177,14 @@ class RunningMembers final : public LeaderRequest {
 
   // Such a server may have to ask for its membership itself.
   void on_accepted(RunContext& context) override {
-    if (!scenario::kind_of(context.scenario().cluster.settings).server.setup_to_join.empty())
+    if (!scenario::kind_of(context.scenario().cluster.settings).server().spec.setup_to_join.empty())
       start_added(context);
   }
 
   void on_done(RunContext& context) override {
     const scenario::NodeKind& kind = scenario::kind_of(context.scenario().cluster.settings);
     if (kind.speaks.starts_once_added) start_added(context);
-    if (!kind.stops_removed) return;
+    if (!kind.server().stops_removed) return;
     for (const raft::NodeId node : removed_) {
       if (context.view().configuration().contains(node)) continue;  // the step has not waited
       context.start_next_as(node, {.is_outsider = true});

@@ -16,7 +16,8 @@ scenario::Target target_of_run(const scenario::RunStep& step, const scenario::Sc
   using Kind = scenario::Target::Kind;
   if (step.target) return *step.target;
   if (step.action.empty()) return {.kind = Kind::one};
-  const auto on = scenario::kind_of(scenario.cluster.settings).actions.at(step.action).target;
+  const auto on =
+      scenario::kind_of(scenario.cluster.settings).server().actions.at(step.action).target;
   if (on == scenario::ActionUse::On::one || !scenario::knows_leader(scenario))
     return {.kind = Kind::one};
   return {.kind = on == scenario::ActionUse::On::leader ? Kind::leader : Kind::follower};
@@ -96,7 +97,7 @@ class RunningRecovery final : public RunningStep {
                   RunContext& context)
       : id_(fmt::format("recover.{}", context.new_id())) {
     const auto& recoveries =
-        scenario::kind_of(context.scenario().cluster.settings).server.recoveries;
+        scenario::kind_of(context.scenario().cluster.settings).server().spec.recoveries;
     const bool restores = std::ranges::any_of(recoveries.at(step.by).setup, uses_shared_folder);
     context.record(FaultStarted{
         .id = id_,

@@ -40,13 +40,15 @@ Value inherits_value(std::optional<NodeKind::Words>& field) {
 
 }  // namespace
 
-void environment_fields(Form& f, NodeKind& kind) {
-  f.optional("inherits", inherits_value(kind.inherits));
-  f.optional("warns_about", variable_patterns(kind.warns_about));
-  f.check(kind.warns_about.empty() || f.has("inherits"), {"warns_about"},
+void environment_fields(Form& f, ProcessTraits& process) {
+  f.optional("inherits", inherits_value(process.inherits));
+  f.optional("warns_about", variable_patterns(process.warns_about));
+  f.check(process.warns_about.empty() || f.has("inherits"), {"warns_about"},
           "'warns_about' needs 'inherits': without it the kind ignores no variable");
-  f.optional("sysmon_doze", flag(kind.sysmon_doze));
-  f.optional("version_command", command_value(kind.version_command));
+  f.optional("sysmon_doze", flag(process.sysmon_doze));
+  f.optional("version_command", command_value(process.version_command));
+  f.optional("stop_timeout", duration(process.stop_timeout, std::chrono::milliseconds(1),
+                                      std::chrono::minutes(10)));
 }
 
 }  // namespace scenario

@@ -7,30 +7,31 @@
 #include <vector>
 
 #include "orchestrator/scenario/form.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "proxy/wire/result.h"
 
 namespace scenario {
 
 // The keys of a server's kind that say what its clients can do, and what it promises them.
-void promise_fields(Form& f, NodeKind& kind);
+void promise_fields(Form& f, ServerKind& kind);
 
 // Each of `options` is the kind `plain` with one option. Gives `kind` the promises of all of them
 // together: whatever one of them changes is changed, and of two levels the weaker one holds.
-squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
-                                      const std::vector<NodeKind>& options);
+squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
+                                      const std::vector<ServerKind>& options);
 
 // The promises that are weaker than the strongest, in a few words each.
 NodeKind::Words weaker_promises(const node::Promises& promises);
 
 // The keys of a kind file about the machine on which its programs run: the variables that they
-// inherit, and their version. docs/reference/kinds.md explains them.
-void environment_fields(Form& f, NodeKind& kind);
+// inherit, their version, and their time to stop. docs/reference/kinds.md explains them.
+void environment_fields(Form& f, ProcessTraits& process);
 
 // The keys of a server's kind that describe an operator's work: maintenance actions, recoveries,
 // and the output and files that must look right.
-void operator_fields(Form& f, NodeKind& kind);
+void operator_fields(Form& f, ServerKind& kind);
 
-Value wire_value(NodeKind& kind);
+Value wire_value(ServerKind& kind);
 Value data_file_pattern(std::string& field);
 
 // All but the `command` at the top of the file, which every program has.

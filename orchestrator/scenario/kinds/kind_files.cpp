@@ -67,7 +67,9 @@ void start_fields(Form& f, NodeKind& k) {
   std::string speaks;
   f.required("speaks", word(speaks, names));
   if (const node::WayIn* way = node::find_way_in(speaks)) k.speaks = *way;
-  f.optional("library", text(k.library, kLongestKindText));
+  k.type = type_for(k.speaks);
+  std::string library;
+  f.optional("library", text(library, kLongestKindText));
   f.optional("command", command_value(k.command));
   const bool is_library = k.speaks.is_library();
   const bool has_command = f.has("command") || (k.speaks.is_binary() && f.has("processes"));
@@ -76,23 +78,37 @@ void start_fields(Form& f, NodeKind& k) {
           fmt::format("speaks: {} needs {}", speaks,
                       is_library ? "'library' and no 'command'" : "'command' and no 'library'"));
   f.optional("package", packages_value(k.packages));
-  if (k.speaks.is_binary()) server_fields(f, k);
-  if (k.speaks.is_program()) program_fields(f, k);
-  if (k.speaks.has_own_files) {
-    environment_fields(f, k);
-    f.optional("stop_timeout",
-               duration(k.stop_timeout, std::chrono::milliseconds(1), std::chrono::minutes(10)));
+  if (auto* loaded = std::get_if<LibraryKind>(&k.type)) {
+    loaded->path = library;
+  } else if (auto* program = std::get_if<ProgramKind>(&k.type)) {
+    f.optional("texts", flag(k.speaks.has_texts));
+    program_fields(f, *program);
+    environment_fields(f, program->process);
+  } else if (auto* server = std::get_if<ServerKind>(&k.type)) {
+    server_fields(f, k);
+    environment_fields(f, server->process);
   }
   caveat_fields(f, k);
+}
+
+// Every kind takes the key, so that the error can say who may use it.
+void names_field(Form& f, NodeKind& k) {
+  unsigned names_from = 1;
+  f.optional("names_from", number(names_from, 0, 1));
+  auto* program = std::get_if<ProgramKind>(&k.type);
+  if (program != nullptr) program->names_from = names_from;
+  f.check(names_from == 1 || program != nullptr, {"names_from"},
+          "only the nodes of a program can have other names");
 }
 
 void evidence_fields(Form& f, NodeKind& k) {
   if (k.speaks.is_polled) {
     f.optional("evidence", some_of(k.evidence, {"leader", "terms", "replicas"}));
-    k.server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
-    k.server.tells_terms = std::ranges::count(k.evidence, "terms") > 0;
-    f.check(k.server.tells_leader || !k.server.tells_terms, {"evidence"}, "'terms' needs 'leader'");
-    f.check(k.server.tells_leader || k.serves.empty(), {"serves"},
+    node::ServerSpec& server = k.as_server().spec;
+    server.tells_leader = std::ranges::count(k.evidence, "leader") > 0;
+    server.tells_terms = std::ranges::count(k.evidence, "terms") > 0;
+    f.check(server.tells_leader || !server.tells_terms, {"evidence"}, "'terms' needs 'leader'");
+    f.check(server.tells_leader || k.serves.empty(), {"serves"},
             "changes of members and transfers go to the leader: add 'evidence: [leader]'");
     return;
   }
@@ -149,8 +165,9 @@ std::variant<NodeKind, Errors> read_kind(Document document, const std::string& s
   }
   if (!reading.errors.empty()) return std::move(reading.errors);
   expand_tildes(kind);
-  if (!kind.library.empty() && kind.library != "builtin")
-    kind.library = path.parent_path() / kind.library;
+  if (auto* library = std::get_if<LibraryKind>(&kind.type);
+      library != nullptr && !library->path.empty() && library->path != "builtin")
+    library->path = path.parent_path() / library->path;
   return kind;
 }
 
@@ -167,7 +184,7 @@ std::variant<NodeKind, Errors> read_with_options(const Document& document, const
   const auto read_with = [&](const NodeKind::Words& assignments) {
     return read_kind({with_options(document.root, assignments), true}, plain.source, path);
   };
-  std::vector<NodeKind> each_chosen;
+  std::vector<ServerKind> each_chosen;
   YamlNode base = document.root;
   std::erase_if(base.children, [](const YamlNode& entry) { return entry.key == "options"; });
   for (const YamlNode& keys : document.root.find("options")->children) {
@@ -179,7 +196,7 @@ std::variant<NodeKind, Errors> read_with_options(const Document& document, const
                      : read_kind({std::move(varied), true}, plain.source, path);
     auto* errors = std::get_if<Errors>(&found);
     if (errors == nullptr) {
-      if (is_chosen(option, chosen)) each_chosen.push_back(std::get<NodeKind>(std::move(found)));
+      if (is_chosen(option, chosen)) each_chosen.push_back(std::get<NodeKind>(found).server());
       continue;
     }
     for (Error& error : *errors)
@@ -188,7 +205,8 @@ std::variant<NodeKind, Errors> read_with_options(const Document& document, const
   }
   auto found = read_with(chosen);
   if (auto* kind = std::get_if<NodeKind>(&found); kind != nullptr && each_chosen.size() > 1) {
-    if (const auto combined = combine_promises(*kind, plain, each_chosen); !combined)
+    if (const auto combined = combine_promises(kind->as_server(), plain.server(), each_chosen);
+        !combined)
       return Errors{{{}, {}, combined.error()}};
   }
   return found;
@@ -201,7 +219,8 @@ std::variant<NodeKind, Errors> read_and_build(const std::string& source,
   auto found = read_kind(document, source, path);
   const auto* kind = std::get_if<NodeKind>(&found);
   if (kind == nullptr) return found;
-  if (!kind->options.empty()) return read_with_options(document, *kind, path, changes.assignments);
+  if (!kind->server().options.empty())
+    return read_with_options(document, *kind, path, changes.assignments);
   const squall::Result<std::string> keys = built_keys(*kind, changes.argument);
   if (!keys) return Errors{{{}, {}, keys.error()}};
   if (keys->empty()) return found;
@@ -252,17 +271,17 @@ std::variant<NodeKind, Errors> find_varied_kind(const std::string& source, std::
                               {.assignments = assignments_in(source.substr(colon + 1))});
   auto* kind = std::get_if<NodeKind>(&found);
   if (kind == nullptr) return found;
-  if (!kind->argument.empty()) {
+  if (!kind->program().argument.empty()) {
     if (colon + 1 == source.size()) return found;
     const std::string argument = absolute_argument(source.substr(colon + 1), beside);
     found = find_kind_file(source.substr(0, colon), beside, {.argument = argument});
     if (auto* built = std::get_if<NodeKind>(&found)) {
       built->source += ':' + argument;
-      built->argument.clear();
+      if (auto* program = std::get_if<ProgramKind>(&built->type)) program->argument.clear();
     }
     return found;
   }
-  if (!kind->speaks.is_binary())
+  if (!kind->can_be_varied())
     return Errors{{{}, {}, fmt::format("the kind {} takes nothing after a colon", kind->name)}};
   const auto changes =
       vary_server(*kind, source.substr(colon + 1), std::filesystem::absolute(beside / "."));
@@ -290,7 +309,7 @@ std::size_t colon_after_kind(const std::string& source, const std::filesystem::p
 std::string missing_program(const NodeKind& kind) {
   if (!kind.speaks.is_installed) return {};
   if (!is_program(kind.command.front())) return kind.command.front();
-  for (const node::ServerProcess& process : kind.server.processes) {
+  for (const node::ServerProcess& process : kind.server().spec.processes) {
     if (!process.command.empty() && !is_program(process.command.front()))
       return process.command.front();
   }
@@ -329,9 +348,7 @@ void kind_fields(Form& f, NodeKind& k) {
                return number(scale, 1, kMaxTimeScale);
              }));
   f.optional("start_date", start_date_value(k.start_date));
-  f.optional("names_from", number(k.names_from, 0, 1));
-  f.check(k.names_from == 1 || k.speaks.host == node::HostType::program, {"names_from"},
-          "only the nodes of a program can have other names");
+  names_field(f, k);
   std::vector<std::string_view> servable{"message_types", "log_indexes", "terms",
                                          "elect",         "duplicates",  "slowly"};
   if (k.speaks.sends_packets) servable.clear();
@@ -394,11 +411,11 @@ std::variant<NodeKind, Errors> find_kind(const std::string& source,
 }
 
 bool runs_in_simulator(const NodeKind& kind) {
-  return !kind.library.empty() || kind.speaks.has_own_files || kind == default_kind();
+  return !kind.library().path.empty() || kind.has_own_processes() || kind == default_kind();
 }
 
 bool is_scheduled(const NodeKind& kind) {
-  return kind.speaks.has_own_files && !kind.program.lockstep;
+  return kind.has_own_processes() && !kind.program().lockstep;
 }
 
 bool is_program(const std::string& name) {
@@ -413,8 +430,9 @@ bool is_program(const std::string& name) {
 }
 
 std::string why_unavailable(const NodeKind& kind, bool simulated) {
-  if (!kind.argument.empty())
-    return fmt::format("the kind {0} needs {1}: --kind {0}:PATH", kind.name, kind.argument);
+  if (!kind.program().argument.empty())
+    return fmt::format("the kind {0} needs {1}: --kind {0}:PATH", kind.name,
+                       kind.program().argument);
   if (simulated && !runs_in_simulator(kind)) {
     return fmt::format("the kind {} has sockets of its own to the proxy, which the simulator lacks",
                        kind.name);
@@ -423,17 +441,21 @@ std::string why_unavailable(const NodeKind& kind, bool simulated) {
     return fmt::format("the kind {} needs the program {}, which is not there{}{}", kind.name,
                        program, advice_to_install(kind), advice_on_relative_paths(kind));
   }
-  if (kind.library.empty() || kind.library == "builtin" || is_present(kind.library)) return {};
-  return fmt::format("the kind {} needs {}{}", kind.name, kind.library, advice_to_build(kind));
+  if (kind.library().path.empty() || kind.library().path == "builtin" ||
+      is_present(kind.library().path))
+    return {};
+  return fmt::format("the kind {} needs {}{}", kind.name, kind.library().path,
+                     advice_to_build(kind));
 }
 
-Value kind_value(std::optional<NodeKind>& field) {
+Value kind_value(OptionalKind& field) {
   Value value{.expected = "the name or the file of a kind"};
   value.read = [&field, expected = value.expected](const YamlNode& node, Reading& reading) {
     if (node.kind != YamlNode::Kind::scalar) return reading.refuse(node, expected);
     auto found = find_kind(node.text, std::filesystem::path(reading.file).parent_path());
     if (const NodeKind* kind = std::get_if<NodeKind>(&found)) {
-      field = *kind == default_kind() ? std::nullopt : std::optional(*kind);
+      field.reset();
+      if (*kind != default_kind()) field = *kind;
       return;
     }
     for (const Error& error : std::get<Errors>(found))

@@ -50,8 +50,8 @@ void replace_appends_by_swaps(WorkloadSpec& workload) {
 
 bool can_repeat_first_start(const NodeKind& kind) {
   const auto bootstraps = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
-  return kind.server.initiate.empty() && kind.server.formed.empty() &&
-         std::ranges::none_of(kind.server.processes, bootstraps);
+  return kind.server().spec.initiate.empty() && kind.server().spec.formed.empty() &&
+         std::ranges::none_of(kind.server().spec.processes, bootstraps);
 }
 
 const std::vector<KindNeed>& kind_needs() {
@@ -88,7 +88,7 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return k.has_store() || lists(k.evidence, "sizes"); },
        "keeps its log and its store to itself",
        {"snapshot", "log_bytes", "snapshot_bytes"}},
-      {[](const NodeKind& k) { return k.program.has_disk; },
+      {[](const NodeKind& k) { return k.program().has_disk; },
        "has no disk of its own",
        {},
        false,
@@ -153,13 +153,13 @@ const std::vector<KindNeed>& kind_needs() {
       {[](const NodeKind& k) { return lists(k.operations, "delete"); },
        "has no delete",
        {"deletes"}},
-      {[](const NodeKind& k) { return lists(k.watches, "any_revision"); },
+      {[](const NodeKind& k) { return lists(k.server().watches, "any_revision"); },
        "does not list any_revision in its watches",
        {"jumps"}},
-      {[](const NodeKind& k) { return lists(k.watches, "progress"); },
+      {[](const NodeKind& k) { return lists(k.server().watches, "progress"); },
        "does not list progress in its watches",
        {"progress_requests"}},
-      {[](const NodeKind& k) { return lists(k.watches, "slow_reads"); },
+      {[](const NodeKind& k) { return lists(k.server().watches, "slow_reads"); },
        "does not list slow_reads in its watches",
        {"slow_reads"}},
       {[](const NodeKind& k) { return k.sessions || k.speaks.gets_requests_once; },
@@ -322,7 +322,7 @@ void refuse_workload(const YamlNode& file, const Scenario& scenario, const NodeK
     return reading.fail_for_kind(workload->key_at, "'workload'", kind, "has no driver");
   if (scenario.workload->is_of_registers()) return;
   const std::string_view type = name_of(scenario.workload->type);
-  if (lists(kind.workloads, type)) return;
+  if (lists(kind.server().workloads, type)) return;
   const YamlNode* given = workload->find("type");
   reading.fail_for_kind(
       given != nullptr ? given->key_at : workload->key_at, fmt::format("'type: {}'", type), kind,
@@ -340,7 +340,8 @@ bool is_refused_setting(const NodeKind& kind, const YamlNode& setting) {
   const std::string& key = setting.key;
   static const std::vector<std::string> settings = kind_settings();
   // A server that can join needs no setting to stay out at first: its host does not start it.
-  if (key == "voters" && kind.speaks.is_binary() && lists(kind.serves, "members")) return false;
+  if (key == "voters" && kind.speaks.starts_once_added && lists(kind.serves, "members"))
+    return false;
   // Without its first members, the cluster would be another one.
   const bool ignored = lists(kind.ignores, key) && key != "voters" && key != "learners";
   return lists(settings, key) && !lists(kind.settings, key) && !ignored;
@@ -369,6 +370,10 @@ void for_settings(Node& node, const Scenario& scenario, const Visit& visit) {
 
 const NodeKind& kind_of(const NodeSettings& settings) {
   return settings.kind ? *settings.kind : default_kind();
+}
+
+bool has_clerks(const Scenario& scenario) {
+  return scenario.cluster.settings.kind && scenario.cluster.settings.kind->has_clerks();
 }
 
 std::vector<const NodeKind*> kinds_of(const Scenario& scenario) {
@@ -411,13 +416,13 @@ node::Promises promises_of(const Scenario& scenario) {
   for (const auto& [key, time] : node::kPromisedTimes) {
     weakest.*time = {};
     for (const NodeKind* kind : kinds)
-      weakest.*time = std::max(weakest.*time, kind->promises.*time);
+      weakest.*time = std::max(weakest.*time, kind->server().promises.*time);
   }
   // A kind that logs every step has a check of liveness that needs neither.
   if (!offers(scenario, "causes")) {
     weakest.majority_serves = std::ranges::all_of(kinds, [&](const NodeKind* kind) {
-      return kind->available.empty() ? reports_roles(*kind) || scenario.fails_over
-                                     : kind->available == "majority";
+      return kind->server().available.empty() ? reports_roles(*kind) || scenario.fails_over
+                                              : kind->server().available == "majority";
     });
     weakest.members_may_change =
         first_configuration(scenario.cluster).voters.size() != scenario.cluster.nodes ||
@@ -429,10 +434,10 @@ node::Promises promises_of(const Scenario& scenario) {
   if (scenario.promises == Scenario::HeldTo::all) return weakest;
   const bool has_registers = !scenario.workload || scenario.workload->is_of_registers();
   for (const NodeKind* kind : kinds) {
-    std::ranges::copy(kind->departs_from, std::back_inserter(weakest.departs_from));
-    if (kind->reads_by_lease) weakest.departs_from.emplace_back(checks::kReadQuorum.id);
-    if (!kind->promises_by_default && has_registers && !scenario.promises) continue;
-    const node::Promises& own = kind->promises;
+    std::ranges::copy(kind->server().departs_from, std::back_inserter(weakest.departs_from));
+    if (kind->server().reads_by_lease) weakest.departs_from.emplace_back(checks::kReadQuorum.id);
+    if (!kind->server().promises_by_default && has_registers && !scenario.promises) continue;
+    const node::Promises& own = kind->server().promises;
     weakest.fresh_reads &= own.fresh_reads;
     weakest.fresh_set_reads &= own.fresh_set_reads;
     weakest.survives_power_loss &= own.survives_power_loss;

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "orchestrator/scenario/form.h"
+#include "orchestrator/scenario/kinds/kind.h"
 
 namespace scenario {
 
@@ -37,7 +38,7 @@ bool is_scheduled(const NodeKind& kind);
 bool is_program(const std::string& name);
 // Why the kind cannot run on this machine, or in the simulator; empty if nothing says so.
 std::string why_unavailable(const NodeKind& kind, bool simulated);
-Value kind_value(std::optional<NodeKind>& field);
+Value kind_value(OptionalKind& field);
 // The keys of `cluster` that a kind may understand or ignore.
 std::vector<std::string> kind_settings();
 

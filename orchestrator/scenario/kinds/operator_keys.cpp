@@ -67,9 +67,9 @@ Value action_value(node::ServerAction& action, ActionUse& use) {
   });
 }
 
-Value actions_value(NodeKind& kind) {
+Value actions_value(ServerKind& kind) {
   const auto entry = [&kind](const std::string& name) {
-    return action_value(kind.server.actions[name], kind.actions[name]);
+    return action_value(kind.spec.actions[name], kind.actions[name]);
   };
   return by_name("actions", entry, [](Listing& listing) {
     node::ServerAction action;
@@ -87,9 +87,9 @@ Value recovery_value(node::ServerRecovery& recovery) {
   });
 }
 
-Value recoveries_value(NodeKind& kind) {
+Value recoveries_value(ServerKind& kind) {
   const auto entry = [&kind](const std::string& name) {
-    return recovery_value(kind.server.recoveries[name]);
+    return recovery_value(kind.spec.recoveries[name]);
   };
   return by_name("recoveries", entry, [](Listing& listing) {
     node::ServerRecovery recovery;
@@ -97,7 +97,7 @@ Value recoveries_value(NodeKind& kind) {
   });
 }
 
-Value explanation_value(std::string& field, const NodeKind& kind) {
+Value explanation_value(std::string& field, const ServerKind& kind) {
   Value value = text(field, kMaxOperatorNameLength);
   value.read = [&field, &kind, read = value.read](const YamlNode& node, Reading& reading) {
     read(node, reading);
@@ -107,7 +107,7 @@ Value explanation_value(std::string& field, const NodeKind& kind) {
   return value;
 }
 
-Value forbidden_value(node::ForbiddenOutput& rule, const NodeKind& kind) {
+Value forbidden_value(node::ForbiddenOutput& rule, const ServerKind& kind) {
   return map("forbidden", [&rule, &kind](Form& f) {
     f.optional("text", text(rule.text, kMaxForbiddenLength));
     f.optional("assertion", text(rule.text, kMaxForbiddenLength));
@@ -132,15 +132,15 @@ Value planned_exit_value(node::PlannedExit& exit) {
 
 }  // namespace
 
-void operator_fields(Form& f, NodeKind& kind) {
+void operator_fields(Form& f, ServerKind& kind) {
   f.optional("actions", actions_value(kind));
   f.optional("recoveries", recoveries_value(kind));
-  f.optional("forbidden", list<node::ForbiddenOutput>(kind.server.forbidden, "maps",
+  f.optional("forbidden", list<node::ForbiddenOutput>(kind.spec.forbidden, "maps",
                                                       [&kind](node::ForbiddenOutput& one) {
                                                         return forbidden_value(one, kind);
                                                       }));
   f.optional("restart_on",
-             list<node::PlannedExit>(kind.server.restart_on, "maps", planned_exit_value));
+             list<node::PlannedExit>(kind.spec.restart_on, "maps", planned_exit_value));
   f.optional("final_check", command_value(kind.final_check));
 }
 

@@ -78,7 +78,7 @@ void read_processes(const YamlNode& all, Reading& reading, NodeKind& kind) {
     processes.push_back(std::move(process));
   }
   kind.command = std::exchange(processes.front().command, {});
-  kind.server.processes = std::move(processes);
+  kind.as_server().spec.processes = std::move(processes);
 }
 
 Value processes_value(NodeKind& kind) {
@@ -98,11 +98,12 @@ Value processes_value(NodeKind& kind) {
 Value ready_value(NodeKind& kind, bool has_processes) {
   return map("ready", [&kind, has_processes](Form& f) {
     node::ServerProcess misplaced;
-    readiness_fields(f, has_processes ? misplaced : kind.server.processes.front());
-    f.optional("timeout", duration(kind.server.ready_timeout, std::chrono::milliseconds(1),
-                                   std::chrono::minutes(10)));
-    f.optional("serves_within", maybe_duration(kind.serves_within, std::chrono::milliseconds(1),
-                                               std::chrono::hours(1)));
+    readiness_fields(f, has_processes ? misplaced : kind.as_server().spec.processes.front());
+    f.optional("timeout", duration(kind.as_server().spec.ready_timeout,
+                                   std::chrono::milliseconds(1), std::chrono::minutes(10)));
+    f.optional("serves_within",
+               maybe_duration(kind.as_server().serves_within, std::chrono::milliseconds(1),
+                              std::chrono::hours(1)));
     if (!has_processes) return check_has_readiness(f);
     f.check(!f.has("port") && !f.has("text"), {"port", "text"},
             "with 'processes', 'port' and 'text' belong to the 'ready' of each process");
@@ -112,7 +113,7 @@ Value ready_value(NodeKind& kind, bool has_processes) {
 }  // namespace
 
 void process_fields(Form& f, NodeKind& kind) {
-  first_node_fields(f, kind.server.processes.front());
+  first_node_fields(f, kind.as_server().spec.processes.front());
   f.optional("processes", processes_value(kind));
   if (!f.has("processes")) return f.required("ready", ready_value(kind, false));
   f.optional("ready", ready_value(kind, true));

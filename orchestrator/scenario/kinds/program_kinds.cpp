@@ -47,19 +47,17 @@ std::string with_here(std::string word, const NodeKind& kind) {
   return word;
 }
 
-void program_fields(Form& f, NodeKind& kind) {
-  ProgramTraits& program = kind.program;
-  f.optional("texts", flag(kind.speaks.has_texts));
+void program_fields(Form& f, ProgramKind& program) {
   f.optional("lockstep", flag(program.lockstep));
   f.optional("lockstep_command", command_value(program.lockstep_command));
   f.optional("hears_losses", flag(program.hears_losses));
   f.optional("clerks", command_value(program.clerks));
-  if (kind.has_clerks()) program.hears_losses = true;  // or a lost call would block forever
+  if (!program.clerks.empty()) program.hears_losses = true;  // or a lost call would block forever
   f.optional("names_leader", flag(program.names_leader));
   f.optional("disk_faults", flag(program.has_disk));
-  f.optional("build", command_value(kind.build));
-  f.optional("argument", text(kind.argument, kMaxProgramWordLength));
-  f.check(kind.argument.empty() || !kind.build.empty(), {"argument"},
+  f.optional("build", command_value(program.build));
+  f.optional("argument", text(program.argument, kMaxProgramWordLength));
+  f.check(program.argument.empty() || !program.build.empty(), {"argument"},
           "only 'build' gets the argument");
 }
 
@@ -68,9 +66,10 @@ void build_kinds_with(KindBuilder builder) {
 }
 
 squall::Result<std::string> built_keys(const NodeKind& kind, const std::string& argument) {
-  if (kind.build.empty() || !kind_builder() || argument.empty() != kind.argument.empty())
+  if (kind.program().build.empty() || !kind_builder() ||
+      argument.empty() != kind.program().argument.empty())
     return std::string();
-  NodeKind::Words command = kind.build;
+  NodeKind::Words command = kind.program().build;
   for (std::string& word : command)
     word = with_here(word, kind);
   if (!argument.empty()) command.push_back(argument);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "orchestrator/scenario/form.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "proxy/wire/result.h"
 
 namespace scenario {
@@ -17,7 +18,7 @@ Value command_value(NodeKind::Words& field);
 // Fills in {here}, the only placeholder of a command that runs outside the nodes.
 std::string with_here(std::string word, const NodeKind& kind);
 
-void program_fields(Form& f, NodeKind& kind);
+void program_fields(Form& f, ProgramKind& program);
 
 // Runs a kind's `build`, and returns its stdout: keys that replace those of the kind's file.
 using KindBuilder = std::function<squall::Result<std::string>(const NodeKind::Words& command)>;

@@ -30,7 +30,7 @@ Value promised_level(Enum& field) {
       [&field](std::size_t index) { field = static_cast<Enum>(index); });
 }
 
-void fields_of_promises(Form& f, NodeKind& kind) {
+void fields_of_promises(Form& f, ServerKind& kind) {
   node::Promises& promises = kind.promises;
   const auto lists = [](const NodeKind::Words& words, const char* one) {
     return std::ranges::count(words, one) > 0;
@@ -59,18 +59,18 @@ void fields_of_promises(Form& f, NodeKind& kind) {
 
 }  // namespace
 
-void promise_fields(Form& f, NodeKind& kind) {
+void promise_fields(Form& f, ServerKind& kind) {
   f.optional("workloads", any_of_words(kind.workloads, workloads::names()));
   f.optional("watches", any_of_words(kind.watches, {"any_revision", "progress", "slow_reads"}));
   f.optional("promises",
              map("promises", [&kind](Form& inside) { fields_of_promises(inside, kind); }));
 }
 
-squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
-                                      const std::vector<NodeKind>& options) {
+squall::Result<void> combine_promises(ServerKind& kind, const ServerKind& plain,
+                                      const std::vector<ServerKind>& options) {
   const auto changed_values = [&](auto value_in) {
     std::set<decltype(value_in(plain))> values;
-    for (const NodeKind& option : options)
+    for (const ServerKind& option : options)
       if (value_in(option) != value_in(plain)) values.insert(value_in(option));
     return values.empty() ? std::set{value_in(plain)} : values;
   };
@@ -79,23 +79,24 @@ squall::Result<void> combine_promises(NodeKind& kind, const NodeKind& plain,
   for (bool Promises::*flag :
        {&Promises::fresh_reads, &Promises::fresh_set_reads, &Promises::survives_power_loss,
         &Promises::survives_failover, &Promises::writes_once}) {
-    kind.promises.*flag = combined([flag](const NodeKind& one) { return one.promises.*flag; });
+    kind.promises.*flag = combined([flag](const ServerKind& one) { return one.promises.*flag; });
   }
   for (const auto& [key, time] : node::kPromisedTimes)
-    kind.promises.*time = combined([of = time](const NodeKind& one) { return one.promises.*of; });
-  kind.promises.isolation = combined([](const NodeKind& one) { return one.promises.isolation; });
-  kind.promises_by_default = combined([](const NodeKind& one) { return one.promises_by_default; });
-  kind.survives_posix = combined([](const NodeKind& one) { return one.survives_posix; });
-  const auto available = changed_values([](const NodeKind& one) { return one.available; });
+    kind.promises.*time = combined([of = time](const ServerKind& one) { return one.promises.*of; });
+  kind.promises.isolation = combined([](const ServerKind& one) { return one.promises.isolation; });
+  kind.promises_by_default =
+      combined([](const ServerKind& one) { return one.promises_by_default; });
+  kind.survives_posix = combined([](const ServerKind& one) { return one.survives_posix; });
+  const auto available = changed_values([](const ServerKind& one) { return one.available; });
   kind.available = available.contains("all") ? "all" : *available.rbegin();
   kind.tolerated_clocks.clear();
   for (const char* clock : {"jump", "rate"}) {
-    const auto tolerates = [clock](const NodeKind& one) {
+    const auto tolerates = [clock](const ServerKind& one) {
       return std::ranges::count(one.tolerated_clocks, clock) > 0;
     };
     if (combined(tolerates)) kind.tolerated_clocks.emplace_back(clock);
   }
-  const auto events = changed_values([](const NodeKind& one) { return one.promises.events; });
+  const auto events = changed_values([](const ServerKind& one) { return one.promises.events; });
   if (events.contains(node::Delivery::at_least_once) &&
       events.contains(node::Delivery::at_most_once)) {
     return squall::Error{

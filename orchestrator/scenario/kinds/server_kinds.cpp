@@ -71,20 +71,22 @@ bool has_nested_dirs(const std::vector<std::string>& dirs) {
 
 // The commands that may start the main process of a node.
 std::vector<ServerCommand*> main_commands_of(NodeKind& kind) {
-  node::ServerProcess& main = kind.server.processes.front();
-  std::vector all{&kind.command, &kind.server.join, &main.command_of_first, &main.bootstrap};
+  ServerKind& server = kind.as_server();
+  node::ServerProcess& main = server.spec.processes.front();
+  std::vector all{&kind.command, &server.spec.join, &main.command_of_first, &main.bootstrap};
   std::erase_if(all, [](const ServerCommand* command) { return command->empty(); });
   return all;
 }
 
 // Each process that runs the binary of the main command gets the new one.
 void replace_binary(NodeKind& kind, const std::string& binary) {
+  ServerKind& server = kind.as_server();
   const std::string old = kind.command.front();
   // Another command would tell the version of what is installed, and not that of this binary.
-  if (!kind.version_command.empty() && kind.version_command.front() != old)
-    kind.version_command.clear();
-  std::vector all{&kind.command, &kind.server.join, &kind.version_command};
-  for (node::ServerProcess& process : kind.server.processes)
+  if (!server.process.version_command.empty() && server.process.version_command.front() != old)
+    server.process.version_command.clear();
+  std::vector all{&kind.command, &server.spec.join, &server.process.version_command};
+  for (node::ServerProcess& process : server.spec.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
   for (ServerCommand* command : all) {
     if (!command->empty() && command->front() == old) command->front() = binary;
@@ -99,7 +101,7 @@ bool misplaces_states(const NodeKind& kind) {
     return at != std::string::npos && (at == 0 || word[at - 1] != '$');
   };
   return std::ranges::any_of(all_commands(kind), [&](const ServerCommand* command) {
-    return command != &kind.final_check && std::ranges::any_of(*command, has_it);
+    return command != &kind.server().final_check && std::ranges::any_of(*command, has_it);
   });
 }
 
@@ -108,7 +110,7 @@ void check_keys_that_need_driver(Form& f, const NodeKind& kind) {
   for (const char* key : {"workloads", "evidence", "serves"})
     f.check(!f.has(key), {key}, fmt::format("'{}' needs a 'driver'", key));
   const auto is_request = [](const auto& action) { return !action.second.request.empty(); };
-  f.check(std::ranges::none_of(kind.server.actions, is_request), {"actions"},
+  f.check(std::ranges::none_of(kind.server().spec.actions, is_request), {"actions"},
           "an action with a 'request' needs a 'driver'");
 }
 
@@ -132,7 +134,8 @@ Value data_file_pattern(std::string& field) {
 }
 
 void server_fields(Form& f, NodeKind& kind) {
-  node::ServerSpec& server = kind.server;
+  ServerKind& own = kind.as_server();
+  node::ServerSpec& server = own.spec;
   f.optional("environment", texts_by_name(server.environment));
   f.optional("files", texts_by_name(server.files));
   f.optional("private_dirs", list<std::string>(server.private_dirs, "folders", private_dir_value));
@@ -150,13 +153,13 @@ void server_fields(Form& f, NodeKind& kind) {
   f.optional("join", command_value(server.join));
   f.optional("setup_to_join", list<ServerCommand>(server.setup_to_join, "commands", command_value));
   f.optional("left", text(server.left_text, kMaxServerWordLength));
-  f.optional("stop_removed", flag(kind.stops_removed));
-  operator_fields(f, kind);
-  f.optional("data_files", list<std::string>(kind.data_files, "patterns", data_file_pattern));
-  f.optional("wire", wire_value(kind));
-  threshold_field(f, kind);
-  promise_fields(f, kind);
-  f.optional("options", options_value(kind.options));
+  f.optional("stop_removed", flag(own.stops_removed));
+  operator_fields(f, own);
+  f.optional("data_files", list<std::string>(own.data_files, "patterns", data_file_pattern));
+  f.optional("wire", wire_value(own));
+  threshold_field(f, own);
+  promise_fields(f, own);
+  f.optional("options", options_value(own.options));
   check_keys_that_need_driver(f, kind);
   f.check(!misplaces_states(kind), {"speaks"},
           "{states} works only in 'final_check'; {state} is the folder of a command's own node");
@@ -164,7 +167,7 @@ void server_fields(Form& f, NodeKind& kind) {
 
 NodeKind::Words process_names(const NodeKind& kind) {
   NodeKind::Words names;
-  for (const node::ServerProcess& process : kind.server.processes) {
+  for (const node::ServerProcess& process : kind.server().spec.processes) {
     if (!process.name.empty()) names.push_back(process.name);
   }
   return names;
@@ -172,7 +175,8 @@ NodeKind::Words process_names(const NodeKind& kind) {
 
 bool is_bootstrapped_once(const NodeKind& kind) {
   const auto has_bootstrap = [](const node::ServerProcess& one) { return !one.bootstrap.empty(); };
-  return !kind.server.initiate.empty() || std::ranges::any_of(kind.server.processes, has_bootstrap);
+  return !kind.server().spec.initiate.empty() ||
+         std::ranges::any_of(kind.server().spec.processes, has_bootstrap);
 }
 
 NodeKind::Words assignments_in(std::string_view text) {
@@ -195,10 +199,10 @@ squall::Result<std::string> vary_server(NodeKind& kind, std::string_view text,
   std::string whole;
   for (std::string& word : *words) {
     word = with_home(word);
-    if (is_assignment(word) || word.starts_with('-')) kind.chosen.push_back(word);
+    if (is_assignment(word) || word.starts_with('-')) kind.as_server().chosen.push_back(word);
     if (is_assignment(word)) {
       const std::size_t sign = word.find('=');
-      kind.server.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
+      kind.as_server().spec.environment[word.substr(0, sign)] = with_home(word.substr(sign + 1));
     } else if (whole.empty() && !word.starts_with('-')) {
       if (word.find('/') != std::string::npos) word = (beside / word).lexically_normal();
       replace_binary(kind, word);

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "orchestrator/scenario/form.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "proxy/wire/result.h"
 
 namespace scenario {

@@ -75,7 +75,7 @@ bool is_of_version(const KindThreshold& threshold, const std::string& version) {
          (threshold.before.empty() || own < numbers_of_version(threshold.before));
 }
 
-void read_threshold(const YamlNode& entry, NodeKind& kind, Reading& reading) {
+void read_threshold(const YamlNode& entry, ServerKind& kind, Reading& reading) {
   const std::string& name = entry.key;
   const bool is_variable = is_assignment(name + '=');
   if (!needs_no_quotes(name) || name.find('=') != std::string::npos ||
@@ -83,7 +83,7 @@ void read_threshold(const YamlNode& entry, NodeKind& kind, Reading& reading) {
     return reading.fail(entry.key_at,
                         "expected a flag such as --batch-size, or a variable such as BATCH_SIZE");
   }
-  if (is_variable && !kind.server.environment.contains(name)) {
+  if (is_variable && !kind.spec.environment.contains(name)) {
     return reading.fail(entry.key_at,
                         fmt::format("{} needs its usual value under 'environment'", shown(name)));
   }
@@ -120,14 +120,14 @@ bool has_variable_for(const NodeKind& kind, const std::string& flag) {
   std::string ending;
   for (const char letter : flag.substr(1))
     ending += letter == '-' ? '_' : std::toupper(letter, std::locale::classic());
-  return std::ranges::any_of(kind.server.environment, [&ending](const auto& variable) {
+  return std::ranges::any_of(kind.server().spec.environment, [&ending](const auto& variable) {
     return variable.first.ends_with(ending);
   });
 }
 
 }  // namespace
 
-void threshold_field(Form& f, NodeKind& kind) {
+void threshold_field(Form& f, ServerKind& kind) {
   Value value{.expected = "a map from flags or variables to lists of values"};
   value.read = [&kind, expected = value.expected](const YamlNode& node, Reading& reading) {
     if (node.kind != YamlNode::Kind::map) return reading.refuse(node, expected);
@@ -138,12 +138,14 @@ void threshold_field(Form& f, NodeKind& kind) {
 }
 
 void fill_thresholds(NodeKind& kind) {
-  std::vector commands{&kind.command, &kind.server.join};
-  for (node::ServerProcess& one : kind.server.processes)
+  auto* server = std::get_if<ServerKind>(&kind.type);
+  if (server == nullptr) return;
+  std::vector commands{&kind.command, &server->spec.join};
+  for (node::ServerProcess& one : server->spec.processes)
     commands.insert(commands.end(), {&one.command, &one.command_of_first, &one.bootstrap});
-  for (const auto& [name, value] : kind.server.environment) {
-    if (!kind.thresholds.contains(name)) continue;
-    for (auto& [file, content] : kind.server.files)
+  for (const auto& [name, value] : server->spec.environment) {
+    if (!server->thresholds.contains(name)) continue;
+    for (auto& [file, content] : server->spec.files)
       fill_threshold(content, name, value);
     for (NodeKind::Words* command : commands) {
       for (std::string& word : *command)
@@ -156,7 +158,7 @@ NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random,
                                 const std::string& version) {
   NodeKind::Words words;
   // Each threshold draws the same numbers for every version, so both sides of an upgrade agree.
-  for (const auto& [name, threshold] : kind.thresholds) {
+  for (const auto& [name, threshold] : kind.server().thresholds) {
     const bool is_drawn = random.below(100) < threshold.percent;
     const std::string& value = threshold.values[random.below(threshold.values.size())];
     if (is_drawn && is_of_version(threshold, version) && !is_set_in(kind.source, name) &&
@@ -168,7 +170,7 @@ NodeKind::Words draw_thresholds(const NodeKind& kind, raft::Random& random,
 
 std::string source_without_threshold(const NodeKind& kind, const std::string& name) {
   std::string source = kind.source + ' ';
-  for (const std::string& value : kind.thresholds.at(name).values) {
+  for (const std::string& value : kind.server().thresholds.at(name).values) {
     const std::string word = fmt::format("{}={} ", name, value);
     const auto before = std::min(source.find(':' + word), source.find(' ' + word));
     if (before != source.npos) source.erase(before + 1, word.size());

@@ -7,12 +7,13 @@
 #include <vector>
 
 #include "orchestrator/scenario/form.h"
+#include "orchestrator/scenario/kinds/kind.h"
 #include "raft/random.h"
 
 namespace scenario {
 
 // Precondition: the kind's `environment` has been read.
-void threshold_field(Form& f, NodeKind& kind);
+void threshold_field(Form& f, ServerKind& kind);
 // Replaces {NAME} in the files and in the commands of the processes by the value of that variable.
 void fill_thresholds(NodeKind& kind);
 

@@ -15,19 +15,25 @@ namespace {
 // `Kind` is NodeKind, with or without const.
 template <class Kind>
 auto commands_of(Kind& kind) {
-  std::vector all{&kind.command,        &kind.server.driver,   &kind.server.join,
-                  &kind.server.formed,  &kind.final_check,     &kind.program.lockstep_command,
-                  &kind.program.clerks, &kind.version_command, &kind.server.after_start};
-  for (auto& process : kind.server.processes)
+  std::vector all{&kind.command};
+  if (auto* program = std::get_if<ProgramKind>(&kind.type)) {
+    all.insert(all.end(),
+               {&program->lockstep_command, &program->clerks, &program->process.version_command});
+  }
+  auto* server = std::get_if<ServerKind>(&kind.type);
+  if (server == nullptr) return all;
+  auto& spec = server->spec;
+  all.insert(all.end(), {&spec.driver, &spec.join, &spec.formed, &server->final_check,
+                         &server->process.version_command, &spec.after_start});
+  for (auto& process : spec.processes)
     all.insert(all.end(), {&process.command, &process.command_of_first, &process.bootstrap});
-  for (auto& [name, action] : kind.server.actions)
+  for (auto& [name, action] : spec.actions)
     all.push_back(&action.command);
-  for (auto* setup : {&kind.server.setup, &kind.server.setup_of_first, &kind.server.setup_to_join,
-                      &kind.server.initiate}) {
+  for (auto* setup : {&spec.setup, &spec.setup_of_first, &spec.setup_to_join, &spec.initiate}) {
     for (auto& command : *setup)
       all.push_back(&command);
   }
-  for (auto& [name, recovery] : kind.server.recoveries) {
+  for (auto& [name, recovery] : spec.recoveries) {
     for (auto& command : recovery.setup)
       all.push_back(&command);
   }
@@ -102,8 +108,9 @@ std::vector<const NodeKind::Words*> all_commands(const NodeKind& kind) {
 }
 
 void expand_tildes(NodeKind& kind) {
-  kind.library = with_home(kind.library);
-  expand_tildes_in(kind.build);
+  if (auto* library = std::get_if<LibraryKind>(&kind.type))
+    library->path = with_home(library->path);
+  if (auto* program = std::get_if<ProgramKind>(&kind.type)) expand_tildes_in(program->build);
   for (NodeKind::Words* command : commands_of(kind))
     expand_tildes_in(*command);
 }

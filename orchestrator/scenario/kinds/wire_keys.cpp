@@ -31,10 +31,10 @@ Value without_default(Value value) {
 
 }  // namespace
 
-Value wire_value(NodeKind& kind) {
+Value wire_value(ServerKind& kind) {
   return map("wire", [&kind](Form& f) {
     using Protocol = node::WireSpec::Protocol;
-    node::WireSpec& wire = kind.server.wire;
+    node::WireSpec& wire = kind.spec.wire;
     f.required("port", number(wire.port, 1, UINT16_MAX));
     f.optional("protocol",
                without_default(word<Protocol>(wire.protocol, {{"etcd", Protocol::etcd},

@@ -21,21 +21,22 @@ std::string quoted_words(const std::vector<std::string>& command) {
 // The file may be untrusted, so the user sees what it executes before that happens.
 void announce_kinds(const scenario::Scenario& scenario, report::ConsoleLog& console) {
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario)) {
-    if (*kind == scenario::default_kind() || kind->library == "builtin") continue;
+    if (*kind == scenario::default_kind() || kind->library().path == "builtin") continue;
     std::string text = fmt::format("The kind {} ", engine::shell_quoted(kind->source));
     // Its source shows all that the file has changed in a shipped kind.
-    if (kind->folder == scenario::shipped_folder().string() && kind->speaks.is_binary()) {
+    if (kind->folder == scenario::shipped_folder().string() && kind->can_be_varied()) {
       console.prose(text + "executes the commands in " + engine::shell_quoted(kind->file) + '\n');
       continue;
     }
-    text += kind->library.empty() ? "executes:" : "loads: " + engine::shell_quoted(kind->library);
+    text += kind->library().path.empty() ? "executes:"
+                                         : "loads: " + engine::shell_quoted(kind->library().path);
     text += quoted_words(kind->command);
-    for (const auto* commands : {&kind->server.setup, &kind->server.setup_of_first}) {
+    for (const auto* commands : {&kind->server().spec.setup, &kind->server().spec.setup_of_first}) {
       for (const std::vector<std::string>& command : *commands)
         text += "\n  and" + quoted_words(command);
     }
-    for (const auto* command :
-         {&kind->server.driver, &kind->server.join, &kind->build, &kind->version_command})
+    for (const auto* command : {&kind->server().spec.driver, &kind->server().spec.join,
+                                &kind->program().build, &kind->process().version_command})
       text += command->empty() ? "" : "\n  and" + quoted_words(*command);
     console.prose(text + '\n');
   }

@@ -14,7 +14,7 @@ std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
     return std::ranges::count(words, word) > 0;
   };
   const bool varies_snapshots =
-      has(kind.settings, "snapshot_threshold") || !kind.thresholds.empty();
+      has(kind.settings, "snapshot_threshold") || !kind.server().thresholds.empty();
   switch (event) {
     case ServerEvent::election:
       return kind.has_wire() || has(kind.evidence, "leader")
@@ -31,7 +31,7 @@ std::string missing_for(ServerEvent event, const scenario::NodeKind& kind) {
     case ServerEvent::learner:
       return has(kind.serves, "learners") ? "" : "needs `serves: [members, learners]`";
     case ServerEvent::action:
-      return kind.actions.empty() ? "needs `actions`" : "";
+      return kind.server().actions.empty() ? "needs `actions`" : "";
     case ServerEvent::lost_write:
       break;
   }

@@ -67,7 +67,8 @@ void check_workloads(const Grammar& grammar, const Limits& limits) {
     if (std::ranges::count(workloads::names_with_registers(), workload) == 0)
       refuse_unknown("--workload", workload, workloads::names_with_registers());
     for (const scenario::NodeKind* kind : scenario::kinds_of(sample)) {
-      if (workload == workloads::kRegisters || std::ranges::count(kind->workloads, workload) > 0)
+      if (workload == workloads::kRegisters ||
+          std::ranges::count(kind->server().workloads, workload) > 0)
         continue;
       throw GrammarError({},
                          fmt::format("--workload: the kind {} does not list '{}' under 'workloads'",
@@ -135,7 +136,7 @@ std::string long_run_text(const Grammar& grammar, const Limits& limits) {
   const bool is_chosen =
       !limits.workloads.empty() || (sample.workload && !sample.workload->is_of_registers());
   const scenario::NodeKind& kind = scenario::kind_of(sample.cluster.settings);
-  std::vector<std::string> unbounded = is_chosen ? limits.workloads : kind.workloads;
+  std::vector<std::string> unbounded = is_chosen ? limits.workloads : kind.server().workloads;
   if (is_chosen && unbounded.empty()) unbounded = {workload_of(sample)};
   std::erase(unbounded, workloads::kRegisters);
   std::vector<std::string> lines;

@@ -233,7 +233,7 @@ class Soak {
     const std::string& name = options_.limits.kind;
     const auto found = scenario::find_kind(name.empty() ? "squall-node" : name);
     const auto* kind = std::get_if<scenario::NodeKind>(&found);
-    if (kind == nullptr || !kind->program.has_disk) return;
+    if (kind == nullptr || !kind->program().has_disk) return;
     const std::string why = engine::why_no_disk_faults(*kind, options_.simulate);
     // In the simulator the kind decides this, not the machine.
     if (!options_.simulate) options_.disk_faults = why.empty();

@@ -19,28 +19,28 @@ KindFeatures features_of(const std::string& kind, std::uint64_t seed) {
   const auto* read = std::get_if<scenario::NodeKind>(&found);
   if (read == nullptr) return {};
   raft::Random random(seed);
-  KindFeatures features{
-      .workloads = read->workloads,
-      .names_data_files = !read->data_files.empty(),
-      .tolerated_clocks = read->tolerated_clocks,
-      .needs_accurate_clock = scenario::is_scheduled(*read) && read->tolerated_clocks.empty(),
-      .needs_fault_free_start =
-          !read->promises.survives_power_loss || !read->promises.survives_failover,
-      .changes_members = std::ranges::count(read->serves, "members") > 0,
-      .has_learners = std::ranges::count(read->serves, "learners") > 0,
-      .survives_posix = read->survives_posix,
-      .source = kind,
-      .takes_requests = read->takes_requests()};
-  const bool needs_version = std::ranges::any_of(read->thresholds, [](const auto& one) {
+  KindFeatures features{.workloads = read->server().workloads,
+                        .names_data_files = !read->server().data_files.empty(),
+                        .tolerated_clocks = read->server().tolerated_clocks,
+                        .needs_accurate_clock = scenario::is_scheduled(*read) &&
+                                                read->server().tolerated_clocks.empty(),
+                        .needs_fault_free_start = !read->server().promises.survives_power_loss ||
+                                                  !read->server().promises.survives_failover,
+                        .changes_members = std::ranges::count(read->serves, "members") > 0,
+                        .has_learners = std::ranges::count(read->serves, "learners") > 0,
+                        .survives_posix = read->server().survives_posix,
+                        .source = kind,
+                        .takes_requests = read->takes_requests()};
+  const bool needs_version = std::ranges::any_of(read->server().thresholds, [](const auto& one) {
     return !one.second.since.empty() || !one.second.before.empty();
   });
   const std::string version = needs_version ? engine::version_of_kind(*read) : "";
   for (const std::string& word : scenario::draw_thresholds(*read, random, version))
     features.source = scenario::source_with(features.source, word);
-  for (const auto& [name, use] : read->actions)
+  for (const auto& [name, use] : read->server().actions)
     features.actions.insert(features.actions.end(), use.weight, name);
-  if (read->server.processes.size() < 2) return features;
-  for (const node::ServerProcess& process : read->server.processes)
+  if (read->server().spec.processes.size() < 2) return features;
+  for (const node::ServerProcess& process : read->server().spec.processes)
     features.processes.push_back(process.name);
   return features;
 }
@@ -49,7 +49,7 @@ std::string older_source(const std::string& kind, const std::string& binary) {
   const auto found = scenario::find_kind(kind.empty() ? "squall-node" : kind);
   const auto* read = std::get_if<scenario::NodeKind>(&found);
   if (read == nullptr) return kind;  // the scenario's reader reports that
-  if (!read->speaks.is_binary()) {
+  if (!read->can_be_varied()) {
     throw GrammarError(
         {}, fmt::format("--upgrade-from needs the --kind of a server, and {} is none", read->name));
   }

@@ -3,6 +3,7 @@
 // in which of these they try and when. An edit may give an invalid scenario.
 #pragma once
 
+#include "orchestrator/scenario/kinds/kind.h"
 #include "orchestrator/search/grammar/tree.h"
 
 namespace search {

@@ -112,7 +112,8 @@ void Shrinker::remove_unused_settings() {
 }
 
 void Shrinker::remove_thresholds() {
-  const auto thresholds = scenario::kind_of(best_.cluster.settings).thresholds;  // best_ changes
+  const auto thresholds =
+      scenario::kind_of(best_.cluster.settings).server().thresholds;  // best_ changes
   for (const auto& [name, values] : thresholds) {
     const scenario::NodeKind& kind = scenario::kind_of(best_.cluster.settings);
     Tree candidate = tree_;

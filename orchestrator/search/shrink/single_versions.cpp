@@ -26,7 +26,7 @@ std::string show_single_versions(const Reruns& reruns, const scenario::Scenario&
                                  const scenario::Scenario& shrunk) {
   const std::vector<const scenario::NodeKind*> kinds = scenario::kinds_of(found);
   const auto is_same_server = [&kinds](const scenario::NodeKind* kind) {
-    return kind->speaks.is_binary() && kind->file == kinds.front()->file;
+    return kind->can_be_varied() && kind->file == kinds.front()->file;
   };
   if (kinds.size() < 2 || !std::ranges::all_of(kinds, is_same_server)) return {};
   std::string all;

@@ -85,7 +85,7 @@ Draft without_requests(Draft draft) {
 void add_threshold_removals(const Draft& draft, const scenario::NodeKind& kind,
                             std::vector<Edit>& edits) {
   std::vector<std::vector<std::string>> choices{{}};
-  for (const auto& [name, values] : kind.thresholds) {
+  for (const auto& [name, values] : kind.server().thresholds) {
     choices.front().push_back(name);
     choices.push_back({name});
   }

@@ -124,8 +124,9 @@ class PlainWords final : public run::Vocabulary {
     if (step.action.empty())
       return work(node::ServerAction{step.command}) + (step.target ? "" : " on any one node");
     constexpr std::array kUsualNodes{" on any one node", " on the leader", " on a follower"};
-    const auto usual = static_cast<std::size_t>(kind_.actions.at(step.action).target);
-    return work(kind_.server.actions.at(step.action)) + (step.target ? "" : kUsualNodes.at(usual));
+    const auto usual = static_cast<std::size_t>(kind_.server().actions.at(step.action).target);
+    return work(kind_.server().spec.actions.at(step.action)) +
+           (step.target ? "" : kUsualNodes.at(usual));
   }
 
  private:

@@ -60,7 +60,7 @@ std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId no
                                   "/config/" + name,
                                   "."};
   const bool is_first = node.value == 1;
-  const node::ServerSpec& server = kind.server;
+  const node::ServerSpec& server = kind.server().spec;
   std::string text = fmt::format("# {}, at {}\n", name, node::address_of(node));
   for (const auto& [variable, value] : server.environment)
     text += fmt::format("export {}={}\n", variable, engine::shell_quoted(values.fill(value)));
@@ -116,10 +116,11 @@ std::string comments_on(const std::vector<std::string>& assignments, const std::
 std::string setup_section(const scenario::Scenario& scenario) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario.cluster.settings);
   std::string commands = commands_of_node(scenario, raft::NodeId{1});
-  const bool is_first_special = !kind.server.setup_of_first.empty() ||
-                                std::ranges::any_of(kind.server.processes, [](const auto& one) {
-                                  return !one.bootstrap.empty() || !one.command_of_first.empty();
-                                });
+  const bool is_first_special =
+      !kind.server().spec.setup_of_first.empty() ||
+      std::ranges::any_of(kind.server().spec.processes, [](const auto& one) {
+        return !one.bootstrap.empty() || !one.command_of_first.empty();
+      });
   const bool is_mixed = !scenario.cluster.node_settings.empty();
   for (raft::NodeId node{2}; node.value <= scenario.cluster.nodes; ++node) {
     if (is_mixed || (is_first_special && node.value == 2))
@@ -132,7 +133,7 @@ std::string setup_section(const scenario::Scenario& scenario) {
                   is_mixed ? "" : " The other nodes differ only in their names and addresses.",
                   fenced_block(commands, kMaxBlockBytes));
   std::vector<std::string> variables;
-  for (const auto& [name, value] : kind.server.environment)
+  for (const auto& [name, value] : kind.server().spec.environment)
     variables.push_back(fmt::format("{}={}", name, value));
   if (variables.empty()) return text;
   const std::string listed =

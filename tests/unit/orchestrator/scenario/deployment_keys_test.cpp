@@ -50,7 +50,7 @@ TEST_F(DeploymentKeys, processes_keep_their_order) {
   const NodeKind two = kind(kTwo);
   EXPECT_THAT(process_names(two), ElementsAre("db", "guard"));
   EXPECT_THAT(two.command, ElementsAre("db"));
-  EXPECT_EQ(two.server.processes.at(1).ready_text, "up");
+  EXPECT_EQ(two.server().spec.processes.at(1).ready_text, "up");
   EXPECT_TRUE(is_bootstrapped_once(two));
   EXPECT_THAT(process_names(kind(kOne)), IsEmpty());
   EXPECT_FALSE(is_bootstrapped_once(kind(kOne)));
@@ -58,8 +58,9 @@ TEST_F(DeploymentKeys, processes_keep_their_order) {
 
 TEST_F(DeploymentKeys, another_binary_serves_all_processes_and_a_flag_only_the_first) {
   const NodeKind two = kind(kTwo, ":/opt/db --fast");
-  EXPECT_THAT(two.server.processes.at(0).bootstrap, ElementsAre("/opt/db", "--new", "--fast"));
-  EXPECT_THAT(two.server.processes.at(1).command, ElementsAre("/opt/db", "--guard"));
+  EXPECT_THAT(two.server().spec.processes.at(0).bootstrap,
+              ElementsAre("/opt/db", "--new", "--fast"));
+  EXPECT_THAT(two.server().spec.processes.at(1).command, ElementsAre("/opt/db", "--guard"));
 }
 
 TEST_F(DeploymentKeys, an_argument_may_be_empty_but_no_program) {
@@ -69,16 +70,16 @@ TEST_F(DeploymentKeys, an_argument_may_be_empty_but_no_program) {
 }
 
 TEST_F(DeploymentKeys, each_promise_is_the_strongest_unless_the_file_says_less) {
-  EXPECT_EQ(kind(kOne + "promises: {stale: []}").promises, node::Promises{});
+  EXPECT_EQ(kind(kOne + "promises: {stale: []}").server().promises, node::Promises{});
   const NodeKind weak = kind(kOne + R"(workloads: [set, watch]
 promises: {stale: [read_set], survives: [failover], writes: at_least_once,
            isolation: serializable, events: at_most_once, by_default: false})");
-  EXPECT_THAT(weak.workloads, ElementsAre("set", "watch"));
-  EXPECT_FALSE(weak.promises_by_default);
-  EXPECT_THAT(weaker_promises(weak.promises),
+  EXPECT_THAT(weak.server().workloads, ElementsAre("set", "watch"));
+  EXPECT_FALSE(weak.server().promises_by_default);
+  EXPECT_THAT(weaker_promises(weak.server().promises),
               ElementsAre("read_set may be stale", "a power loss may lose writes",
                           "writes at_least_once", "isolation serializable", "events at_most_once"));
-  EXPECT_FALSE(kind(kOne + "promises: {survives: []}").promises.survives_failover);
+  EXPECT_FALSE(kind(kOne + "promises: {survives: []}").server().promises.survives_failover);
 }
 
 TEST_F(DeploymentKeys, an_option_replaces_keys_if_its_value_is_the_last_one) {
@@ -87,11 +88,11 @@ data_files: [a]
 options:
   SYNC=always: {promises: {}, data_files: []})";
   const NodeKind chosen = kind(keys, ":SYNC=always");
-  EXPECT_EQ(chosen.promises, node::Promises{});
-  EXPECT_THAT(chosen.data_files, IsEmpty());
-  EXPECT_EQ(chosen.server.environment.at("SYNC"), "always");
+  EXPECT_EQ(chosen.server().promises, node::Promises{});
+  EXPECT_THAT(chosen.server().data_files, IsEmpty());
+  EXPECT_EQ(chosen.server().spec.environment.at("SYNC"), "always");
   for (const char* other : {"", ":SYNC=late", ":SYNC=always SYNC=late"})
-    EXPECT_FALSE(kind(keys, other).promises.survives_failover) << other;
+    EXPECT_FALSE(kind(keys, other).server().promises.survives_failover) << other;
 }
 
 TEST_F(DeploymentKeys, options_combine_their_promises) {
@@ -104,8 +105,8 @@ options:
                             .isolation = node::Isolation::snapshot_isolation,
                             .events = node::Delivery::at_least_once};
   for (const char* order : {":READS=local SYNC=always", ":SYNC=always READS=local"}) {
-    EXPECT_EQ(kind(keys, order).promises, both) << order;
-    EXPECT_THAT(kind(keys, order).tolerated_clocks, IsEmpty()) << order;
+    EXPECT_EQ(kind(keys, order).server().promises, both) << order;
+    EXPECT_THAT(kind(keys, order).server().tolerated_clocks, IsEmpty()) << order;
   }
   EXPECT_THAT(std::get<Errors>(find(keys, ":SYNC=always WATCH=merged")).at(0).message,
               HasSubstr("the promises of the options do not combine"));
@@ -122,7 +123,7 @@ TEST_F(DeploymentKeys, a_threshold_reaches_the_command_and_the_files) {
   const std::string source = source_with(source_with(path_, "SNAP=10"), "--batch=2");
   const NodeKind low = std::get<NodeKind>(find_kind(source));
   EXPECT_THAT(low.command, ElementsAre("db", "10", "--batch=2"));
-  EXPECT_EQ(low.server.files.at("conf"), "10 ${SNAP} {OTHER}");
+  EXPECT_EQ(low.server().spec.files.at("conf"), "10 ${SNAP} {OTHER}");
   EXPECT_EQ(source_without_threshold(low, "SNAP"), path_ + ":--batch=2");
   EXPECT_EQ(source_without_threshold(low, "--batch"), path_ + ":SNAP=10");
   EXPECT_EQ(source_without_threshold(kind(kThresholds, ":SNAP=1"), "SNAP"), path_);
@@ -172,7 +173,7 @@ processes:
 
 TEST_F(DeploymentKeys, a_library_that_is_not_built_points_to_the_version_of_its_package) {
   NodeKind unbuilt;
-  unbuilt.library = "/squall/has/no/such/library.so";
+  unbuilt.type = LibraryKind{"/squall/has/no/such/library.so"};
   EXPECT_THAT(why_unavailable(unbuilt, false), HasSubstr("library.so, which does not exist"));
   unbuilt.packages = {"libfoo-dev"};
   EXPECT_THAT(why_unavailable(unbuilt, false), testing::EndsWith("libfoo-dev and build again"));

@@ -13,9 +13,9 @@ using testing::HasSubstr;
 using testing::Pair;
 
 NodeKind database() {
-  NodeKind kind;
+  NodeKind kind{.type = ServerKind{}};
   kind.command = {"db", "--new"};
-  kind.server.join = {"db", "--existing"};
+  kind.as_server().spec.join = {"db", "--existing"};
   kind.packages = {"db-server"};
   return kind;
 }
@@ -25,8 +25,9 @@ TEST(VariedServer, has_another_binary_more_flags_and_an_environment) {
   const auto text = vary_server(kind, "./db2  --fast READS=stale --label='a b' \"\"", "/opt");
   ASSERT_TRUE(text) << text.error();
   EXPECT_THAT(kind.command, ElementsAre("/opt/db2", "--new", "--fast", "--label=a b", ""));
-  EXPECT_THAT(kind.server.join, ElementsAre("/opt/db2", "--existing", "--fast", "--label=a b", ""));
-  EXPECT_THAT(kind.server.environment, ElementsAre(Pair("READS", "stale")));
+  EXPECT_THAT(kind.server().spec.join,
+              ElementsAre("/opt/db2", "--existing", "--fast", "--label=a b", ""));
+  EXPECT_THAT(kind.server().spec.environment, ElementsAre(Pair("READS", "stale")));
   EXPECT_TRUE(kind.packages.empty());
 }
 
