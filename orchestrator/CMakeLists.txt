@@ -23,7 +23,7 @@ squall_part(supervisor HEADERS orchestrator/evidence/harness_error.h PUBLIC node
   node_process PRIVATE raft_assert PkgConfig::SECCOMP zydis Threads::Threads)
 
 # For the libraries that know both scenarios and evidence: each unit would parse them for seconds.
-squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h> <orchestrator/evidence/events.h>
+squall_pch(model_pch HEADERS <orchestrator/scenario/scenario.h>
   <orchestrator/evidence/run_events.h> <orchestrator/evidence/run_folder.h>)
 target_include_directories(model_pch PRIVATE ${CMAKE_SOURCE_DIR})
 
@@ -31,7 +31,7 @@ squall_part(cluster PCH model_pch PUBLIC scenario evidence node_hosts proxy
   PRIVATE supervisor Threads::Threads)
 squall_part(inspect PCH model_pch PUBLIC cluster supervisor)
 squall_part(run PCH model_pch PUBLIC cluster)
-squall_part(checks PCH model_pch PUBLIC workloads PRIVATE scenario node_server)
+squall_part(checks PUBLIC workloads PRIVATE scenario node_server)
 squall_part(traces PCH model_pch PUBLIC checks json scenario PRIVATE text)
 squall_part(report PCH model_pch PUBLIC checks run history text scenario PRIVATE json ZLIB::ZLIB)
 

@@ -43,7 +43,7 @@
 #include <string_view>
 #include <variant>
 
-#include "proxy/network.h"
+#include "proxy/change.h"
 #include "proxy/sums.h"
 #include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <numbers>
 
+#include "proxy/effect.h"
+
 namespace proxy {
 namespace {
 

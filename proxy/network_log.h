@@ -40,6 +40,7 @@
 #include <string>
 #include <string_view>
 
+#include "proxy/effect.h"
 #include "proxy/faults.h"
 #include "proxy/sums.h"
 #include "proxy/wire/envelope.h"

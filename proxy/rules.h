@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Fault rules: a fault and the messages that it applies to. Pure.
+// Applies the fault rules (rule.h) to messages. Pure.
 //
 // Every rule in force judges every message, even one that another rule has dropped already. So a
 // rule's random decisions and its counts depend on the traffic alone, not on the other rules. If
@@ -8,7 +8,6 @@
 // damage the message does so.
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -17,7 +16,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "proxy/faults.h"
+#include "proxy/effect.h"
+#include "proxy/rule.h"
 #include "proxy/selection.h"
 #include "proxy/stalled_segments.h"
 #include "proxy/sums.h"
@@ -25,34 +25,6 @@
 #include "proxy/wire/result.h"
 
 namespace proxy {
-
-// One direction between two nodes, or between the clients and a node.
-struct Link {
-  Address src{};
-  Address dst{};
-  friend auto operator<=>(const Link&, const Link&) = default;
-};
-
-// The messages of a rule: those that meet all conditions. An empty list is no condition.
-struct Match {
-  std::vector<Address> src{};
-  std::vector<Address> dst{};
-  std::vector<Link> links{};
-  Selection selection{};
-  friend bool operator==(const Match&, const Match&) = default;
-};
-
-struct Rule {
-  std::string id;  // 1 to 64 bytes
-  Match match;     // a partition names its links and counts no messages
-  Fault fault;
-  friend bool operator==(const Rule&, const Rule&) = default;
-};
-
-// Appends the match and the fault's parameters to an open object, as control messages and evidence
-// have them: "src":["n1"],"messages":["append_entries"],"latency_us":80000,...
-void append_rule(JsonLine& line, const Rule& rule);
-void append_match(JsonLine& line, const Match& match);
 
 // The rules in force, and the counts of all rules that ever were.
 class RuleSet {

@@ -58,7 +58,8 @@
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
-#include "raft/raft.h"
+#include "raft/configuration.h"
+#include "raft/proposal.h"
 
 namespace node {
 

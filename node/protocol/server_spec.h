@@ -3,7 +3,6 @@
 // `speaks: ip`. docs/reference/kinds.md explains them. The texts still have their placeholders.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -80,31 +79,6 @@ struct WireSpec {
 
   friend bool operator==(const WireSpec&, const WireSpec&) = default;
 };
-
-// The facts about a server that only its host can see.
-enum class Notice : std::uint8_t {
-  stuck_starting,
-  ready_at_last,
-  emptied_disk,
-  awaits_assertions,
-  first_assertion,
-  unreadable_assertion,
-  exited_by_design
-};
-constexpr std::array<std::string_view, 7> words_of(Notice) {
-  return {"stuck_starting",  "ready_at_last",        "emptied_disk",    "awaits_assertions",
-          "first_assertion", "unreadable_assertion", "exited_by_design"};
-}
-constexpr const char* sentence_of(Notice notice) {
-  constexpr std::array kSentences{"is not ready in time after a restart",
-                                  "is ready at last",
-                                  "empties its disk to join the cluster",
-                                  "may write assertions",
-                                  "writes its first assertion",
-                                  "writes an assertion that is no JSON",
-                                  "exits as its kind allows, and starts again"};
-  return kSentences.at(static_cast<std::size_t>(notice));
-}
 
 // Overrides what a node remembers of its membership, for one start.
 struct StartAs {

@@ -12,6 +12,7 @@
 
 #include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/operations.h"
+#include "orchestrator/evidence/events.h"
 #include "orchestrator/policy/verdict.h"
 #include "orchestrator/replay/horizon.h"
 

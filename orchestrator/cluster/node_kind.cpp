@@ -10,6 +10,7 @@
 #include "node/server/settings_text.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/scenario/kinds/kinds.h"
+#include "proxy/network_log.h"
 #include "raft/random.h"
 
 namespace cluster {

@@ -5,6 +5,7 @@
 
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/evidence/format.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/result.h"
 #include "orchestrator/search/campaign/failure.h"
 #include "orchestrator/search/campaign/soak_text.h"

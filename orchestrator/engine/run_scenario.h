@@ -13,8 +13,13 @@
 #include "orchestrator/engine/kinds/resolve.h"
 #include "orchestrator/report/account.h"
 #include "orchestrator/report/console_log.h"
-#include "orchestrator/run/runner.h"
+#include "orchestrator/run/fork.h"
+#include "orchestrator/run/tally.h"
 #include "orchestrator/scenario/scenario.h"
+
+namespace run {
+class Player;
+}  // namespace run
 
 namespace engine {
 

@@ -2,12 +2,17 @@
 // Formats numbers, nodes and values for messages.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "orchestrator/evidence/events.h"
+#include "orchestrator/evidence/where.h"
+#include "raft/types.h"
 
 namespace evidence {
+
+using raft::NodeId;
 
 struct TestEvent;
 // "the test finally_count failed: it ended with exit code 1; its last lines: ..."

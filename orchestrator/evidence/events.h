@@ -12,12 +12,13 @@
 #include <vector>
 
 #include "node/protocol/frequent_events.h"
+#include "node/protocol/notice.h"
 #include "node/protocol/protocol.h"
-#include "node/protocol/server_spec.h"
 #include "node/protocol/wire_message.h"
 #include "orchestrator/evidence/cause.h"
 #include "orchestrator/evidence/run_events.h"
 #include "orchestrator/evidence/where.h"
+#include "proxy/sums.h"
 #include "proxy/wire/outlined.h"
 #include "raft/types.h"
 

@@ -16,7 +16,7 @@
 #include "node/protocol/promises.h"
 #include "node/protocol/protocol.h"
 #include "orchestrator/evidence/where.h"
-#include "proxy/rules.h"
+#include "proxy/rule.h"
 #include "proxy/wire/outlined.h"
 #include "raft/types.h"
 

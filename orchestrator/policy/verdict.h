@@ -7,7 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "orchestrator/evidence/events.h"
+#include "orchestrator/evidence/where.h"
+#include "raft/types.h"
 
 namespace checks {
 

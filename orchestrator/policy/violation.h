@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/disk/faults.h"
 #include "orchestrator/policy/shared_rules.h"
 #include "orchestrator/policy/verdict.h"
 

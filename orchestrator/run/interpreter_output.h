@@ -13,7 +13,7 @@
 #include "orchestrator/run/clients/client_output.h"
 #include "orchestrator/scenario/scenario.h"
 #include "proxy/control.h"
-#include "proxy/rules.h"
+#include "proxy/rule.h"
 
 namespace run {
 

@@ -12,10 +12,12 @@
 #include "orchestrator/evidence/compressor.h"
 #include "orchestrator/evidence/journal.h"
 #include "orchestrator/run/check_schedule.h"
+#include "orchestrator/run/fork.h"
 #include "orchestrator/run/interpreter.h"
 #include "orchestrator/run/player.h"
 #include "orchestrator/run/resource_sampler.h"
 #include "orchestrator/run/stall_meter.h"
+#include "orchestrator/run/tally.h"
 #include "orchestrator/scenario/scenario.h"
 
 namespace run {
@@ -45,22 +47,6 @@ class RunObserver {
   virtual bool too_costly() { return false; }
   // Called once, when the run has ended and its nodes are still up.
   virtual void before_shut_down() {}
-};
-
-// Counters for the summary of a run.
-struct Tally {
-  unsigned kills = 0;
-  unsigned restarts = 0;
-  unsigned terms = 0;                           // that had a leader
-  std::uint64_t operations = 0;                 // ended by the workload's clients
-  std::vector<std::uint64_t> random_offsets{};  // see RunContext
-};
-
-// A simulated run with a fork equals the run without it until `at`, counted from its start. Its
-// later random decisions come from `seed`.
-struct Fork {
-  raft::Duration at{};
-  std::uint64_t seed = 0;
 };
 
 class Runner {

@@ -13,7 +13,7 @@
 #include "node/protocol/protocol.h"
 #include "orchestrator/run/conditions/event_counts.h"
 #include "orchestrator/scenario/scenario.h"
-#include "proxy/rules.h"
+#include "proxy/rule.h"
 #include "proxy/sums.h"
 
 namespace run {

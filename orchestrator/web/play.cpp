@@ -12,6 +12,7 @@
 #include "orchestrator/cluster/interrupts.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/engine/run_scenario.h"
+#include "orchestrator/evidence/harness_error.h"
 #include "orchestrator/report/html/page_data.h"
 #include "orchestrator/report/logs/merge.h"
 #include "orchestrator/run/player.h"

@@ -24,6 +24,7 @@
 #include "node/hosts/program/other_user.h"
 #include "node/process/spawn.h"
 #include "node/protocol/protocol.h"
+#include "node/protocol/way_in.h"
 #include "orchestrator/evidence/harness_error.h"
 
 namespace cluster {

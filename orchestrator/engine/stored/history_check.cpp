@@ -16,6 +16,7 @@
 #include "orchestrator/evidence/reader.h"
 #include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/linearizability/earlier_value.h"
+#include "orchestrator/text/printable.h"
 #include "orchestrator/workloads/workload.h"
 #include "proxy/edge/log_file.h"
 #include "proxy/wire/log_line.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "orchestrator/scenario/scenario.h"
-#include "proxy/rules.h"
+#include "proxy/rule.h"
 #include "raft/random.h"
 
 namespace run {

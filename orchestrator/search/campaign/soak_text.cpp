@@ -10,6 +10,7 @@
 #include "orchestrator/engine/output/output_file.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/describe.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/report/wrap.h"
 #include "proxy/edge/descriptor.h"
 #include "proxy/wire/json.h"

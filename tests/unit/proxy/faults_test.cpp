@@ -11,6 +11,7 @@
 
 #include <gtest/gtest.h>
 
+#include "proxy/effect.h"
 #include "proxy/wire/crc32c.h"
 
 namespace proxy {

@@ -8,6 +8,7 @@
 #include "orchestrator/commands/confirm.h"
 #include "orchestrator/commands/merge.h"
 #include "orchestrator/commands/shrink.h"
+#include "orchestrator/evidence/run_folder.h"
 #include "orchestrator/search/campaign/trials.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 
