@@ -183,9 +183,18 @@ function(squall_library name)
   squall_use_pch(${arg_PCH} ${name})
 endfunction()
 
-# Lowers the optimization level of a release build, to compile faster. -Og is for code that runs
-# once per command or scenario, -O1 for code that mostly waits for the kernel. With -O0, the linker
-# would pick slow copies of shared templates for the hot code too.
+# The flags for code that runs once per command or scenario, or mostly waits for the kernel. -O0 and
+# -Og compile no faster, and the linker would pick their slow copies of shared templates for the hot
+# code too. The libraries of the simulator and the checks need these passes.
+set(SQUALL_COLD -O1)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND SQUALL_COLD -fno-cprop-registers -fno-dse -fno-forward-propagate -fno-if-conversion
+    -fno-if-conversion2 -fno-ipa-reference -fno-move-loop-invariants -fno-thread-jumps
+    -fno-tree-bit-ccp -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-reassoc
+    -fno-tree-sink -fno-tree-slsr -fno-shrink-wrap -fno-tree-dse -fno-tree-fre)
+endif()
+
+# Lowers the optimization of a release build, to compile faster.
 # g++ 13 and later refuse the precompiled header of -O2 without the flags that -O2 implies on x86.
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SQUALL_HAS_SMALL_UNROLL)

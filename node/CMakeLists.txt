@@ -27,5 +27,6 @@ squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp
 
 add_executable(squall-node main.cpp)
 target_link_libraries(squall-node PRIVATE node_loop)
+squall_use_pch(standard_pch squall-node)
 
 add_subdirectory(adapters)

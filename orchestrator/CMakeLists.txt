@@ -112,8 +112,9 @@ target_compile_definitions(squall PRIVATE SQUALL_VERSION="${PROJECT_VERSION}")
 add_dependencies(squall ask_for_the_commit squall-node squall-proxy)
 
 squall_use_pch(model_pch squall)
-squall_optimize(-Og report engine workloads policy inspect debugging web traces commands squall)
-squall_optimize(-O1 history scenario search supervisor node_hosts node_decoders)
+squall_optimize("${SQUALL_COLD}" node_decoders node_hosts policy workloads scenario supervisor
+  inspect run traces report engine debugging search web commands squall)
+squall_optimize(-O1 history)
 
 # squall looks for the shipped scenarios in ../share/squall, seen from its program.
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/squall)

@@ -14,3 +14,4 @@ squall_library(proxy FOLDERS proxy SOURCES ${sources}
 
 add_executable(squall-proxy main.cpp)
 target_link_libraries(squall-proxy PRIVATE proxy)
+squall_use_pch(standard_pch squall-proxy)
