@@ -209,7 +209,7 @@ Command declare_test(CLI::App& test) {
   test.add_flag("--all", options->all,
                 "also run the slow tests: sanitizers, mutants, the page in a browser");
   test.prefix_command();
-  test.footer("Further arguments go to ctest: squall test -R election");
+  test.footer("Further arguments go to ctest: squall test -R election, or -L AREA");
   return [options, &test] {
     options->ctest = test.remaining();
     return commands::test(*options);

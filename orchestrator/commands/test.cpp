@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "orchestrator/commands/test.h"
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <system_error>
 
@@ -17,6 +19,9 @@
 
 namespace commands {
 namespace {
+
+// A test that mostly waits takes one of ctest's slots, and any other those of a whole core.
+constexpr int kSlotsPerCore = 3;
 
 void print_shortened(const proxy::Descriptor& ctest) {
   TestProgress progress(::isatty(STDOUT_FILENO) != 0);
@@ -37,6 +42,10 @@ void print_shortened(const proxy::Descriptor& ctest) {
 int usable_cores() {
   cpu_set_t cores;
   return ::sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
+}
+
+bool sets_parallelism(std::string_view word) {
+  return word.starts_with("-j") || word.starts_with("--parallel");
 }
 
 // Returns ctest's exit code.
@@ -68,10 +77,16 @@ int test(const TestOptions& options) {
   std::vector<std::string> words = {"ctest",
                                     "--test-dir",
                                     build.string(),
-                                    fmt::format("-j{}", std::max(usable_cores(), 2)),
                                     "--output-on-failure",
                                     "--no-tests=error",
-                                    "--no-label-summary"};
+                                    "--no-label-summary",
+                                    "--output-junit",
+                                    (build / "Testing/results.xml").string()};
+  if (std::ranges::none_of(options.ctest, sets_parallelism)) {
+    // The extra slot lets a test that waits run beside those that use all cores.
+    words.push_back(fmt::format("-j{}", usable_cores() * kSlotsPerCore + 1));
+    ::setenv("SQUALL_SLOTS_PER_CORE", std::to_string(kSlotsPerCore).c_str(), 1);
+  }
   if (options.all) words.insert(words.end(), {"-C", "all"});
   words.insert(words.end(), options.ctest.begin(), options.ctest.end());
   return run_ctest(std::move(words));

@@ -32,12 +32,11 @@ target_link_libraries(benchmark PRIVATE
 add_dependencies(benchmark squall-node squall-proxy)
 
 # A short run on processes. It tests the program, not the speed.
-add_test(NAME benchmark CONFIGURATIONS all
-  COMMAND benchmark --repetitions 1 --warm-up 0.1 --seconds 0.5
+squall_command_test(benchmark.programs $<TARGET_FILE:benchmark>
+  --repetitions 1 --warm-up 0.1 --seconds 0.5
   --payloads 64 --pairs 1 --proxy-seconds 0.05 --without-delays --idle-seconds 60 --loaded-seconds 1
   --seeds 2 --minutes 2
   --scenarios ${CMAKE_SOURCE_DIR}/scenarios --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(benchmark PROPERTIES LABELS all TIMEOUT 120 RUN_SERIAL ON)
 
 add_subdirectory(core)
 add_subdirectory(linearizability)

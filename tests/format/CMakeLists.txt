@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-add_test(NAME doc_links COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
-set_tests_properties(doc_links PROPERTIES LABELS quick TIMEOUT 60)
+squall_python_tests()
 
-add_test(NAME unwind_tables COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tables.sh
+squall_command_test(format.unwind_tables ${CMAKE_CURRENT_SOURCE_DIR}/unwind_tables.sh
   $<TARGET_FILE:squall> $<TARGET_FILE:squall-node> $<TARGET_FILE:squall-proxy>)
-set_tests_properties(unwind_tables PROPERTIES LABELS quick TIMEOUT 60)
 
 # A target must not find a header of a folder that it may not know; `finds_header` shows that the
 # same compiler call finds one that it may.
@@ -13,9 +11,8 @@ function(compile_include target header)
   set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   file(CONFIGURE OUTPUT ${source} CONTENT "#include \"${header}\"\n" @ONLY)
   set(folders $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
-  add_test(NAME arrows.${name} CONFIGURATIONS all COMMAND_EXPAND_LISTS
-    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only "-I$<JOIN:${folders},;-I>" ${source})
-  set_tests_properties(arrows.${name} PROPERTIES LABELS all TIMEOUT 60 ${ARGN})
+  squall_command_test(arrows.${name} ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
+    "-I$<JOIN:${folders},\t-I>" ${source} PROPERTIES ${ARGN})
 endfunction()
 function(finds_header target header)
   compile_include(${target} ${header})

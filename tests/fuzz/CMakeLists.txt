@@ -9,12 +9,6 @@ add_library(fuzz_replay STATIC replay.cpp)
 target_link_libraries(fuzz_replay PUBLIC squall_options)
 
 add_custom_target(fuzz)
-set(replay_tier all)
-set(replay_only_in CONFIGURATIONS all)
-if(SQUALL_SANITIZE)
-  set(replay_tier quick)
-  set(replay_only_in)
-endif()
 
 # fuzz_target(NAME MAX_LENGTH bytes [LIBRARIES ...] [SOURCES ...])
 function(fuzz_target name)
@@ -24,22 +18,20 @@ function(fuzz_target name)
   add_executable(${program} ${name}.cpp ${arg_SOURCES})
   target_link_libraries(${program} PRIVATE ${arg_LIBRARIES} allocation_meter)
   squall_use_pch(standard_pch ${program})
-  only_for_tier_all(${program})
   add_dependencies(fuzz ${program})
   if(SQUALL_FUZZ)
     target_link_options(${program} PRIVATE -fsanitize=fuzzer)
     set(found ${CMAKE_BINARY_DIR}/found/${name})
     file(MAKE_DIRECTORY ${found})
-    add_test(NAME ${program}_corpus COMMAND ${program} -runs=0 ${corpus})
-    add_test(NAME ${program} CONFIGURATIONS all
-      COMMAND ${program} -max_total_time=20 -max_len=${arg_MAX_LENGTH} -timeout=200 -entropic=0
-        -artifact_prefix=${found}- -print_final_stats=1 ${found} ${corpus})
-    set_tests_properties(${program} PROPERTIES LABELS all TIMEOUT 300)
+    squall_command_test(fuzz.corpus.${name} $<TARGET_FILE:${program}> -runs=0 ${corpus})
+    squall_command_test(fuzz.search.${name} $<TARGET_FILE:${program}>
+      -max_total_time=20 -max_len=${arg_MAX_LENGTH} -timeout=200 -entropic=0
+      -artifact_prefix=${found}- -print_final_stats=1 ${found} ${corpus})
   else()
     target_link_libraries(${program} PRIVATE fuzz_replay)
-    add_test(NAME ${program}_corpus ${replay_only_in} COMMAND ${program} ${corpus})
+    squall_optimize(-Og ${program})
+    squall_command_test(fuzz.corpus.${name} $<TARGET_FILE:${program}> ${corpus})
   endif()
-  set_tests_properties(${program}_corpus PROPERTIES LABELS ${replay_tier} TIMEOUT 60)
 endfunction()
 
 fuzz_target(command MAX_LENGTH 512 LIBRARIES node_server)
@@ -54,11 +46,3 @@ fuzz_target(store MAX_LENGTH 1024 LIBRARIES node_server)
 fuzz_target(wal MAX_LENGTH 2048 LIBRARIES node_server)
 fuzz_target(cluster MAX_LENGTH 512 LIBRARIES raft_property)
 fuzz_target(step MAX_LENGTH 1024 LIBRARIES raft_kit SOURCES arbitrary.cpp)
-
-if(NOT SQUALL_FUZZ AND NOT SQUALL_SANITIZE)
-  add_test(NAME fuzz CONFIGURATIONS all
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_BINARY_DIR}/fuzz
-    WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(fuzz PROPERTIES LABELS all RUN_SERIAL ON TIMEOUT 2400
-    FIXTURES_REQUIRED instrumented COST -1)
-endif()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-squall_test(process_cluster_test LABEL suite PROCESSES
+squall_test(process_cluster_test
   LIBRARIES commands cluster_driver SOURCES process_cluster_test.cpp)
-squall_test(malformed_frames_test LABEL suite PROCESSES
+squall_test(malformed_frames_test
   LIBRARIES commands cluster_driver cppzmq SOURCES malformed_frames_test.cpp)
 
 # A squall-node and a test program in which failing_recovery.cpp replaces node::recover().
@@ -10,7 +10,7 @@ set(failing ${CMAKE_CURRENT_BINARY_DIR}/failing)
 add_executable(failing_node ${PROJECT_SOURCE_DIR}/node/main.cpp failing_recovery.cpp)
 target_link_libraries(failing_node PRIVATE squall_options node_loop spdlog::spdlog)
 set_target_properties(failing_node PROPERTIES OUTPUT_NAME squall-node)
-squall_test(failing_nodes_test LABEL suite PROCESSES
+squall_test(failing_nodes_test
   LIBRARIES commands cluster_driver SOURCES failing_nodes_test.cpp failing_recovery.cpp)
 foreach(target failing_node failing_nodes_test)
   target_link_options(${target} PRIVATE "LINKER:--wrap=${recover}")
@@ -18,6 +18,7 @@ foreach(target failing_node failing_nodes_test)
 endforeach()
 add_custom_command(TARGET failing_node POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E create_symlink $<TARGET_FILE:squall-proxy> ${failing}/squall-proxy)
+only_for_tier_all(failing_node)  # failing_nodes_test builds it if needed
 add_dependencies(failing_node squall-proxy)
 add_dependencies(failing_nodes_test failing_node)
 

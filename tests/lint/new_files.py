@@ -54,4 +54,4 @@ def language(file: Path) -> str | None:
 def is_test(path: str) -> bool:
     if re.search(r"[_.]test\.\w+$|/test/", path):
         return True
-    return path.startswith("tests/") and not path.startswith("tests/lint/")
+    return path.startswith("tests/") and not path.startswith(("tests/lint/", "tests/tiers/"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests report, serve, play and the exports of logs without a browser: commands_test.py SQUALL."""
+"""Tests report, serve, play and the exports of logs without a browser."""
 import collections
 import contextlib
 import http.client
@@ -11,11 +11,11 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import sys
 import tempfile
 import unittest
 
-SQUALL = os.path.abspath(sys.argv.pop(1))
+from kit import SQUALL
+
 HERE = pathlib.Path(__file__).resolve().parent
 
 
@@ -279,6 +279,3 @@ class Play(InFolder):
         self.server.terminate()
         self.assertEqual(self.server.wait(30), 143)
         self.squall("validate", "runs/play-1.yaml")
-
-
-unittest.main()

@@ -8,6 +8,6 @@ target_link_libraries(raft_property PUBLIC raft_kit)
 target_compile_definitions(raft_property PRIVATE
   SQUALL_FOUND_SCRIPTS="${CMAKE_CURRENT_BINARY_DIR}")
 
-squall_test(raft_property_test LABEL quick LIBRARIES raft_property SOURCES property_test.cpp)
-squall_test(raft_million_steps_test LABEL all
+squall_test(raft_property_test LIBRARIES raft_property SOURCES property_test.cpp)
+squall_test(raft_million_steps_test
   LIBRARIES raft_property SOURCES million_steps_test.cpp)

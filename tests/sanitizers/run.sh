@@ -1,17 +1,44 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# usage, from the root of the sources: run.sh asan|tsan BUILD_DIR
+# usage: run.sh asan|asan_on_processes|tsan|tsan_on_processes|fuzz BUILD_DIR
 # `ctest --preset asan` and `ctest --preset tsan` run more tests than the tier `all` has time for.
 set -eu
-build=$2
-tests() { ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 "$@"; }
-"$(dirname "$0")/build.sh" "$1" "$build"
-if [ "$1" = asan ]; then
-  tests -L quick
-  tests -L suite -R '^scenario\.simulated\.(guide|production)|^soak\.(default|processes)'
-  tests -C all -R '^scenario\.processes\.(sample|short)'
-else
-  # The code with threads: the disk of a node, the compressor, the judge that reads ahead of a busy
-  # simulation, and the watchdog of a library.
-  tests -R '^LogParts|^soak.processes|simulated.lab/kv_(basic|concurrent|speed)|WrongServers'
-fi
+preset=${1%%_*}
+build=$(realpath "$2")/$preset
+cd "$(dirname "$0")/../.."
+unset SQUALL_SLOTS_PER_CORE
+
+# At the lowest priority, the build also gets the time that the other tests leave idle.
+build() {
+  cmake --preset "$preset" -B "$build" >/dev/null
+  nice -n 19 cmake --build "$build" --parallel "$(nproc)" --target "$@"
+}
+tests() { ctest --test-dir "$build" -C all --output-on-failure --no-tests=error "$@"; }
+
+case $1 in
+  asan)
+    build suite_programs
+    tests -L quick
+    tests -R '^(scenario\.simulated|soak\.default|golden\.(logs|commands)|disks\.|kinds\.|page\.)' \
+      -E '\.(lab|blackbox)/|surroundings|Play'
+    ;;
+  asan_on_processes)
+    build squall
+    tests -R '^(scenario\.processes\.(sample|short)|soak\.processes)'
+    ;;
+  tsan)
+    # The code with threads: the compressor, the judge that reads ahead of a busy simulation, and
+    # the watchdog of a library. On processes, the disk of a node.
+    build squall unit_evidence
+    tests -R 'LogParts|simulated.lab/kv_(basic|concurrent|speed)|WrongServers'
+    ;;
+  tsan_on_processes)
+    build squall
+    tests -R '^soak\.processes'
+    ;;
+  fuzz)
+    build fuzz
+    tests -R '^fuzz\.'
+    ;;
+  *) exit 2 ;;
+esac

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the commands do with their users' files and texts: files_test.py SQUALL [CLASS]."""
+"""What the commands do with their users' files and texts."""
 import json
 import os
 import re
@@ -8,13 +8,13 @@ import shutil
 import signal
 import stat
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-SQUALL = os.path.abspath(sys.argv.pop(1))
+from kit import SQUALL
+
 PASS, FAIL, UNKNOWN, HARNESS_ERROR, USAGE, NO_MATCH = range(6)
 PASSING = "version: 1\nname: s\nsteps: [{agree: {nodes: 3}}]\n"
 FAILING = "version: 1\nname: t\nsteps: [{expect: {leader: two}}]\n"
@@ -270,7 +270,3 @@ class Kinds(InFolder):
     def test_the_help_says_which_commands_execute_a_kind(self):
         for command in "run", "soak", "shrink", "confirm", "kinds":
             self.squall(PASS, command, "--help", says="execute")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -6,6 +6,5 @@ target_link_libraries(core_benchmark PRIVATE raft proxy evidence CLI11::CLI11 fm
   allocation_meter benchmark_tables)
 
 # Tests the program, not the speed.
-add_test(NAME core_benchmark CONFIGURATIONS all
-  COMMAND core_benchmark --repetitions 1 --seconds 0.05)
-set_tests_properties(core_benchmark PROPERTIES LABELS all TIMEOUT 60)
+squall_command_test(benchmark.core $<TARGET_FILE:core_benchmark>
+  --repetitions 1 --seconds 0.05)

@@ -6,7 +6,5 @@ target_link_libraries(linearizability_benchmark PRIVATE
   history proxy_edge benchmark_tables CLI11::CLI11)
 
 # Only tests that the benchmark works, not its results.
-add_test(NAME linearizability_benchmark CONFIGURATIONS all
-  COMMAND linearizability_benchmark
+squall_command_test(benchmark.linearizability $<TARGET_FILE:linearizability_benchmark>
   --repetitions 1 --scale 100 --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(linearizability_benchmark PROPERTIES LABELS all TIMEOUT 60)

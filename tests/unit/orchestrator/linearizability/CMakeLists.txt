@@ -4,7 +4,7 @@ squall_test_objects(random_histories OPTIMIZED LIBRARIES history
     reading.cpp)
 file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
 list(FILTER sources EXCLUDE REGEX "/long_fuzz_test\\.cpp$")
-squall_test(unit_linearizability LABEL quick
+squall_test(unit_linearizability
   LIBRARIES history raft random_histories SOURCES ${sources})
-squall_test(long_fuzz_linearizability LABEL all
+squall_test(long_fuzz_linearizability
   LIBRARIES history random_histories SOURCES long_fuzz_test.cpp)

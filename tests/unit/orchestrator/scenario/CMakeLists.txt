@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-squall_test(unit_scenario LABEL quick SLOW "DamagedFiles.*"
-  LONG "DamagedFiles.*truncated_anywhere:DamagedFiles.*random_changes"
+squall_test(unit_scenario
   LIBRARIES commands fmt::fmt allocation_meter
   random_scenarios
   SOURCES ${sources})
