@@ -2,7 +2,6 @@
 #include "orchestrator/commands/test.h"
 
 #include <algorithm>
-#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -13,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/hosts/program/keeper.h"
 #include "node/process/spawn.h"
 #include "orchestrator/commands/test_progress.h"
 #include "orchestrator/engine/exit_codes.h"
@@ -51,13 +51,13 @@ bool sets_parallelism(std::string_view word) {
 // Returns ctest's exit code.
 int run_ctest(std::vector<std::string> words) try {
   node::Pipe output;
-  // A signal for squall ends the tests too.
-  const pid_t ctest =
-      node::spawn(node::Executable(std::move(words)),
-                  {.stdio = {.output = output.writer.get()}, .death_signal = SIGTERM});
+  // However squall ends, the keeper then kills all that the tests have started.
+  const auto ctest = node::start_with_keeper(
+      {.command = std::move(words), .folder = ".", .output = output.writer.get()});
   output.writer = {};
   print_shortened(output.reader);
-  const int status = node::await_exit(ctest);
+  const int status = ctest->collect().status;
+  if (WIFEXITED(status) && WEXITSTATUS(status) == node::kNotExecuted) return engine::kHarnessError;
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 } catch (const std::system_error& error) {
   fmt::print(stderr, "squall: cannot run ctest: {}\n", error.code().message());

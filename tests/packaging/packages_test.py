@@ -48,14 +48,16 @@ class Packages(unittest.TestCase):
         (self.home / name).write_text(text)
         (self.home / name).chmod(0o755)
 
+    def variables(self):
+        return {"HOME": str(self.home), "SQUALL_BUILD": "build",
+                "PATH": f"{self.home}/bin:{os.defpath}"}
+
     def provided(self, *arguments):
         """The packages that get installed, and the programs that get unpacked."""
         shutil.rmtree(self.home / "build/programs", ignore_errors=True)
         self.write("apt", "")
         subprocess.run(["checkout/squall", *arguments], cwd=self.home, check=True,
-                       stdin=subprocess.DEVNULL, capture_output=True,
-                       env={"HOME": str(self.home), "SQUALL_BUILD": "build",
-                            "PATH": f"{self.home}/bin:{os.defpath}"})
+                       stdin=subprocess.DEVNULL, capture_output=True, env=self.variables())
         return ((self.home / "apt").read_text().partition(" install ")[2].split(),
                 sorted(path.name for path in self.home.glob("build/programs/usr/bin/*")))
 
@@ -84,6 +86,15 @@ class Packages(unittest.TestCase):
     def test_a_program_that_is_there_needs_no_package(self):
         self.write("bin/squall-test-db", "")
         self.assertEqual(self.provided("soak", "--kind", "db"), (["db-tools"], []))
+
+    def test_a_signal_ends_the_build(self):
+        os.mkfifo(self.home / "builds")
+        self.write("bin/cmake", '#!/bin/sh\n[ "$1" != --build ] || sleep 1h >builds\n')
+        with subprocess.Popen(["checkout/squall", "ls"], cwd=self.home,
+                              env=self.variables()) as script:
+            with open(self.home / "builds") as held_by_the_build:
+                script.terminate()
+                self.assertEqual((script.wait(), held_by_the_build.read()), (143, ""))
 
     def test_only_names_of_packages_reach_apt(self):
         self.write("odd.yaml", "speaks: ip\npackage: [--purge, db-tools-, 'db-*', db-tools]\n")
