@@ -39,7 +39,7 @@ class NatsSync(Case):
                               stderr=subprocess.STDOUT)
         if done.returncode == 3:  # Debian 12 has NATS 2.9
             self.assertRegex(done.stdout, r'needs_nats_2\.10.*unknown field "sync_interval"')
-            return
+            self.skipTest("the option needs NATS 2.10")
         self.assertEqual(done.returncode, PASS, done.stdout)
         self.assertIn("set", self.checks("pass"))
         self.assertNotIn("as documented", done.stdout)

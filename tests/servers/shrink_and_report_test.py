@@ -158,6 +158,8 @@ class Chapter(Case):
         self.assertEqual(len(commands), len(CHAPTER))
         for command, phrases in zip(commands, CHAPTER):
             if "--binary" in command and not fixed:
+                with self.subTest(command):
+                    self.skipTest("SQUALL_FIXED_ETCD is not set")
                 continue
             said = self.shell(command.replace("/opt/etcd-3.5.30/etcd", fixed or ""))
             if "soak" in command and "simulated, etcd 3.4.23" not in said:

@@ -4,7 +4,7 @@
 # run in a folder that looks like the repository, after a simulated run of SCENARIO.
 #   console.sh SQUALL PAGE [SCENARIO]
 # SQUALL_REWRITE=1 writes the output into the page instead: read the difference like code. A block
-# whose tools are not installed keeps its output.
+# whose tools are not installed keeps its output, and the test then counts as skipped.
 set -euo pipefail
 
 program=$1
@@ -47,6 +47,7 @@ print_block() {
   local block=$1 line
   if ! has_tools <<<"$block"; then
     printf '%s' "$block"
+    skipped=yes
     return
   fi
   while IFS= read -r line; do
@@ -58,6 +59,7 @@ print_block() {
 
 block=''
 inside=''
+skipped=''
 while IFS= read -r line; do
   if [[ $inside && $line == '```' ]]; then
     print_block "$block"
@@ -76,4 +78,5 @@ if [[ ${SQUALL_REWRITE-} ]]; then
   cat page.md >"$page"
 else
   diff -u "$page" page.md
+  [[ ! $skipped ]] || { echo "a block needs a tool that is not installed"; exit 77; }
 fi
