@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 from kit import PASS, ROOT, SQUALL
-from server_kit import HERE, ServerCase
+from server_kit import HERE, ClockCase
 
 sys.path.insert(0, str(ROOT / "tests/mutants"))
 from driver import servers  # noqa: E402
@@ -29,7 +29,7 @@ STEPS = """
 """
 
 
-class CorrectRaft(ServerCase):
+class CorrectRaft(ClockCase):
     def test_passes_with_all_bytes_decoded(self):
         self.write("s.yaml", f"""
 version: 1
@@ -46,7 +46,7 @@ steps:{STEPS}""")
         self.assertRegex(self.lines("logs", "--messages"), "sends to n3: install_snapshot")
 
 
-class WrongRaft(ServerCase):
+class WrongRaft(ClockCase):
     def test_the_soak_catches_a_mutant(self):
         done = subprocess.run(
             [ROOT / "tests/mutants/gallery", "--build", BUILD, "--jobs", "1", "servers",

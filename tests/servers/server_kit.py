@@ -5,10 +5,9 @@ import pathlib
 import platform
 import re
 import shutil
-import subprocess
 import unittest
 
-from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, Case, needs_namespaces
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOY = HERE / "toy/toy.yaml"
@@ -117,18 +116,6 @@ class CounterCase(ToyCase):
         command = ["sh", "-c", before + '; exec "$@"', "sh", *PYTHON, "{here}/counter.py"]
         return self.kind(speaks="ip", time_scale=1, inherits=[], ready={"port": 7000},
                          command=command + ["forgets"] * forgets, **keys)
-
-
-@needs_namespaces
-class ServerCase(Case):
-    def finds(self, check, *arguments, tries=1):
-        """A bug that depends on timing gets several tries."""
-        for _ in range(tries):
-            done = subprocess.run([SQUALL, "run", *map(str, arguments)], cwd=self.folder,
-                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-            if done.returncode == FAIL and check in self.checks("fail"):
-                return " ".join(done.stdout.split())
-        self.fail(done.stdout)
 
 
 class Operations(ClockCase):

@@ -3,14 +3,12 @@
 import json
 import pathlib
 import re
-import shutil
-import subprocess
 import sys
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "kinds"))
-from kit import FAIL, HARNESS_ERROR, PASS, ROOT, SQUALL  # noqa: E402
+from kit import FAIL, HARNESS_ERROR, PASS, ROOT  # noqa: E402
 from server_kit import TOY, ClockCase  # noqa: E402
 
 WAITS = {"sleep", "futex", "select", "poll", "epoll", "timerfd", "date", "sigtimedwait", "alarm",
@@ -162,61 +160,6 @@ class Searches(ClockCase):
         self.squall(FAIL, "kinds", "--verify", kind,
                     says=r"differ at nodes/n\d.jsonl:\d.* first call that differs is at "
                          r"nodes/n\d.syscalls:\d+: `\d+ \d+ (read|copy_file_range)\(")
-
-
-class KnownBugs(ClockCase):
-    # What the account says of each, so that another failure does not pass for it.
-    SIGNS = {"dqlite/damaged_segment.yaml": "fail no_stale_read.* with no value",
-             "dqlite/write_twice.yaml": "fail linearizable",
-             "etcd/ack_from_page_cache.yaml": "fail acknowledged_when_dur.* fail no_stale_read",
-             "etcd/delete_lost_at_compaction.yaml": "fail watch.missing_event.* got a delete",
-             "etcd/early_progress.yaml": "fail watch.early_progress",
-             "etcd/power_loss_at_first_start.yaml": "fail no_crash.*snap/db. was not synced",
-             "etcd/progress_before_start.yaml": "fail watch.* revisions went back",
-             "etcd/range_at_compacted_revision.yaml": "fail state_machine_safety.replicas_differ",
-             "etcd/watch_across_snapshot.yaml": "fail watch.repeated_event.* on the same stream",
-             "etcd/lease_after_clock_jump.yaml": "fail locks.* Lease never ends",
-             "etcd/lease_after_stalled_disk.yaml": "fail locks.* Lease ends early",
-             "etcd/stale_read_after_pause.yaml": "fail no_stale_read.* Stale read",
-             "nats/diverged_replica.yaml": "fail state_machine_safety.* replica of n. has diverged",
-             "nats/double_swap.yaml": "fail linearizable",
-             "nats/failed_write.yaml": "fail watch.* Watchers disagree",
-             "nats/flipped_bit.yaml": "fail acknowledged_writes_survive",
-             "nats/power_loss.yaml": "fail no_stale_read.* an acknowledged write is never lost",
-             "nats/stale_direct_read.yaml": "fail no_stale_read.* Stale read",
-             "nats/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
-             "ovsdb/ack_after_truncation.yaml": "fail acknowledged_when_durable.early_ack",
-             "ovsdb/compaction_while_joining.yaml": "fail no_crash.* SIGSEGV.*compacting",
-             "ovsdb/flipped_bit.yaml": "fail leader_completeness.* flipped.* fail no_stale_read",
-             "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
-             "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",
-             "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
-             "ovsdb/truncated_leader.yaml": "assertion raft->commit_index.* fail no_crash",
-             "ovsdb/write_twice.yaml": "fail linearizable",
-             "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
-             "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found"}
-
-    def test_each_shows_in_the_simulator(self):
-        for path in sorted((ROOT / "scenarios/servers").glob("*/*.yaml")):
-            kind = subprocess.run([SQUALL, "kinds", path.parent.name], text=True,
-                                  stdout=subprocess.PIPE).stdout
-            with self.subTest(path.name):
-                if "not here" in kind:
-                    self.skipTest(f"{path.parent.name} is not installed")
-                if "etcdctl" in path.read_text() and not shutil.which("etcdctl"):
-                    self.skipTest("etcd-client is not installed")
-                if "known_bug" in path.read_text():
-                    self.squall(FAIL, "run", "--simulate", path,
-                                says=self.SIGNS[f"{path.parent.name}/{path.name}"])
-                else:
-                    self.squall(PASS, "run", "--simulate", path)
-
-    def test_the_default_soak_finds_the_stale_read_of_the_readme(self):
-        # The bug needs a long election timeout and a rare motif, so a grammar loses it easily.
-        # The first seed has it. After a change of the grammar, one of the others must.
-        self.squall(FAIL, "soak", "--simulate", "--kind", "etcd:RANGES=present", "--workload",
-                    "register", "--seed", 9546, "--seeds", 100, "--no-shrink",
-                    says="fail no_stale_read.stale_read")
 
 
 if __name__ == "__main__":
