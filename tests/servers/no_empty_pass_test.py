@@ -28,6 +28,7 @@ def one_node(way, *habits):
 class Habits(Case):
     SEED = 1
     ROUNDS = 1
+    FLAGS = []
     STEPS = ("sleep: 200ms, {fault: pause, target: n1, duration: 100ms}, sleep: 200ms, "
              "{fault: terminate, target: n1}, restart: all, put: {key: x}, {clients: finish}, "
              "put: {key: y}, " + POWER_LOSS)
@@ -37,7 +38,7 @@ class Habits(Case):
         file = self.write(f"s{number}.yaml", f"version: 1\nname: s{number}\nsteps: [{self.STEPS}]\n"
                           f"cluster: {{kind: {kind}, nodes: 1}}\n"
                           "workload: {clients: 2, rate: 10, keys: 3}\n")
-        return subprocess.run([SQUALL, "run", file], cwd=self.folder, text=True,
+        return subprocess.run([SQUALL, "run", *self.FLAGS, file], cwd=self.folder, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def test_no_correct_combination_fails_and_no_wrong_one_passes(self):
@@ -57,13 +58,15 @@ class Habits(Case):
 class ManyHabits(Habits):
     SEED = 2
     ROUNDS = 3
+    FLAGS = ["--simulate"]
 
 
 @needs_namespaces
 class OneNode(Case):
     def run_steps(self, exit_code, habits, steps, rest="", says=""):
         kind = self.kind(**one_node("fsync", *habits))
-        self.squall(exit_code, "run", self.scenario(kind, steps, rest, "nodes: 1"), says=says)
+        self.squall(exit_code, "run", "--simulate", self.scenario(kind, steps, rest, "nodes: 1"),
+                    says=says)
 
     def test_the_first_write_can_be_lost_and_the_finish_reads_its_key(self):
         self.run_steps(FAIL, ["never_syncs"], "put: {key: x}, " + POWER_LOSS)
@@ -127,7 +130,8 @@ class SharedStore(Case):
     def run_steps(self, exit_code, rule, steps="sleep: 100ms", rest="workload: {}", says="",
                   **keys):
         kind = self.cluster(rule, time_scale=1, **keys)
-        return self.squall(exit_code, "run", self.scenario(kind, steps, rest), says=says)
+        return self.squall(exit_code, "run", "--simulate", self.scenario(kind, steps, rest),
+                           says=says)
 
 
 @needs_namespaces
