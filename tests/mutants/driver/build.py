@@ -3,7 +3,8 @@
 
 The new objects precede the libraries on the linker's command line, so the linker never takes the
 original object from its archive. In a unity build that object holds several sources. The others
-are therefore compiled too, each alone and once for all mutants.
+are therefore compiled too, once for all mutants: alone if some mutant patches them, and else as
+one unit.
 """
 import concurrent.futures
 import fcntl
@@ -16,12 +17,17 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from .mutant import ROOT, GalleryError
+from .mutant import ROOT, GalleryError, all_mutants
 
 
 @functools.cache
 def _content_digest(path):
     return hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
+
+
+@functools.cache
+def _patched_by_the_gallery():
+    return {ROOT / file for mutant in all_mutants() for file in mutant.files}
 
 
 class Build:
@@ -61,10 +67,14 @@ class Build:
             (home / file).parent.mkdir(parents=True, exist_ok=True)
             (home / file).write_text(text)
             objects[ROOT / file] = self._compile(entry, home / file, home / f"{file}.o")
+            alone = _patched_by_the_gallery() | {ROOT / name for name in mutant.files}
             for source in sources:
-                if source not in objects:
+                if source in alone and source not in objects:
                     shared = self.out / "unpatched" / f"{source.relative_to(ROOT)}.o"
                     objects[source] = self._compile(entry, source, shared)
+            if rest := [source for source in sources if source not in alone]:
+                unit = self._unit_of(rest)
+                objects[unit] = self._compile(entry, unit, unit.with_suffix(".o"))
         (home / "bin").mkdir(exist_ok=True)
         for program in programs:
             self._link(program, list(objects.values()), home / "bin" / program)
@@ -76,6 +86,16 @@ class Build:
             if not link.exists() and not link.is_symlink():
                 link.symlink_to(f"../../../bin/{other.name}")
         return home / "bin"
+
+    def _unit_of(self, sources):
+        text = "".join(f'#include "{source}"\n' for source in sources)
+        unit = self.out / "unpatched" / f"{hashlib.sha256(text.encode()).hexdigest()[:16]}.cpp"
+        unit.parent.mkdir(exist_ok=True)
+        with open(unit, "a") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            if unit.stat().st_size == 0:
+                file.write(text)
+        return unit
 
     def links(self, program, file):
         """Whether `file` is a source of `program`, or of a library on its linker's command line."""

@@ -12,6 +12,7 @@ from .mutant import ROOT, TESTBED, UNSEEN, GalleryError, all_mutants, select
 from .trial import Bench, Judges, claims, scenario_file
 
 SEEDS = 3  # runs of each mutant, unless --seeds says otherwise
+SIMULATOR = ("squall",)  # the only program of a simulated run
 
 
 def _chosen(options):
@@ -99,7 +100,8 @@ def measure_mutants(options):
     seeds = range(1, options.seeds + 1)
 
     def measure(mutant):
-        return table.measure(bench, mutant, build.mutate(mutant), seeds)
+        programs = build.mutate(mutant, SIMULATOR if bench.simulate else None)
+        return table.measure(bench, mutant, programs, seeds)
 
     rows = []
     for row in _in_parallel(options, measure, _wrong_rafts(options)):
@@ -133,7 +135,8 @@ def prove_scenarios(options):
     if not pairs:
         raise GalleryError("no such scenario names a mutant")
     mutants = [m for m in all_mutants() if any(m.name == name for _, name in pairs)]
-    programs = dict(zip((m.name for m in mutants), _in_parallel(options, build.mutate, mutants)))
+    built = _in_parallel(options, lambda mutant: build.mutate(mutant, SIMULATOR), mutants)
+    programs = dict(zip((m.name for m in mutants), built))
 
     def prove(pair):
         scenario, name = pair
