@@ -3,12 +3,9 @@
 set(gallery ${CMAKE_CURRENT_SOURCE_DIR}/gallery --build ${CMAKE_BINARY_DIR})
 
 squall_command_test(gallery.check ${gallery} check)
-
-squall_command_test(gallery.figure_8 ${gallery} table old_term_committed_by_counting)
-
-foreach(command table prove testbed)
-  squall_command_test(gallery.${command} ${gallery} ${command})
-endforeach()
+squall_command_test(gallery.table ${gallery} table --until-caught)
+squall_command_test(gallery.prove ${gallery} prove PROPERTIES DEPENDS gallery.table)
+squall_command_test(gallery.testbed ${gallery} testbed)
 
 # Harm that only one rule or one shape of the grammar shows.
 set(rare second_chunk_dropped leftover_log_not_removed log_without_header_refused

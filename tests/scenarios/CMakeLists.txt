@@ -60,8 +60,8 @@ if(NOT SQUALL_SANITIZE)
   squall_command_test(soak.shrinks_figure_8
     ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py shrink old_term_committed_by_counting
     --without conformance --build ${CMAKE_BINARY_DIR})
-  squall_command_test(soak.same_in_memory
-    ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py same --seeds 6 --build ${CMAKE_BINARY_DIR})
+  squall_command_test(soak.same_in_memory ${CMAKE_SOURCE_DIR}/tests/mutants/measure_soak.py
+    same classics --seeds 6 --build ${CMAKE_BINARY_DIR})
   squall_command_test(soak.long ${CMAKE_CURRENT_SOURCE_DIR}/watch_soak.py
     $<TARGET_FILE:squall> ${CMAKE_CURRENT_BINARY_DIR}/long --simulate --jobs 1 --for 1m --seed 1001)
   # Some states need a long history, such as many changes of members before a wipe.

@@ -101,7 +101,7 @@ def measure_mutants(options):
 
     def measure(mutant):
         programs = build.mutate(mutant, SIMULATOR if bench.simulate else None)
-        return table.measure(bench, mutant, programs, seeds)
+        return table.measure(bench, mutant, programs, seeds, options.until_caught)
 
     rows = []
     for row in _in_parallel(options, measure, _wrong_rafts(options)):

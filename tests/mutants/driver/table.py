@@ -38,10 +38,16 @@ class Row:
         return f"{count}, {self.seconds(judges):.2f} s, {check}"
 
 
-def measure(bench, mutant, programs, seeds):
+def measure(bench, mutant, programs, seeds, until_caught):
     scenario = mutant.fields["Scenario"]
-    runs = {j: [bench.run(programs, scenario, j, seed) for seed in seeds] for j in Judges}
-    keys = [(scenario, judges, seed) for judges in Judges for seed in seeds]
+    runs = {judges: [] for judges in Judges}
+    for judges in Judges:
+        for seed in seeds:
+            runs[judges].append(run := bench.run(programs, scenario, judges, seed))
+            is_named = judges is not Judges.ALL or mutant.fields.get("Check") in run.failures
+            if until_caught and run.failures and is_named:
+                break
+    keys = [(scenario, judges, run.seed) for judges in Judges for run in runs[judges]]
     return Row(mutant, runs, {key: bench.control(*key) for key in keys})
 
 
