@@ -9,5 +9,6 @@ if(NOT SQUALL_SANITIZE)
   squall_command_test(packaging.deb
     ${CMAKE_CURRENT_SOURCE_DIR}/deb.sh ${CMAKE_BINARY_DIR})
   squall_command_test(packaging.clone
-    ${CMAKE_CURRENT_SOURCE_DIR}/clone.sh ${CMAKE_SOURCE_DIR})
+    ${CMAKE_CURRENT_SOURCE_DIR}/clone.sh ${CMAKE_SOURCE_DIR}
+    $<$<BOOL:${CMAKE_COMPILE_WARNING_AS_ERROR}>:-DCMAKE_COMPILE_WARNING_AS_ERROR=ON>)
 endif()

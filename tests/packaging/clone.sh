@@ -1,13 +1,23 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# usage: clone.sh CHECKOUT
-# Clones the last commit, and runs the README's first command in the clone as a stranger would.
+# usage: clone.sh CHECKOUT [CMAKE_OPTION]
+# Clones the last commit, and runs the README's first command in the clone without privileges. In
+# a mount namespace the clone takes the place of the checkout, so that ccache has its objects. For
+# the same reason it gets the option that `./squall test` gave the checkout's build.
 set -euo pipefail
 git -C "$1" rev-parse HEAD &>/dev/null || exit 77
-# shellcheck source=tests/packaging/stranger.sh
-source "$(dirname "$0")/stranger.sh"
-git clone --quiet "file://$1" squall
-((EUID != 0)) || chown -R 65534:65534 squall
-cd squall
+unshare --map-root-user --mount true || exit 77
+clone=$(mktemp -d)
+trap 'rm -rf "$clone"' EXIT
+git clone --quiet "file://$1" "$clone"
+
+first_command() {
+  mount --bind "$1" "$2" && cd "$2" || return
+  [[ ! $3 ]] || cmake -G Ninja -B build "$3" || return
+  unshare --map-user=65534 --map-group=65534 ./squall run scenarios/first_light.yaml
+}
+code=0
+env -u SQUALL_BUILD -u CXX unshare --map-root-user --mount \
+  bash -c "$(declare -f first_command); first_command \"\$@\"" bash "$clone" "$1" "${2-}" || code=$?
 # 2: the machine was too busy to judge times.
-expect '0|2' 'PASS|UNKNOWN' ./squall run scenarios/first_light.yaml
+[[ $code == [02] && -s $clone/runs/latest/result.json ]]
