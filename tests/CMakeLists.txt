@@ -11,15 +11,21 @@ include_directories(${CMAKE_SOURCE_DIR})
 # Test sources are mostly GoogleTest's templates: optimizing them costs more than it gains.
 # OPTIMIZED is for sources that compute much themselves.
 function(compile_test name optimized)
-  # The precompiled headers define the shared rules.
-  target_link_libraries(${name} PRIVATE $<LINK_ONLY:policy>)
+  get_target_property(libraries ${name} LINK_LIBRARIES)
+  list(FILTER libraries INCLUDE REGEX
+    "^(scenario|cluster|run|checks|report|engine|search|commands)$")
   if(optimized)
     squall_optimize(-Og ${name})
-    squall_use_pch(model_pch ${name})
+    set(pch standard_pch)
   else()
     target_compile_options(${name} PRIVATE ${SQUALL_TEST_OPTIMIZATION})
-    squall_use_pch(test_pch ${name})
+    if(libraries)
+      set(pch orchestrator_test_pch)
+    else()
+      set(pch test_pch)
+    endif()
   endif()
+  squall_use_pch(${pch} ${name})
 endfunction()
 
 # Adds a GoogleTest program, and each of its cases as a test:
@@ -46,9 +52,13 @@ function(squall_test_objects name)
   compile_test(${name} ${arg_OPTIMIZED})
 endfunction()
 
-squall_pch(test_pch LIBRARIES GTest::gmock GTest::gtest_main
-  HEADERS <gmock/gmock.h> <gtest/gtest.h> <orchestrator/engine/suite/suite.h>)
-target_compile_options(test_pch PRIVATE ${SQUALL_TEST_OPTIMIZATION})
+# The second defines the shared rules, so only a program that links their library can use it.
+set(gtest LIBRARIES GTest::gmock GTest::gtest_main HEADERS <gmock/gmock.h> <gtest/gtest.h>)
+squall_pch(test_pch ${gtest})
+squall_pch(orchestrator_test_pch ${gtest} <orchestrator/engine/suite/suite.h>)
+foreach(pch test_pch orchestrator_test_pch)
+  target_compile_options(${pch} PRIVATE ${SQUALL_TEST_OPTIMIZATION})
+endforeach()
 
 # Replaces operator new to count allocations.
 add_library(allocation_meter OBJECT unit/node/allocation_meter.cpp)

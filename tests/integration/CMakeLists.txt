@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 squall_test(process_cluster_test
-  LIBRARIES commands cluster_driver SOURCES process_cluster_test.cpp)
+  LIBRARIES cluster cluster_driver SOURCES process_cluster_test.cpp)
 squall_test(malformed_frames_test
-  LIBRARIES commands cluster_driver cppzmq SOURCES malformed_frames_test.cpp)
+  LIBRARIES cluster cluster_driver cppzmq SOURCES malformed_frames_test.cpp)
 
 # A squall-node and a test program in which failing_recovery.cpp replaces node::recover().
 set(recover "_ZN4node7recoverERNS_9DirectoryERKNS_5OwnerE")

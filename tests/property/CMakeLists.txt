@@ -8,6 +8,5 @@ target_link_libraries(raft_property PUBLIC raft_kit)
 target_compile_definitions(raft_property PRIVATE
   SQUALL_FOUND_SCRIPTS="${CMAKE_CURRENT_BINARY_DIR}")
 
-squall_test(raft_property_test LIBRARIES raft_property SOURCES property_test.cpp)
-squall_test(raft_million_steps_test
-  LIBRARIES raft_property SOURCES million_steps_test.cpp)
+squall_test(raft_property_test LIBRARIES raft_property
+  SOURCES million_steps_test.cpp property_test.cpp)

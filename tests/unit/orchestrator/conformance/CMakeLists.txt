@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-squall_test(unit_conformance LIBRARIES commands SOURCES ${sources})
+squall_test(unit_conformance LIBRARIES checks SOURCES ${sources})

@@ -3,8 +3,5 @@ squall_test_objects(random_histories OPTIMIZED LIBRARIES history
   SOURCES brute_force.cpp fuzz.cpp histories.cpp random_etcd_report.cpp random_history.cpp
     reading.cpp)
 file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
-list(FILTER sources EXCLUDE REGEX "/long_fuzz_test\\.cpp$")
 squall_test(unit_linearizability
   LIBRARIES history raft random_histories SOURCES ${sources})
-squall_test(long_fuzz_linearizability
-  LIBRARIES history random_histories SOURCES long_fuzz_test.cpp)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-squall_test(unit_scenario
-  LIBRARIES commands fmt::fmt allocation_meter
-  random_scenarios
+squall_test_objects(scenario_texts LIBRARIES scenario SOURCES texts.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
+squall_test(unit_scenario LIBRARIES scenario allocation_meter random_scenarios scenario_texts
   SOURCES ${sources})
+target_compile_definitions(scenario_texts PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_compile_definitions(unit_scenario PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

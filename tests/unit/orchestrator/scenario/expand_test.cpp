@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "orchestrator/commands/validate.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
@@ -73,19 +72,6 @@ TEST_F(Expand, cycles_and_explosions_end_with_an_error) {
   for (int i = 0; i < 9; ++i)
     bomb += fmt::format("\n  v{1}: [$v{0}, $v{0}, $v{0}, $v{0}, $v{0}, $v{0}]", i, i + 1);
   EXPECT_THAT(errors(with_lines(bomb)), testing::HasSubstr("too large"));
-}
-
-TEST_F(Expand, validate_prints_all_errors_as_json) {
-  const std::string file = write("x.yaml", with_steps("  - sleep: 1\n  - sleep: 2"));
-  std::ostringstream out;
-  EXPECT_EQ(commands::validate({file}, out, out, {.json = true}), 4);
-  EXPECT_EQ(out.str(), fmt::format(R"({{"file":"{0}","valid":false,"errors":[)"
-                                   R"({{"file":"{0}","line":5,"column":12,)"
-                                   R"("message":"a duration needs a unit: 1ms"}},)"
-                                   R"({{"file":"{0}","line":6,"column":12,)"
-                                   R"("message":"a duration needs a unit: 2ms"}}]}})"
-                                   "\n",
-                                   file));
 }
 
 TEST(TimeScale, stretches_a_fault_only_up_to_its_limit) {

@@ -7,7 +7,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "orchestrator/checks/check.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/start_date.h"
 #include "tests/unit/orchestrator/scenario/texts.h"

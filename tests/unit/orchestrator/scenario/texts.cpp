@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/files.h"
+#include "orchestrator/scenario/writer.h"
 
 namespace scenario {
 
@@ -60,6 +61,15 @@ std::vector<std::string> step_errors(std::initializer_list<std::string_view> ste
     text += fmt::format("  - {}\n", step);
   }
   return errors_of(with_steps(text));
+}
+
+void expect_reads_back(const Scenario& scenario) {
+  const std::string text = write_scenario(scenario);
+  const ReadResult result = read_scenario(text, "written.yaml");
+  const auto* read = std::get_if<Scenario>(&result);
+  ASSERT_NE(read, nullptr) << std::get<Errors>(result).front().text() << '\n' << text;
+  ASSERT_TRUE(*read == scenario) << text;
+  ASSERT_EQ(write_scenario(*read), text);
 }
 
 }  // namespace scenario

@@ -40,4 +40,6 @@ T action(std::string_view step) {
 // The errors of these steps. The text of the first starts at line 5, column 5.
 std::vector<std::string> step_errors(std::initializer_list<std::string_view> steps);
 
+void expect_reads_back(const Scenario& scenario);
+
 }  // namespace scenario

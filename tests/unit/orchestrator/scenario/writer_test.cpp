@@ -8,21 +8,11 @@
 #include <gtest/gtest.h>
 
 #include "orchestrator/scenario/language.h"
-#include "orchestrator/search/grammar/generator.h"
 #include "tests/language/random_scenario.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace scenario {
 namespace {
-
-void expect_reads_back(const Scenario& scenario) {
-  const std::string text = write_scenario(scenario);
-  const ReadResult result = read_scenario(text, "written.yaml");
-  const auto* read = std::get_if<Scenario>(&result);
-  ASSERT_NE(read, nullptr) << std::get<Errors>(result).front().text() << '\n' << text;
-  ASSERT_TRUE(*read == scenario) << text;
-  ASSERT_EQ(write_scenario(*read), text);
-}
 
 TEST(Writer, writes_every_default) {
   const Scenario s = good(
@@ -136,13 +126,6 @@ TEST(Writer, shipped_scenarios_read_back_equal) {
   for (const auto& file : shipped_files()) {
     expect_reads_back(std::get<Scenario>(read_scenario(file)));
     if (HasFatalFailure()) FAIL() << file;
-  }
-}
-
-TEST(Writer, generated_scenarios_read_back_equal) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    expect_reads_back(search::generate_scenario(seed));
-    if (HasFatalFailure()) FAIL() << "seed " << seed;
   }
 }
 

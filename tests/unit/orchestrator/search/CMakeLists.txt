@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-squall_test(unit_search LIBRARIES commands SOURCES ${sources})
+squall_test(unit_search LIBRARIES search scenario_texts SOURCES ${sources})
 target_compile_definitions(unit_search PRIVATE SQUALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -8,6 +8,7 @@
 
 #include "orchestrator/run/expected_time.h"
 #include "orchestrator/scenario/writer.h"
+#include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace search {
 namespace {
@@ -15,6 +16,13 @@ namespace {
 TEST(Generator, the_seeds_alone_decide_the_scenario) {
   EXPECT_TRUE(generate_scenario(7) == generate_scenario(7));
   EXPECT_FALSE(generate_scenario(7).steps == generate_scenario(8).steps);
+}
+
+TEST(Generator, its_scenarios_read_back_equal) {
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    scenario::expect_reads_back(generate_scenario(seed));
+    if (HasFatalFailure()) FAIL() << "seed " << seed;
+  }
 }
 
 TEST(Generator, a_variation_keeps_most_of_its_ancestor) {

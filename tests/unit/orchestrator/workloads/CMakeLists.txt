@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
-squall_test(unit_workload_checks LIBRARIES engine SOURCES ${sources})
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+squall_test(unit_workloads LIBRARIES checks SOURCES ${sources})

@@ -13,7 +13,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
-#include "tests/unit/orchestrator/runner/evidence_folder.h"
+#include "tests/unit/orchestrator/engine/evidence_folder.h"
 
 namespace commands {
 namespace {

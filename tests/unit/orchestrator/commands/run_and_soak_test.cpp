@@ -31,7 +31,7 @@ steps:
   - wait_for: {applied: {log_index: 99, at_least: 3}, timeout: 100ms}
 )";
 
-class CommandsTest : public testing::Test {
+class RunAndSoakTest : public testing::Test {
  protected:
   std::string write(const std::string& name, const std::string& text) {
     fs::create_directories((folder_.path() / name).parent_path());
@@ -46,7 +46,7 @@ class CommandsTest : public testing::Test {
     return options;
   }
   int go(const engine::RunOptions& options) {
-    return captured([&] { return run(options); });
+    return captured([&] { return commands::run(options); });
   }
   template <class Command>
   int captured(Command command) {
@@ -67,7 +67,7 @@ class CommandsTest : public testing::Test {
   std::string json_;
 };
 
-TEST_F(CommandsTest, run_returns_the_exit_code_of_the_worst_run) {
+TEST_F(RunAndSoakTest, run_returns_the_exit_code_of_the_worst_run) {
   const std::string good = write("a.yaml", kGood);
   const std::string failing = write("b.yaml", kFailing);
   EXPECT_EQ(go(options({good})), 0);
@@ -79,7 +79,7 @@ TEST_F(CommandsTest, run_returns_the_exit_code_of_the_worst_run) {
   EXPECT_EQ(engine::worse(0, 2), 2);
 }
 
-TEST_F(CommandsTest, a_failure_prints_the_command_that_repeats_it) {
+TEST_F(RunAndSoakTest, a_failure_prints_the_command_that_repeats_it) {
   const std::string failing = write("a b.yaml", kFailing);
   engine::RunOptions seeded = options({failing});
   seeded.seed = 77;
@@ -91,7 +91,7 @@ TEST_F(CommandsTest, a_failure_prints_the_command_that_repeats_it) {
   EXPECT_EQ(errors_, "");
 }
 
-TEST_F(CommandsTest, a_failure_ends_with_its_check_and_whole_sentences) {
+TEST_F(RunAndSoakTest, a_failure_ends_with_its_check_and_whole_sentences) {
   go(options({write("a.yaml", kFailing)}));
   const std::string last = prose_.substr(prose_.rfind("\nexpectations: "));
   EXPECT_THAT(last, HasSubstr("expectations: Expected: at least 3 nodes have applied index 99"));
@@ -99,7 +99,7 @@ TEST_F(CommandsTest, a_failure_ends_with_its_check_and_whole_sentences) {
 }
 
 // A long name, many events, and several checks that fail.
-TEST_F(CommandsTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
+TEST_F(RunAndSoakTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
   std::ifstream in(SQUALL_SOURCE_DIR "/tests/scenarios/must_fail/lease_on_a_late_clock.yaml");
   std::string text;
   for (std::string line; std::getline(in, line);) {
@@ -120,7 +120,7 @@ TEST_F(CommandsTest, a_failure_fills_at_most_sixty_lines_of_eighty_columns) {
   EXPECT_LT(prose_.find("\n  > "), prose_.find("Later, perhaps as a consequence")) << prose_;
 }
 
-TEST_F(CommandsTest, filter_matches_the_beginning_of_a_word) {
+TEST_F(RunAndSoakTest, filter_matches_the_beginning_of_a_word) {
   write("suite/availability.yaml", kGood);
   engine::RunOptions filtered = options({write("suite/lab_4a.yaml", kGood)});
   filtered.paths = {(folder_.path() / "suite").string()};
@@ -133,7 +133,7 @@ TEST_F(CommandsTest, filter_matches_the_beginning_of_a_word) {
   EXPECT_EQ(go(filtered), 5);
 }
 
-TEST_F(CommandsTest, tag_chooses_scenarios) {
+TEST_F(RunAndSoakTest, tag_chooses_scenarios) {
   engine::RunOptions tagged =
       options({write("a.yaml", std::string(kGood) + "tags: [reads, quick]\n")});
   tagged.tags = {"slow", "reads"};
@@ -143,7 +143,7 @@ TEST_F(CommandsTest, tag_chooses_scenarios) {
 }
 
 // The scenario's folder and the link `latest` would have the same name.
-TEST_F(CommandsTest, a_scenario_named_latest_keeps_its_verdict) {
+TEST_F(RunAndSoakTest, a_scenario_named_latest_keeps_its_verdict) {
   std::string failing = kFailing;
   failing.replace(failing.find("failing"), 7, "latest");
   const engine::RunOptions named = options({write("a.yaml", failing)});
@@ -158,7 +158,7 @@ TEST_F(CommandsTest, a_scenario_named_latest_keeps_its_verdict) {
   }
 }
 
-TEST_F(CommandsTest, a_folder_named_latest_is_only_a_warning) {
+TEST_F(RunAndSoakTest, a_folder_named_latest_is_only_a_warning) {
   fs::create_directories(folder_.path() / "runs" / "latest");
   EXPECT_EQ(go(options({write("a.yaml", kFailing)})), 1);
   EXPECT_THAT(errors_, HasSubstr("warning: the link 'latest' was not updated"));
@@ -166,7 +166,7 @@ TEST_F(CommandsTest, a_folder_named_latest_is_only_a_warning) {
   EXPECT_EQ(go(options({write("a.yaml", kGood)})), 0);
 }
 
-TEST_F(CommandsTest, repeat_ends_with_a_table_of_the_seeds_that_failed) {
+TEST_F(RunAndSoakTest, repeat_ends_with_a_table_of_the_seeds_that_failed) {
   engine::RunOptions repeated = options({write("a.yaml", kFailing)});
   repeated.repeat = 2;
   repeated.seed = 10;
@@ -177,7 +177,7 @@ TEST_F(CommandsTest, repeat_ends_with_a_table_of_the_seeds_that_failed) {
                                 "    11  FAIL     expectations                 failing\n"));
 }
 
-TEST_F(CommandsTest, a_name_cannot_forge_a_line) {
+TEST_F(RunAndSoakTest, a_name_cannot_forge_a_line) {
   std::string forging = kGood;
   forging.replace(forging.find("good"), 4, "\"a\\nPASS  b\\e[31m\"");
   EXPECT_EQ(go(options({write("a.yaml", forging)})), 0);
@@ -186,7 +186,7 @@ TEST_F(CommandsTest, a_name_cannot_forge_a_line) {
   EXPECT_THAT(prose_, Not(HasSubstr("\x1b")));
 }
 
-TEST_F(CommandsTest, run_reads_all_files_before_it_starts_the_first) {
+TEST_F(RunAndSoakTest, run_reads_all_files_before_it_starts_the_first) {
   const std::string good = write("a.yaml", kGood);
   const std::string bad = write("b.yaml", "version: 1\nnme: x\n");
   EXPECT_EQ(go(options({good, bad})), 4);
@@ -194,7 +194,7 @@ TEST_F(CommandsTest, run_reads_all_files_before_it_starts_the_first) {
   EXPECT_FALSE(ran());
 }
 
-TEST_F(CommandsTest, run_finds_the_scenarios_in_a_folder) {
+TEST_F(RunAndSoakTest, run_finds_the_scenarios_in_a_folder) {
   write("suite/z.yaml", kGood);
   write("suite/deep/a.yaml", kGood);
   write("suite/notes.txt", "no scenario");
@@ -202,14 +202,14 @@ TEST_F(CommandsTest, run_finds_the_scenarios_in_a_folder) {
   EXPECT_THAT(prose_, HasSubstr("2 of 2 passed"));
 }
 
-TEST_F(CommandsTest, run_has_an_exit_code_for_a_filter_without_match) {
+TEST_F(RunAndSoakTest, run_has_an_exit_code_for_a_filter_without_match) {
   engine::RunOptions filtered = options({write("a.yaml", kGood)});
   filtered.filter = "nothing of the kind";
   EXPECT_EQ(go(filtered), 5);
   EXPECT_EQ(go(options({(folder_.path() / "not there").string()})), 4);
 }
 
-TEST_F(CommandsTest, repeat_counts_the_seed_up) {
+TEST_F(RunAndSoakTest, repeat_counts_the_seed_up) {
   engine::RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 10;
@@ -218,14 +218,14 @@ TEST_F(CommandsTest, repeat_counts_the_seed_up) {
   EXPECT_THAT(prose_, HasSubstr("3 of 3 passed"));
 }
 
-TEST_F(CommandsTest, until_fail_ends_at_the_first_run_that_does_not_pass) {
+TEST_F(RunAndSoakTest, until_fail_ends_at_the_first_run_that_does_not_pass) {
   engine::RunOptions until = options({write("a.yaml", kFailing)});
   until.until_fail = true;
   EXPECT_EQ(go(until), 1);
   EXPECT_THAT(prose_, HasSubstr("\n0 of 1 passed\n"));
 }
 
-TEST_F(CommandsTest, json_ends_with_the_result) {
+TEST_F(RunAndSoakTest, json_ends_with_the_result) {
   engine::RunOptions asked = options({write("a.yaml", kGood)});
   asked.json = true;
   go(asked);
@@ -235,7 +235,7 @@ TEST_F(CommandsTest, json_ends_with_the_result) {
   EXPECT_THAT(last, HasSubstr(R"("verdict":"pass")"));
 }
 
-TEST_F(CommandsTest, repeat_ends_at_the_largest_seed) {
+TEST_F(RunAndSoakTest, repeat_ends_at_the_largest_seed) {
   engine::RunOptions repeated = options({write("a.yaml", kGood)});
   repeated.repeat = 3;
   repeated.seed = 18'446'744'073'709'551'614U;

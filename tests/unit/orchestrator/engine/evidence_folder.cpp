@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tests/unit/orchestrator/runner/evidence_folder.h"
+#include "tests/unit/orchestrator/engine/evidence_folder.h"
 
 #include <algorithm>
 #include <fstream>

@@ -50,6 +50,18 @@ TEST_F(Validate, summarises_a_valid_scenario) {
   EXPECT_EQ(errors.str(), "");
 }
 
+TEST_F(Validate, prints_all_errors_as_json) {
+  const std::string file = write("x.yaml", with_steps("  - sleep: 1\n  - sleep: 2"));
+  EXPECT_EQ(commands::validate({file}, out, out, {.json = true}), 4);
+  EXPECT_EQ(out.str(), fmt::format(R"({{"file":"{0}","valid":false,"errors":[)"
+                                   R"({{"file":"{0}","line":5,"column":12,)"
+                                   R"("message":"a duration needs a unit: 1ms"}},)"
+                                   R"({{"file":"{0}","line":6,"column":12,)"
+                                   R"("message":"a duration needs a unit: 2ms"}}]}})"
+                                   "\n",
+                                   file));
+}
+
 TEST_F(Validate, reads_the_yaml_files_of_a_folder_in_order) {
   write("b.yaml", kGood);
   write("a/c.yaml", kGood);

@@ -11,7 +11,7 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
-#include "tests/unit/orchestrator/runner/bench.h"
+#include "tests/unit/orchestrator/engine/bench.h"
 
 namespace commands {
 namespace {

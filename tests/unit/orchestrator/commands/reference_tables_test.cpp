@@ -17,7 +17,7 @@
 #include "orchestrator/scenario/language.h"
 #include "orchestrator/scenario/reference.h"
 #include "orchestrator/scenario/writer.h"
-#include "tests/unit/orchestrator/scenario/pages.h"
+#include "tests/unit/orchestrator/commands/pages.h"
 
 namespace scenario::tables {
 namespace {

@@ -13,8 +13,8 @@
 #include "orchestrator/scenario/files.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
-#include "tests/unit/orchestrator/runner/bench.h"
-#include "tests/unit/orchestrator/runner/needs_a_server.h"
+#include "tests/unit/orchestrator/engine/bench.h"
+#include "tests/unit/orchestrator/engine/needs_a_server.h"
 
 namespace commands {
 namespace {

@@ -15,8 +15,8 @@
 #include "orchestrator/scenario/reader.h"
 #include "orchestrator/search/grammar/generator.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
-#include "tests/unit/orchestrator/runner/evidence_folder.h"
-#include "tests/unit/orchestrator/runner/needs_a_server.h"
+#include "tests/unit/orchestrator/engine/evidence_folder.h"
+#include "tests/unit/orchestrator/engine/needs_a_server.h"
 
 namespace commands {
 namespace {

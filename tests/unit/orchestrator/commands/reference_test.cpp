@@ -13,7 +13,7 @@
 #include "orchestrator/checks/check.h"
 #include "orchestrator/scenario/check_names.h"
 #include "orchestrator/scenario/language.h"
-#include "tests/unit/orchestrator/scenario/pages.h"
+#include "tests/unit/orchestrator/commands/pages.h"
 #include "tests/unit/orchestrator/scenario/texts.h"
 
 namespace scenario {

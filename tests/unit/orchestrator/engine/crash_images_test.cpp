@@ -7,7 +7,7 @@
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/scenario/reader.h"
 #include "tests/unit/orchestrator/cluster/temporary_folder.h"
-#include "tests/unit/orchestrator/runner/evidence_folder.h"
+#include "tests/unit/orchestrator/engine/evidence_folder.h"
 
 namespace commands {
 namespace {
