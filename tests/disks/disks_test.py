@@ -164,9 +164,10 @@ class Servers(Case):
         self.squall(PASS, "run", self.alone("pid_file", allowed))
 
     def test_a_soak_does_not_pass_data_outside_the_state_folder(self):
-        grammar = self.write("g.yaml", "grammar: g\nextends: servers\nmotif_count: 1\n"
-                             "motifs: {power_loss: {weight: 1000}}")
-        self.squall(UNKNOWN, "soak", grammar, "--nodes", 1, "--seed", 2, "--seeds", 1, "--kind",
+        steps = self.WRITES + self.OUTAGE % ", may_not_match: false"
+        grammar = self.write("g.yaml", "grammar: g\nmost_down: all\nmotif_count: 1\n"
+                             f"motifs: {{outage: {{steps: [{steps}]}}}}")
+        self.squall(UNKNOWN, "soak", grammar, "--nodes", 1, "--seeds", 1, "--kind",
                     self.store("pid_file"), says="disk_faults_took_effect")
 
     def test_verify_notices_data_outside_the_state_folder(self):

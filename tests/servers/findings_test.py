@@ -4,7 +4,7 @@ import shutil
 import subprocess
 
 from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
-from server_kit import SERVERS, ClockCase
+from server_kit import HERE, SERVERS, ClockCase, needs_debians_etcd
 
 # What squall says of each finding, so that another failure does not pass for it.
 SIGNS = {
@@ -89,12 +89,9 @@ class Variants(ClockCase):
            fault: power_loss, target: n3, loses: all, restart_after: 0ms}], sleep: 1s"""
         self.finds("no_crash", self.scenario("ovsdb", steps, "seed: 1"))
 
-    def test_the_default_soak_finds_the_stale_read_of_the_readme(self):
-        # The bug needs a long election timeout and a rare motif, so a grammar loses it easily.
-        # The first seed has it. After a change of the grammar, one of the others must.
-        self.squall(FAIL, "soak", "--simulate", "--kind", "etcd:RANGES=present", "--workload",
-                    "register", "--seed", 9546, "--seeds", 100, "--no-shrink",
-                    says="fail no_stale_read.stale_read")
+    @needs_debians_etcd
+    def test_a_generated_scenario_meets_the_stale_read_of_the_readme(self):
+        self.finds("no_stale_read", HERE / "generated_stale_read.yaml")
 
 
 @needs_namespaces

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The base classes and small servers that the tests of this folder share."""
 import json
+import os
 import pathlib
 import platform
 import re
 import shutil
+import subprocess
 import unittest
 
-from kit import FAIL, PASS, ROOT, Case, needs_namespaces
+from kit import FAIL, PASS, ROOT, SQUALL, Case, needs_namespaces
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOY = HERE / "toy/toy.yaml"
@@ -107,6 +109,13 @@ class ToyCase(Case):
 def needs_own_root(case):
     is_mount = " / " in pathlib.Path("/proc/self/mounts").read_text()
     return unittest.skipUnless(is_mount, "a chroot gives a node no root and no host names")(case)
+
+
+def needs_debians_etcd(case):
+    path = f"{os.environ['PATH']}:{pathlib.Path(SQUALL).parents[1]}/programs/usr/bin"
+    etcd = shutil.which("etcd", path=path)
+    is_there = etcd and "3.4.23" in subprocess.check_output([etcd, "--version"], text=True)
+    return unittest.skipUnless(is_there, "this needs etcd 3.4.23, as in Debian 12")(case)
 
 
 class CounterCase(ToyCase):

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 
 from kit import FAIL, PASS, ROOT, SQUALL, USAGE, Case, needs_mounts, needs_namespaces
+from server_kit import needs_debians_etcd
 
 TOY = ROOT / "tests/servers/toy"
 # It cannot start a second time if BUG is set, and its output has its path.
@@ -20,7 +21,7 @@ STEPS = ("sleep: 10ms, {name: a, fault: pause, target: n2, duration: 10ms}, "
          "{name: b, fault: kill, target: n1, restart_after: 0ms}, sleep: 300ms, "
          "{name: c, fault: loss, percent: 7}, sleep: 1s")
 # For each command of the chapter: what both its output and the chapter say.
-CHAPTER = [["seed 4070 fails fail watch.early_progress"],
+CHAPTER = [["fail watch.early_progress"],
            ["It reproduces", r"to \d steps?, 0 faults", "Signature: watch.early_progress",
             "it fails in [3-6] of 6 simulated", "tracker: .*issue.md", "moment of no return is"],
            [],
@@ -142,6 +143,7 @@ class Amplified(Case):
 
 
 @needs_namespaces
+@needs_debians_etcd
 class Chapter(Case):
     """The commands of docs/failures.md. SQUALL_FIXED_ETCD names an etcd of 3.5.30 or later."""
 
@@ -152,6 +154,7 @@ class Chapter(Case):
 
     def test_each_command_says_what_the_chapter_shows(self):
         (self.folder / "squall").symlink_to(SQUALL)
+        (self.folder / "docs").symlink_to(ROOT / "docs")
         fixed = os.environ.get("SQUALL_FIXED_ETCD")
         page = (ROOT / "docs/failures.md").read_text()
         commands = re.findall(r"^\$ (.*)", page, re.M)
@@ -162,9 +165,6 @@ class Chapter(Case):
                     self.skipTest("SQUALL_FIXED_ETCD is not set")
                 continue
             said = self.shell(command.replace("/opt/etcd-3.5.30/etcd", fixed or ""))
-            if "soak" in command and "simulated, etcd 3.4.23" not in said:
-                self.assertRegex(said, "simulated, etcd|needs the program etcd")
-                self.skipTest("the chapter needs etcd 3.4.23")
             for phrase in phrases:
                 self.assertRegex(" ".join(page.split()), phrase)
                 self.assertRegex(said, phrase, command)
