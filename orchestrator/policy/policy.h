@@ -1,8 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a documented weakness, or a problem outside the system under test, can have
-// caused a violation. An excuse is a claim of cause: it names the rules that it can explain, and
-// the operations that it can have touched. Whatever no excuse claims, fails. policy.cpp lists them
-// all.
+// caused a violation.
+//
+// The problem. Not every violation is a bug. A server may document that a failover loses writes, a
+// scenario may wipe a disk that Raft counts on, and the machine may stall. Failing such a run
+// accuses a correct system. But each allowance is also a place where a real bug can hide.
+//
+// The approach. A check reports only facts (violation.h): the rule, the time, the nodes, and the
+// write that is missing. The policy then looks for an excuse, which is a claim of cause. The rule
+// must permit that excuse (rule.h), and the cause must be able to reach this violation. For
+// example, a power loss can explain a missing write from just before it, but not a write from long
+// after it, and never a value that nobody wrote. There are three outcomes:
+// - The behaviour is documented, or is a proper reaction to the fault. The violation is counted,
+//   and the run can pass. Policy::excuse_for() tries these excuses first.
+// - The harness or the scenario can have caused it. The verdict is unknown, with the reason.
+// - No excuse claims it. The run fails.
+//
+// The policy decides after the last event, because the line that reports a cause may be read later
+// than its effect. While the cluster runs, ends_the_run() only says whether it is safe to stop.
+//
+// What was rejected.
+// - Turning a check off for a weak kind, or after a fault. A server that may lose writes in a
+//   failover could then lose them at any time.
+// - Letting each check make its own allowances. Several checks see the same lost write, and would
+//   disagree on whether it is permitted.
+// - Passing a run that the harness has disturbed. The violation may still be real.
 #pragma once
 
 #include <optional>

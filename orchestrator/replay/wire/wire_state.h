@@ -1,8 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state of unmodified servers, as far as their Raft messages show it. It is known only within
-// bounds: a server can know at most what has reached it, and has promised at least what it has
-// sent. It may read a message long after that has arrived, and a message may leave long after the
-// server wrote it. A server's bounds come from its own file alone, whose lines are in order.
+// The state of unmodified servers, as far as their Raft messages show it.
+//
+// The problem. Figure 2 speaks of a server's term, vote, log and commit index, and an unmodified
+// server reports none of them. squall sees only its messages and its fsyncs, and sees the messages
+// at the wrong time: a server may read one long after it has arrived, and one may leave long after
+// the server wrote it.
+//
+// The approach. Keep two bounds in place of the state. A server can know at most what has reached
+// it, and has promised at least what it has sent. A rule (checks/wire/) fails only if no state
+// between the bounds obeys it. Say that n1 announces commit index 7. If acknowledgements of 7 from
+// a majority have reached n1, it passes, whether or not it has read them. If they have not, and no
+// earlier leader can have committed 7, then no delay explains the announcement.
+//
+// A server's bounds come from its own file alone, whose lines are in order. Whatever squall cannot
+// see widens them: undecoded bytes may have told the server anything, a damaged disk releases it
+// from its promises, and during a membership change any of several configurations may be in use
+// (membership.h). Wider bounds can miss a bug, but do not accuse a correct server.
+//
+// What was rejected.
+// - Feeding the messages to a model of Raft and comparing its answers. The model would have to know
+//   when each message was read, and how this server batches, pipelines and retransmits.
+// - Asking the server for its state. The answer is as late as any message, and it comes from the
+//   code under test.
+// - Keeping a copy of each log. Its memory would grow with the run. The first and last known index
+//   of each term (known_log.h) are enough to compare two logs.
 #pragma once
 
 #include <map>

@@ -1,5 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which of a node's ready threads runs next, as a value. Its seed decides everything.
+// Decides which of a node's ready threads runs next. It is a value, and its seed decides
+// everything.
+//
+// The problem. Linux interleaves a server's threads differently in each run, so a failure that
+// depends on their order does not repeat. The simulator must give one seed one interleaving, and
+// different seeds different ones. Each must be one that Linux could produce, or squall would accuse
+// a correct server.
+//
+// The approach. Only one thread of a node runs at a time. It gives up its turn at a syscall,
+// because that is a point which the next run reaches in the same state. serial_supervisor.h holds
+// the other threads in their syscalls, and asks this class whom to resume. Time is virtual: a
+// thread pays a few microseconds between two syscalls, and when all threads wait, the clock jumps
+// to the next deadline.
+//
+// No single policy finds all races, so the seed chooses:
+// - How often a thread is preempted: on average at every 2nd, 8th, 32nd or 128th syscall. Some
+//   races need many switches, and others need one thread to get far.
+// - Who runs next. Three seeds in four choose uniformly. The fourth uses random priorities that
+//   change now and then, since a uniform choice hardly ever leaves one thread far behind. A thread
+//   that has waited for long outranks all others, so one that polls cannot starve it.
+// - Which thread is held back although it is ready, as on a busy machine. Holds are rare and
+//   bounded, because a server may rely on its threads getting some CPU time.
+//
+// What was rejected.
+// - Preempting between syscalls would also expose data races. To stop at the same instruction again
+//   takes hardware performance counters, as in rr, and many virtual machines have none. So only a
+//   thread that spins without a syscall is interrupted, and the run then says that it may not
+//   repeat.
+// - A preloaded library makes a switch cheaper, but misses Go programs and static binaries.
+// - A deterministic hypervisor needs privileges that a CI job seldom has.
 #pragma once
 
 #include <cstdint>
