@@ -112,6 +112,10 @@ if(SQUALL_SANITIZE)
     -fsanitize=${SQUALL_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(squall_options INTERFACE -fsanitize=${SQUALL_SANITIZE})
 endif()
+if(SQUALL_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # For cold code: ASan makes the same checks in calls, which compile much faster than inline code.
+  set(SQUALL_OUTLINED_CHECKS --param=asan-instrumentation-with-call-threshold=0)
+endif()
 if(SQUALL_SANITIZE MATCHES "thread")
   target_sources(squall_options INTERFACE
     ${CMAKE_SOURCE_DIR}/tests/sanitizers/tsan_suppressions.cpp)
@@ -203,7 +207,8 @@ function(squall_optimize flags)
     list(APPEND flags -munroll-only-small-loops -mvzeroupper)
   endif()
   foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${flags}>")
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:${flags}>"
+      ${SQUALL_OUTLINED_CHECKS})
   endforeach()
 endfunction()
 
