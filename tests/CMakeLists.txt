@@ -55,7 +55,8 @@ endfunction()
 # The second defines the shared rules, so only a program that links their library can use it.
 set(gtest LIBRARIES GTest::gmock GTest::gtest_main HEADERS <gmock/gmock.h> <gtest/gtest.h>)
 squall_pch(test_pch ${gtest})
-squall_pch(orchestrator_test_pch ${gtest} <orchestrator/engine/suite/suite.h>)
+squall_pch(orchestrator_test_pch ${gtest} <orchestrator/checks/check.h>
+  <orchestrator/engine/suite/suite.h> <orchestrator/run/runner.h>)
 foreach(pch test_pch orchestrator_test_pch)
   target_compile_options(${pch} PRIVATE ${SQUALL_TEST_OPTIMIZATION})
 endforeach()
