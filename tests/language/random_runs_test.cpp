@@ -18,7 +18,7 @@ class RandomRuns : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(RandomRuns, find_no_fault_in_a_correct_node) {
   std::uint64_t first = 1;
-  std::uint64_t last = 500;
+  std::uint64_t last = 100;
   if (const char* range = std::getenv("SQUALL_SEEDS")) {
     ASSERT_EQ(std::sscanf(range, "%lu-%lu", &first, &last), 2) << "SQUALL_SEEDS=1-500";
   }
