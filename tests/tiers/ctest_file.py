@@ -4,6 +4,7 @@ import argparse
 import dataclasses
 import itertools
 import os
+import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -65,6 +66,10 @@ def entry(test: Test, row: Row, slots_per_core: int, is_sanitized: bool) -> str:
     }
     if row.load == "busy":
         properties["RESOURCE_LOCK"] = "busy"
+    if row.load == "waits":
+        # ctest prefers a test that fits the free slots, so without a limit these would take all.
+        lanes = len(os.sched_getaffinity(0)) + 1
+        properties["RESOURCE_LOCK"] = f"waits_{zlib.crc32(test.name.encode()) % lanes}"
     if test.gtest_case:
         properties["SKIP_REGULAR_EXPRESSION"] = r"\[  SKIPPED \]"
     # A cluster in real time misses its deadlines if it has to wait for a core.

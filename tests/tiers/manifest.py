@@ -12,7 +12,7 @@ TIERS = ("quick", "suite", "all")
 
 # The share of a core that ctest reserves for a test. CONTRIBUTING.md explains the loads.
 REFERENCE_CORES = 2
-CORES = {"computes": 1.0, "busy": 1.0, "waits": 1 / 3, "alone": float(REFERENCE_CORES)}
+CORES = {"computes": 1.0, "busy": 1 / 3, "waits": 1 / 3, "alone": float(REFERENCE_CORES)}
 
 
 @dataclasses.dataclass(frozen=True)
