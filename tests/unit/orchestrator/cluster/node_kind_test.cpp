@@ -15,8 +15,8 @@ namespace {
 
 constexpr raft::NodeId kSecond{2};
 
-TEST(NodeKind, every_valid_scenario_gives_valid_node_settings) {
-  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+void expect_valid_node_settings(std::uint64_t seeds) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const Scenario scenario = random_scenario(seed);
     for (raft::NodeId node{1}; node.value <= scenario.cluster.nodes; ++node) {
       const node::ServerSettings settings = cluster::server_settings(scenario, node, 1);
@@ -24,6 +24,14 @@ TEST(NodeKind, every_valid_scenario_gives_valid_node_settings) {
       ASSERT_EQ(invalid, nullptr) << "seed " << seed << ": " << invalid;
     }
   }
+}
+
+TEST(NodeKind, every_valid_scenario_gives_valid_node_settings) {
+  expect_valid_node_settings(1000);
+}
+
+TEST(NodeKind, every_valid_scenario_gives_valid_node_settings_in_a_sample) {
+  expect_valid_node_settings(50);
 }
 
 TEST(NodeKind, nodes_have_their_own_settings_and_a_common_configuration) {

@@ -127,16 +127,24 @@ TEST(DamagedFiles, give_a_scenario_or_errors_after_random_changes) {
   EXPECT_GT(counts.errors, 100);
 }
 
-TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used) {
+void damage_random_scenarios(std::uint64_t seeds) {
   raft::Random random(2);
   Counts counts;
-  for (std::uint64_t seed = 1; seed <= 1500; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const std::string changed = damaged(write_scenario(random_scenario(seed)), random);
     expect_scenario_or_good_errors(changed, counts);
-    if (HasFatalFailure()) FAIL() << changed;
+    if (testing::Test::HasFatalFailure()) FAIL() << changed;
   }
-  EXPECT_GT(counts.scenarios, 10);
-  EXPECT_GT(counts.errors, 100);
+  EXPECT_GT(counts.scenarios, static_cast<int>(seeds / 150));
+  EXPECT_GT(counts.errors, static_cast<int>(seeds / 15));
+}
+
+TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used) {
+  damage_random_scenarios(1500);
+}
+
+TEST(DamagedFiles, give_a_scenario_or_errors_when_every_key_is_used_in_a_sample) {
+  damage_random_scenarios(100);
 }
 
 }  // namespace

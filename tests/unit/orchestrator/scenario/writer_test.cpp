@@ -94,11 +94,19 @@ log_network: capped
 )");
 }
 
-TEST(Writer, random_scenarios_read_back_equal) {
-  for (std::uint64_t seed = 1; seed <= 1000; ++seed) {
+void expect_random_scenarios_read_back(std::uint64_t seeds) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     expect_reads_back(random_scenario(seed));
-    if (HasFatalFailure()) FAIL() << "seed " << seed;
+    if (testing::Test::HasFatalFailure()) FAIL() << "seed " << seed;
   }
+}
+
+TEST(Writer, random_scenarios_read_back_equal) {
+  expect_random_scenarios_read_back(1000);
+}
+
+TEST(Writer, random_scenarios_read_back_equal_in_a_sample) {
+  expect_random_scenarios_read_back(50);
 }
 
 TEST(Writer, random_scenarios_use_every_key) {
