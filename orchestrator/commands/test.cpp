@@ -20,7 +20,7 @@
 namespace commands {
 namespace {
 
-// A test that mostly waits takes one of ctest's slots, and any other those of a whole core.
+// A test in real time takes one of ctest's slots, and any other those of a whole core.
 constexpr int kSlotsPerCore = 3;
 
 void print_shortened(const proxy::Descriptor& ctest) {
@@ -83,7 +83,7 @@ int test(const TestOptions& options) {
                                     "--output-junit",
                                     (build / "Testing/results.xml").string()};
   if (std::ranges::none_of(options.ctest, sets_parallelism)) {
-    // The extra slot lets a test that waits run beside those that use all cores.
+    // The extra slot lets a test in real time run beside those that use all cores.
     words.push_back(fmt::format("-j{}", usable_cores() * kSlotsPerCore + 1));
     ::setenv("SQUALL_SLOTS_PER_CORE", std::to_string(kSlotsPerCore).c_str(), 1);
   }
