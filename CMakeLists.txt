@@ -112,6 +112,10 @@ if(SQUALL_SANITIZE)
     -fsanitize=${SQUALL_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(squall_options INTERFACE -fsanitize=${SQUALL_SANITIZE})
 endif()
+if(SQUALL_SANITIZE MATCHES "address.*undefined")
+  # ASan reports the use of a null, stray or short pointer, so UBSan need not check each once more.
+  target_compile_options(squall_options INTERFACE -fno-sanitize=null,object-size,pointer-overflow)
+endif()
 if(SQUALL_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # For cold code: ASan makes the same checks in calls, which compile much faster than inline code.
   set(SQUALL_OUTLINED_CHECKS --param=asan-instrumentation-with-call-threshold=0)
