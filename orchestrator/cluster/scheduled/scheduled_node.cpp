@@ -15,6 +15,7 @@ namespace cluster {
 namespace {
 
 constexpr int kMaxWakesPerStep = 64;
+constexpr raft::Duration kHostLatency{10};
 
 // Between `least` and 2^doublings times that, roughly log-uniform.
 raft::Duration draw_scale(raft::Random& random, std::uint64_t least, std::uint64_t doublings) {
@@ -166,6 +167,10 @@ node::Output& ScheduledNode::finish_step(node::Instant now, bool has_input) {
   }
   raft::Time at = std::min(supervisor_.wake_at().value_or(raft::Time::max()),
                            host_wake_at_.value_or(raft::Time::max()));
+  // A syscall can have an effect and go on waiting, as a large write does that fills a pipe. That
+  // takes no time, so nothing else would bring the host back to read it.
+  may_be_readable_ = may_be_readable_ && !out_.stop && is_readable(host_->descriptor());
+  if (may_be_readable_) at = std::min(at, now.mono + kHostLatency);
   if (stop_asked_at_ && !killed_after_) at = std::min(at, *stop_asked_at_ + stop_limit_);
   if (at != raft::Time::max()) out_.wake_at = at;
   return out_;
