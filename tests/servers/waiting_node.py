@@ -159,13 +159,14 @@ def signal_another_thread():
 
 
 def draw_from_random_device():
-    """std::random_device, from the library that the test preloads."""
+    """std::random_device, from a library that comes through dlopen."""
+    library = ctypes.CDLL("libstdc++.so.6")
     device = ctypes.create_string_buffer(1 << 13)
     token = ctypes.create_string_buffer(32)  # a short std::string
     token.raw = struct.pack("2Q16s", ctypes.addressof(token) + 16, 7, b"default")
-    LIBC._ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE(
+    library._ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE(
         device, token)
-    return LIBC._ZNSt13random_device9_M_getvalEv(device)
+    return library._ZNSt13random_device9_M_getvalEv(device)
 
 
 def show_surroundings():

@@ -228,11 +228,21 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
 }
 
 // std::random_device uses rdseed if it recognizes the CPU vendor, and else getrandom. The loader
-// has mapped all libraries when it sets up the first thread.
-void mask_cpu_vendor(const Caller& caller) {
-  const ProcessCode code(caller);
+// has mapped a program's libraries when it sets up the first thread. In dlopen, it protects the
+// relocated data behind a library's code before any of that code runs.
+void mask_cpu_vendor(const TimedCall& call) {
+  constexpr std::string_view kLibrary = "/libstdc++.so";
+  bool may_be_new = call.syscall == Syscall::arch_prctl && call.caller.thread() == call.process;
+  if (call.syscall == Syscall::mprotect) {
+    for (const Mapping& mapping : code_mappings(call.caller)) {
+      if (mapping.to <= call.argument(0))
+        may_be_new = mapping.path.find(kLibrary) != std::string::npos;
+    }
+  }
+  if (!may_be_new) return;
+  const ProcessCode code(call.caller);
   for (const char* vendor_prefix : {"Genu", "Auth", "Hygo"})
-    code.replace("/libstdc++.so", vendor_prefix, "None");
+    code.replace(kLibrary, vendor_prefix, "None");
 }
 
 void seed_new_program(const Caller& caller, raft::Random& random) {

@@ -20,7 +20,7 @@ std::optional<Answer> serve_random_device(const TimedCall& call, const Handle& f
                                           raft::Random& random);
 // The kernel gives each new program 16 random bytes.
 void seed_new_program(const Caller& caller, raft::Random& random);
-// Keeps std::random_device from using rdseed. Call it when a program sets up its first thread.
-void mask_cpu_vendor(const Caller& caller);
+// Keeps std::random_device from using rdseed. Call it for each syscall that precedes new code.
+void mask_cpu_vendor(const TimedCall& call);
 
 }  // namespace supervisor

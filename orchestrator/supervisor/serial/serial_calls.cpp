@@ -143,8 +143,7 @@ Served SerialCalls::serve_on_disk(const TimedCall& call) {
 }
 
 Answer SerialCalls::serve_new_code(Thread& thread, const TimedCall& call) {
-  if (call.syscall == Syscall::arch_prctl && call.caller.thread() == call.process)
-    mask_cpu_vendor(call.caller);
+  mask_cpu_vendor(call);
   replace_tsc_reads(call.caller, ClockUse::virtual_time, parts_.unmodelled,
                     [&] { return parts_.tasks.try_stop(thread); });
   return thread.tracee ? Answer::error(kRestartInAnyCase) : Answer::pass();
