@@ -246,12 +246,12 @@ void Host::report_status() {
   out_.replies.push_back(reported_);
 }
 
-void Host::log_output(Transcript& transcript, std::string_view text, std::size_t prefix) {
+void Host::log_output(Transcript& transcript, std::string_view raw, std::size_t prefix) {
+  const std::string text = std::string(raw.substr(0, prefix)) + without_colours(raw.substr(prefix));
   const auto shown = transcript.admit(text);
   if (!shown) return;
   const std::string whole = transcript.admit_whole(text);
-  const LogRecord record =
-      read_log_record(std::string_view(whole.empty() ? *shown : whole).substr(prefix));
+  const LogRecord record = transcript.record_of(whole.empty() ? *shown : whole, prefix);
   const std::string_view level =
       kLogLevels.at(static_cast<std::size_t>(record.level.value_or(LogLevel::info)));
   const std::string message = record.message ? shown->substr(0, prefix) + *record.message : *shown;

@@ -81,7 +81,7 @@ class Host : public Node {
     return evidence_.line(event, evidence_.sentence(sentence...), status_.term, status_.role);
   }
   // Logs a line of a program's output. Its first `prefix` bytes are squall's name for the program.
-  void log_output(Transcript& transcript, std::string_view text, std::size_t prefix = 0);
+  void log_output(Transcript& transcript, std::string_view raw, std::size_t prefix = 0);
   // Logs a remark of the host among that output.
   void log_remark(std::string_view text);
   void add_cause_of_step(proxy::JsonLine& text);

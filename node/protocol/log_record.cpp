@@ -6,57 +6,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "node/protocol/log_layouts.h"
+
 namespace node {
 namespace {
-
-constexpr std::string_view kLogDigits = "0123456789";
-
-// `marks` has a character for each level, and perhaps more for errors.
-std::optional<LogLevel> level_of_mark(char mark, std::string_view marks = "DIWECF") {
-  const std::size_t at = marks.find(mark == 'N' ? 'I' : mark);  // a notice
-  if (at == marks.npos) return std::nullopt;
-  return static_cast<LogLevel>(std::min(at, kLogLevels.size() - 1));
-}
-
-// "7:M 01 Jan 2000 00:00:00.000 # text" has a PID and a role, the time, and a sign for the level.
-std::optional<LogLevel> level_of_sign(std::string_view line) {
-  constexpr std::string_view kShape = ":M 01 Jan 2000 00:00:00.000 ";
-  line.remove_prefix(std::min(line.find_first_not_of(kLogDigits), line.size()));
-  if (line.size() <= kShape.size() || line[0] != ':' || line.find('.') != kShape.find('.'))
-    return std::nullopt;
-  const char sign = line[kShape.size()];
-  return sign == '.' ? LogLevel::debug : level_of_mark(sign, "-*#");
-}
-
-// A level stands out from prose: "WARN", "[warn]", "Warning:", "W | ", or glog's "W0102".
-std::optional<LogLevel> level_of_token(std::string_view token, std::string_view after) {
-  const bool is_dated = token.size() == 5 && token.find_first_not_of(kLogDigits, 1) == token.npos &&
-                        after.find(':') == 3;
-  if (is_dated || (token.size() == 1 && after.starts_with(" |"))) return level_of_mark(token[0]);
-  std::string_view word = token.substr(token.starts_with('[') ? 1 : 0);
-  word = word.substr(0, word.find_first_of("]:"));
-  const bool stands_out =
-      word != token || after.starts_with('\t') || after.starts_with('|') ||
-      after.starts_with(" error:") ||
-      std::ranges::none_of(word, [](unsigned char c) { return std::islower(c) != 0; });
-  return stands_out ? log_level_from(word) : std::nullopt;
-}
-
-// Only the head of the line counts, which ends at the first word of prose. Times, PIDs and names in
-// brackets or between bars belong to it.
-std::optional<LogLevel> level_of_plain(std::string_view line) {
-  constexpr int kMaxHeadTokens = 8;
-  constexpr std::string_view kSeparators = " \t|";
-  if (const auto level = level_of_sign(line)) return level;
-  for (int count = 0; count < kMaxHeadTokens; ++count) {
-    line.remove_prefix(std::min(line.find_first_not_of(kSeparators), line.size()));
-    const std::string_view token = line.substr(0, line.find_first_of(kSeparators));
-    line.remove_prefix(token.size());
-    if (const auto level = level_of_token(token, line)) return level;
-    if (token.find_first_of("0123456789[]-") == token.npos && !line.starts_with('|')) break;
-  }
-  return std::nullopt;
-}
 
 // Null unless the whole line consists of pairs such as `term=3` and `msg="a \"b\""`.
 nlohmann::json logfmt_fields(std::string_view line) {
@@ -108,8 +61,9 @@ std::optional<LogLevel> level_of_field(const nlohmann::json& value) {
 
 std::optional<LogLevel> log_level_from(std::string_view word) {
   constexpr std::array<std::string_view, kLogLevels.size()> kSpellings{
-      " debug dbg trace trc ", " info inf notice ", " warn wrn warning ",
-      " error err severe crit critical fatal ftl panic dpanic alert emer emerg "};
+      " debug debu dbg trace trac trc ", " info inf information notice ", " warn wrn warning ",
+      " error erro eror err severe crit critical fatal fata ftl panic pani dpanic alert emer "
+      "emerg "};
   std::string wanted = " ";
   for (const char c : word)
     wanted += c == ' ' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -121,13 +75,40 @@ std::optional<LogLevel> log_level_from(std::string_view word) {
   return std::nullopt;
 }
 
+std::string without_colours(std::string_view text) {
+  std::string plain;
+  for (std::size_t at = 0; (at = text.find("\x1b[")) != text.npos;) {
+    const std::size_t end = text.find_first_not_of("0123456789;:", at + 2);
+    const bool is_colour = end != text.npos && text[end] == 'm';
+    plain += text.substr(0, is_colour ? at : at + 1);
+    text.remove_prefix((is_colour ? end : at) + 1);
+  }
+  return plain.append(text);
+}
+
+LogRecord LogReader::read(std::string_view line) {
+  LogRecord record = read_log_record(line);
+  if (!record.level && (expects_more_ || continues_log_record(line))) record.level = previous_;
+  // Nobody has logged an uncaught exception, so an unrelated line precedes its traceback.
+  if (line.starts_with("Traceback (most recent"))
+    record.level = previous_ == LogLevel::warn ? LogLevel::warn : LogLevel::error;
+  previous_ = record.level;
+  expects_more_ = line.ends_with(':');
+  return record;
+}
+
 LogRecord read_log_record(std::string_view line) {
   const nlohmann::json fields = line.starts_with('{') ? json_log_fields(line) : logfmt_fields(line);
-  if (!fields.is_object()) return {.level = level_of_plain(line)};
+  if (!fields.is_object()) return {.level = level_of_plain_line(line)};
   LogRecord record{.fields = fields.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
-  for (const char* key : {"level", "lvl", "severity", "levelname", "@level", "log.level"}) {
+  for (const char* key :
+       {"level", "lvl", "severity", "levelname", "@level", "log.level", "loglevel", "log_level",
+        "severity_text", "error_severity", "Level", "LogLevel"}) {
     if (!record.level && fields.contains(key)) record.level = level_of_field(fields.at(key));
   }
+  // MongoDB has its time in "t", and one letter for the severity in "s".
+  if (!record.level && fields.contains("t") && fields.contains("s") && fields.at("s").is_string())
+    record.level = level_of_letter(fields.at("s").get_ref<const std::string&>()[0]);
   for (const char* key : {"msg", "message", "@message"}) {
     if (!record.message && fields.contains(key) && fields.at(key).is_string())
       record.message = fields.at(key).get<std::string>();

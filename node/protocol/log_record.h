@@ -23,6 +23,18 @@ struct LogRecord {
   std::optional<std::string> message{};
   std::string fields{};  // a JSON object with all of them, which a line of evidence can hold
 };
+// `line` has no colour codes.
 LogRecord read_log_record(std::string_view line);
+std::string without_colours(std::string_view text);
+
+// Reads the lines of one process in order, and gives a stack trace the level of the line before it.
+class LogReader {
+ public:
+  LogRecord read(std::string_view line);
+
+ private:
+  std::optional<LogLevel> previous_;
+  bool expects_more_ = false;
+};
 
 }  // namespace node

@@ -38,6 +38,12 @@ std::optional<std::string> Transcript::admit(std::string_view text) {
   return shown;
 }
 
+LogRecord Transcript::record_of(std::string_view line, std::size_t prefix) {
+  const std::string_view process = line.substr(0, prefix);
+  if (std::exchange(last_process_, process) != process) reader_ = {};
+  return reader_.read(line.substr(process.size()));
+}
+
 std::string Transcript::admit_whole(std::string_view text) {
   if (text.size() <= kShownBytes || is_full() || bytes_of_long_lines_ >= kMaxBytes) return {};
   bytes_of_long_lines_ += text.size();

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "node/protocol/log_record.h"
+
 namespace node {
 
 class Transcript {
@@ -22,6 +24,8 @@ class Transcript {
   // The whole of a line that admit() cuts, and else nothing. Long lines have a budget of their own,
   // so that they do not end the transcript early.
   std::string admit_whole(std::string_view text);
+  // The first `prefix` bytes of the line are squall's name for the process that printed it.
+  LogRecord record_of(std::string_view line, std::size_t prefix);
   // A program that floods must not fill the disk twice, or starve the judge.
   bool is_full() const { return bytes_ >= kMaxBytes; }
 
@@ -29,6 +33,8 @@ class Transcript {
   static constexpr std::size_t kMaxBytes = 32 << 20;
 
   std::string unfinished_;
+  std::string last_process_;
+  LogReader reader_;
   std::size_t bytes_ = 0;
   std::size_t bytes_of_long_lines_ = 0;
 };

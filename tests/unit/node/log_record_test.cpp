@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "node/hosts/program/transcript.h"
+#include "node/protocol/log_layouts.h"
 
 namespace node {
 namespace {
@@ -23,10 +24,48 @@ TEST(LogRecord, FindsTheLevelOfUsualFormats) {
            R"({"level":40})",
            R"({"severity":"WARNING","msg":7})",
            "t=1 lvl=warn",
+           R"({"t":{"$date":"2030-01-02T03:04:05.006Z"},"s":"W","c":"REPL","msg":"slow"})",
+           "Jan 02 03:04:05.006  WARN raft: slow",
+           "Jan  2 03:04:05 host db[71]: WARNING: slow",
+           "2000-01-01 00:00:00,000 - raft - WARNING - slow",
+           "[2000-01-01 00:00:00.000] [raft] [warning] slow",
+           "[2000-01-01T00:00:00,000][WARN ][o.e.c.Coordinator] slow",
+           "[2000-01-01T00:00:00Z WARN  raft::log] slow",
+           "2000.01.01 00:00:00.000000 [ 71 ] {} <Warning> RaftInstance: slow",
+           "2000-01-01 00:00:00.000 CEST [71] WARNING:  slow",
+           "2000/01/01 00:00:00 level=warn slow",
+           "3:04AM WRN slow",
        })
     EXPECT_EQ(read_log_record(line).level, LogLevel::warn) << line;
   EXPECT_EQ(read_log_record("fatal error: out of memory").level, LogLevel::error);
   EXPECT_EQ(read_log_record("7:M 01 Jan 2000 00:00:00.000 * ERROR").level, LogLevel::info);
+}
+
+TEST(LogRecord, EachLayoutReadsItsSample) {
+  for (const LogLayout& layout : log_layouts()) {
+    EXPECT_EQ(level_by_layout(layout, layout.sample), layout.level) << layout.name;
+    EXPECT_EQ(read_log_record(layout.sample).level, layout.level) << layout.name;
+  }
+}
+
+TEST(LogRecord, DropsOnlyColours) {
+  EXPECT_EQ(without_colours("\x1b[1;31mERROR\x1b[m a\x1b[2J\x1b["), "ERROR a\x1b[2J\x1b[");
+}
+
+TEST(LogRecord, AStackTraceHasTheLevelOfTheLineBefore) {
+  const std::vector<std::vector<std::string>> errors{
+      {"ERROR failed", "a.b.Timeout: why", "\tat a.B.f(B.java:1)", "Caused by: a.C"},
+      {"panic: no", "goroutine 1 [running]:", "main.(*A).f(0x1, 0x2)", "\t/a.go:1", "main.main()"},
+      {"Traceback (most recent call last):", "  File \"a.py\", line 1", "KeyError: 1"},
+      {"thread 'main' panicked at src/main.rs:2:5:", "no log"}};
+  LogReader reader;
+  for (const auto& lines : errors) {
+    for (const std::string& line : lines)
+      EXPECT_EQ(reader.read(line).level, LogLevel::error) << line;
+    EXPECT_FALSE(reader.read("the server is up").level);
+  }
+  reader.read("INFO retrying");
+  EXPECT_EQ(reader.read("java.io.IOException: closed").level, LogLevel::info);
 }
 
 TEST(LogRecord, LeavesProseAndBrokenLinesAlone) {
