@@ -2,11 +2,14 @@
 #include "node/protocol/crash_cause.h"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <cstdint>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "node/protocol/log_record.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -37,19 +40,61 @@ bool has_part(std::string_view line, std::string_view part) {
   return line.find(part) != std::string_view::npos;
 }
 
-// A Java server catches the exception, prints it, and then logs that it exits. That last line is
-// the same for all its crashes. The cause must not depend on the log level, so verbose lines in
-// between are skipped.
-Lines lines_up_to_crash(std::string_view text) {
-  Lines lines = lines_with_text(text);
-  if (lines.empty() || lines.back().starts_with('\t') || !has_part(lines.back(), "Exiting "))
-    return lines;
+// The output may end in the message of a failure that no logger has marked.
+bool speaks_of_failure(std::string_view line) {
+  std::string lower(line);
+  std::ranges::transform(lower, lower.begin(),
+                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  return std::ranges::any_of(std::array{"err", "fail", "not ", "no ", "n't ", "unable", "invalid",
+                                        "exception", "panic", "fatal", "abort", "fault"},
+                             [&lower](const char* word) { return has_part(lower, word); });
+}
+
+// A server may log its shutdown, or dump its state, after the error that ends it. Those last lines
+// are the same for all its crashes, so they are dropped. Without an error, an info line is still no
+// cause.
+void drop_epilogue(Lines& lines) {
+  constexpr std::size_t kMaxShutdownLines = 200;
+  constexpr std::size_t kMaxFarewellLines = 3;
+  LogReader reader;
+  std::optional<LogLevel> level;
+  std::size_t after_error = 0;
+  std::size_t after_complaint = 0;  // a warning, or a failure without a level
+  for (std::size_t at = 0; at < lines.size(); ++at) {
+    level = reader.read(lines[at]).level;
+    if (level == LogLevel::error) after_error = at + 1;
+    if (level ? level == LogLevel::warn : speaks_of_failure(lines[at])) after_complaint = at + 1;
+  }
+  const bool is_routine =
+      read_log_record(lines.back()).level.value_or(LogLevel::warn) < LogLevel::warn;
+  const bool ends_dump = begins_with_any(lines.back(), {"--- ", "=== "});
+  std::size_t reach = after_complaint == lines.size() ? 0 : kMaxFarewellLines;
+  if (is_routine) reach = kMaxShutdownLines;
+  if (ends_dump) reach = lines.size();
+  const auto is_near = [&](std::size_t end) { return end > 0 && lines.size() - end <= reach; };
+  if (is_near(after_error)) {
+    lines.resize(after_error);
+  } else if (is_routine || ends_dump) {
+    lines.resize(is_near(after_complaint) ? after_complaint : 0);
+  }
+}
+
+// A Java server catches the exception, prints it, and then logs that it exits. The cause must not
+// depend on the log level, so verbose lines in between are skipped.
+void drop_exit_notice(Lines& lines) {
+  if (lines.back().starts_with('\t') || !has_part(lines.back(), "Exiting ")) return;
   const auto is_verbose = [](std::string_view line) {
     return has_part(line, "INFO ") || has_part(line, "DEBUG ") || has_part(line, "TRACE ");
   };
   const auto last = std::find_if_not(lines.rbegin() + 1, lines.rend(), is_verbose);
   if (last != lines.rend() && begins_with_any(*last, {"\tat ", "\t... "}))
     lines.erase(last.base(), lines.end());
+}
+
+Lines lines_up_to_crash(std::string_view text) {
+  Lines lines = lines_with_text(text);
+  if (!lines.empty()) drop_exit_notice(lines);
+  if (!lines.empty()) drop_epilogue(lines);
   return lines;
 }
 
@@ -90,6 +135,8 @@ std::string cause_above_stack(const Lines& lines) {
   bool is_go = false;
   for (; end > 0 && is_part_of_stack(lines, end - 1); --end) {
     const std::string_view line = lines[end - 1];
+    // A dump indents its lines too, and so do loggers that pad the level.
+    if (line.starts_with(' ') && read_log_record(line).level == LogLevel::error) break;
     if (detail.empty() && begins_with_any(line, {"Caused by: ", "  what():"})) detail = line;
     is_go = is_go || line.starts_with("goroutine ");
   }
@@ -112,7 +159,9 @@ std::string_view last_assertion(const Lines& lines) {
     return (has_part(line, ": Assertion ") && line.ends_with(" failed.")) ||
            (has_part(line, "==> ") && line.ends_with(" is not true")) ||
            has_part(line, "Guru Meditation: ") || line.starts_with("TRAP: ") ||
-           has_part(line, " PANIC:  ");
+           has_part(line, " PANIC:  ") || has_part(line, "Check failed: ") ||
+           (has_part(line, "FAILED ") && has_part(line, "assert")) ||
+           has_part(line, "Assertion failure ") || has_part(line, "ASSERTION FAILED: ");
   });
   return found == lines.rend() ? std::string_view{} : *found;
 }
@@ -227,7 +276,8 @@ std::string place_of_go_crash(std::string_view tail) {
 }
 
 std::string place_of_crash(std::string_view tail) {
-  const Lines lines = lines_up_to_crash(tail);
+  const std::string plain = without_colours(tail);
+  const Lines lines = lines_up_to_crash(plain);
   std::string place = place_of_go_crash(tail);
   for (const auto find : {trimmed_go_place, python_place, java_or_node_place}) {
     if (place.empty() && !lines.empty()) place = find(lines);
@@ -236,12 +286,14 @@ std::string place_of_crash(std::string_view tail) {
 }
 
 std::string cause_of_crash(std::string_view tail) {
-  const Lines lines = lines_up_to_crash(tail);
+  const std::string plain = without_colours(tail);
+  const Lines lines = lines_with_text(plain);
   if (lines.empty()) return {};
   if (lines.back().starts_with("======") && has_part(tail, kGoRace)) return "data race";
   const std::size_t summary = line_before(lines, lines.size(), kMaxMemoryMapLines, {"SUMMARY: "});
   const bool by_sanitizer = summary < lines.size() && has_part(lines[summary], "Sanitizer");
-  std::string cause = by_sanitizer ? std::string(lines[summary]) : cause_above_stack(lines);
+  const Lines telling = by_sanitizer ? Lines{lines[summary]} : lines_up_to_crash(plain);
+  std::string cause = telling.empty() ? "" : cause_above_stack(telling);
   const bool is_panic = by_sanitizer || begins_with_any(cause, {"panic: ", "fatal error: "});
   if (const std::string_view assertion = last_assertion(lines); !is_panic && !assertion.empty())
     cause = assertion;

@@ -21,7 +21,8 @@ inline constexpr std::string_view kNote = "squall: note: ";
 inline constexpr std::string_view kClerksWork = "the clerks work as the service promises";
 
 // One line: "panic: index out of range", "KeyError: 'term'". Without a stack at the end of `tail`,
-// this is its last line that is not blank.
+// this is its failed assertion, its last error or its last line. Empty if it has only routine
+// lines.
 std::string cause_of_crash(std::string_view tail);
 
 // The innermost line of the program's own source in the stack of the goroutine that crashed or ran:

@@ -12,6 +12,25 @@ TEST(CrashCause, is_the_last_line_if_there_is_no_stack) {
   EXPECT_EQ(cause_of_crash(" \n"), "");
 }
 
+TEST(CrashCause, is_no_routine_line) {
+  EXPECT_EQ(
+      cause_of_crash("\x1b[31mERROR\x1b[0m bad snapshot\nWARN closing\nINFO shutdown complete\n"),
+      "ERROR bad snapshot");
+  EXPECT_EQ(cause_of_crash("ERROR bad snapshot\nbye\n"), "ERROR bad snapshot");
+  EXPECT_EQ(cause_of_crash("ERROR lost a peer\ncannot open wal\n"), "cannot open wal");
+  EXPECT_EQ(cause_of_crash("ERROR died\na.Full: x\n\tat A.f(A.java:1)\nINFO closed\n"),
+            "a.Full: x");
+  EXPECT_EQ(cause_of_crash("INFO up\nINFO shutdown complete\n"), "");
+}
+
+TEST(CrashCause, is_not_the_end_of_a_dump) {
+  const std::string dump =
+      "--- begin dump ---\n  -1> tick\n  0> tick\n  log_file\n--- end dump ---\n";
+  for (const std::string cause :
+       {"a.cc: 2: FAILED ceph_assert(a == b)", "*** Caught signal (Bus error) **"})
+    EXPECT_EQ(cause_of_crash(cause + '\n' + dump), cause);
+}
+
 TEST(CrashCause, is_no_exception_that_the_program_survived) {
   EXPECT_EQ(cause_of_crash("panic: recovered\n\tmain.go:1\ngoing on\ncannot open wal\n"),
             "cannot open wal");

@@ -66,6 +66,7 @@ std::string OutputTail::cause() const {
 
 OutputTail::Cause OutputTail::cause_in_context() const {
   std::string whole = cause();
+  if (whole.empty()) return {};
   // A cause can be made of two lines, which "; " joins.
   const std::size_t at =
       tail_.rfind(whole.substr(0, std::min(whole.find("; "), kBytesToFindCause)));

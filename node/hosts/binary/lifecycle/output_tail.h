@@ -18,7 +18,7 @@ class OutputTail {
   bool has_shown(const std::string& text) const;
   std::string cause() const;
   struct Cause {
-    std::string words;    // with their place in the source; empty without output
+    std::string words;    // with their place in the source; empty if the output names none
     std::string context;  // "; before that: " and the lines above them, if there are any
   };
   Cause cause_in_context() const;
