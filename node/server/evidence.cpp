@@ -151,7 +151,9 @@ JsonLine Evidence::line(std::string_view event, std::string_view message, raft::
       .raw("node", identity_)
       .field("mono_us", (now_.mono - now_.error).count());
   if (now_.error != raft::Duration::zero()) line.field("clock_us", now_.mono.count());
-  line.field("event", event).field("term", term.value).field("role", raft::name_of(role));
+  line.field("event", event);
+  known_.term ? line.field("term", term.value) : line.raw("term", "null");
+  known_.role ? line.field("role", raft::name_of(role)) : line.raw("role", "null");
   return line;
 }
 

@@ -75,6 +75,12 @@ class Evidence {
   void set_time(Instant now);
   proxy::JsonLine line(std::string_view event, std::string_view message, raft::Term term,
                        raft::Role role, std::string_view level = "info");
+  // The following lines have null for what the node has not reported.
+  struct Known {
+    bool term = true;
+    bool role = true;
+  };
+  void set_known(Known known) { known_ = known; }
   // Writes the event's whole line, or passes the event to the sink.
   void record(const StepFacts& step, FrequentEvent&& event);
   // `sink` must outlive this object.
@@ -105,6 +111,7 @@ class Evidence {
 
   std::string identity_;  // the fields `node` and `inc` as JSON
   Instant now_;
+  Known known_;
   proxy::UtcJson time_{};  // now_.wall as JSON, if has_time_
   bool has_time_ = false;
   std::string sentence_;

@@ -363,8 +363,9 @@ void read_beginning(Fields& f, NodeEvent& event) {
   event.at = f.time("mono_us");
   event.clock = f.has("clock_us") ? f.time("clock_us") : event.at;
   event.name = f.view("event");
-  event.term = f.term("term");
-  event.role = role_from(f.view("role"), f);
+  event.term = f.is_null("term") ? Term{} : f.term("term");
+  event.has_role = !f.is_null("role");
+  event.role = event.has_role ? role_from(f.view("role"), f) : Role::follower;
 }
 
 }  // namespace

@@ -233,6 +233,7 @@ struct NodeEvent {
       Discarded, Stalled, Stopped, Printed, MessageSent, ReplicaSample, NamedLeader, Forbidden,
       NamedMembers, Noticed, OnWire, LogSynced, WireTotals>>
       detail;
+  bool has_role = true;  // otherwise the node has reported none, and counts as a follower
 
   // These far outnumber a server's other lines, so people see them only on request.
   bool is_of_wire() const {

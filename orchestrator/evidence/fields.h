@@ -26,6 +26,8 @@ class Fields {
   void fail(std::string error);
 
   bool has(std::string_view name) const { return !object_.field(name).is_null(); }
+  // A missing field is not null.
+  bool is_null(std::string_view name) const { return object_.field(name) && !has(name); }
   std::uint64_t number(std::string_view name);
   std::int64_t integer(std::string_view name);
   double real(std::string_view name);

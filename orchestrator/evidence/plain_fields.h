@@ -43,6 +43,8 @@ class PlainFields {
   void fail(std::string_view) { decline(); }
 
   // Whether this is the next field.
+  // A null fails to read as any type, which sends its line to Fields.
+  static bool is_null(std::string_view) { return false; }
   bool has(std::string_view name) const {
     return *at_ == '"' && std::memcmp(at_ + 1, name.data(), name.size()) == 0 &&
            at_[name.size() + 1] == '"' && at_[name.size() + 2] == ':';

@@ -61,9 +61,10 @@ struct NodeSentence {
   }
   std::string operator()(const evidence::RoleChanged& e) const {
     if (e.reason == "unreported") {  // by a node of another kind
-      if (event.term == raft::Term{}) return "is " + evidence::words(raft::name_of(event.role));
-      return fmt::format("is {} in term {}", evidence::words(raft::name_of(event.role)),
-                         event.term.value);
+      std::string text =
+          event.has_role ? "is " + evidence::words(raft::name_of(event.role)) : "knows no leader";
+      if (event.term != raft::Term{}) text += fmt::format(" in term {}", event.term.value);
+      return text;
     }
     switch (event.role) {
       case raft::Role::leader:

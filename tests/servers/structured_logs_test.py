@@ -26,6 +26,8 @@ class StructuredLogs(ToyCase):
                      lambda: self.program(f"cat '{lines}' >&2")):
             self.squall(PASS, "run", self.scenario(kind(), "sleep: 10ms", ONLY_CRASHES, "nodes: 1"))
             self.assertEqual(self.chosen("--level", "info"), ["flat\x1b[2J", "low fuel"])
+            self.assertEqual(self.chosen("--field=role=follower"), [])
+            self.assertEqual(self.chosen("--field=term=0"), [])
         for flag in ("--level=ERROR", "--grep=mauve", "--field=tyre", "--field=tyre.colour=mauve",
                      "--field=tyre.bar=0.5", "--field=tyre.nuts=5"):
             self.assertEqual(self.chosen(flag), ["flat\x1b[2J"], flag)

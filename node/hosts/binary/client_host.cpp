@@ -30,6 +30,7 @@ class ClientHost final : public Host {
             [this](TestReport report) { out_.replies.emplace_back(std::move(report)); }) {
     if (!spec_.aliases.empty() && !why_no_host_names_.empty())
       throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);
+    evidence_.set_known({.term = false, .role = false});
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
   }

@@ -46,6 +46,7 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
             commands_, poller_, kOperatorBit, [this](std::string_view text) { log_printed(text); },
             [this](Maintained end) { on_maintained(std::move(end)); }),
         driver_(*this, spec_, DriverProtocol(status_.node, nodes_), poller_, kDriverBit) {
+    evidence_.set_known({.term = false, .role = false});
     poller_.add(pump_.descriptor(), kPacketsBit);
     if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
     if (spec_.wire.port != 0) tap_wire();
@@ -279,8 +280,11 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
     cause_ = MessageCause{};  // unknown
     status_.leader = status.leader;
     status_.configuration = status.configuration.value_or(raft::Configuration{});
-    log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower,
-             std::max(status_.term, status.term), {}, nullptr);
+    const raft::Term term = std::max(status_.term, status.term);
+    // A server that names no leader may be a candidate.
+    evidence_.set_known({.term = term != raft::Term{}, .role = status.leader != raft::NodeId{}});
+    log_role(status.leader == status_.node ? raft::Role::leader : raft::Role::follower, term, {},
+             nullptr);
     if (spec_.tells_terms) log_named_leader(status.leader, status.term);
     if (status.configuration || status.leader != raft::NodeId{})
       log_named_members(status.configuration.value_or(raft::Configuration{}));

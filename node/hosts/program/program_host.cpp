@@ -102,6 +102,7 @@ class ProgramHost final : public ReportingHost {
         is_scheduled_(how.site->is_in_virtual_time()),
         state_(std::filesystem::path(how.folder).parent_path()),
         program_(command_of_program(how), how.folder, options_of_program(how, settings)) {
+    evidence_.set_known({.term = false, .role = false});
     if (how.hears_losses) requests_.emplace();
     if (how.steps_in_lockstep) lockstep_.emplace();
   }

@@ -65,6 +65,7 @@ raft::Index ReportingHost::reported_index(const nlohmann::json& body) const {
 void ReportingHost::on_role_report(const nlohmann::json& body) {
   const raft::Term term{body.at("term").get<std::uint64_t>()};
   const nlohmann::json leader = body.value("leader", nlohmann::json());
+  evidence_.set_known({});
   status_.leader = {};
   if (!leader.is_null()) {
     const auto named = node_from_program(leader.get<std::string>());

@@ -34,6 +34,7 @@ struct ShortWords {
     return fmt::format("term {}", event.term.value);
   }
   std::string operator()(const evidence::RoleChanged&) const {
+    if (!event.has_role) return "no leader";
     if (event.term == raft::Term{} && event.role != raft::Role::pre_candidate)  // it reports none
       return event.role == raft::Role::leader ? "LEADER" : raft::name_of(event.role);
     switch (event.role) {
