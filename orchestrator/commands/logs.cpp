@@ -138,7 +138,7 @@ void follow(const evidence::RunFolder& run, report::Timeline& timeline, report::
 int logs(const LogsOptions& options) {
   const fs::path folder = !options.run.empty() ? options.run
                           : options.follow     ? engine::running_run("runs")
-                                               : fs::path("runs/latest");
+                                               : engine::current_run("runs");
   if (folder.empty()) return usage_error("no run in runs/ is going on; name the folder of one");
   const evidence::RunFolder run{folder};
   if (std::error_code none; !fs::exists(run.faults_log(), none)) {
@@ -175,6 +175,10 @@ int logs(const LogsOptions& options) {
   const bool may_grow = options.follow && merge.damage().empty() && !has_result(run);
   if (const std::string why = merge.why_unreadable(); !why.empty() && !may_grow) {
     return usage_error(fmt::format("cannot read {}: {}", folder.string(), why));
+  }
+  if (options.run.empty()) {
+    fmt::print(stderr, "{} ({})\n", report::printable(folder.string()),
+               engine::is_live(folder) ? "still running" : "ended");
   }
   if (!options.why.empty()) return explain(folder, options.why, layout, page);
   const auto print = [&page](std::string_view text) { return page.print(text); };

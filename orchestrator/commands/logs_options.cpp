@@ -37,7 +37,8 @@ void add_log_filters(CLI::App* logs, report::LogWords& words) {
 Command declare_logs(CLI::App& logs) {
   auto options = std::make_shared<commands::LogsOptions>();
   report::LogWords& words = options->words;
-  logs.add_option("RUN", options->run, "the run's folder")->default_str("runs/latest");
+  logs.add_option("RUN", options->run, "the run's folder")
+      ->default_str("the live run, or else runs/latest");
   add_log_filters(&logs, words);
   logs.add_option("--from", words.from, "start at this time: 0.8 (seconds) or 800ms")
       ->type_name("TIME");

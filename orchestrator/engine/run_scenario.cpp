@@ -23,6 +23,7 @@
 #include "orchestrator/engine/monitor/full_disk.h"
 #include "orchestrator/engine/monitor/resource_recorder.h"
 #include "orchestrator/engine/monitor/watcher.h"
+#include "orchestrator/engine/stored/run_folders.h"
 #include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/evidence/describe.h"
 #include "orchestrator/evidence/packed_state.h"
@@ -211,6 +212,7 @@ bool breaks_safety(const checks::Result& result) {
 // Runs the scenario and writes result.json. A signal may end the process anywhere in here.
 void run_and_judge(const ResolvedScenario& resolved, const ScenarioRunOptions& options,
                    report::ConsoleLog& console, FinishedRun& run) {
+  const proxy::Descriptor live = mark_as_live(run.folder);
   const cluster::WrittenAtOnce interrupted(
       evidence::RunFolder{run.folder}.result(),
       error_json("squall was interrupted before it had judged the run", resolved, options));

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "proxy/edge/descriptor.h"
+
 namespace engine {
 
 // Links are not followed, so runs/latest adds no second entry.
@@ -13,6 +15,12 @@ std::vector<std::filesystem::path> run_folders(const std::filesystem::path& runs
 
 // The newest run without a result; empty if there is none.
 std::filesystem::path running_run(const std::filesystem::path& runs);
+
+// The run counts as live while the result is open, and so no longer after a kill -9.
+proxy::Descriptor mark_as_live(const std::filesystem::path& folder);
+bool is_live(const std::filesystem::path& folder);
+// The newest live run that has begun its log, unless RUNS/latest began later. Else that one.
+std::filesystem::path current_run(const std::filesystem::path& runs);
 
 // {"runs":[{"run","scenario","seed","cluster","commit","verdict","check","seconds"}, ...]}
 std::string runs_json(const std::filesystem::path& runs);
