@@ -24,6 +24,8 @@ void add_log_filters(CLI::App* logs, report::LogWords& words) {
       ->type_name("CLIENT");
   logs->add_option("--grep", words.grep, "only events whose text matches, as in grep -E")
       ->type_name("REGEX");
+  logs->add_flag("-i,--ignore-case", words.ignores_case, "with --grep: ignore upper and lower case")
+      ->needs("--grep");
   logs->add_option("--level", words.level, "only this level and above: debug, info, warn, error")
       ->type_name("LEVEL");
   logs->add_option("--field", words.fields,

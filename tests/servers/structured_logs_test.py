@@ -36,6 +36,8 @@ class StructuredLogs(ToyCase):
                                                      "runs/latest"]):
             self.assertEqual(self.chosen(*flags), ["low fuel"], flags)
         self.assertEqual(self.chosen("--field=tyre", "--field=tank.id"), [])
+        self.assertEqual(self.chosen("--grep=FUEL"), [])
+        self.assertEqual(self.chosen("--grep=FUEL", "-i"), ["low fuel"])
         self.squall(USAGE, "logs", "--level", "loud", says="debug, info, warn, error")
         self.squall(PASS, "logs", "--log-level", "error", says="--level filters")
 

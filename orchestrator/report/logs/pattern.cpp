@@ -6,8 +6,8 @@
 namespace report {
 
 struct Pattern::Compiled {
-  Compiled(const std::string& text)
-      : error(::regcomp(&expression, text.c_str(), REG_EXTENDED | REG_NOSUB)) {}
+  Compiled(const std::string& text, int flags)
+      : error(::regcomp(&expression, text.c_str(), REG_EXTENDED | REG_NOSUB | flags)) {}
   Compiled(const Compiled&) = delete;
   Compiled& operator=(const Compiled&) = delete;
   ~Compiled() {
@@ -18,8 +18,8 @@ struct Pattern::Compiled {
   int error;
 };
 
-squall::Result<Pattern> Pattern::compile(const std::string& text) {
-  auto compiled = std::make_shared<const Compiled>(text);
+squall::Result<Pattern> Pattern::compile(const std::string& text, bool ignores_case) {
+  auto compiled = std::make_shared<const Compiled>(text, ignores_case ? REG_ICASE : 0);
   if (compiled->error == 0) return Pattern(std::move(compiled));
   char reason[128];
   ::regerror(compiled->error, &compiled->expression, reason, sizeof reason);

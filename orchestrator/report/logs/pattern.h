@@ -12,7 +12,7 @@ namespace report {
 class Pattern {
  public:
   // The error says why the text is not a regular expression.
-  static squall::Result<Pattern> compile(const std::string& text);
+  static squall::Result<Pattern> compile(const std::string& text, bool ignores_case);
 
   bool matches(const std::string& text) const;
 

@@ -142,7 +142,7 @@ squall::Result<LogRequest> read_request(const LogWords& words,
     if (!result) return squall::Error{result.error()};
   }
   if (!words.grep.empty()) {
-    auto pattern = Pattern::compile(words.grep);
+    auto pattern = Pattern::compile(words.grep, words.ignores_case);
     if (!pattern) {
       return squall::Error{
           fmt::format("'{}' is not a regular expression: {}", words.grep, pattern.error())};

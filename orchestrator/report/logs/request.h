@@ -29,6 +29,7 @@ struct LogWords {
   bool messages = false;
   std::string level{};
   std::vector<std::string> fields{};  // "role=leader"
+  bool ignores_case = false;          // in `grep`
 };
 
 struct LogRequest {
