@@ -491,6 +491,14 @@ std::vector<std::string> ignored_settings(const Scenario& scenario) {
   ClusterSpec given = scenario.cluster;
   ClusterSpec plain{.max_sessions = given.profile == Profile::figure2 ? 0 : kMaxSessions,
                     .settings = settings_of(given.profile)};
+  // The defaults have been stretched with the rest of the scenario.
+  if (scenario.scaled_by > 1U) {
+    Scenario usual;
+    usual.name = "defaults";
+    usual.cluster = plain;
+    usual.steps = {{.action = SleepStep{std::chrono::seconds(1)}}};
+    plain = stretched(usual, *scenario.scaled_by).cluster;
+  }
   const YamlNode defaults = *cluster_value(plain).write();
   YamlNode file{.children = {*cluster_value(given).write()}};
   file.children[0].key = "cluster";
