@@ -50,6 +50,9 @@ rules:
       - {weight: 3, value: $cut_the_leader}
       - {fault: pause, target: old, duration: 2T..3T}
       - {weight: 2, value: {with: $_kill, target: old, restart_after: 2T..3T}}
+  _restart_any:
+    - {with: $_kill, target: {one_of: [leader, leader, follower, one, minority]}, restart_after: $downtime}
+    - sleep: 0.1T..3T
   _disk_point:
     with:
       one_of:
@@ -377,9 +380,10 @@ motifs:
       who: $node
       again:
         one_of:
-          - {weight: 3, value: {fault: reset, target: $who}}
-          - {fault: partition, isolate: $who, duration: 300ms}
-          - {with: $_kill, target: $who, restart_after: 0ms}
+          - {weight: 7, value: {fault: reset, target: $who}}
+          - {weight: 2, value: {fault: partition, isolate: $who, duration: 300ms}}
+          # Only a node that stays up can show what the restarts of its peers leak.
+          - {with: $_kill, target: {of: one, except: $who}, restart_after: 0ms}
     steps:
       - set: {rate: 5}
       - sleep: 3s
@@ -393,6 +397,17 @@ motifs:
           - {with: $_kill, target: $victim, restart_after: $downtime}
           - {with: $_kill, target: {one_of: [majority, all]}, restart_after: $downtime}
       - sleep: $a_while
+
+  # Each kill has its own victim and moment, so some strike an election or a catch-up.
+  random_restarts:
+    weight: 5
+    steps: [$_restart_any, $_restart_any, $_restart_any]
+
+  crash_loop:
+    weight: 1
+    let: {who: $node}
+    steps:
+      - repeat: {times: 3..6, steps: [{with: $_kill, target: $who, restart_after: 0ms}, {sleep: 0.05T..1T}]}
 
   # Only the frail node leaves, so that the others stay a quorum without it.
   fault_within_a_change_of_members:
