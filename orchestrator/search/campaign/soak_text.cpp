@@ -159,6 +159,14 @@ std::string coverage_table(const Campaign& campaign) {
   return text;
 }
 
+std::string facts_and_reach(const Campaign& campaign) {
+  std::string text;
+  for (const std::string& fact : facts_of(campaign))
+    text += report::indented(fact, 2);
+  if (!campaign.events.empty()) return text + '\n' + events_table(campaign);
+  return campaign.coverage.empty() ? text : text + coverage_table(campaign);
+}
+
 std::string groups_table(std::vector<Group> groups, const report::ConsoleLog& console) {
   if (groups.empty()) return "";
   // Failures come last, where the reader's eye is.
@@ -265,13 +273,10 @@ std::string one_run_status(const TrialProgress& running, raft::Duration length) 
 }
 
 std::string interrupted_text(std::uint64_t seed, const Trial& trial) {
-  std::string text = fmt::format("\nseed {} was interrupted after {}{}\n", seed,
-                                 stopwatch(trial.seconds), outage_clause(", ", trial.activity));
-  for (const std::string& line : activity_lines(trial.activity))
-    text += report::indented(line, 2);
-  for (const auto& [resource, growth] : trial.growth)
-    text += report::indented(growth, 2);
-  return text + trial.account + reading_text(trial.folder);
+  Campaign alone;
+  alone.add({seed}, trial);
+  return fmt::format("\nseed {} was interrupted after {}\n{}{}{}", seed, stopwatch(trial.seconds),
+                     trial.account, facts_and_reach(alone), reading_text(trial.folder));
 }
 
 std::string reading_text(const std::string& folder) {
@@ -404,13 +409,7 @@ int summarize(const Campaign& campaign, const std::filesystem::path& coverage,
     console.prose(
         console.coloured(Colour::strong, '\n' + report::indented(totals_text(campaign), 0)));
   }
-  for (const std::string& fact : facts_of(campaign))
-    console.prose(report::indented(fact, 2));
-  if (campaign.seeds > 0) {
-    console.prose(campaign.events.empty() ? coverage_table(campaign)
-                                          : '\n' + events_table(campaign));
-    console.prose(groups_table(campaign.groups, console));
-  }
+  console.prose(facts_and_reach(campaign) + groups_table(campaign.groups, console));
   console.json(totals_json(campaign));
   const int verdict = exit_code_of(campaign);
   if (coverage.empty()) return verdict;

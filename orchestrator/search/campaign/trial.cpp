@@ -132,6 +132,7 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   trial.recoveries = Recoveries::of_run(run.result.operations, run.result.seed);
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
+  trial.documented = documented_sums(run.result);
   const bool is_cut_short =
       run.exit_code >= engine::kSignalled && run.result.verdict != checks::Verdict::fail;
   if (is_cut_short || !run.error.empty()) {
@@ -142,7 +143,6 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
     return trial;
   }
   trial.verdict = trial_verdict_of(run.result.verdict);
-  trial.documented = documented_sums(run.result);
   if (run.exit_code == engine::kPass) return trial;
   trial.random_offsets = run.tally.random_offsets;
   if (run.faults) trial.faults = *run.faults;
