@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <set>
 #include <string_view>
 
 #include "node/protocol/server_spec.h"
@@ -12,14 +13,18 @@
 namespace scenario {
 
 std::string TestCommand::name() const {
+  return std::filesystem::path(file()).filename();
+}
+
+std::string TestCommand::file() const {
   const auto program = std::ranges::find_if_not(words, node::is_assignment);
   RAFT_ASSERT(program != words.end());
-  if (const auto place = script()) return std::filesystem::path(words[*place]).filename();
+  if (const auto place = script()) return words[*place];
   const auto is_flag = [](const std::string& word) { return word.starts_with('-'); };
-  const auto file = std::find_if_not(program + 1, words.end(), is_flag);
-  const bool is_interpreted = !program->starts_with('/') && file != words.end() &&
-                              file->starts_with('/') && file->find(' ') == std::string::npos;
-  return std::filesystem::path(is_interpreted ? *file : *program).filename();
+  const auto operand = std::find_if_not(program + 1, words.end(), is_flag);
+  const bool is_interpreted = !program->starts_with('/') && operand != words.end() &&
+                              operand->starts_with('/') && operand->find(' ') == std::string::npos;
+  return is_interpreted ? *operand : *program;
 }
 
 // After a flag, as in `sh -c` or `python3 -m`, the next word need not be a file.
@@ -48,6 +53,28 @@ TestRole TestCommand::role() const {
     if (name().starts_with(prefix)) return role;
   }
   return TestRole::plain;
+}
+
+std::vector<std::vector<std::size_t>> templates_among(const std::vector<TestCommand>& commands) {
+  const auto folder_of = [](const TestCommand& command) {
+    return std::filesystem::path(command.file()).parent_path().string();
+  };
+  std::set<std::string> folders;
+  for (const TestCommand& command : commands) {
+    if (command.role() >= TestRole::parallel_driver && command.role() <= TestRole::singleton_driver)
+      folders.insert(folder_of(command));
+  }
+  if (folders.empty()) folders.emplace();
+  std::vector<std::vector<std::size_t>> templates;
+  for (const std::string& folder : folders) {
+    templates.emplace_back();
+    for (std::size_t place = 0; place < commands.size(); ++place) {
+      const std::string own = folder_of(commands[place]);
+      if (own == folder || !folders.contains(own) || commands[place].role() == TestRole::plain)
+        templates.back().push_back(place);
+    }
+  }
+  return templates;
 }
 
 }  // namespace scenario

@@ -25,8 +25,9 @@ enum class TestRole : std::uint8_t {
 };
 
 struct TestCommand {
-  // That of its file, or of the script that an interpreter runs.
-  std::string name() const;
+  // Its program, or the script that an interpreter runs.
+  std::string file() const;
+  std::string name() const;  // of that file
   TestRole role() const;
   // The place of the script among the words, if the program is a well-known interpreter.
   std::optional<std::size_t> script() const;
@@ -35,6 +36,10 @@ struct TestCommand {
 
   friend bool operator==(const TestCommand&, const TestCommand&) = default;
 };
+
+// The places of the commands of each template, of which there is at least one. A template is a
+// folder with a driver. All other commands belong to every template.
+std::vector<std::vector<std::size_t>> templates_among(const std::vector<TestCommand>& commands);
 
 struct TestsSpec {
   std::vector<TestCommand> commands{};

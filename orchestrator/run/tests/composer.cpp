@@ -11,38 +11,43 @@ namespace run {
 using scenario::TestRole;
 
 Composer::Composer(const std::vector<scenario::TestCommand>& commands, std::uint64_t seed)
-    : seed_(seed), random_(raft::mix(~seed)), max_parallel_(random_.between(2, 4)) {
+    : random_(raft::mix(~seed)), max_parallel_(random_.between(2, 4)) {
   for (const scenario::TestCommand& command : commands)
     roles_.push_back(command.role());
-}
-
-std::uint64_t Composer::turns() const {
-  return std::max<std::uint64_t>(
-      {with_role(TestRole::first).size(), choices_of_drivers().size(), 1});
+  std::vector<Turn> all;
+  for (const Commands& members : scenario::templates_among(commands)) {
+    std::vector<Commands> firsts;
+    for (const std::size_t first : with_role(members, TestRole::first))
+      firsts.push_back({first});
+    if (firsts.empty()) firsts.emplace_back();
+    for (const Commands& drivers : choices_of_drivers(members)) {
+      for (const Commands& first : firsts)
+        all.push_back({members, first, drivers});
+    }
+  }
+  RAFT_ASSERT(!all.empty());
+  turns_ = all.size();
+  turn_ = all[seed % turns_];
 }
 
 void Composer::begin_first() {
   RAFT_ASSERT(is_idle());
-  const Commands all = with_role(TestRole::first);
-  if (!all.empty()) add_lane({all[seed_ % all.size()]}, false);
+  add_lane(turn_.first, false);
 }
 
 void Composer::begin_drivers() {
   RAFT_ASSERT(is_idle());
-  add_lane(with_role(TestRole::plain), false);
-  if (const std::vector<Commands> choices = choices_of_drivers(); !choices.empty()) {
-    const Commands& drivers = choices[seed_ % choices.size()];
-    add_lane(drivers, roles_[drivers.front()] != TestRole::singleton_driver);
-  }
-  for (const std::size_t command : with_role(TestRole::anytime))
+  add_lane(with_role(turn_.members, TestRole::plain), false);
+  add_lane(turn_.drivers, with_role(turn_.drivers, TestRole::singleton_driver).empty());
+  for (const std::size_t command : with_role(turn_.members, TestRole::anytime))
     add_lane({command}, true);
 }
 
 // `finally_` expects the state that the drivers have left, which an `eventually_` may change.
 void Composer::begin_last() {
   RAFT_ASSERT(is_idle());
-  Commands last = with_role(TestRole::finally);
-  std::ranges::copy(with_role(TestRole::eventually), std::back_inserter(last));
+  Commands last = with_role(turn_.members, TestRole::finally);
+  std::ranges::copy(with_role(turn_.members, TestRole::eventually), std::back_inserter(last));
   add_lane(last, false);
 }
 
@@ -87,21 +92,18 @@ std::optional<raft::Time> Composer::wake_at() const {
   return next;
 }
 
-Composer::Commands Composer::with_role(TestRole role) const {
-  Commands commands;
-  for (std::size_t command = 0; command < roles_.size(); ++command) {
-    if (roles_[command] == role) commands.push_back(command);
-  }
+Composer::Commands Composer::with_role(Commands commands, TestRole role) const {
+  std::erase_if(commands, [&](std::size_t command) { return roles_[command] != role; });
   return commands;
 }
 
-std::vector<Composer::Commands> Composer::choices_of_drivers() const {
+std::vector<Composer::Commands> Composer::choices_of_drivers(const Commands& members) const {
   std::vector<Commands> choices;
-  for (const std::size_t singleton : with_role(TestRole::singleton_driver))
+  for (const std::size_t singleton : with_role(members, TestRole::singleton_driver))
     choices.push_back({singleton});
-  Commands others = with_role(TestRole::parallel_driver);
-  std::ranges::copy(with_role(TestRole::serial_driver), std::back_inserter(others));
-  if (!others.empty()) choices.push_back(std::move(others));
+  Commands others = with_role(members, TestRole::parallel_driver);
+  std::ranges::copy(with_role(members, TestRole::serial_driver), std::back_inserter(others));
+  if (!others.empty() || choices.empty()) choices.push_back(std::move(others));
   return choices;
 }
 

@@ -16,11 +16,11 @@ namespace run {
 
 class Composer {
  public:
-  // A run has one of the `first_` commands, and either one singleton or the other drivers.
-  // Consecutive seeds take these in turn.
+  // A run has one template, one of its `first_` commands, and either one of its singletons or its
+  // other drivers. Consecutive seeds take all combinations in turn.
   Composer(const std::vector<scenario::TestCommand>& commands, std::uint64_t seed);
-  // So many consecutive seeds together run every command.
-  std::uint64_t turns() const;
+  // So many consecutive seeds together run every combination.
+  std::uint64_t turns() const { return turns_; }
 
   // Each of these stages begins when is_idle().
   void begin_first();
@@ -39,6 +39,11 @@ class Composer {
  private:
   using Commands = std::vector<std::size_t>;
 
+  struct Turn {
+    Commands members;  // of the template
+    Commands first;
+    Commands drivers;
+  };
   // Commands that take turns. Only parallel drivers overlap within their lane.
   struct Lane {
     std::deque<std::size_t> upcoming{};
@@ -47,15 +52,16 @@ class Composer {
     raft::Time ready_at{};
   };
 
-  Commands with_role(scenario::TestRole role) const;
-  std::vector<Commands> choices_of_drivers() const;
+  Commands with_role(Commands commands, scenario::TestRole role) const;
+  std::vector<Commands> choices_of_drivers(const Commands& members) const;
   void add_lane(const Commands& commands, bool repeats);
   void refill(Lane& lane);
   bool has_room(const Lane& lane) const;
   raft::Duration draw_pause();
 
   std::vector<scenario::TestRole> roles_;
-  std::uint64_t seed_;
+  std::uint64_t turns_ = 0;
+  Turn turn_;
   raft::Random random_;
   std::size_t max_parallel_;
   std::vector<Lane> lanes_;

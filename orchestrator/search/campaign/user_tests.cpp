@@ -99,11 +99,12 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
   if (const int signal = run_trials(series)) return {engine::kSignalled + signal};
   if (baseline.exit_code != engine::kPass) return baseline;
   console.prose(report::indented(
-      turns == 1 ? "They pass."
-                 : fmt::format("They pass. A run has only one first_ command, and either one "
-                               "singleton or the other drivers: it takes {} consecutive seeds "
-                               "until each has met faults.",
-                               turns),
+      turns == 1
+          ? "They pass."
+          : fmt::format("They pass. A run has one template, one first_ command, and either one "
+                        "singleton or the other drivers: it takes {} consecutive seeds "
+                        "until each combination has met faults.",
+                        turns),
       0));
   return baseline;
 }

@@ -86,14 +86,22 @@ TEST(Composer, ARunHasOneFirstCommandAndEitherASingletonOrAllOtherDrivers) {
   }
 }
 
-TEST(Composer, ConsecutiveSeedsRunEveryCommand) {
-  const std::uint64_t turns = Composer(template_with_each_role(), 0).turns();
-  std::set<std::string> names;
-  for (std::uint64_t seed = 7; seed < 7 + turns; ++seed) {
-    const std::vector<std::string> started = ComposedRun(seed).started;
-    names.insert(started.begin(), started.end());
+TEST(Composer, ConsecutiveSeedsRunEveryPairWithinEachTemplate) {
+  std::vector<scenario::TestCommand> commands;
+  for (const char* file : {"/a/first_x", "/a/first_y", "/a/singleton_driver_x",
+                           "/a/singleton_driver_y", "/b/first_x", "/b/serial_driver_x"})
+    commands.push_back({{file}});
+  using Pairs = std::set<std::pair<std::size_t, std::size_t>>;
+  Pairs pairs;
+  for (std::uint64_t seed = 7; seed < 7 + Composer(commands, 0).turns(); ++seed) {
+    Composer composer(commands, seed);
+    composer.begin_first();
+    const std::size_t first = composer.start_next({}).value();
+    composer.on_ended(first);
+    composer.begin_drivers();
+    pairs.emplace(first, composer.start_next({}).value());
   }
-  EXPECT_EQ(names.size(), template_with_each_role().size());
+  EXPECT_EQ(pairs, (Pairs{{0, 2}, {0, 3}, {1, 2}, {1, 3}, {4, 5}}));
 }
 
 TEST(Composer, TheScriptOfAnInterpreterGivesTheRole) {
