@@ -24,8 +24,8 @@ motifs:
 """
 
 
-def assertion(kind, message, condition):
-    line = {"antithesis_assert": {"assert_type": kind, "message": message, "hit": True,
+def assertion(kind, message, condition, hit=True):
+    line = {"antithesis_assert": {"assert_type": kind, "message": message, "hit": hit,
                                   "must_hit": True, "condition": condition}}
     return f"echo '{json.dumps(line)}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT"
 
@@ -174,10 +174,11 @@ class Templates(TestCommandCase):
     def test_a_soak_lists_what_no_seed_reached(self):
         test = self.script("anytime_t", "\n".join([
             assertion("sometimes", "it rains", False), assertion("sometimes", "it is up", False),
-            assertion("sometimes", "it is up", True)]))
+            assertion("sometimes", "it is up", True), assertion("always", "it adds", False, False),
+            assertion("always", "Go application under test compiled with CGO enabled", False)]))
         said = self.squall(PASS, "soak", "--simulate", self.write("g.yaml", GRAMMAR), "--seeds", 2,
                            "--kind", self.counter(), "--test", test,
-                           says="no seed reached the assertion 'it rains'")
+                           says="no seed reached the assertion 'it adds'.*'it rains'")
         self.assertNotIn("it is up", said)
 
     @needs_own_root

@@ -13,13 +13,20 @@ namespace {
 
 constexpr std::size_t kMaxDetailBytes = 500;
 constexpr int kMaxAssertionDepth = 20;
+// The SDK reports its own build mode as a false Always with this id.
+constexpr std::string_view kRemarkOfGoSdk = "Go application under test compiled with CGO enabled";
 
 SdkAssertion::State state_of(const nlohmann::json& assertion) {
   using State = SdkAssertion::State;
   const bool is_hit = assertion.value("hit", false);  // otherwise only an entry of the catalog
   const std::string type = assertion.value("assert_type", "");
-  if (type == "always")
-    return is_hit && !assertion.value("condition", true) ? State::failed : State::fine;
+  if (assertion.value("message", "") == kRemarkOfGoSdk) return State::fine;
+  if (type == "always") {
+    if (is_hit && !assertion.value("condition", true)) return State::failed;
+    // Unlike AlwaysOrUnreachable, it also demands that some run reaches it.
+    if (!assertion.value("must_hit", true)) return State::fine;
+    return is_hit ? State::held : State::missed;
+  }
   if (type == "sometimes")
     return is_hit && assertion.value("condition", false) ? State::held : State::missed;
   if (type != "reachability") return State::fine;

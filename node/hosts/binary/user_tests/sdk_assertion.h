@@ -10,9 +10,9 @@ namespace node {
 
 struct SdkAssertion {
   enum class State : std::uint8_t {
-    fine,    // an Always that holds, or the catalog's entry of an Always or an Unreachable
+    fine,    // it has not failed, and need not be reached
     failed,  // an Always that does not hold, or an Unreachable that was reached
-    // Sometimes and Reachable concern a whole campaign, so one run cannot fail them.
+    // A Sometimes, Reachable or Always must hold once in a campaign, which one run cannot fail.
     missed,
     held,
   };
