@@ -48,6 +48,8 @@ void for_each_spec_field(Spec& spec, const Visit& visit) {
   visit("sync_counter", spec.sync_counter);
   visit("pcap", spec.pcap);
   visit("aliases", spec.aliases);
+  visit("has_tests", spec.has_tests);
+  visit("has_template", spec.has_template);
 }
 
 }  // namespace

@@ -135,6 +135,8 @@ struct ServerSpec {
   StartAs start_as{};
   std::map<std::string, std::string> aliases{};  // of the client host: more names for nodes
 
+  bool has_tests = false;     // the run has a client host
+  bool has_template = false;  // with a test template, so that any failed assertion counts
   friend bool operator==(const ServerSpec&, const ServerSpec&) = default;
 };
 

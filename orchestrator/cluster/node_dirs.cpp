@@ -43,6 +43,9 @@ scenario::Scenario with_client_host(scenario::Scenario scenario) {
   scenario::NodeKind kind = scenario::kind_of(settings);
   scenario::ServerKind& server = kind.as_server();
   server.spec = {.environment = server.spec.environment, .aliases = scenario.tests->aliases};
+  server.spec.has_template = std::ranges::any_of(scenario.tests->commands, [](const auto& command) {
+    return command.role() != scenario::TestRole::plain;
+  });
   if (node::can_move_paths()) server.spec.private_dirs = {"/tmp"};
   // A script calls the user's tools.
   if (server.process.inherits) server.process.inherits->emplace_back("PATH");

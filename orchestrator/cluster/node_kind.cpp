@@ -24,12 +24,22 @@ std::uint64_t cluster_id(const scenario::Scenario& scenario) {
   return id;
 }
 
-node::ServerSpec spec_of(const scenario::NodeKind& kind, const evidence::RunFolder& run,
+node::ServerSpec spec_of(const scenario::ClusterSpec& cluster, const evidence::RunFolder& run,
                          NodeId self, bool keeps_packets, PlainPaths* paths) {
   const auto plain = [paths](const std::filesystem::path& folder) {
     return paths != nullptr ? paths->to(folder) : folder;
   };
+  const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(cluster, self));
   node::ServerSpec spec = kind.server().spec;
+  spec.has_tests = cluster.node_settings.contains(node::kClientHost);
+  spec.has_template = scenario::kind_of(scenario::settings_of(cluster, node::kClientHost))
+                          .server()
+                          .spec.has_template;
+  // A kind that lists assertions has chosen those that count.
+  if (std::ranges::any_of(spec.forbidden, &node::ForbiddenOutput::is_assertion))
+    spec.has_template = false;
+  if (spec.has_template)
+    spec.forbidden.push_back({std::string(node::ForbiddenOutput::kAnyAssertion), true});
   spec.processes.front().command = kind.command;
   spec.here = plain(kind.folder);
   for (const std::filesystem::path& folder : scenario::extra_program_folders())
@@ -149,7 +159,7 @@ node::Launch launch_of(const scenario::ClusterSpec& cluster, const node::ServerS
   how.folder = folder.node_state(self) / node::kWorkFolder;
   how.inherits = kind.process().inherits;
   if (kind.speaks.is_binary()) {
-    how.words = {node::encode_server_spec(spec_of(kind, folder, self, keeps_packets, paths))};
+    how.words = {node::encode_server_spec(spec_of(cluster, folder, self, keeps_packets, paths))};
     return how;
   }
   how.steps_in_lockstep = kind.program().lockstep;
@@ -204,7 +214,7 @@ std::vector<std::string> node_command(const std::filesystem::path& binaries,
           needs_plain_paths ? evidence::RunFolder{paths->to(folder.root)} : folder);
   // The host fills in the placeholders of a server.
   if (kind.speaks.is_binary()) {
-    argv.push_back(node::encode_server_spec(spec_of(kind, folder, self, keeps_packets, paths)));
+    argv.push_back(node::encode_server_spec(spec_of(cluster, folder, self, keeps_packets, paths)));
   }
   return argv;
 }

@@ -157,6 +157,12 @@ class Templates(TestCommandCase):
         self.run_test(FAIL, test, steps="{fault: kill, target: n1, machine: up}, sleep: 2s",
                       says="tests.assertion.*anytime_t failed its assertion 'it answers'")
 
+    def test_the_assertions_of_the_server_count_too(self):
+        test = self.script("anytime_t", "ask get; :")
+        for holds, verdict in ((True, PASS), (False, FAIL)):
+            self.run_test(verdict, test, before=assertion("always", "it holds", holds))
+        self.assertEqual(list(self.checks("fail")), ["forbidden_output"])
+
     def test_an_assertion_that_a_second_program_erases_is_no_pass(self):
         bad, good = (assertion("always", "it holds", held).replace(">>", ">") + "\n"
                      for held in (False, True))

@@ -63,7 +63,7 @@ ServerLifecycle::ServerLifecycle(Owner& owner, const ServerSpec& spec,
 }
 
 void ServerLifecycle::begin() {
-  if (!assertions_.empty() && settings_.incarnation == 1)
+  if (!assertions_.empty() && !spec_.has_template && settings_.incarnation == 1)
     owner_.on_notice(Notice::awaits_assertions);
   const StartAs& as = spec_.start_as;
   if (!as.recovery.empty()) return recover(spec_.recoveries.at(as.recovery));
