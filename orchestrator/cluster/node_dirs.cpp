@@ -77,8 +77,8 @@ node::PrivateDirs private_dirs_of(const scenario::Scenario& scenario, raft::Node
 }
 
 std::vector<std::string> all_private_dirs(const scenario::Scenario& scenario, raft::NodeId node) {
+  if (node == node::kClientHost) return {};  // its own are not on its disk
   std::vector<std::string> dirs = private_dirs_of(scenario, node).dirs;
-  if (node == node::kClientHost) return dirs;
   for (const scenario::NodeKind* kind : scenario::kinds_of(scenario))
     std::ranges::copy(kind->server().spec.private_dirs, std::back_inserter(dirs));
   return dirs;

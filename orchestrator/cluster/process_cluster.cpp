@@ -107,7 +107,9 @@ void ProcessCluster::create_private_dirs(NodeId id) {
   node::PrivateDirs own = private_dirs_of(scenario_, id);
   const std::string sockets = endpoints_.network.substr(std::string_view("ipc://").size());
   own.visible.insert(own.visible.end(), {folder_.root, binaries_.parent_path(), sockets});
-  evidence::or_harness_error([&] { own.create(folder_.node_state(id) / node::kWorkFolder); });
+  evidence::or_harness_error([&] {
+    own.create(node::home_of_private_dirs(id, folder_.node_state(id) / node::kWorkFolder));
+  });
 }
 
 void ProcessCluster::kill(NodeId id) {

@@ -189,7 +189,8 @@ class Templates(TestCommandCase):
 
     @needs_own_root
     def test_aliases_and_a_tmp_of_its_own(self):
-        test = self.script("t", "mkdir /tmp/squall-own && ask get db-2 && [ $PEERS = n1,n2,n3 ]")
+        test = self.script("t", "mkdir /tmp/squall-own && ask get db-2 && [ $PEERS = n1,n2,n3 ] && "
+                           "! ls -A | grep .")
         for _ in range(2):
             self.run_test(PASS, "PEERS={members:{host}} ./" + test, "--alias", "db-2=n3",
                           steps="sleep: 1s")

@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include "node/hosts/binary/lifecycle/private_dirs.h"
 #include "node/hosts/binary/packets/pump.h"
 #include "node/hosts/binary/user_tests/test_processes.h"
 #include "node/hosts/host.h"
@@ -32,7 +33,8 @@ class ClientHost final : public Host {
       throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);
     evidence_.set_known({.term = false, .role = false});
     poller_.add(pump_.descriptor(), kPacketsBit);
-    if (!how.site->is_in_virtual_time()) isolate_files(spec_, how.folder);
+    if (!how.site->is_in_virtual_time())
+      isolate_files(spec_, home_of_private_dirs(kClientHost, how.folder));
   }
 
   int descriptor() const override { return poller_.descriptor(); }

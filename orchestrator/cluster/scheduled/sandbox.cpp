@@ -51,14 +51,15 @@ struct SandboxPaths {
 };
 
 node::MovedRoot root_for(const Sandbox::Plan& plan) {
-  const std::filesystem::path work = plan.state / node::kWorkFolder;
+  const std::filesystem::path work =
+      node::home_of_private_dirs(plan.node, plan.state / node::kWorkFolder);
   node::PrivateDirs own = plan.private_dirs;
   for (std::string& path : own.visible)
     path = node::with_seen_paths(path, node::moved_paths());
   evidence::or_harness_error([&] { own.create(work); });
   node::MovedRoot root(own.moves(work, node::moved_paths()), "/dev/shm/squall/root");
   root.read_through(
-      work, std::filesystem::path(kNodesInSandbox) / plan.state.filename() / node::kWorkFolder);
+      work, std::filesystem::path(kNodesInSandbox) / plan.state.filename() / work.filename());
   return root;
 }
 

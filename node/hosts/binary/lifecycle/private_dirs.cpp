@@ -7,6 +7,7 @@
 #include <set>
 #include <system_error>
 
+#include "node/protocol/protocol.h"
 #include "node/protocol/server_spec.h"
 
 namespace node {
@@ -60,6 +61,10 @@ void remove_all_but(const std::filesystem::path& folder,
 }
 
 }  // namespace
+
+std::filesystem::path home_of_private_dirs(raft::NodeId host, const std::filesystem::path& work) {
+  return host == kClientHost ? work.parent_path() / "config" : work;
+}
 
 void PrivateDirs::create(const std::filesystem::path& work) const {
   namespace fs = std::filesystem;

@@ -12,11 +12,16 @@
 #include <vector>
 
 #include "node/hosts/binary/lifecycle/moved_paths.h"
+#include "raft/types.h"
 
 namespace node {
 
 // Where a node with private folders sees the root of the machine.
 inline constexpr std::string_view kMachineRoot = "/.machine";
+
+// The folder that holds those of a host, which the functions below call `work`. The client host
+// meets no disk fault, and its work folder must start empty.
+std::filesystem::path home_of_private_dirs(raft::NodeId host, const std::filesystem::path& work);
 
 struct PrivateDirs {
   // Creates the folders and their links in `work`, as far as they are missing. Throws
