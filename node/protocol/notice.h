@@ -16,11 +16,12 @@ enum class Notice : std::uint8_t {
   awaits_assertions,
   first_assertion,
   unreadable_assertion,
-  exited_by_design
+  exited_by_design,
+  has_no_port
 };
-constexpr std::array<std::string_view, 7> words_of(Notice) {
-  return {"stuck_starting",  "ready_at_last",        "emptied_disk",    "awaits_assertions",
-          "first_assertion", "unreadable_assertion", "exited_by_design"};
+constexpr std::array<std::string_view, 8> words_of(Notice) {
+  return {"stuck_starting",  "ready_at_last",        "emptied_disk",     "awaits_assertions",
+          "first_assertion", "unreadable_assertion", "exited_by_design", "has_no_port"};
 }
 constexpr const char* sentence_of(Notice notice) {
   constexpr std::array kSentences{"is not ready in time after a restart",
@@ -29,7 +30,8 @@ constexpr const char* sentence_of(Notice notice) {
                                   "may write assertions",
                                   "writes its first assertion",
                                   "writes an assertion that is no JSON",
-                                  "exits as its kind allows, and starts again"};
+                                  "exits as its kind allows, and starts again",
+                                  "listens on no TCP port"};
   return kSentences.at(static_cast<std::size_t>(notice));
 }
 

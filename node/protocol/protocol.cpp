@@ -162,6 +162,7 @@ std::string encode_one(const Maintained& end) {
 std::string encode_one(const TestReport& report) {
   Writer writer("test_report");
   writer.field("id", report.id).field("what", name_of(report.what));
+  writer.field("reached_no_node", report.reached_no_node);
   return writer.field("assertion", report.assertion).field("text", report.text).finish();
 }
 
@@ -458,7 +459,7 @@ FromNode read_from_node(Reader& in) {
   }
   if (type == "test_report") {
     return TestReport{in.number("id"), in.one_of("what", TestNews::unmodelled),
-                      in.text("assertion"), in.text("text")};
+                      in.text("assertion"), in.text("text"), in.flag("reached_no_node")};
   }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");

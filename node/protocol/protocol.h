@@ -285,8 +285,9 @@ constexpr bool ends_test(TestNews news) {
 struct TestReport {
   std::uint64_t id = 0;
   TestNews what = TestNews::started;
-  std::string assertion{};  // its message
-  std::string text{};       // how the command ended, or the place and details of the assertion
+  std::string assertion{};       // its message
+  std::string text{};            // how the command ended, or the place and details of the assertion
+  bool reached_no_node = false;  // while a command that has passed ran, no server answered the host
 };
 
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.

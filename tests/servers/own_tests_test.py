@@ -31,13 +31,13 @@ def assertion(kind, message, condition, hit=True):
 
 
 class TestCommandCase(CounterCase):
-    def script(self, name, body):
+    def script(self, name, body, connects=True):
         """`ask` sends a word to the first node, and prints its answer."""
         path = self.folder / name
         path.parent.mkdir(exist_ok=True)
         path.write_text('#!/bin/bash\nask() { (exec 3<>/dev/tcp/${2:-${SQUALL_NODES%% *}}/7000 && '
                         'echo $1 >&3 && read -t 1 answer <&3 && echo $answer) 2>/dev/null; }\n'
-                        + body)
+                        + 'ask get 10.77.0.2 >/dev/null\n' * connects + body)
         path.chmod(0o755)
         return name
 
@@ -109,6 +109,14 @@ class Verdicts(TestCommandCase):
         self.run_test(PASS, self.script("serial_driver_t", "true"))
         self.run_test(UNKNOWN, self.script("t", "sleep 0.5"), says="ended before the first fault",
                       steps="run: {command: ['true']}, " + KILL)
+
+    def test_a_test_that_reaches_no_node_is_no_pass(self):
+        self.script("t/first_t", "true")
+        for name, body in (("closed", "echo >/dev/tcp/10.77.0.1/9; sleep 3"),
+                           ("t/serial_driver_t", "true")):
+            self.script(name, body, connects=False)
+        for test in ("sleep 60", "closed", "t"):
+            self.run_test(UNKNOWN, test, says="no test reached a node")
 
     def test_a_fault_counts_before_it_is_confirmed_but_not_before_its_step(self):
         self.counter(before="trap 'kill $!; sleep 1; exit' TERM; \"$@\" & wait")

@@ -73,7 +73,10 @@ class ClientHost final : public Host {
   }
 
   void on_message(const squall_message& message) override {
-    pump_.deliver({message.bytes.data, message.bytes.size}, incarnation_of_sender(message), now_);
+    const std::string_view bytes(message.bytes.data, message.bytes.size);
+    if (const auto packet = parse_packet(bytes); packet && packet->is_from_a_program())
+      tests_.on_answer_of_node();
+    pump_.deliver(bytes, incarnation_of_sender(message), now_);
   }
 
   void on_peer_reset(raft::NodeId peer, proxy::Ports ports) override {

@@ -42,8 +42,9 @@ class TestsPass final : public Check {
  private:
   using News = node::TestNews;
   struct Disturbances {
-    std::uint64_t begun = 0;  // since the first test began
-    std::uint64_t met = 0;    // those of them before the end of a test
+    std::uint64_t begun = 0;                      // since the first test began
+    std::uint64_t met = 0;                        // those of them before the end of a test
+    std::optional<std::uint64_t> met_at_nodes{};  // the same for tests that reached a node
   };
   struct Failure {
     const Rule* rule = nullptr;
@@ -66,8 +67,10 @@ class TestsPass final : public Check {
         return;
       case News::passed:
         ++passed_;
-        faults_.met = faults_.begun;
-        commands_run_.met = commands_run_.begun;
+        for (Disturbances* some : {&faults_, &commands_run_}) {
+          some->met = some->begun;
+          if (!report.reached_no_node) some->met_at_nodes = some->begun;
+        }
         return;
       case News::failed:
         return found(kTestExit, test.command, event, test);
@@ -124,6 +127,7 @@ class TestsPass final : public Check {
                                   evidence::count(commands_.size(), "command"));
     if (const Disturbances faults = disturbances(); faults.begun > 0)
       saw += fmt::format(", after {} of {}", faults.met, evidence::count(faults.begun, "fault"));
+    if (passed_ > 0 && !faults_.met_at_nodes) saw += "; no test reached a node";
     if (!missed.empty()) saw += fmt::format("; never reached: {}", fmt::join(missed, ", "));
     return having_seen(std::move(saw), why_unjudged());
   }
@@ -133,9 +137,25 @@ class TestsPass final : public Check {
     if (!running_.empty())
       return fmt::format("the run ended before the test {} did", running_.begin()->second);
     if (!is_complete_) return "the run ended before all tests had their turn";
-    if (disturbances().met > 0 || disturbances().begun == 0) return {};
-    return "the tests had ended before the first fault began. Let them run longer, or begin a "
-           "name with serial_driver_ to have it repeated";
+    const Disturbances faults = disturbances();
+    if (faults.met == 0 && faults.begun > 0) {
+      return "the tests had ended before the first fault began. Let them run longer, or begin a "
+             "name with serial_driver_ to have it repeated";
+    }
+    if (faults.met_at_nodes >= std::min<std::uint64_t>(faults.begun, 1) || !has_ports()) return {};
+    return fmt::format(
+        "no test reached a node{}, so they have tested nothing. $SQUALL_NODES has the names of the "
+        "nodes, and localhost is none of them",
+        faults.met_at_nodes ? " after the first fault" : "");
+  }
+
+  // Otherwise a test can only use files or Unix sockets, which squall does not see.
+  bool has_ports() const {
+    std::set<raft::NodeId> without;
+    for (const auto& notice : run().incidents().notices()) {
+      if (notice.detail == node::Notice::has_no_port) without.insert(notice.node);
+    }
+    return without.size() < run().incidents().nodes();
   }
 
   std::set<std::string> commands_;

@@ -147,6 +147,8 @@ void ServerLifecycle::request_stop() {
   if (phase_ == Phase::stopping) return;
   running_setup_.reset();
   if (std::ranges::none_of(processes_, &NodeProcess::runs)) return owner_.on_server_stopped();
+  if (spec_.has_tests && phase_ == Phase::serving && commands_.site().listeners().empty())
+    owner_.on_notice(Notice::has_no_port);
   enter(Phase::stopping);
   for (NodeProcess& process : processes_)
     process.order(ProcessState::terminated);

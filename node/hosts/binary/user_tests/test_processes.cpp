@@ -64,6 +64,11 @@ void TestProcesses::read() {
   running_.remove_if([this](Running& one) { return read_from(one); });
 }
 
+void TestProcesses::on_answer_of_node() {
+  for (Running& one : running_)
+    one.has_reached_node = true;
+}
+
 void TestProcesses::read_assertions() {
   for (Running& one : running_)
     report_assertions(one.id, one.assertions.new_lines());
@@ -88,7 +93,7 @@ bool TestProcesses::read_from(Running& one) {
   if (contents.may_be_overwritten) report_({one.id, TestNews::overwritten_assertions});
   const TestNews news = news_of(*end);
   if (news == TestNews::passed) {
-    report_({one.id, news});
+    report_({.id = one.id, .what = news, .reached_no_node = !one.has_reached_node});
   } else {
     report_({one.id,
              news,

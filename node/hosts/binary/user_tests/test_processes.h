@@ -38,6 +38,8 @@ class TestProcesses {
   // `order.action` is the name of the command.
   void start(const Maintain& order);
   void read();
+  // A packet does not show its process, so it counts for all commands that run.
+  void on_answer_of_node();
   // An SDK writes to a file, which no poll watches.
   void read_assertions();
   bool is_idle() const { return running_.empty(); }
@@ -53,6 +55,7 @@ class TestProcesses {
     std::string name;
     FollowedFile assertions;
     WatchedProcess process;
+    bool has_reached_node = false;
   };
 
   // Returns true if the command has ended.
