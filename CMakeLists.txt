@@ -77,6 +77,7 @@ find_package(PkgConfig REQUIRED)
 find_path(HTTPLIB_HEADER_DIR httplib.h REQUIRED)
 pkg_check_modules(HTTPLIB QUIET cpp-httplib)  # Debian compiles it; Fedora has the header alone
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 pkg_check_modules(MNL REQUIRED IMPORTED_TARGET libmnl)
 find_library(ZYDIS_LIBRARY Zydis REQUIRED)
 add_library(zydis INTERFACE)

@@ -19,7 +19,7 @@ node_part(server PUBLIC node_protocol node_storage PRIVATE nlohmann_json::nlohma
 node_part(decoders PUBLIC node_protocol PRIVATE wire_parsers)
 node_part(hosts FOLDERS node/kind
   PUBLIC node_server node_process node_decoders
-  PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::MNL)
+  PRIVATE Threads::Threads nlohmann_json::nlohmann_json PkgConfig::EXPAT PkgConfig::MNL)
 target_sources(node_hosts PRIVATE adapters/squall/squall_raft.cpp)
 
 squall_library(node_loop FOLDERS node SOURCES disk_thread.cpp loop.cpp

@@ -162,7 +162,8 @@ std::string encode_one(const Maintained& end) {
 std::string encode_one(const TestReport& report) {
   Writer writer("test_report");
   writer.field("id", report.id).field("what", name_of(report.what));
-  writer.field("reached_no_node", report.reached_no_node);
+  writer.field("name", report.test.name).field("outcome", name_of(report.test.outcome));
+  writer.field("output", report.test.output).field("reached_no_node", report.reached_no_node);
   return writer.field("assertion", report.assertion).field("text", report.text).finish();
 }
 
@@ -458,8 +459,13 @@ FromNode read_from_node(Reader& in) {
                       in.text("text")};
   }
   if (type == "test_report") {
-    return TestReport{in.number("id"), in.one_of("what", TestNews::unmodelled),
-                      in.text("assertion"), in.text("text"), in.flag("reached_no_node")};
+    return TestReport{
+        in.number("id"),
+        in.one_of("what", TestNews::case_ended),
+        in.text("assertion"),
+        in.text("text"),
+        in.flag("reached_no_node"),
+        {in.text("name"), in.one_of("outcome", TestCase::Outcome::failed), in.text("output")}};
   }
   if (type == "logged") return Logged{in.text("event"), in.has("text") ? in.text("text") : ""};
   in.fail("unknown type");

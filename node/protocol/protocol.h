@@ -55,6 +55,7 @@
 #include <vector>
 
 #include "node/protocol/machine_faults.h"
+#include "node/protocol/test_case.h"
 #include "proxy/wire/envelope.h"
 #include "proxy/wire/outlined.h"
 #include "proxy/wire/result.h"
@@ -264,8 +265,9 @@ enum class TestNews : std::uint8_t {
   unreadable_assertion,
   overwritten_assertions,  // several of its programs have used the same file for them
   unmodelled,  // the supervisor has shown the client host a behaviour that Linux does not have
+  case_ended,  // one test of its suite has a result
 };
-constexpr std::array<std::string_view, 11> words_of(TestNews) {
+constexpr std::array<std::string_view, 12> words_of(TestNews) {
   return {"started",
           "passed",
           "failed",
@@ -276,7 +278,8 @@ constexpr std::array<std::string_view, 11> words_of(TestNews) {
           "sometimes_held",
           "unreadable_assertion",
           "overwritten_assertions",
-          "unmodelled"};
+          "unmodelled",
+          "case_ended"};
 }
 const char* name_of(TestNews news);
 constexpr bool ends_test(TestNews news) {
@@ -288,6 +291,7 @@ struct TestReport {
   std::string assertion{};       // its message
   std::string text{};            // how the command ended, or the place and details of the assertion
   bool reached_no_node = false;  // while a command that has passed ran, no server answered the host
+  TestCase test{};               // with case_ended
 };
 
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "node/protocol/test_case.h"
 #include "orchestrator/checks/growth.h"
 #include "orchestrator/checks/operations.h"
 #include "orchestrator/evidence/events.h"
@@ -50,6 +51,7 @@ struct Result {
   std::optional<Confirmation> confirmation{};
   std::vector<Growth> growth{};  // notes, on which the verdict does not depend
   Operations operations{};
+  std::vector<node::TestCase> tests{};  // of the user's suites, by name
 };
 
 enum class Depth : std::uint8_t {

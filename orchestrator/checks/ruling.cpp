@@ -143,9 +143,13 @@ void describe_failure(CheckResult& result, const std::vector<Cases>& all,
     const BrokenRule broken{std::string(offence.rule->id), offence.detail};
     if (std::ranges::count(result.broken, broken) == 0) result.broken.push_back(broken);
     if (&cases == &gravest) continue;
-    result.message += !cases.has_statement()
-                          ? fmt::format(" Also found: {}.", broken.rule)
-                          : fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
+    result.message +=
+        !cases.has_statement()
+            ? fmt::format(" Also found: {}.",
+                          broken.rule == result.broken.front().rule && !broken.detail.empty()
+                              ? broken.detail
+                              : broken.rule)
+            : fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
   }
   // Lost progress has no line at which an earlier harm could have struck.
   if (!first.late) cite_disk_causes(result, first, run);

@@ -28,6 +28,11 @@ void RunFacts::on_fault(const evidence::FaultEvent& event) {
     expectation_failed_ = expectation_failed_ || !expectation->met;
   } else if (const auto* ended = std::get_if<evidence::RunEnded>(&event.detail)) {
     ended_ = *ended;
+  } else if (const auto* test = std::get_if<evidence::TestEvent>(&event.detail)) {
+    if (test->report.what != node::TestNews::case_ended) return;
+    const node::TestCase& one = test->report.test;
+    node::TestCase& known = tests_.try_emplace(one.name, one).first->second;
+    if (one.outcome > known.outcome) known = one;
   }
 }
 
@@ -94,6 +99,8 @@ void RunFacts::fill(Result& result) const {
                     .messages = network.messages,
                     .bytes = network.bytes,
                     .committed = committed_.value};
+  for (const auto& [name, test] : tests_)
+    result.tests.push_back(test);
   if (!started_) return;
   result.scenario = started_->scenario;
   result.seed = started_->seed;

@@ -2,6 +2,7 @@
 // The run as a whole: how it began and ended, and whether its evidence goes on to the end.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -46,6 +47,7 @@ class RunFacts final : public evidence::Observer {
   std::set<raft::NodeId> without_settings_;  // did not log their Raft settings
   std::optional<evidence::NetworkTotal> network_;
   raft::Index committed_;
+  std::map<std::string, node::TestCase> tests_;
 };
 
 }  // namespace checks

@@ -81,6 +81,14 @@ std::string in_quotes(std::string_view end, std::uint64_t size) {
   return fmt::format("\"...{}\" ({} bytes)", end, grouped(size));
 }
 
+std::string failure_of(const node::TestCase& test) {
+  constexpr std::size_t kMaxQuotedBytes = 300;
+  std::string_view first = test.output;
+  first.remove_prefix(std::min(first.find_first_not_of(" \t\n#-"), first.size()));
+  first = squall::first_bytes(first.substr(0, first.find('\n')), kMaxQuotedBytes);
+  return fmt::format("the test {} failed{}{}.", test.name, first.empty() ? "" : ": ", first);
+}
+
 std::string sentence_of(const TestEvent& event) {
   using News = node::TestNews;
   const std::string test = "the test " + event.command;
@@ -92,6 +100,8 @@ std::string sentence_of(const TestEvent& event) {
       return test + " passed";
     case News::failed:
       return fmt::format("{} failed: {}", test, report.text);
+    case News::case_ended:
+      return fmt::format("{} {}", report.test.name, name_of(report.test.outcome));
     case News::not_loaded:
       return fmt::format("{} could not run: {}", test, report.text);
     case News::unfinished:

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/protocol/test_case.h"
 #include "orchestrator/evidence/where.h"
 #include "raft/types.h"
 
@@ -17,6 +18,8 @@ using raft::NodeId;
 struct TestEvent;
 // "the test finally_count failed: it ended with exit code 1; its last lines: ..."
 std::string sentence_of(const TestEvent& event);
+// "the test a.b failed: " and the first line of its output.
+std::string failure_of(const node::TestCase& test);
 
 // "1 leader", "3 leaders".
 std::string count(std::uint64_t number, std::string_view noun, std::string_view plural_noun = {});

@@ -405,6 +405,10 @@ void write(JsonLine& line, const TestEvent& e) {
   line.field("command", e.command)
       .field("number", e.report.id)
       .field("what", squall::json_value(e.report.what));
+  if (const node::TestCase& test = e.report.test; e.report.what == node::TestNews::case_ended)
+    line.field("name", test.name)
+        .field("outcome", name_of(test.outcome))
+        .field("output", test.output);
   if (e.report.reached_no_node) line.field("reached_no_node", true);
   if (!e.report.assertion.empty()) line.field("assertion", e.report.assertion);
   if (!e.report.text.empty()) line.field("text", e.report.text);
@@ -413,6 +417,10 @@ void read(Fields& f, TestEvent& e) {
   e.command = f.text("command");
   e.report.id = f.number("number");
   squall::read_value(f, "what", e.report.what);
+  if (e.report.what == node::TestNews::case_ended) {
+    e.report.test = {.name = f.text("name"), .output = f.text("output")};
+    squall::read_value(f, "outcome", e.report.test.outcome);
+  }
   e.report.reached_no_node = f.has("reached_no_node") && f.flag("reached_no_node");
   if (f.has("assertion")) e.report.assertion = f.text("assertion");
   if (f.has("text")) e.report.text = f.text("text");

@@ -360,7 +360,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::Expectation& expectation) {
 ConsoleLog::Line ConsoleLog::line_for(const evidence::TestEvent& test) {
   using News = node::TestNews;
   const News what = test.report.what;
-  std::string text = evidence::sentence_of(test);
+  if (what == News::case_ended) return {};
+  // The verdict has the details of a failure.
+  std::string text = what == News::failed ? fmt::format("the test {} failed", test.command)
+                                          : evidence::sentence_of(test);
   if (what == News::sometimes_missed || what == News::sometimes_held || !tests_.insert(text).second)
     return {};
   const bool is_usual = what == News::started || what == News::passed || what == News::unmodelled;

@@ -65,6 +65,16 @@ void add_check(proxy::JsonLine& line, const CheckResult& check) {
   line.end_object();
 }
 
+void add_test_cases(proxy::JsonLine& line, const std::vector<node::TestCase>& tests) {
+  if (tests.empty()) return;
+  line.begin_array("tests");
+  for (const node::TestCase& test : tests) {
+    line.begin_object().field("name", test.name).field("outcome", name_of(test.outcome));
+    line.field("output", test.output).end_object();
+  }
+  line.end_array();
+}
+
 const char* word(Verdict verdict) {
   return verdict == Verdict::not_applicable ? "n/a" : checks::name_of(verdict);
 }
@@ -206,6 +216,7 @@ std::string result_json(const checks::Result& result) {
       .field("run_again", result.run_again)
       .field("commit", result.commit);
   add_growth(line, result.growth);
+  add_test_cases(line, result.tests);
   if (const auto& outage = result.operations.longest_outage) {
     line.begin_object("longest_outage")
         .field("seconds", outage->seconds)

@@ -27,7 +27,9 @@ class ClientHost final : public Host {
         commands_(*how.site, spec_, folder_, settings_, nodes_, how.inherits, why_no_host_names_),
         tests_(
             commands_, folder_.config(), poller_, kTestsBit,
-            [this](std::string_view text) { log_output(transcript_, text); },
+            [this](std::string_view text, std::size_t prefix) {
+              log_output(transcript_, text, prefix);
+            },
             [this](TestReport report) { out_.replies.emplace_back(std::move(report)); }) {
     if (!spec_.aliases.empty() && !why_no_host_names_.empty())
       throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);

@@ -16,7 +16,7 @@ namespace checks::from_servers {
 namespace {
 
 const Rule kTestExit{"tests.exit_code", Rule::safety, "The tests",
-                     "each test command exits with 0."};
+                     "each test command exits with 0, and no test of its suite fails."};
 const Rule kTestAssertion{"tests.assertion", Rule::safety, "The tests",
                           "no test command fails an Antithesis assertion."};
 const Rule kTestWithoutFaults{"tests.without_faults", Rule::safety, "The tests",
@@ -60,7 +60,10 @@ class TestsPass final : public Check {
   void on_test(const evidence::FaultEvent& event, const evidence::TestEvent& test) {
     const node::TestReport& report = test.report;
     if (report.what == News::started) running_[report.id] = test.command;
-    if (node::ends_test(report.what)) running_.erase(report.id);
+    if (node::ends_test(report.what)) {
+      running_.erase(report.id);
+      release_cases(report.id);
+    }
     switch (report.what) {
       case News::started:
         commands_.insert(test.command);
@@ -73,7 +76,14 @@ class TestsPass final : public Check {
         }
         return;
       case News::failed:
+        if (failed_cases_.contains(report.id)) return;
         return found(kTestExit, test.command, event, test);
+      case News::case_ended:
+        if (report.test.outcome == node::TestCase::Outcome::failed)
+          failed_cases_[report.id].push_back({&kTestExit, report.test.name,
+                                              evidence::failure_of(report.test), event.where,
+                                              event.at});
+        return;
       case News::assertion_failed:
         return found(kTestAssertion, report.assertion, event, test);
       case News::sometimes_missed:
@@ -106,6 +116,13 @@ class TestsPass final : public Check {
     if (!is_calm()) report_failures();
   }
 
+  // A violation stops the run, so those of a suite wait until its other tests have had their turn.
+  void release_cases(std::uint64_t id) {
+    if (!failed_cases_.contains(id)) return;
+    std::ranges::copy(failed_cases_[id], std::back_inserter(unreported_));
+    if (!is_calm()) report_failures();
+  }
+
   void report_failures() {
     const std::string_view when = is_calm() ? "Without any fault" : "Under faults";
     for (const Failure& failure : std::exchange(unreported_, {})) {
@@ -117,6 +134,8 @@ class TestsPass final : public Check {
   }
 
   Conclusion conclude(const Ending& /*ending*/) override {
+    for (const auto& [id, command] : running_)
+      release_cases(id);
     report_failures();
     if (commands_.empty()) return {{}, {}, false};
     std::vector<std::string> missed;
@@ -166,6 +185,7 @@ class TestsPass final : public Check {
   std::string unmodelled_;  // the last such behaviour
   bool has_faults_ = false;
   std::vector<Failure> unreported_;
+  std::map<std::uint64_t, std::vector<Failure>> failed_cases_;  // by the run of their command
   Disturbances faults_;
   Disturbances commands_run_;  // by `run` steps
   bool is_complete_ = false;

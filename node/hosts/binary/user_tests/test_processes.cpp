@@ -17,6 +17,7 @@ namespace {
 constexpr std::size_t kMaxMessageBytes = 500;
 // A test may put a value into each message. The ones that must hold sometimes are then cut off.
 constexpr std::size_t kMaxReportedAssertions = 2000;
+constexpr std::size_t kMaxReportedCases = 5000;  // and as many again that fail
 
 TestNews news_of(const Program::End& end) {
   if (end.exit_code == 0) return TestNews::passed;
@@ -80,27 +81,54 @@ void TestProcesses::kill_all() {
 }
 
 bool TestProcesses::read_from(Running& one) {
-  for (const std::string& line : one.process.read().log_lines) {
+  const std::string prefix = fmt::format("{} #{}: ", one.name, one.id);
+  for (const std::string& printed : one.process.read().log_lines) {
+    const std::string line = one.suite.on_line(printed);
     if (line.empty()) continue;
-    const std::string named = fmt::format("{} #{}: {}", one.name, one.id, line);
-    log_(named);
-    commands_.site().print(output_.admit(named + '\n'));
+    one.tail.add(line + '\n');
+    log_(prefix + line, prefix.size());
+    commands_.site().print(output_.admit(prefix + line + '\n'));
   }
   const std::optional<Program::End>& end = one.process.program().end();
-  if (!end) return false;
+  if (end) one.suite.on_end(news_of(*end) == TestNews::failed);
+  // A later test may hang, and must not take these results with it.
+  report_cases(one, one.suite.take_results());
+  if (end) report_end(one, *end);
+  return end.has_value();
+}
+
+void TestProcesses::report_end(Running& one, const Program::End& end) {
   const AssertionFiles::Contents contents = files_.close(one.assertions.path());
   report_assertions(one.id, contents.lines);
   if (contents.may_be_overwritten) report_({one.id, TestNews::overwritten_assertions});
-  const TestNews news = news_of(*end);
-  if (news == TestNews::passed) {
-    report_({.id = one.id, .what = news, .reached_no_node = !one.has_reached_node});
+  report_cases(one, reports_.read_new(one.folder));
+  report_cases(one, reports_.read_new(one.assertions.path().parent_path()));
+
+  TestReport report{one.id, news_of(end)};
+  if (report.what == TestNews::failed && !one.has_failed_test)
+    report_cases(one, one.suite.named_failures());
+  if (one.has_failed_test) report.what = TestNews::failed;
+  if (report.what != TestNews::passed) {
+    report.text = fmt::format("it ended with {}{}", end.text(), one.tail.first_and_last_lines());
+  } else if (one.suite.is_incomplete()) {
+    report = {
+        one.id, TestNews::unfinished, {}, "its TAP output does not have the tests of its plan"};
   } else {
-    report_({one.id,
-             news,
-             {},
-             fmt::format("it ended with {}{}", end->text(), one.process.tail().last_lines())});
+    report.reached_no_node = !one.has_reached_node;
   }
-  return true;
+  report_(std::move(report));
+}
+
+// A repeated command reports each outcome of a test only once.
+void TestProcesses::report_cases(Running& one, TestCases cases) {
+  for (TestCase& test : cases) {
+    const bool has_failed = test.outcome == TestCase::Outcome::failed;
+    one.has_failed_test = one.has_failed_test || has_failed;
+    test.name.resize(squall::first_bytes(test.name, kMaxMessageBytes).size());
+    if (reported_cases_.size() >= kMaxReportedCases * (has_failed ? 2 : 1)) continue;
+    if (reported_cases_.emplace(test.outcome, test.name).second || has_failed)
+      report_({.id = one.id, .what = TestNews::case_ended, .test = std::move(test)});
+  }
 }
 
 void TestProcesses::report_assertions(std::uint64_t id, const std::vector<std::string>& lines) {

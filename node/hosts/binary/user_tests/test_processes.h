@@ -13,13 +13,14 @@
 #include "node/hosts/binary/lifecycle/output_limit.h"
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/hosts/binary/user_tests/assertion_files.h"
+#include "node/hosts/binary/user_tests/junit_files.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
 
 class TestProcesses {
  public:
-  using Log = std::function<void(std::string_view line)>;
+  using Log = std::function<void(std::string_view line, std::size_t prefix)>;
   using Report = std::function<void(TestReport report)>;
 
   // The commands write their assertions into `folder`. `bit` is in poller.readable() when read()
@@ -49,17 +50,27 @@ class TestProcesses {
   struct Running {
     Running(const Maintain& order, const std::filesystem::path& file,
             const WatchedProcess::Plan& plan, Poller& poller, unsigned bit)
-        : id(order.id), name(order.action), assertions(file), process(plan, poller, bit) {}
+        : id(order.id),
+          name(order.action),
+          folder(plan.folder),
+          assertions(file),
+          process(plan, poller, bit) {}
 
     std::uint64_t id;
     std::string name;
+    std::filesystem::path folder;
     FollowedFile assertions;
     WatchedProcess process;
+    SuiteOutput suite;
+    OutputTail tail;  // as people read it
+    bool has_failed_test = false;
     bool has_reached_node = false;
   };
 
   // Returns true if the command has ended.
   bool read_from(Running& one);
+  void report_end(Running& one, const Program::End& end);
+  void report_cases(Running& one, TestCases cases);
   void report_assertions(std::uint64_t id, const std::vector<std::string>& lines);
 
   const ServerCommands& commands_;
@@ -72,6 +83,8 @@ class TestProcesses {
   AssertionFiles files_;
   std::list<Running> running_;
   std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
+  JunitFiles reports_;
+  std::set<std::pair<TestCase::Outcome, std::string>> reported_cases_;
   OutputLimit output_;
 };
 

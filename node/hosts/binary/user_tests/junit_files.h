@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the JUnit reports that test commands write, under whatever name.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <utility>
+
+#include "node/hosts/binary/user_tests/suite_output.h"
+
+namespace node {
+
+class JunitFiles {
+ public:
+  // The tests in the reports below `folder` that are new or have changed since the last call.
+  TestCases read_new(const std::filesystem::path& folder);
+
+ private:
+  std::map<std::filesystem::path, std::pair<std::filesystem::file_time_type, std::uintmax_t>> seen_;
+};
+
+}  // namespace node

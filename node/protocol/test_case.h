@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// The result of one test within a user's suite.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace node {
+
+struct TestCase {
+  // If a test runs several times, the highest counts.
+  enum class Outcome : std::uint8_t { skipped, passed, failed };
+
+  std::string name{};
+  Outcome outcome = Outcome::passed;
+  std::string output{};  // shortened; it begins with the failure's message, if there is one
+};
+
+constexpr std::array<std::string_view, 3> words_of(TestCase::Outcome) {
+  return {"skipped", "passed", "failed"};
+}
+constexpr const char* name_of(TestCase::Outcome outcome) {
+  return words_of(outcome).at(static_cast<std::size_t>(outcome)).data();
+}
+
+}  // namespace node
