@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "orchestrator/evidence/describe.h"
 #include "raft/random.h"
 
 namespace search {
@@ -18,6 +19,7 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
   });
   if (group == groups.end()) return groups.emplace_back(more);
   group->count += more.count;
+  group->counted_elsewhere += more.counted_elsewhere;
   group->seeds.insert(group->seeds.end(), more.seeds.begin(), more.seeds.end());
   std::sort(group->seeds.begin(), group->seeds.end());
   group->seeds.resize(std::min(group->seeds.size(), Group::kSeeds));
@@ -29,6 +31,43 @@ Group& add_to_groups(std::vector<Group>& groups, const Group& more) {
     if (std::ranges::count(group->broken, rule) == 0) group->broken.push_back(rule);
   }
   return *group;
+}
+
+Group group_of(std::uint64_t seed, const Trial& trial) {
+  return {.verdict = trial.verdict,
+          .signature = trial.signatures.empty() ? "" : trial.signatures.front(),
+          .check = trial.check,
+          .count = 1,
+          .seeds = {seed},
+          .reason = trial.reason,
+          .folder = trial.folder,
+          .run_again = "",
+          .message = trial.message,
+          .faults = trial.faults,
+          .broken = trial.broken,
+          .is_known = trial.is_known,
+          .options = trial.options};
+}
+
+// Further rules that a run breaks are often consequences of the first. Tests are independent, and
+// a flaky one must not hide the others. Only the first few get groups, since all may fail at once.
+std::vector<Group> groups_of_other_tests(const Group& first,
+                                         const std::vector<node::TestCase>& tests) {
+  constexpr std::size_t kMaxGroupsOfSeed = 20;
+  std::vector<Group> others;
+  for (std::size_t i = 1; i < std::min(first.broken.size(), kMaxGroupsOfSeed); ++i) {
+    const checks::BrokenRule& broken = first.broken[i];
+    const auto test = std::ranges::find(tests, broken.detail, &node::TestCase::name);
+    if (test == tests.end() || !broken.rule.starts_with("tests.")) continue;
+    Group& other = others.emplace_back(first);
+    other.check = "tests";
+    other.signature = engine::signature_of(broken);
+    other.message = evidence::failure_of(*test);
+    other.reason = "tests: " + other.message;
+    other.broken = {broken};
+    other.counted_elsewhere = 1;
+  }
+  return others;
 }
 
 void add_to_documented(std::vector<Documented>& sums, const Documented& more) {
@@ -70,20 +109,10 @@ Group* Campaign::add(const Lineage& lineage, const Trial& trial) {
       ++coverage[point];
   }
   if (trial.verdict != TrialVerdict::pass) {
-    const std::string signature = trial.signatures.empty() ? "" : trial.signatures.front();
-    return &add_to_groups(groups, {trial.verdict,
-                                   signature,
-                                   trial.check,
-                                   1,
-                                   {lineage.back()},
-                                   trial.reason,
-                                   trial.folder,
-                                   "",
-                                   trial.message,
-                                   trial.faults,
-                                   trial.broken,
-                                   trial.is_known,
-                                   trial.options});
+    const Group group = group_of(lineage.back(), trial);
+    for (const Group& other : groups_of_other_tests(group, trial.tests))
+      add_to_groups(groups, other);
+    return &add_to_groups(groups, group);
   }
   if (coverage.size() > known) corpus[place] = lineage;
   if (corpus.size() > kRecentScenarios + kLag) corpus.erase(corpus.begin());
@@ -133,14 +162,14 @@ std::uint64_t Campaign::count(TrialVerdict verdict) const {
     return seeds - count(TrialVerdict::fail) - count(TrialVerdict::unknown);
   std::uint64_t sum = 0;
   for (const Group& group : groups)
-    sum += group.verdict == verdict ? group.count : 0;
+    sum += group.verdict == verdict ? group.own_count() : 0;
   return sum;
 }
 
 std::uint64_t Campaign::known_failures() const {
   std::uint64_t sum = 0;
   for (const Group& group : groups)
-    sum += group.is_known && group.verdict == TrialVerdict::fail ? group.count : 0;
+    sum += group.is_known && group.verdict == TrialVerdict::fail ? group.own_count() : 0;
   return sum;
 }
 

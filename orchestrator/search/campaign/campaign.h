@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "node/protocol/test_case.h"
 #include "orchestrator/engine/explain/stuck_nodes.h"
 #include "orchestrator/engine/suite/known_failures.h"
 #include "orchestrator/search/campaign/coverage.h"
@@ -71,6 +72,7 @@ struct Trial {
   std::vector<std::string> options{};  // of its kinds, after a failure
   EventCounts events{};
   std::vector<Sometimes> sometimes{};
+  std::vector<node::TestCase> tests{};
 
   bool fails_with(const checks::BrokenRule& rule) const;
 };
@@ -95,6 +97,10 @@ struct Group {
   engine::BrokenRules broken{};
   bool is_known = false;
   std::vector<std::string> options{};  // that all its seeds had
+  // A seed in which several tests fail is in the group of each, and counts only in the first.
+  std::uint64_t counted_elsewhere = 0;
+
+  std::uint64_t own_count() const { return count - counted_elsewhere; }
 };
 
 // Shard `index` of `count`, from 1, takes every count-th seed of a campaign.

@@ -15,7 +15,8 @@ template <class T>
 concept Record = std::is_same_v<T, Group> || std::is_same_v<T, Documented> ||
     std::is_same_v<T, checks::BrokenRule> || std::is_same_v<T, Recoveries> ||
     std::is_same_v<T, RecoveryCount> || std::is_same_v<T, checks::ActionCount> ||
-    std::is_same_v<T, EventCount> || std::is_same_v<T, Sometimes>;
+    std::is_same_v<T, EventCount> || std::is_same_v<T, Sometimes> ||
+    std::is_same_v<T, node::TestCase>;
 
 template <class Io>
 void list_fields(Io& io, EventCount& e) {
@@ -25,6 +26,13 @@ void list_fields(Io& io, EventCount& e) {
 template <class Io>
 void list_fields(Io& io, Sometimes& s) {
   io("message", s.message)("held", s.has_held);
+}
+
+template <class Io>
+void list_fields(Io& io, node::TestCase& t) {
+  auto outcome = static_cast<std::uint64_t>(t.outcome);
+  io("name", t.name)("outcome", outcome)("output", t.output);
+  t.outcome = static_cast<node::TestCase::Outcome>(outcome);
 }
 
 template <class Io>
@@ -67,7 +75,7 @@ void list_fields(Io& io, Trial& t) {
   io("broken", t.broken)("known", t.is_known)("stuck", t.stuck);
   io("random_offsets", t.random_offsets)("growth", t.growth);
   io("recoveries", t.recoveries)("options", t.options)("events", t.events);
-  io("sometimes", t.sometimes);
+  io("sometimes", t.sometimes)("tests", t.tests);
 }
 
 template <class Io>
@@ -76,6 +84,7 @@ void list_fields(Io& io, Group& g) {
   io("seeds", g.seeds)("reason", g.reason)("folder", g.folder)("run_again", g.run_again);
   io.optional("message", g.message).optional("faults", g.faults);
   io.optional("broken", g.broken).optional("known", g.is_known).optional("options", g.options);
+  io.optional("counted_elsewhere", g.counted_elsewhere);
 }
 
 template <class Io>
@@ -269,9 +278,9 @@ squall::Result<Campaign> campaign_from(std::string_view json) {
   std::uint64_t left = campaign->seeds;
   for (const Group& group : campaign->groups) {
     if ((group.verdict != TrialVerdict::fail && group.verdict != TrialVerdict::unknown) ||
-        group.count == 0 || group.count > left)
+        group.count == 0 || group.own_count() > left)
       return squall::Error{"its groups are impossible"};
-    left -= group.count;
+    left -= group.own_count();
   }
   return campaign;
 }

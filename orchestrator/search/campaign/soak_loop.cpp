@@ -473,10 +473,12 @@ class Soak {
       exit_code_ = engine::kHarnessError;
       return false;
     }
+    const std::size_t old_groups = campaign_.groups.size();
     Group* group = campaign_.add(lineage, trial);
-    if (group && group->count == 1) on_new_group(*group, lineage, trial);
-    if (group && group->count > kFoldersPerGroup && !seed.is_shown &&
-        is_dispensable(lineage, trial)) {
+    for (std::size_t i = old_groups; i < campaign_.groups.size(); ++i)
+      on_new_group(campaign_.groups[i], lineage, trial);
+    if (group && campaign_.groups.size() == old_groups && group->count > kFoldersPerGroup &&
+        !seed.is_shown && is_dispensable(lineage, trial)) {
       std::error_code ignored;
       std::filesystem::remove_all(std::exchange(trial.folder, ""), ignored);
     }
@@ -564,7 +566,13 @@ class Soak {
   void on_new_group(Group& group, const Lineage& lineage, const Trial& trial) {
     group.run_again = run_again(lineage);
     if (trial.verdict != TrialVerdict::fail || trial.is_known) return;
-    if (may_shrink(trial.folder)) plan_to_shrink(scenario_of(lineage), trial);
+    // A folder has room for one shrunk scenario.
+    const bool has_turn = &group == &campaign_.groups.back();
+    if (!has_turn || !may_shrink(trial.folder)) return;
+    Trial aimed = trial;
+    aimed.check = group.check;
+    aimed.broken = group.broken;
+    plan_to_shrink(scenario_of(lineage), aimed);
   }
 
   SoakOptions options_;

@@ -95,7 +95,7 @@ std::string soak_junit(const SoakOutcome& outcome) {
   engine::RunRecords cases = outcome.seeds.records();
   std::ranges::copy(outcome.seeds.uncounted(), std::back_inserter(cases));
   for (const Group& group : campaign.groups) {
-    if (const std::uint64_t more = group.count - outcome.seeds.count(&group))
+    if (const std::uint64_t more = group.own_count() - outcome.seeds.count(&group))
       cases.push_back(case_of_group(group, more));
   }
   if (const auto more = campaign.count(TrialVerdict::pass) - outcome.seeds.count(nullptr))

@@ -133,6 +133,7 @@ Trial trial_of(const engine::FinishedRun& run, const engine::KnownFailures& list
   for (const checks::Growth& growth : run.result.growth)
     trial.growth[growth.resource] = growth.text;
   trial.documented = documented_sums(run.result);
+  trial.tests = run.result.tests;
   const bool is_cut_short =
       run.exit_code >= engine::kSignalled && run.result.verdict != checks::Verdict::fail;
   if (is_cut_short || !run.error.empty()) {
