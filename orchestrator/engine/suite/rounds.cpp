@@ -152,6 +152,7 @@ class Rounds {
     print_end(run, scenario, record, options_, console);
     record.figures.has_endless_step = run.has_endless_step;
     record.caveats = run.caveats;
+    if (!options_.junit.empty()) record.tests = run.result.tests;
     record.check = run.reason.check;
     record.documented = report::documented_text(report::documented_in(run.result));
     for (const checks::Growth& growth : run.result.growth)

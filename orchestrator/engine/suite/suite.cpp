@@ -49,7 +49,7 @@ class CapturedStream {
   off_t begin_ = 0;
 };
 
-// The result of a worker. On the pipe, the figures and the number of broken rules come first, then
+// The result of a worker. On the pipe, the figures, counts and outcomes come first, then
 // each text after its size.
 struct WorkerReport {
   RunRecord run;
@@ -61,6 +61,8 @@ struct WorkerReport {
                                   &run.caveats, &out,         &errors};
     for (checks::BrokenRule& broken : run.broken)
       all.insert(all.end(), {&broken.rule, &broken.detail});
+    for (node::TestCase& test : run.tests)
+      all.insert(all.end(), {&test.name, &test.output});
     return all;
   }
 
@@ -71,6 +73,9 @@ struct WorkerReport {
     };
     put(run.figures);
     put(run.broken.size());
+    put(run.tests.size());
+    for (const node::TestCase& test : run.tests)
+      put(test.outcome);
     for (const std::string* text : texts()) {
       put(text->size());
       bytes += *text;
@@ -89,6 +94,12 @@ struct WorkerReport {
     std::size_t rules = 0;
     if (!get(&run.figures, sizeof run.figures) || !get(&rules, sizeof rules)) return false;
     run.broken.resize(rules);
+    std::size_t tests = 0;
+    if (!get(&tests, sizeof tests)) return false;
+    run.tests.resize(tests);
+    for (node::TestCase& test : run.tests) {
+      if (!get(&test.outcome, sizeof test.outcome)) return false;
+    }
     return std::ranges::all_of(texts(), [&](std::string* text) {
       std::size_t size = 0;
       return get(&size, sizeof size) && get(text->assign(size, '\0').data(), size);

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "orchestrator/evidence/describe.h"
 #include "orchestrator/report/wrap.h"
 #include "proxy/wire/json.h"
 
@@ -146,6 +147,17 @@ JunitCase junit_case(const RunRecord& run) {
           run.documented};
 }
 
+JunitCase junit_case(const RunRecord& run, const node::TestCase& test) {
+  JunitCase one{run.path,   fmt::format("{}, seed {}", test.name, run.seed), 0, "", "", "",
+                test.output};
+  if (test.outcome == node::TestCase::Outcome::skipped) one.element = "skipped";
+  if (test.outcome != node::TestCase::Outcome::failed) return one;
+  one.element = junit_element(run);
+  one.message = evidence::failure_of(test);
+  one.details = run.run_again;
+  return one;
+}
+
 std::string xml_of(const JunitCase& one) {
   const std::string head = fmt::format(
       R"(    <testcase classname="{}" file="{}" name="{}" time="{:.3f}")",
@@ -268,8 +280,11 @@ std::string summary_json(const RunRecords& runs) {
 
 std::string junit_xml(const RunRecords& runs, const std::vector<SkippedScenario>& skipped) {
   std::vector<JunitCase> all;
-  for (const RunRecord& run : runs)
+  for (const RunRecord& run : runs) {
     all.push_back(junit_case(run));
+    for (const node::TestCase& test : run.tests)
+      all.push_back(junit_case(run, test));
+  }
   for (const SkippedScenario& one : skipped)
     all.push_back({one.path, one.scenario, 0, "skipped", one.reason, one.reason});
   std::string cases;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/protocol/test_case.h"
 #include "orchestrator/engine/run_scenario.h"
 #include "orchestrator/engine/suite/known_failures.h"
 
@@ -33,6 +34,7 @@ struct RunRecord {
   std::string name{};        // of its test case; empty: the scenario and the seed
   BrokenRules broken{};
   std::string caveats{};  // the kinds' notes on the faults before its failure
+  std::vector<node::TestCase> tests{};
 
   bool passed() const { return figures.exit_code == kPass; }
   // What the run adds to the exit code of the command.

@@ -68,6 +68,10 @@ void SeedRecords::add(engine::RunRecord record, const Group* group) {
   std::uint64_t& listed = counts_[key_of_group(group)];
   if (listed == kMaxRecords) return;
   ++listed;
+  std::erase_if(record.tests, [this](const node::TestCase& test) {
+    return test.outcome != node::TestCase::Outcome::failed &&
+           !listed_tests_.insert(test.name).second;
+  });
   records_.push_back(std::move(record));
 }
 
@@ -85,6 +89,7 @@ engine::RunRecord record_of(std::uint64_t seed, const Trial& trial, std::string 
   record.check = trial.check;
   record.message = trial.message.empty() ? trial.reason : trial.message;
   record.folder = trial.folder;
+  record.tests = trial.tests;
   for (const Documented& sum : trial.documented)
     record.documented += report::documented_text({{sum.what, sum.count, sum.of}});
   return record;

@@ -2,6 +2,7 @@
 // The result of a soak, or of its merged shards, for CI. Pure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,7 @@ class SeedRecords {
  private:
   engine::RunRecords records_;
   engine::RunRecords uncounted_;
+  std::set<std::string> listed_tests_;           // only a failure is listed for more than one seed
   std::map<std::string, std::uint64_t> counts_;  // by verdict and signature
 };
 
