@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "node/hosts/binary/lifecycle/server_machine.h"
+#include "node/hosts/binary/user_tests/runner_settings.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/program_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
@@ -31,6 +32,8 @@ void add_paths_of_tests(const scenario::TestsSpec& tests, const scenario::NodeKi
   }
   for (const auto& [name, value] : kind.server().spec.environment)
     add_folders(scenario::with_here(value, kind), named);
+  for (const auto& [name, value] : node::toolchain_variables(node::exported_variables()))
+    add_folders(value, paths);
   for (const std::string& path : named)
     paths.insert(paths.end(), {path, std::filesystem::path(path).parent_path()});
 }

@@ -3,14 +3,17 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <set>
 
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "node/protocol/test_command.h"
 #include "orchestrator/scenario/kinds/kinds.h"
 #include "orchestrator/scenario/kinds/server_kinds.h"
 #include "orchestrator/scenario/kinds/typed_paths.h"
+#include "orchestrator/scenario/test_runners.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
 
@@ -41,6 +44,25 @@ squall::Result<void> refuse_shell_syntax(std::string_view text) {
   return {};
 }
 
+fs::path absolute_test_path(const std::string& word, const fs::path& beside) {
+  const fs::path path = fs::absolute(beside / with_home(word)).lexically_normal();
+  return path.has_filename() ? path : path.parent_path();
+}
+
+// Gives the variables of a command the absolute path of its project. Returns whether it has one.
+squall::Result<bool> name_project(TestWords& variables, const TestWords& command,
+                                  const fs::path& beside) {
+  auto stated = std::ranges::find_if(
+      variables, [](const std::string& word) { return word.starts_with(node::kProjectWord); });
+  if (stated == variables.end() && !needs_project(command, beside)) return false;
+  if (stated == variables.end()) stated = variables.emplace(variables.begin(), node::kProjectWord);
+  const std::string folder = absolute_test_path(stated->substr(node::kProjectWord.size()), beside);
+  if (!is_test_folder(folder))
+    return squall::Error{fmt::format("the project {} is no folder", folder)};
+  *stated = std::string(node::kProjectWord) + folder;
+  return true;
+}
+
 // A command runs in a folder of its own, so each word that names a file becomes absolute. A plain
 // word such as `put` could match a file by chance.
 squall::Result<TestWords> test_words(const std::string& text, const fs::path& beside) {
@@ -53,14 +75,18 @@ squall::Result<TestWords> test_words(const std::string& text, const fs::path& be
   words->erase(program, words->end());
   join_words_of_binary(command, beside);
   const std::optional<std::size_t> script = TestCommand{command}.script();
+  const squall::Result<bool> has_project = name_project(*words, command, beside);
+  if (!has_project) return squall::Error{has_project.error()};
   for (std::size_t place = 0; place < command.size(); ++place) {
     std::string word = command[place];
-    const bool is_path = word.find_first_of("./") != std::string::npos || place == script ||
-                         (place == 0 && !is_program(word));
-    const fs::path path = fs::absolute(beside / with_home(word)).lexically_normal();
+    const bool may_move = !*has_project || place == 0;
+    const bool is_path = (may_move && word.find_first_of("./") != std::string::npos) ||
+                         place == script || (place == 0 && !is_program(word));
+    const std::size_t length = word.find("::");  // as in pytest's FILE::NAME
+    const fs::path path = absolute_test_path(word.substr(0, length), beside);
     std::error_code unreadable;
-    if (is_path && !word.empty() && fs::exists(path, unreadable))
-      word = path.has_filename() ? path : path.parent_path();
+    if (is_path && !word.empty() && length > 0 && fs::exists(path, unreadable))
+      word.replace(0, length, path);
     words->push_back(word);
   }
   return words;

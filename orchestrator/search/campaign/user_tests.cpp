@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "node/protocol/test_command.h"
 #include "orchestrator/engine/exit_codes.h"
 #include "orchestrator/engine/output/run_again.h"
 #include "orchestrator/evidence/look_up.h"
@@ -50,6 +51,19 @@ std::string finding_of(TrialVerdict verdict) {
   return "The tests do not pass without faults";
 }
 
+std::string advice_on_folder(const scenario::TestsSpec& tests) {
+  const auto has_project = [](const scenario::TestCommand& command) {
+    return std::ranges::any_of(command.words, [](const std::string& word) {
+      return word.starts_with(node::kProjectWord);
+    });
+  };
+  if (std::ranges::all_of(tests.commands, has_project)) return {};
+  return report::indented(fmt::format("This test runs in an empty folder. If it needs the files of "
+                                      "your project, put {}. before its command.",
+                                      node::kProjectWord),
+                          0);
+}
+
 Baseline stop_after(const Trial& trial, std::uint64_t seed, bool simulate,
                     report::ConsoleLog& console) {
   const std::string finding = finding_of(trial.verdict);
@@ -93,6 +107,7 @@ Baseline run_tests_without_faults(const scenario::Scenario& scenario,
         std::ranges::none_of(trial.signatures, is_of_tests))
       return true;
     baseline = stop_after(trial, scenario.seed + place, options.simulate, console);
+    if (trial.verdict == TrialVerdict::fail) console.prose(advice_on_folder(*scenario.tests));
     return false;
   };
   console.prose("The tests run without faults first.\n");

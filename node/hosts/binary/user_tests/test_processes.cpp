@@ -7,8 +7,10 @@
 #include <fmt/ranges.h>
 
 #include "node/hosts/binary/packets/packet.h"
+#include "node/hosts/binary/user_tests/runner_settings.h"
 #include "node/hosts/binary/user_tests/sdk_assertion.h"
 #include "node/protocol/exit_codes.h"
+#include "node/protocol/test_command.h"
 #include "proxy/wire/utf8.h"
 
 namespace node {
@@ -48,17 +50,36 @@ void TestProcesses::start(const Maintain& order) {
   WatchedProcess::Plan plan;
   try {
     plan = commands_.test(order.command);
+    for (const std::string& word : order.command) {
+      if (!is_assignment(word)) break;
+      if (word.starts_with(kProjectWord)) move_into_project(plan, word.substr(kProjectWord.size()));
+    }
   } catch (const std::runtime_error& error) {
     return report_({order.id, TestNews::not_loaded, {}, error.what()});
   }
   const std::filesystem::path file = folder_ / std::to_string(order.id) / "sdk.jsonl";
   files_.open(file);
+  set_up_runner(plan, file.parent_path(), exported_variables());
   Variables& environment = plan.options.environment;
   environment.insert(of_nodes_.begin(), of_nodes_.end());
   environment["ANTITHESIS_SDK_LOCAL_OUTPUT"] = file;
   environment["ANTITHESIS_OUTPUT_DIR"] = file.parent_path();
   plan.options.grace_seconds = 0;  // the host forwards no packets while it waits for the end
   running_.emplace_back(order, file, plan, poller_, bit_);
+}
+
+void TestProcesses::move_into_project(WatchedProcess::Plan& plan, const std::string& project) {
+  const std::filesystem::path host = folder_.parent_path();  // RUNS/SCENARIO/RUN/nodes/client
+  const auto [place, is_new] =
+      projects_.try_emplace(project, project, host / fmt::format("project{}", projects_.size() + 1),
+                            host / "../../../..");
+  const ProjectCopy& copy = place->second;
+  plan.folder = copy.in_copy(project);
+  if (plan.folder == project) throw std::runtime_error(project + " is a cache, and is not copied");
+  for (std::string& word : plan.command)
+    word = copy.in_copy(word);
+  plan.options.environment.merge(toolchain_variables(exported_variables()));
+  if (is_new) reports_.read_new(plan.folder);  // those of earlier days
 }
 
 void TestProcesses::read() {
@@ -77,6 +98,7 @@ void TestProcesses::read_assertions() {
 
 void TestProcesses::kill_all() {
   running_.clear();
+  projects_.clear();
   commands_.site().print(output_.finish());
 }
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <list>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -14,6 +15,7 @@
 #include "node/hosts/binary/lifecycle/server_commands.h"
 #include "node/hosts/binary/user_tests/assertion_files.h"
 #include "node/hosts/binary/user_tests/junit_files.h"
+#include "node/hosts/binary/user_tests/project_copy.h"
 #include "node/protocol/protocol.h"
 
 namespace node {
@@ -67,6 +69,7 @@ class TestProcesses {
     bool has_reached_node = false;
   };
 
+  void move_into_project(WatchedProcess::Plan& plan, const std::string& project);
   // Returns true if the command has ended.
   bool read_from(Running& one);
   void report_end(Running& one, const Program::End& end);
@@ -81,6 +84,7 @@ class TestProcesses {
   const Report report_;
   Variables of_nodes_;
   AssertionFiles files_;
+  std::map<std::string, ProjectCopy> projects_;
   std::list<Running> running_;
   std::set<std::pair<TestNews, std::string>> reported_;  // with the message of the assertion
   JunitFiles reports_;

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "node/hosts/binary/user_tests/runner_settings.h"
+
+#include <algorithm>
+
+#include "node/protocol/test_command.h"
+
+namespace node {
+
+void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& results,
+                   const Variables& exported) {
+  Variables& environment = plan.options.environment;
+  // Any script would leave a __pycache__ beside each module that it imports.
+  environment.try_emplace("PYTHONDONTWRITEBYTECODE", "1");
+  const std::string runner = test_runner_of(plan.command);
+  if (runner.empty()) return;
+  environment.merge(toolchain_variables(exported));
+  // The user's own flags follow these, and so override them.
+  std::vector<std::string>& words = plan.command;
+  if (runner == "pytest") {
+    const auto module = std::ranges::find(words, runner);
+    words.insert((module == words.end() || module[-1] != "-m" ? words.begin() : module) + 1,
+                 {"--junitxml=" + (results / "pytest.xml").string(), "-o", "junit_logging=all",
+                  "-o", "cache_dir=" + (results / "cache").string()});
+  }
+  // Without -count, Go would repeat the cached result of an earlier run. -C must come first.
+  if (runner == "go" && (words.size() == 2 || !words[2].starts_with("-C")))
+    words.insert(words.begin() + 2, {"-json", "-count=1", "-vet=off"});
+}
+
+Variables toolchain_variables(const Variables& exported) {
+  Variables chosen = exported;
+  std::erase_if(chosen, [](const auto& variable) {
+    return !matches_variable(
+        {"GOROOT", "GOPATH", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOENV", "GO111MODULE", "CGO_*",
+         "CARGO_HOME", "RUSTUP_*", "PYTHONPATH", "PYTHONUSERBASE", "VIRTUAL_ENV"},
+        variable.first);
+  });
+  if (!exported.contains("HOME")) return chosen;
+  const std::string& home = exported.at("HOME");
+  const std::string caches =
+      exported.contains("XDG_CACHE_HOME") ? exported.at("XDG_CACHE_HOME") : home + "/.cache";
+  chosen.insert({{"GOPATH", home + "/go"},
+                 {"GOCACHE", caches + "/go-build"},
+                 {"CARGO_HOME", home + "/.cargo"},
+                 {"RUSTUP_HOME", home + "/.rustup"},
+                 {"PYTHONUSERBASE", home + "/.local"}});
+  return chosen;
+}
+
+}  // namespace node

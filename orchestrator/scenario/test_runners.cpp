@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "orchestrator/scenario/test_runners.h"
+
+#include <algorithm>
+
+#include "node/protocol/test_command.h"
+
+namespace scenario {
+
+bool needs_project(const std::vector<std::string>& command, const std::filesystem::path& folder) {
+  const std::string runner = node::test_runner_of(command);
+  if (runner.empty()) return false;
+  const auto has = [&command](const auto& holds) {
+    return std::any_of(command.begin() + 1, command.end(), holds);
+  };
+  const auto exists = [&folder](const std::string& path) {
+    std::error_code unreadable;
+    return !path.empty() && std::filesystem::exists(folder / path, unreadable);
+  };
+  // Go takes a package only from the module that it runs in.
+  if (runner == "go")
+    return !has(
+        [](const std::string& word) { return word.ends_with(".go") || word.starts_with("-C"); });
+  const auto is_lost_elsewhere = [&](const std::string& word) {
+    const std::size_t name = word.find("::");
+    return name == word.npos ? word.find_first_of("./") == word.npos && exists(word)
+                             : !word.starts_with('/') && exists(word.substr(0, name));
+  };
+  const auto is_found_anywhere = [&](const std::string& word) {
+    return word.starts_with('/') || word.starts_with('~') || word.find("{here}") != word.npos ||
+           word == "--pyargs" || exists(word);
+  };
+  return has(is_lost_elsewhere) || !has(is_found_anywhere);
+}
+
+}  // namespace scenario
