@@ -131,6 +131,12 @@ squall::Result<void> check_program_of_test(const std::string& program, bool stat
         fmt::format("the test '{}' is no file, no folder, and not in PATH", program)};
   if (is_path && ::access(program.c_str(), X_OK) != 0)
     return squall::Error{fmt::format("the test {0} is not executable: chmod +x {0}", program)};
+  // The kernel would look for an interpreter whose name ends in a carriage return.
+  std::string first;
+  if (is_path) std::getline(std::ifstream(program), first);
+  if (first.starts_with("#!") && first.ends_with('\r'))
+    return squall::Error{
+        fmt::format("the test {0} has Windows line ends (CRLF): dos2unix {0}", program)};
   return {};
 }
 

@@ -97,6 +97,7 @@ class Verdicts(TestCommandCase):
         self.run_test(USAGE, "no-such-test", says="no file, no folder, and not in PATH")
         self.run_test(USAGE, self.script("t", "no-such-tool"), says="no-such-tool: command not")
         self.run_test(USAGE, "./" + self.write("plain", "true"), says="chmod")
+        self.run_test(USAGE, self.write("t", "#!/bin/sh\r\ntrue\r\n"), says="CRLF")
         (self.folder / "empty").mkdir()
         self.run_test(USAGE, "empty", says="no file in .* begins with first_")
 
