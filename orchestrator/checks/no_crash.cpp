@@ -51,8 +51,10 @@ class NoCrash final : public Check {
     const raft::Time since = started_at_[event.node];
     report({.broken = {kHungAtStart},
             .account = fmt::format(
-                "{} But {} (incarnation {}) was not ready within its kind's `ready` timeout.",
-                kHungAtStart.with_source(), node::node_name(event.node), event.incarnation),
+                "{} But {}{} (incarnation {}) was not ready within its kind's `ready` timeout.",
+                kHungAtStart.with_source(),
+                noticed->process.empty() ? "" : fmt::format("the process {} of ", noticed->process),
+                node::node_name(event.node), event.incarnation),
             .lines = {event.where},
             .seen = event.at,
             .nodes = {{event.node, event.at}},

@@ -271,6 +271,7 @@ NamedMembers named_members(Fields& f) {
 Noticed noticed(Fields& f) {
   Noticed e;
   squall::read_value(f, "what", e.what);
+  if (f.has("process")) e.process = f.text("process");
   return e;
 }
 

@@ -172,6 +172,7 @@ struct NamedMembers {
 // What its host has noticed about a server.
 struct Noticed {
   node::Notice what{};
+  std::string process{};  // that is stuck, if the node has several
 };
 // A server has produced output that its kind forbids.
 struct Forbidden {

@@ -255,6 +255,13 @@ class ServerHost final : public Host, ServerLifecycle::Owner, ClientDriver::Owne
   void on_notice(Notice notice) override {
     line("noticed", sentence_of(notice)).field("what", squall::json_value(notice)).end_line();
   }
+  void on_stuck_starting(const std::string& process) override {
+    auto text = line("noticed", sentence_of(Notice::stuck_starting));
+    text.field("what", squall::json_value(Notice::stuck_starting));
+    if (!process.empty()) text.field("process", process);
+    text.end_line();
+  }
+
   void on_forbidden(const Sighting& sighting) override {
     auto text = line("forbidden", "produces output that its kind forbids");
     text.field("assertion", sighting.rule->is_assertion).field("name", sighting.name);

@@ -283,7 +283,7 @@ void ServerLifecycle::await_process(NodeProcess& process, raft::Duration elapsed
   // A server that has started before is not misconfigured. It stays up, so that its stacks can be
   // saved, and the checks decide whether a fault explains the delay.
   if (has_run()) {
-    if (!std::exchange(is_stuck_, true)) owner_.on_notice(Notice::stuck_starting);
+    if (!std::exchange(is_stuck_, true)) owner_.on_stuck_starting(process.spec().name);
     return become_ready(phase_);
   }
   throw std::runtime_error(fmt::format("{} was not ready {}: {}", title_of(process.spec()),

@@ -39,6 +39,7 @@ class ServerLifecycle {
     // After signal() with this id.
     virtual void on_maintained(Maintained end) = 0;
     virtual void on_notice(Notice notice) = 0;
+    virtual void on_stuck_starting(const std::string& process) = 0;
     virtual void on_forbidden(const Sighting& sighting) = 0;
   };
 
