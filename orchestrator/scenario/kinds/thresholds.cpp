@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "orchestrator/scenario/kinds/keys.h"
+#include "orchestrator/scenario/kinds/typed_paths.h"
 #include "orchestrator/scenario/text_check.h"
 #include "orchestrator/scenario/values.h"
 
@@ -140,9 +141,10 @@ void threshold_field(Form& f, ServerKind& kind) {
 void fill_thresholds(NodeKind& kind) {
   auto* server = std::get_if<ServerKind>(&kind.type);
   if (server == nullptr) return;
-  std::vector commands{&kind.command, &server->spec.join};
-  for (node::ServerProcess& one : server->spec.processes)
-    commands.insert(commands.end(), {&one.command, &one.command_of_first, &one.bootstrap});
+  std::vector commands = commands_to_change(kind);
+  commands.push_back(&server->spec.wire.decoder);
+  for (auto& [name, recovery] : server->spec.recoveries)
+    commands.push_back(&recovery.flags);
   for (const auto& [name, value] : server->spec.environment) {
     if (!server->thresholds.contains(name)) continue;
     for (auto& [file, content] : server->spec.files)

@@ -103,6 +103,10 @@ std::string with_plain_spaces(std::string path) {
   return path;
 }
 
+std::vector<NodeKind::Words*> commands_to_change(NodeKind& kind) {
+  return commands_of(kind);
+}
+
 std::vector<const NodeKind::Words*> all_commands(const NodeKind& kind) {
   return commands_of(kind);
 }

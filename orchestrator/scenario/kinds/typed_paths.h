@@ -28,6 +28,7 @@ std::string with_plain_spaces(std::string path);
 
 // All but its build. Some are empty.
 std::vector<const NodeKind::Words*> all_commands(const NodeKind& kind);
+std::vector<NodeKind::Words*> commands_to_change(NodeKind& kind);
 
 // The shell has removed the quotes around a path with spaces. Joins the first words again, if
 // they name a file together.

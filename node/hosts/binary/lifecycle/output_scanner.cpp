@@ -56,6 +56,13 @@ std::string name_of_report(std::string_view line, std::size_t at) {
 
 }  // namespace
 
+void OutputScanner::fill_with(const OutputTail::Fill& fill) {
+  for (const ForbiddenOutput& rule : forbidden_) {
+    if (const std::string text = fill(rule.text); text != rule.text && !text.empty())
+      filled_[&rule] = text;
+  }
+}
+
 bool OutputScanner::wants_assertions() const {
   return std::ranges::any_of(forbidden_, &ForbiddenOutput::is_assertion);
 }
@@ -76,7 +83,9 @@ std::vector<Sighting> OutputScanner::on_output(std::string_view bytes) {
 std::optional<Sighting> OutputScanner::on_line(std::string_view line) {
   // The kind's own rules come first, so that it can name faults that explain a report.
   for (const ForbiddenOutput& rule : forbidden_) {
-    const std::size_t at = rule.is_assertion ? std::string_view::npos : line.find(rule.text);
+    if (rule.is_assertion) continue;
+    std::size_t at = line.find(rule.text);
+    if (filled_.contains(&rule)) at = std::min(at, line.find(filled_.at(&rule)));
     if (at != std::string_view::npos) return sight(rule, rule.text, line, at);
   }
   for (const ForbiddenOutput& report : sanitizer_reports()) {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/hosts/binary/lifecycle/output_tail.h"
 #include "node/protocol/server_spec.h"
 
 namespace node {
@@ -25,6 +26,8 @@ class OutputScanner {
   // `forbidden` outlives this.
   explicit OutputScanner(const std::vector<ForbiddenOutput>& forbidden) : forbidden_(forbidden) {}
 
+  // From now on, a forbidden text also counts with its placeholders replaced.
+  void fill_with(const OutputTail::Fill& fill);
   bool wants_assertions() const;
   // A line is scanned when it is complete, or too long to wait for.
   std::vector<Sighting> on_output(std::string_view bytes);
@@ -39,6 +42,7 @@ class OutputScanner {
                                 std::string_view line, std::size_t at);
 
   const std::vector<ForbiddenOutput>& forbidden_;
+  std::map<const ForbiddenOutput*, std::string> filled_;
   std::string unfinished_;
   std::map<std::string, std::uint64_t> reported_;
   const ForbiddenOutput* open_report_ = nullptr;  // until its summary

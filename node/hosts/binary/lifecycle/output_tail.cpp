@@ -38,9 +38,11 @@ std::string last_lines_of(std::string_view rest) {
 
 }  // namespace
 
-OutputTail::OutputTail(const std::vector<std::string>& watched) {
+OutputTail::OutputTail(const std::vector<std::string>& watched, const Fill& fill) {
   for (const std::string& text : watched) {
-    if (!text.empty()) shown_[text] = false;
+    if (text.empty()) continue;
+    filled_[text] = fill ? fill(text) : text;
+    shown_[text] = shown_[filled_[text]] = false;
   }
 }
 
@@ -56,8 +58,7 @@ void OutputTail::add(std::string_view bytes) {
 }
 
 bool OutputTail::has_shown(const std::string& text) const {
-  const auto found = shown_.find(text);
-  return found != shown_.end() && found->second;
+  return filled_.contains(text) && (shown_.at(text) || shown_.at(filled_.at(text)));
 }
 
 std::string OutputTail::cause() const {

@@ -2,6 +2,7 @@
 // The end of a process's output, which explains its failure, and the texts that have been in it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -11,7 +12,9 @@ namespace node {
 
 class OutputTail {
  public:
-  explicit OutputTail(const std::vector<std::string>& watched = {});
+  // A watched text counts as it is, and with the placeholders that `fill` replaces.
+  using Fill = std::function<std::string(std::string_view text)>;
+  explicit OutputTail(const std::vector<std::string>& watched = {}, const Fill& fill = {});
 
   void add(std::string_view bytes);
   // Whether a watched text has been anywhere in the output. Never for the empty text.
@@ -32,6 +35,7 @@ class OutputTail {
 
  private:
   std::map<std::string, bool> shown_;
+  std::map<std::string, std::string> filled_;
   std::string head_;
   std::string tail_;
 };

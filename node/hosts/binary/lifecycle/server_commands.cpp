@@ -30,6 +30,16 @@ std::string with_replaced(std::string text, std::string_view from, const std::st
   return text;
 }
 
+// Releases left {shared} alone in `files`, so an f-string of Python may mean its own variable.
+bool has_shared_variable(const std::string& file) {
+  std::istringstream lines(file);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t at = line.find("{shared}");
+    if (at != line.npos && std::min(line.find("f\""), line.find("f'")) < at) return true;
+  }
+  return false;
+}
+
 // The script of `sh -c` may name programs that only the user's PATH has. Only their folders are
 // added to `path`, because any change of the environment can change a simulated run.
 std::string path_for_script(const ServerSpec::Command& command, std::string path,
@@ -73,7 +83,8 @@ ServerCommands::ServerCommands(Site& site, const ServerSpec& spec, const ServerF
 void ServerCommands::configure(std::vector<raft::NodeId> members) {
   placeholders_.members = std::move(members);
   for (const auto& [name, text] : spec_.files)
-    folder_.write_config(name, site_.as_seen(placeholders_.fill(text)));
+    folder_.write_config(
+        name, has_shared_variable(text) ? site_.as_seen(placeholders_.fill(text)) : fill(text));
   if (user_) folder_.give_to(user_->uid, user_->gid);
 }
 
@@ -129,6 +140,16 @@ ServerSpec::Command ServerCommands::with_folders(const ServerSpec::Command& comm
   return filled;
 }
 
+Placeholders ServerCommands::with_shared() const {
+  Placeholders values = placeholders_;
+  values.shared = [this] { return folder_.shared().string(); };
+  return values;
+}
+
+std::string ServerCommands::fill(std::string_view text) const {
+  return site_.as_seen(with_shared().fill(text));
+}
+
 std::string ServerCommands::program_of(const ServerSpec::Command& command) const {
   return placeholders_.fill(command.front());
 }
@@ -154,8 +175,7 @@ WatchedProcess::Plan ServerCommands::plan_for(std::string_view what,
   if (command.empty()) throw std::runtime_error(fmt::format("{} has no command", what));
   WatchedProcess::Plan plan{.folder = folder};
   plan.options.site = &site_;
-  Placeholders values = placeholders_;
-  values.shared = [this] { return folder_.shared().string(); };
+  const Placeholders values = with_shared();
   for (const std::string& word : command)
     plan.command.push_back(values.fill(word));
   plan.options.inherits = inherits_;

@@ -42,11 +42,14 @@ class ServerCommands {
   ServerSpec::Command with_folders(const ServerSpec::Command& command,
                                    const std::vector<raft::NodeId>& states = {}) const;
 
+  // The text with all its placeholders, as the server sees them.
+  std::string fill(std::string_view text) const;
   std::string program_of(const ServerSpec::Command& command) const;
   // For the end of an error about a command with this output, if that may have refused root.
   std::string advice_on_root(const OutputTail& output) const;
 
  private:
+  Placeholders with_shared() const;
   WatchedProcess::Plan as_server(WatchedProcess::Plan plan) const;
   WatchedProcess::Plan plan_for(std::string_view what, const ServerSpec::Command& command,
                                 const std::filesystem::path& folder, Variables stated = {}) const;

@@ -263,6 +263,8 @@ void ServerLifecycle::start_process(NodeProcess& process) {
   if (process.is_main()) words.insert(words.end(), flags_once_.begin(), flags_once_.end());
   if (process.is_main()) flags_once_.clear();
   WatchedProcess::Plan plan = commands_.in_work_folder(title_of(spec), words);
+  plan.fill = [this](std::string_view text) { return commands_.fill(text); };
+  scanner_.fill_with(plan.fill);
   if (process.is_main()) plan.watched_texts.push_back(spec_.left_text);
   for (const PlannedExit& exit : spec_.restart_on)
     plan.watched_texts.push_back(exit.text);

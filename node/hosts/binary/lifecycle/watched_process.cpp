@@ -14,7 +14,7 @@ WatchedProcess::WatchedProcess(const Plan& plan, Poller& poller, unsigned bit)
     : poller_(poller),
       has_protocol_(plan.options.errors == ProgramOptions::Errors::own_pipe),
       program_(plan.command, plan.folder, plan.options),
-      tail_(plan.watched_texts) {
+      tail_(plan.watched_texts, plan.fill) {
   poller_.add(program_.descriptor(), bit);
 }
 

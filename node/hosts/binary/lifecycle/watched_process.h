@@ -16,6 +16,7 @@ class WatchedProcess {
     std::string folder{};
     ProgramOptions options{};  // `errors` is own_pipe or in_output
     std::vector<std::string> watched_texts{};
+    OutputTail::Fill fill{};
   };
 
   // `bit` is in poller.readable() when read() has something to do.
