@@ -64,5 +64,6 @@ class Triage(HeartbeatCase):
         self.scenario(kind, "sleep: 500ms, clients: finish, run: backup, recover: {by: restore}",
                       "workload: {type: set, keys: 1, rate: 40}\nseed: 1", "nodes: 1")
         self.squall(FAIL, "shrink", "--simulate", "s.yaml", "--shrink-for", "10s")
+        self.assertNotIn("{shared}", (self.folder / "runs/latest/issue.md").read_text())
         self.squall(PASS, "run", "--simulate", "runs/latest/shrunk.yaml", "--kind",
                     "kind.yaml:DROPS=0", "--out", "fixed")

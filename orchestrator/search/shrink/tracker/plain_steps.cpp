@@ -79,7 +79,9 @@ const std::map<std::string_view, std::string_view> kPlainPhrases = {
 
 class PlainWords final : public run::Vocabulary {
  public:
-  explicit PlainWords(const scenario::NodeKind& kind) : kind_(kind) {}
+  explicit PlainWords(const scenario::Scenario& scenario)
+      : kind_(scenario::kind_of(scenario.cluster.settings)),
+        of_first_(values_for_reader(scenario, {1})) {}
 
   std::string_view phrase(std::string_view format) const override {
     return kPlainPhrases.contains(format) ? kPlainPhrases.at(format) : format;
@@ -130,22 +132,23 @@ class PlainWords final : public run::Vocabulary {
   }
 
  private:
-  static std::string work(const node::ServerAction& action) {
+  std::string work(const node::ServerAction& action) const {
     if (action.signal != 0)
       return fmt::format("send signal {} to the server{}", action.signal,
                          action.stops ? ", and start it again once it has exited," : "");
     if (action.command.empty())
       return fmt::format("request the maintenance operation {:?}", action.request);
     std::string command;
-    for (const std::string& word : action.command)
-      command += ' ' + engine::shell_quoted(word);
-    return "run the command" + command +
-           (command.find('{') == std::string::npos
-                ? ""
-                : " (a word in braces stands for the node's own folder or address)");
+    bool depends_on_node = false;
+    for (const std::string& word : action.command) {
+      command += ' ' + engine::shell_quoted(of_first_.fill(word));
+      depends_on_node = depends_on_node || of_first_.fill(word) != word;
+    }
+    return "run the command" + command + (depends_on_node ? " (as it reads on n1)" : "");
   }
 
   const scenario::NodeKind& kind_;
+  const node::Placeholders of_first_;
 };
 
 std::string clients_sentence(const scenario::WorkloadSpec& workload) {
@@ -167,8 +170,7 @@ std::string clients_sentence(const scenario::WorkloadSpec& workload) {
 
 class StepList {
  public:
-  explicit StepList(const scenario::Scenario& scenario)
-      : words_(scenario::kind_of(scenario.cluster.settings)) {}
+  explicit StepList(const scenario::Scenario& scenario) : words_(scenario) {}
 
   const std::string& text() const { return text_; }
 

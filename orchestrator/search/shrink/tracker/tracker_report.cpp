@@ -53,12 +53,7 @@ std::string command_line(const node::Placeholders& values,
 std::string commands_of_node(const scenario::Scenario& scenario, raft::NodeId node) {
   const scenario::NodeKind& kind = scenario::kind_of(scenario::settings_of(scenario.cluster, node));
   const std::string name = node::node_name(node);
-  const node::Placeholders values{cluster::server_settings(scenario, node, 1),
-                                  scenario.cluster.nodes,
-                                  scenario::first_configuration(scenario.cluster).members(),
-                                  "/data/" + name,
-                                  "/config/" + name,
-                                  "."};
+  const node::Placeholders values = values_for_reader(scenario, node);
   const bool is_first = node.value == 1;
   const node::ServerSpec& server = kind.server().spec;
   std::string text = fmt::format("# {}, at {}\n", name, node::address_of(node));
@@ -134,7 +129,7 @@ std::string setup_section(const scenario::Scenario& scenario) {
                   fenced_block(commands, kMaxBlockBytes));
   std::vector<std::string> variables;
   for (const auto& [name, value] : kind.server().spec.environment)
-    variables.push_back(fmt::format("{}={}", name, value));
+    variables.push_back(fmt::format("{}={}", name, values_for_reader(scenario, {1}).fill(value)));
   if (variables.empty()) return text;
   const std::string listed =
       fmt::format("{}.{}", fmt::join(variables, " "),
@@ -182,6 +177,17 @@ std::string without_local_paths(std::string text, const scenario::Scenario& scen
 
 }  // namespace
 
+node::Placeholders values_for_reader(const scenario::Scenario& scenario, raft::NodeId node) {
+  const std::string name = node::node_name(node);
+  return {.settings = cluster::server_settings(scenario, node, 1),
+          .nodes = scenario.cluster.nodes,
+          .members = scenario::first_configuration(scenario.cluster).members(),
+          .state = "/data/" + name,
+          .config = "/config/" + name,
+          .here = ".",
+          .shared = [] { return "/shared"; }};
+}
+
 bool TrackerReport::is_of_server() const {
   return scenario::kind_of(shrunk_.best().cluster.settings).speaks.is_binary();
 }
@@ -210,10 +216,9 @@ std::string TrackerReport::text() const {
   const checks::BrokenRule& broken = inquiry_.failure().broken.at(0);
   const checks::Rule* rule = checks::find_rule(broken.rule);
   RAFT_ASSERT(rule != nullptr);
-  const std::string title =
-      fmt::format("{}: {}", engine::system_of(scenario),
-                  broken.detail.empty() ? fmt::format("it is not true that {}", rule->statement)
-                                        : broken.detail);
+  const std::string title = fmt::format(
+      "{}: {}", engine::system_of(scenario),
+      broken.detail.empty() ? fmt::format("broken guarantee: {}", rule->statement) : broken.detail);
   const std::string whole =
       fmt::format("# {}\n{}\n## Steps\n\n{}\n## Expected\n\n{}\n{}{}", without_markup(title, 160),
                   setup_section(scenario), plain_steps(scenario), expected_by(*rule), results(),

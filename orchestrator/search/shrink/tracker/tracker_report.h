@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 
+#include "node/hosts/binary/lifecycle/placeholders.h"
 #include "orchestrator/policy/verdict.h"
 #include "orchestrator/search/grammar/tree.h"
 #include "orchestrator/search/shrink/reruns.h"
@@ -49,5 +50,8 @@ DecisiveLines decisive_lines(const std::filesystem::path& folder,
 
 // A numbered list in Markdown, from the start of the cluster on.
 std::string plain_steps(const scenario::Scenario& scenario);
+
+// The placeholders of a node, with short paths.
+node::Placeholders values_for_reader(const scenario::Scenario& scenario, raft::NodeId node);
 
 }  // namespace search
