@@ -106,7 +106,7 @@ Value text(std::string& field, std::size_t longest) {
 }
 
 Value stored_text(std::string& field) {
-  constexpr std::size_t kLongestValue = 10'000;
+  constexpr std::size_t kLongestValue = 16'000;
   Value value = text(field, kLongestValue);
   value.read = [&field, read = value.read](const YamlNode& node, Reading& reading) {
     if (node.kind == YamlNode::Kind::scalar && node.text.empty()) return field.clear();

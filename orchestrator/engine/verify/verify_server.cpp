@@ -41,6 +41,18 @@ struct VerifyStep {
   bool runs_action = false;
 };
 
+// A protocol of words or lines may drop a space, or cut a value.
+std::string steps_with_values_of_soak() {
+  constexpr std::size_t kMaxValueSize = 16'000;  // in scenarios/soak/servers.yaml
+  std::string steps;
+  for (const std::string& value :
+       {std::string("c1.1 c2.1 "), fmt::format("{:_<{}}", "c1.2 ", kMaxValueSize)}) {
+    for (const char* operation : {"put", "get"})
+      steps += fmt::format("\n- {}: {{key: k1, value: '{}', timeout: 1m}}", operation, value);
+  }
+  return steps;
+}
+
 // The times suit any time scale.
 std::vector<VerifyStep> steps_with_driver() {
   return {
@@ -49,8 +61,10 @@ std::vector<VerifyStep> steps_with_driver() {
       {"a write is acknowledged, and a read returns it", "", R"(
 - get: {key: absent, value: "", timeout: 1m}
 - put: {key: k1, value: one, timeout: 1m}
-- get: {key: k1, value: one, timeout: 1m})",
-       "Is an absent key null? Does a read return the value as it was written?", kForms, kServes},
+- get: {key: k1, value: one, timeout: 1m})" + steps_with_values_of_soak(),
+       "Is an absent key null? Does a read return the value as it was written? A soak sends values "
+       "that contain and end in a space, and values of up to 16,000 bytes.",
+       kForms, kServes},
       {"cas replaces the expected value, and no other", "cas", R"(
 - put: {key: k1, value: one, timeout: 1m}
 - cas: {key: k1, from: other, to: wrong}
