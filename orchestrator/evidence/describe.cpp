@@ -70,7 +70,16 @@ std::string request_name(std::string_view client, std::uint64_t request) {
 }
 
 std::string in_quotes(std::string_view value) {
-  return in_quotes(squall::last_bytes(value, kShownBytes), value.size());
+  if (value.size() <= kShownBytes) return in_quotes(value, value.size());
+  return fmt::format("\"{}\" ({} bytes)", telling_part(value, kShownBytes), grouped(value.size()));
+}
+
+std::string telling_part(std::string_view value, std::size_t bytes) {
+  if (value.size() <= bytes) return std::string(value);
+  const std::string_view unpadded = value.substr(0, value.find_last_not_of('_') + 1);
+  const std::string_view end = squall::last_bytes(unpadded, bytes);
+  return fmt::format("{}{}{}", end.size() < unpadded.size() ? "..." : "", end,
+                     unpadded.size() < value.size() ? "_..." : "");
 }
 
 std::string in_quotes(std::string_view end, std::uint64_t size) {

@@ -46,5 +46,7 @@ std::string in_quotes(std::string_view value);
 // The same from the last kShownBytes of a value, and its size.
 constexpr std::size_t kShownBytes = 40;
 std::string in_quotes(std::string_view end, std::uint64_t size);
+// What tells a long value from others: its end, since appends add to that, but not its padding.
+std::string telling_part(std::string_view value, std::size_t bytes);
 
 }  // namespace evidence

@@ -223,8 +223,7 @@ struct NodeSentence {
 // The value in quotes, or its end: values grow with each append, and a line has 80 columns.
 std::string end_of(const std::string& value) {
   constexpr std::size_t kLongest = 20;
-  const std::string_view end = squall::last_bytes(value, kLongest);
-  return fmt::format("\"{}{}\"", end.size() < value.size() ? "..." : "", end);
+  return '"' + evidence::telling_part(value, kLongest) + '"';
 }
 
 // What an operation on a register writes, or has found.

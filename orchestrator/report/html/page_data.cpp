@@ -25,8 +25,7 @@ bool has_detail(const evidence::NodeEvent& event) {
 
 // Values grow with each append, so their ends differ.
 std::string quoted_end(const std::string& value) {
-  const std::string_view end = squall::last_bytes(value, 24);
-  return (end.size() < value.size() ? "\"..." : "\"") + printable(end) + '"';
+  return '"' + printable(evidence::telling_part(value, 24)) + '"';
 }
 
 std::string invocation_text(const evidence::Operation& event) {
