@@ -237,9 +237,8 @@ Counterexample minimize_counterexample(const History& history, std::span<const O
       completed == 1 ? "no order explains this result"
                      : fmt::format("no order explains these {} results together", completed);
   if (others > 0) {
-    counterexample.rule +=
-        fmt::format(", whether or not {} other {} of unknown outcome took effect", others,
-                    others == 1 ? "mutation" : "mutations");
+    counterexample.rule += fmt::format(", whether or not {} other {} took effect", others,
+                                       others == 1 ? "mutation" : "mutations");
   }
   if (reducer.spent()) counterexample.rule += "; a smaller counterexample may exist";
   return counterexample;
