@@ -9,12 +9,11 @@
 
 #include "orchestrator/checks/amounts.h"
 #include "orchestrator/policy/causes.h"
+#include "orchestrator/replay/wire/wire_state.h"
 #include "raft/assert.h"
 
 namespace checks {
 namespace {
-
-constexpr std::size_t kMaxDiskCauses = 2;
 
 // The violations of one rule that have the same excuse, or none.
 struct Cases {
@@ -119,13 +118,13 @@ std::string message_of(const Cases& cases, const replay::Incidents& incidents) {
   return text;
 }
 
-void cite_disk_causes(CheckResult& result, const Violation& violation, const replay::Replay& run) {
-  auto harms = disk_causes(violation, run.disks());
-  harms.resize(std::min(harms.size(), kMaxDiskCauses));
-  if (!harms.empty() && !result.message.ends_with('.')) result.message += '.';
-  for (const replay::DiskHistory::Harm& harm : harms) {
-    result.message += fmt::format(" {}.", harm.sentence);
-    result.lines.push_back(harm.where);
+void cite_causes(CheckResult& result, const Violation& violation, const replay::Replay& run) {
+  const auto events =
+      events_to_cite(violation, run.disks(), run.wire().milestones(), run.incidents());
+  if (!events.empty() && !result.message.ends_with('.')) result.message += '.';
+  for (const replay::DiskHistory::Effect& event : events) {
+    result.message += fmt::format(" {}.", event.sentence);
+    result.lines.push_back(event.where);
   }
 }
 
@@ -152,7 +151,7 @@ void describe_failure(CheckResult& result, const std::vector<Cases>& all,
             : fmt::format(" Also {}.", text_of(amount_of(cases, run.incidents())));
   }
   // Lost progress has no line at which an earlier harm could have struck.
-  if (!first.late) cite_disk_causes(result, first, run);
+  if (!first.late) cite_causes(result, first, run);
 }
 
 }  // namespace

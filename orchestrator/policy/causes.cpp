@@ -32,6 +32,19 @@ bool reaches_other_nodes(const Harm& harm, const Violation& violation) {
   return violation.missing && harm.effect != node::DiskEffect::lost;
 }
 
+// A bug in the installation of a snapshot usually shows at once.
+const replay::wire::Milestones::Snapshot* fresh_snapshot(const Violation& violation,
+                                                         const replay::wire::Milestones& wire) {
+  constexpr std::chrono::seconds kFresh{2};
+  const replay::wire::Milestones::Snapshot* latest = nullptr;
+  for (const auto& one : wire.snapshots()) {
+    const bool is_fresh = one.at <= violation.seen && violation.seen - one.at < kFresh;
+    if (is_fresh && concerns_node(violation, one.node) && (!latest || latest->at < one.at))
+      latest = &one;
+  }
+  return latest;
+}
+
 }  // namespace
 
 std::vector<const replay::Incidents::Fault*> faults_during(const Violation& violation,
@@ -83,6 +96,31 @@ std::vector<Harm> disk_causes(const Violation& violation, const replay::DiskHist
   for (const auto& [node, harm] : direct.empty() ? indirect : direct)
     causes.push_back(*harm);
   return causes;
+}
+
+std::vector<replay::DiskHistory::Effect> events_to_cite(const Violation& violation,
+                                                        const replay::DiskHistory& disks,
+                                                        const replay::wire::Milestones& wire,
+                                                        const replay::Incidents& incidents) {
+  constexpr std::size_t kMaxDiskCauses = 2;
+  std::vector<replay::DiskHistory::Effect> events;
+  for (const Harm& harm : disk_causes(violation, disks)) {
+    // Most power losses remove some write. It matters only if it can be the one that is missing.
+    const bool is_of_later_writes =
+        harm.effect == node::DiskEffect::lost && harm.call == node::DiskCall::write &&
+        violation.acknowledged && *violation.acknowledged < wire.durable_until(harm.node, harm.at);
+    if (harm.undone_rename) events.push_back(*harm.undone_rename);
+    if (!is_of_later_writes && (violation.missing || !harm.undone_rename))
+      events.push_back({harm.sentence, harm.where, harm.at});
+  }
+  events.resize(std::min(events.size(), kMaxDiskCauses));
+  if (const auto* snapshot = fresh_snapshot(violation, wire)) {
+    events.push_back(
+        {fmt::format("{} had just got a snapshot from {}, at {}", node::node_name(snapshot->node),
+                     node::node_name(snapshot->sender), incidents.clock(snapshot->at)),
+         snapshot->where, snapshot->at});
+  }
+  return events;
 }
 
 }  // namespace checks

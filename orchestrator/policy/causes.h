@@ -9,6 +9,7 @@
 
 #include "orchestrator/policy/violation.h"
 #include "orchestrator/replay/replay.h"
+#include "orchestrator/replay/wire/milestones.h"
 
 namespace checks {
 
@@ -23,5 +24,12 @@ std::string text_of_faults(std::string_view title, const Violation& violation,
 // At most one harm for each disk, in the order of the nodes.
 std::vector<replay::DiskHistory::Harm> disk_causes(const Violation& violation,
                                                    const replay::DiskHistory& disks);
+
+// What a failure cites besides its proof: a snapshot that one of its nodes had just got, and what
+// the disks have lost.
+std::vector<replay::DiskHistory::Effect> events_to_cite(const Violation& violation,
+                                                        const replay::DiskHistory& disks,
+                                                        const replay::wire::Milestones& wire,
+                                                        const replay::Incidents& incidents);
 
 }  // namespace checks

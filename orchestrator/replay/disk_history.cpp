@@ -63,7 +63,7 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
   Disk& disk = disks_[report.node];
   const bool failed = effect == DiskEffect::failed || effect == DiskEffect::full;
   const bool lost = effect == DiskEffect::lost;
-  Harm harm{{report.sentence(), event.where, event.at}, report.node, effect};
+  Harm harm{{report.sentence(), event.where, event.at}, report.node, effect, report.report.call};
   // These come with the end of the process, which is logged before its effects.
   if (lost || harm.is_damage()) harm.at = std::min(harm.at, disk.killed_at);
   if ((failed || effect == DiskEffect::delayed) &&
@@ -75,6 +75,12 @@ void DiskHistory::on_report(const evidence::DiskEvent& report, const evidence::F
   if (lost && report.report.call == node::DiskCall::sync && !disk.stale_loss)
     disk.stale_loss = harm;
   if (effect == DiskEffect::full) filled_at_ = std::min(filled_at_, event.at);
+  if (lost && report.report.call == node::DiskCall::rename && disk.harmed_in == disk.round) {
+    const auto is_own = [&report](const Harm& one) { return one.node == report.node; };
+    Harm& first = *std::find_if(harms_.rbegin(), harms_.rend(), is_own);
+    if (first.effect == effect && !first.undone_rename)
+      first.undone_rename = Effect{harm.sentence, harm.where, harm.at};
+  }
   // A power loss reports the loss of data first, and that says the most.
   if (!failed && !harm.is_damage() && !(lost && disk.harmed_in != disk.round)) return;
   disk.harmed_in = disk.round;

@@ -21,6 +21,8 @@ class DiskHistory {
   struct Harm : Effect {
     raft::NodeId node;
     node::DiskEffect effect{};
+    node::DiskCall call{};
+    std::optional<Effect> undone_rename{};  // by the same power loss
 
     bool is_damage() const {
       return effect == node::DiskEffect::damaged || effect == node::DiskEffect::torn;

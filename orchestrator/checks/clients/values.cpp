@@ -266,6 +266,7 @@ class NothingMissed final : public ByValues {
                      {newest.where, seen.where});
     miss.missing = newest.as_write();
     miss.misses_only_that = true;
+    miss.acknowledged = newest.answered_at;
     if (cause) {
       miss.account += fmt::format(" Between the two, {}.", cause->sentence);
       if (last.where != newest.where) miss.lines.push_back(last.where);

@@ -32,6 +32,7 @@
 #include "orchestrator/replay/disk_history.h"
 #include "orchestrator/replay/incidents.h"
 #include "orchestrator/replay/wire/membership.h"
+#include "orchestrator/replay/wire/milestones.h"
 
 namespace replay::wire {
 
@@ -111,6 +112,7 @@ class WireState {
   Configurations configurations(const Step& step) const;
   // An external decoder may leave out whole types of messages.
   bool is_built_in() const { return is_built_in_; }
+  const Milestones& milestones() const { return milestones_; }
   const Totals& totals() const { return totals_; }
 
  private:
@@ -134,6 +136,7 @@ class WireState {
   std::uint64_t memories_ = 0;
   std::optional<Step> step_;
   Totals totals_;
+  Milestones milestones_;
 };
 
 }  // namespace replay::wire

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// The moments in a server's traffic that help to explain a failure. No verdict depends on them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "orchestrator/evidence/events.h"
+
+namespace replay::wire {
+
+class Milestones {
+ public:
+  struct Snapshot {
+    raft::NodeId node;
+    raft::NodeId sender;
+    std::uint64_t index = 0;
+    raft::Time at{};
+    evidence::Where where;
+  };
+
+  void on_node(const evidence::NodeEvent& event, bool has_synced);
+
+  // Those that have reached a server, each by its last chunk.
+  const std::vector<Snapshot>& snapshots() const { return snapshots_; }
+  // When the node's process ended at `end`, all that it had logged before this time was durable.
+  raft::Time durable_until(raft::NodeId node, raft::Time end) const;
+
+ private:
+  // The last sync may have begun long before it ended, but not before the one that preceded it.
+  struct Life {
+    raft::Time from{};
+    raft::Time last_sync{};
+    raft::Time sync_before{};
+  };
+  std::vector<Snapshot> snapshots_;
+  std::map<raft::NodeId, std::vector<Life>> lives_;
+};
+
+}  // namespace replay::wire
