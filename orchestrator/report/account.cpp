@@ -194,14 +194,21 @@ std::string documented_rows(const std::vector<checks::Amount>& amounts) {
 }
 
 std::string account_of_pass(const checks::Result& result, bool colour) {
+  const auto passed = with_verdict(result, Verdict::pass);
+  const checks::Numbers& numbers = result.numbers;
+  std::string tested =
+      fmt::format("{} on {}: {:.1f} s, {}", evidence::count(passed.size(), "check"),
+                  evidence::count(numbers.peers, "node"), numbers.seconds,
+                  evidence::count(numbers.messages, "message"));
+  if (numbers.committed > 0) tested += ", " + evidence::count(numbers.committed, "commit");
+  std::string out = row(Verdict::pass, tested, colour);
+  const auto tests = std::ranges::find(passed, "tests", &CheckResult::name);
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
-  std::string out = row(Verdict::pass, names_of(with_verdict(result, Verdict::pass)), colour);
-  if (!not_applicable.empty())
-    out += row(Verdict::not_applicable,
-               not_applicable.size() > kMostInapplicable
-                   ? evidence::count(not_applicable.size(), "check")
-                   : names_of(not_applicable),
-               colour);
+  if (tests != passed.end()) {
+    out += row(Verdict::pass, "tests: " + (*tests)->saw, colour);
+  } else if (!not_applicable.empty()) {
+    out += row(Verdict::not_applicable, names_on_one_line(not_applicable), colour);
+  }
   return out + documented_rows(documented_in(result));
 }
 
@@ -230,8 +237,7 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
 std::string short_account(const checks::Result& result, const std::filesystem::path& folder,
                           bool colour, std::size_t most) {
   const std::vector<Problem> found = problems(result, folder);
-  if (found.empty())
-    return account_of_pass(result, colour) + note_rows(result) + numbers_text(result.numbers);
+  if (found.empty()) return account_of_pass(result, colour) + note_rows(result);
   const CheckResult& first = *found.front().check;
   std::string out = row(first.verdict, found.front().heading(), colour);
   std::string rest = consequences(found, colour);

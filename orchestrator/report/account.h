@@ -10,7 +10,7 @@
 
 namespace report {
 
-// For the end of `squall run`. If the run passed: the checks and the numbers of the run. Otherwise
+// For the end of `squall run`. If the run passed: what was tested, and what was not. Otherwise
 // the first wrong step with its rule and the log lines that show it, then a line for each other
 // check that did not pass; all in at most `most` lines, which are at least kLeastAccount. `folder`
 // is the run's; if it is empty, its files were deleted, and no log lines are shown.
