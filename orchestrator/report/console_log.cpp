@@ -302,9 +302,10 @@ ConsoleLog::Line ConsoleLog::line_for(const run::NodeExited& ended) {
       ended.disk == node::DiskExcuse::none && !ended.reason.empty())
     return {fmt::format("{} cannot run: {}", node::node_name(ended.node), ended.reason),
             Colour::bad};
-  return {fmt::format("{} ended{}, {}{}{}", node::node_name(ended.node), why_ended(ended),
+  const bool is_told_by_verdict = ended.crashed && ended.disk == node::DiskExcuse::none;
+  return {fmt::format("{} ended{}, {}{}", node::node_name(ended.node), why_ended(ended),
                       evidence::how_ended(ended.exit_code, ended.signal),
-                      ended.reason.empty() ? "" : ": ", ended.reason),
+                      ended.reason.empty() || is_told_by_verdict ? "" : ": " + ended.reason),
           !ended.expected && ended.disk == node::DiskExcuse::none ? Colour::bad : Colour::plain};
 }
 

@@ -67,6 +67,15 @@ std::set<std::uint32_t> lines_near(const std::filesystem::path& folder, Where ce
   return near;
 }
 
+// The message of a crash or a failed test already quotes its output.
+std::string without_repetition(const std::string& text, const std::string& message) {
+  constexpr std::size_t kLongQuote = 40;
+  const std::size_t colon = text.find(": ");
+  const bool is_quoted = colon != text.npos && text.size() - colon > kLongQuote &&
+                         message.find(text.substr(colon)) != message.npos;
+  return is_quoted ? text.substr(0, colon) : text;
+}
+
 }  // namespace
 
 // The lines around `centre` in its file.
@@ -110,7 +119,7 @@ std::string Excerpts::text_of_events(const Section& section) {
         text = printable(evidence::request_name(event.client, event.request) + ' ' +
                          sentence(event, offers_));
       } else {
-        text = printable(sentence(event));
+        text = printable(without_repetition(sentence(event), message_));
       }
       out += head + hanging(text, head.size()) + '\n';
       shown_.insert(event.where);
@@ -151,6 +160,7 @@ std::string Excerpts::text_for(const checks::CheckResult& result) {
   std::string out;
   std::set<std::uint32_t> files;
   involved_.clear();
+  message_ = result.message;
   for (const Where& first : result.lines) {
     if (!files.insert(first.file).second) continue;
     Section section{first, {}};

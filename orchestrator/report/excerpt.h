@@ -45,6 +45,7 @@ class Excerpts {
   unsigned offers_;
   std::set<evidence::Where> shown_;
   std::map<raft::NodeId, raft::Time> involved_;  // and the time of each node's part
+  std::string message_;                          // above the excerpt
 };
 
 }  // namespace report

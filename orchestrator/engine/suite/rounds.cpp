@@ -52,7 +52,7 @@ std::string folder_text(const fs::path& folder) {
   return relative.empty() || *relative.begin() == ".." ? folder.string() : relative.string();
 }
 
-// The last line of a failure names the check and its rule.
+// The last line of a failure names its rule.
 void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const RunRecord& record,
                const RunOptions& options, report::ConsoleLog& console) {
   console.prose(fmt::format(
@@ -76,7 +76,8 @@ void print_end(const FinishedRun& run, const scenario::Scenario& scenario, const
     console.prose(record.figures.is_known
                       ? "This failure is known, so it does not change the exit code.\n"
                       : options.known.unlisted_text(record.broken));
-    if (!run.reason.line.empty()) console.prose(report::indented(run.reason.line, 0));
+    if (!record.broken.empty())
+      console.prose(fmt::format("rule: {}\n", record.broken.front().rule));
   }
   if (!run.error.empty()) console.warn(run.error);
   std::string line;

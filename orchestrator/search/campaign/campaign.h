@@ -99,6 +99,7 @@ struct Group {
   std::vector<std::string> options{};  // that all its seeds had
   // A seed in which several tests fail is in the group of each, and counts only in the first.
   std::uint64_t counted_elsewhere = 0;
+  bool is_told = false;  // this command has printed its account; not saved
 
   std::uint64_t own_count() const { return count - counted_elsewhere; }
 };

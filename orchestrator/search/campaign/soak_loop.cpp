@@ -566,6 +566,7 @@ class Soak {
   void on_new_group(Group& group, const Lineage& lineage, const Trial& trial) {
     group.run_again = run_again(lineage);
     if (trial.verdict != TrialVerdict::fail || trial.is_known) return;
+    group.is_told = group.own_count() > 0;
     // A folder has room for one shrunk scenario.
     const bool has_turn = &group == &campaign_.groups.back();
     if (!has_turn || !may_shrink(trial.folder)) return;

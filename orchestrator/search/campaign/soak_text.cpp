@@ -183,7 +183,8 @@ std::string groups_table(std::vector<Group> groups, const report::ConsoleLog& co
                                       group.is_known ? "known" : name_of(group.verdict),
                                       group.check, group.count)));
     text += report::hanging(seeds_text(group), 46) + '\n';
-    text += report::indented(finding_of(group), 2) + rules_and_faults(group);
+    if (!group.is_told) text += report::indented(finding_of(group), 2);
+    text += rules_and_faults(group);
     if (!group.folder.empty()) text += "  " + engine::shell_quoted_path(group.folder) + '\n';
     text += "  " + report::printable(group.run_again) + '\n';
   }
