@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "orchestrator/commands/help_layout.h"
 #include "orchestrator/report/wrap.h"
 
 namespace {
@@ -28,7 +29,33 @@ class HelpFormatter : public CLI::Formatter {
     return head + report::hanging(text, kDescriptionColumn) + '\n';
   }
 
+  std::string make_description(const CLI::App* app) const override {
+    return Formatter::make_description(app) + commands::examples_of(app->get_name());
+  }
+
+  std::string make_group(std::string title, bool is_positional,
+                         std::vector<const CLI::Option*> options) const override {
+    if (options.size() <= kMaxOptionsInOneList)
+      return Formatter::make_group(title, is_positional, options);
+    std::string text;
+    for (const commands::OptionGroup& group : commands::option_groups()) {
+      std::vector<const CLI::Option*> own = options;
+      std::erase_if(own, [&group](const CLI::Option* one) {
+        return &commands::group_of_option(one->get_single_name()) != &group;
+      });
+      if (!own.empty()) text += Formatter::make_group(std::string(group.title), false, own);
+    }
+    return text;
+  }
+
+  // CLI11 writes "RUN(0x)" for an argument that takes up to two words.
+  std::string make_option_usage(const CLI::Option* option) const override {
+    const std::string name = option->get_name(true) + (option->get_expected_max() > 1 ? "..." : "");
+    return option->get_required() ? name : '[' + name + ']';
+  }
+
  private:
+  static constexpr std::size_t kMaxOptionsInOneList = 15;
   static constexpr std::size_t kDescriptionColumn = 25;
 };
 

@@ -14,8 +14,15 @@ class Claims(Case):
         listed = self.lines("--help").split("Commands:\n")[1].split("\n\n")[0]
         return set(re.findall(r"^  ([a-z-]+)", listed, re.M))
 
-    def test_the_readme_names_every_command(self):
-        table = text_of("README.md").split("## Commands\n\n")[1].split("\n\n")[0]
+    def test_each_help_begins_with_examples(self):
+        for command in self.commands():
+            examples, options = self.lines(command, "--help").split("Usage:")
+            self.assertIn(examples.count(f"  squall {command}"), (2, 3), command)
+            for option in re.findall(r" (--[a-z-]+)", examples):
+                self.assertRegex(options, option + r"\s", command)
+
+    def test_the_manual_names_every_command(self):
+        table = text_of("docs/README.md").split("## Commands\n\n")[1].split("\n\n")[0]
         self.assertEqual(set(re.findall(r"`squall ([a-z-]+)", table)), self.commands())
 
     def test_each_option_of_an_example_exists(self):
