@@ -70,9 +70,11 @@ std::int64_t MessageTable::on_wire(std::int64_t at, const evidence::NodeEvent& e
   };
   const std::int64_t serial = forgotten_ + std::ssize(rows_);
   under_way_[{event.node.value, wire.connection, wire.number, wire.peer.value}] = serial;
-  // The copy number keeps the id apart from those of the packets.
+  // A link to the message has its id. `wire.number` counts in each connection, so the id is made of
+  // the line in the sender's log, and lies above the ids of the packets.
+  constexpr std::uint64_t kFirstId = 1'000'000'000;
   rows_.push_back(
-      {.id = {event.node.value, event.incarnation, wire.number, UINT64_MAX},
+      {.id = {event.node.value, event.incarnation, kFirstId + event.where.line, 0},
        .at = at,
        .term = message.term == 0 ? -1 : known(message.term),
        .log_index = known(message.log_index),
