@@ -3,6 +3,10 @@
 
 import {clock} from "./view.js";
 
+// These characters would reverse the text that follows them.
+const withoutOverrides = (child) => typeof child !== "string" ? child
+  : child.replace(/[\u202a-\u202e\u2066-\u2069]/g, (one) => `\\u${one.charCodeAt(0).toString(16)}`);
+
 // element("p.note", {title: "..."}, "text", child, [children]); null and false are left out.
 export function element(spec, ...children) {
   const [tag, ...classes] = spec.split(".");
@@ -17,7 +21,7 @@ export function element(spec, ...children) {
   return fill(made, children);
 }
 export function fill(box, ...children) {
-  box.replaceChildren(...children.flat(Infinity).filter((child) => child || child === 0));
+  box.replaceChildren(...children.flat(Infinity).filter((child) => child || child === 0).map(withoutOverrides));
   return box;
 }
 

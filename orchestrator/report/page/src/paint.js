@@ -76,8 +76,13 @@ export function lanes(f) {
       f.box("card", f.x(span.from), y - kHalf, 1, 2 * kHalf);
       f.text(span.role === kLeader ? "card" : "ink", labelOf(span, width), x + 7, y, width - 9);
     }
+    let free = -Infinity;  // in a crash loop, only some restarts have room for a label
     for (const {from, to, inc, end} of lives) {
-      if (inc > 1) f.text("good", `#${inc}`, f.x(from) - 9 - 7 * String(inc).length, y - kHalf - 6);
+      const left = f.x(from) - 2 - f.c.measureText(`#${inc}`).width;
+      if (inc > 1 && left > free) {
+        f.text("good", `#${inc}`, left, y - kHalf - 6);
+        free = f.x(from) + 8;
+      }
       if (end === undefined) continue;
       f.cross(f.x(to), y, 6, 2.5);
       f.points.push([f.x(to), y, item("marks", end)]);

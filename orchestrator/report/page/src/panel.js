@@ -11,7 +11,7 @@ import {faultEffects, Plots} from "./plots.js";
 import {resourcePlots} from "./resources.js";
 import {lowerBound} from "./table.js";
 import {Timeline} from "./timeline.js";
-import {checksOf, verdictOf} from "./verdict.js";
+import {checksOf, testsOf, verdictOf} from "./verdict.js";
 import {View} from "./view.js";
 import {WorkloadPicture} from "./workload.js";
 
@@ -31,7 +31,7 @@ export class Panel {
     this.status = element("output.unseen");
     this.box = element("section.run", !live && verdictOf(this), element("div.work",
       element("div.card", this.timeline.box, this.workload?.box, this.replicas?.box, this.film, !live && new Plots(run, this.view).box), this.inspector),
-      !live && resourcePlots(run.data), !live && faultEffects(run, this.view), !live && checksOf(run), this.status);
+      !live && resourcePlots(run.data), !live && faultEffects(run, this.view), !live && testsOf(run), !live && checksOf(run), this.status);
     parent.append(this.box);
     this.load(run);
   }

@@ -53,6 +53,17 @@ export function verdictOf(panel) {
     notes.filter(Boolean).map((text) => element("p.note", text))), violations.length > 0 && violationCard(panel)];
 }
 
+// The tests of the user's suites, the failed ones first.
+export function testsOf({result: {tests = []}}) {
+  const failed = tests.filter(({outcome}) => outcome === "failed");
+  const row = ({name, outcome, output}) => element("tr",
+    element("td", badge({passed: "pass", failed: "fail"}[outcome] ?? outcome)),
+    element("td", output ? element("details", outcome === "failed" ? {open: ""} : {}, element("summary", name), element("pre", output)) : name));
+  return tests.length > 0 && element("details.card.checks.tests", failed.length ? {open: ""} : {},
+    element("summary", `Your tests: ${failed.length} of ${grouped(tests.length)} failed`),
+    scrolling("Your tests", element("table.list", [...failed, ...tests.filter(({outcome}) => outcome !== "failed")].map(row))));
+}
+
 export function checksOf({result: {checks = []}}) {
   const passed = checks.filter(({verdict}) => verdict === "pass").length;
   return element("details.card.checks", element("summary", `All ${checks.length} checks, of which ${passed} pass`),
