@@ -9,8 +9,6 @@ squall_command_test(golden.logs ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
 squall_command_test(golden.commands ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
   $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/docs/reference/commands.md
   ${CMAKE_CURRENT_SOURCE_DIR}/logs/story.yaml)
-squall_command_test(golden.readme ${CMAKE_CURRENT_SOURCE_DIR}/logs/console.sh
-  $<TARGET_FILE:squall> ${CMAKE_SOURCE_DIR}/README.md)
 
 squall_python_tests()
 

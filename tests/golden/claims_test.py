@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lists and examples of the manual that the program or the tree can contradict."""
 import re
+import shlex
 
 from kit import PASS, ROOT, Case
 
@@ -13,6 +14,13 @@ class Claims(Case):
     def commands(self):
         listed = self.lines("--help").split("Commands:\n")[1].split("\n\n")[0]
         return set(re.findall(r"^  ([a-z-]+)", listed, re.M))
+
+    def test_the_three_uses_of_the_readme_work(self):
+        block = re.search(r"```sh\n(.*?)```", text_of("README.md"), re.S)[1]
+        run, soak, logs = (shlex.split(line, comments=True)[1:] for line in block.splitlines())
+        self.squall(PASS, "validate", ROOT / run[-1])
+        self.squall(PASS, *soak, "--simulate")
+        self.squall(PASS, *logs, says="becomes leader of term")
 
     def test_each_help_begins_with_examples(self):
         for command in self.commands():
