@@ -102,7 +102,7 @@ Command declare_soak(CLI::App& soak) {
       "the time scale, if the kind declares none (default: measure it)")
       ->check(whole_number(1, scenario::kMaxTimeScale));
   soak.add_flag("--fails-over", only.fails_over,
-                "a majority owes service, as after a measured failover");
+                "a majority must be available, as after a measured failover");
   add("--start-date", only.start_date, "DATE", "the simulated date: now, or such as 2026-03-01")
       ->check(why_no_start_date);
   add_duration(soak, "--length", only.length, "run each cluster for this long, up to 24h");

@@ -23,7 +23,7 @@ STEPS = ("sleep: 10ms, {name: a, fault: pause, target: n2, duration: 10ms}, "
 # For each command of the chapter: what both its output and the chapter say.
 CHAPTER = [["fail watch.early_progress"],
            ["It reproduces", r"to \d steps?, 0 faults", "Signature: watch.early_progress",
-            "it fails in [3-6] of 6 simulated", "tracker: .*issue.md", "moment of no return is"],
+            "it fails in [3-6] of 6 simulated", "tracker: .*issue.md", "point of no return is"],
            [],
            ["fail watch.early_progress"],
            ["still there: watch.early_progress Not confirmed: .* with etcd 3.4.23"],
@@ -101,7 +101,7 @@ class MovedRun(Installed):
 class ShrinkAndConfirm(Installed):
     def test_from_the_failure_to_its_fix(self):
         said = self.squall(FAIL, "shrink", "--confirm", 0, self.fail_once(self.install("old")),
-                           says="to 1 step, 1 fault, 3 nodes.* moment of no return is the start")
+                           says="to 1 step, 1 fault, 3 nodes.* point of no return is the start")
         self.assertIn("With other seeds it fails in 6 of 6", said)
         report = (self.folder / re.search(r"tracker: (\S+)", said)[1]).read_text()
         for part in ("# db 1.0: panic: \\*used\\*", "bin/db ./server.py n1", "BUG=1",

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Investigates a failure, for `squall shrink` and `squall soak`. It measures how often the failure
-// recurs, writes the smallest failing scenario to shrunk.yaml, finds the moment of no return, and
+// recurs, writes the smallest failing scenario to shrunk.yaml, finds the point of no return, and
 // repeats the failure on real processes. docs/searching.md has an example.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The moment of no return: the one after which every continuation of a failing run fails.
+// The point of no return: the one after which every continuation of a failing run fails.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -17,7 +17,7 @@ namespace {
 
 constexpr unsigned kFutures = 10;
 constexpr unsigned kSlowFutures = 4;
-constexpr const char* kNoTime = "\n--shrink-for leaves no time to find the moment of no return.\n";
+constexpr const char* kNoTime = "\n--shrink-for leaves no time to find the point of no return.\n";
 
 std::string futures_json(scenario::Duration at, std::size_t step, const Rate& rate) {
   std::string json;
@@ -94,13 +94,13 @@ void bisect_no_return(const Reruns& simulated, const scenario::Scenario& scenari
       fmt::format("\nsquall continued the run with other random numbers. Failures by {:.1f} s:\n{}",
                   std::chrono::duration<double>(horizon).count(), table));
   if (certain == 0)
-    return inquiry.say("The moment of no return is the start: the steps alone decide.");
+    return inquiry.say("The point of no return is the start: the steps alone decide.");
   if (first == points.size())
     return inquiry.say("The violation was not certain even at its first wrong line.");
   const std::string after = first > 0 ? " after " + point_text(points[first - 1]) : "";
   const std::string before =
       certain < points.size() ? " before " + point_text(points[certain]) : "";
-  inquiry.say(fmt::format("The moment of no return is{}{}{}.{}", after,
+  inquiry.say(fmt::format("The point of no return is{}{}{}.{}", after,
                           first > 0 && !before.empty() ? " and" : "", before,
                           first < certain ? " --shrink-for gives the search more time." : ""));
 }
@@ -129,7 +129,7 @@ void show_no_return(const Reruns& simulated, const scenario::Scenario& scenario)
                  report::kPageWidth) +
              '\n';
     if (certain.empty())
-      certain = fmt::format("The moment of no return is at {:.3f} s, {} {}.", seconds,
+      certain = fmt::format("The point of no return is at {:.3f} s, {} {}.", seconds,
                             step == 0 ? "at" : "with", place);
     if (rate.failed < rate.runs) certain.clear();
     inquiry.print_json(futures_json(at, step, rate));

@@ -150,7 +150,7 @@ TEST_F(Soaking, shrinks_a_failure_to_its_two_faults_and_confirms_the_fix) {
   options_.keep = engine::Keep::failed;
   ASSERT_EQ(go(), engine::kFail);
   EXPECT_THAT(json_, HasSubstr(R"("faults":2,"steps")"));
-  EXPECT_THAT(prose_, HasSubstr("The moment of no return"));
+  EXPECT_THAT(prose_, HasSubstr("The point of no return"));
   ConfirmOptions again{options_, std::filesystem::canonical(options_.out / "latest/shrunk.yaml"),
                        ""};
   std::string text = *engine::text_of_file(again.file);
