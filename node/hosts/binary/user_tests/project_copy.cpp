@@ -85,9 +85,6 @@ void ProjectCopy::list(const fs::path& folder) {
       const bool is_inside = (target.native() + '/').starts_with(root_.native() + '/');
       entries_.push_back({Entry::Type::link, path,
                           is_inside ? target.lexically_relative(original.parent_path()) : target});
-    } else if (original.filename() == "node_modules" ||
-               has_any_file(original, {"pyvenv.cfg", "conda-meta"})) {
-      entries_.push_back({Entry::Type::link, path, original});  // installed packages
     } else if (fs::is_directory(original)) {
       if (!is_left_out(original)) list(path);
     } else if (fs::is_regular_file(original) && ::access(original.c_str(), R_OK) == 0) {
@@ -106,7 +103,8 @@ bool ProjectCopy::is_left_out(const fs::path& folder) const {
   std::error_code unreadable;
   return folder.filename() == ".git" || folder.filename() == "__pycache__" ||
          fs::equivalent(folder, runs_, unreadable) ||
-         has_any_file(folder, {"CACHEDIR.TAG", "latest/faults.jsonl", "nodes/n1.jsonl"});
+         has_any_file(folder, {"CACHEDIR.TAG", "pyvenv.cfg", "conda-meta", "latest/faults.jsonl",
+                               "nodes/n1.jsonl"});
 }
 
 }  // namespace node

@@ -23,25 +23,27 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
                  {"--junitxml=" + (results / "pytest.xml").string(), "-o", "junit_logging=all",
                   "-o", "cache_dir=" + (results / "cache").string()});
   }
-  // Without -count, Go would repeat the cached result of an earlier run. -C must come first.
+  // Go's -C must come first.
   if (runner == "go" && (words.size() == 2 || !words[2].starts_with("-C")))
-    words.insert(words.begin() + 2, {"-json", "-count=1", "-vet=off"});
+    words.insert(words.begin() + 2, {"-json", "-vet=off"});
 }
 
 Variables toolchain_variables(const Variables& exported) {
   Variables chosen = exported;
   std::erase_if(chosen, [](const auto& variable) {
     return !matches_variable(
-        {"GOROOT", "GOPATH", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOENV", "GO111MODULE", "CGO_*",
-         "CARGO_HOME", "RUSTUP_*", "PYTHONPATH", "PYTHONUSERBASE", "VIRTUAL_ENV"},
+        {"GOROOT", "GOPATH", "GOMODCACHE", "GOFLAGS", "GOENV", "GO111MODULE", "CGO_*", "CARGO_HOME",
+         "RUSTUP_*", "PYTHONPATH", "PYTHONUSERBASE", "VIRTUAL_ENV"},
         variable.first);
   });
+  chosen["GOFLAGS"].insert(0, "-count=1 ");  // or Go repeats the result of an earlier run
   if (!exported.contains("HOME")) return chosen;
   const std::string& home = exported.at("HOME");
   const std::string caches =
       exported.contains("XDG_CACHE_HOME") ? exported.at("XDG_CACHE_HOME") : home + "/.cache";
+  // Go expires entries by the simulated date, so it does not get the user's own build cache.
   chosen.insert({{"GOPATH", home + "/go"},
-                 {"GOCACHE", caches + "/go-build"},
+                 {"GOCACHE", caches + "/squall/go-build"},
                  {"CARGO_HOME", home + "/.cargo"},
                  {"RUSTUP_HOME", home + "/.rustup"},
                  {"PYTHONUSERBASE", home + "/.local"}});

@@ -14,7 +14,7 @@ void set_up_runner(WatchedProcess::Plan& plan, const std::filesystem::path& resu
                    const Variables& exported);
 
 // The client host has a HOME of its own and no internet. These variables lead a project's tools to
-// the packages and build caches that the user has.
+// the packages that the user has.
 Variables toolchain_variables(const Variables& exported);
 
 }  // namespace node
