@@ -79,7 +79,7 @@ squall::Result<TestWords> test_words(const std::string& text, const fs::path& be
   if (!has_project) return squall::Error{has_project.error()};
   for (std::size_t place = 0; place < command.size(); ++place) {
     std::string word = command[place];
-    const bool may_move = !*has_project || place == 0;
+    const bool may_move = !*has_project || place == 0 || word.starts_with("../");
     const bool is_path = (may_move && word.find_first_of("./") != std::string::npos) ||
                          place == script || (place == 0 && !is_program(word));
     const std::size_t length = word.find("::");  // as in pytest's FILE::NAME

@@ -2,6 +2,7 @@
 #include "orchestrator/scenario/test_runners.h"
 
 #include <algorithm>
+#include <array>
 
 #include "node/protocol/test_command.h"
 
@@ -21,12 +22,22 @@ bool needs_project(const std::vector<std::string>& command, const std::filesyste
   if (runner == "go")
     return !has(
         [](const std::string& word) { return word.ends_with(".go") || word.starts_with("-C"); });
+  if (runner == "npm" || runner == "cargo" || runner == "make") {
+    return !has([](const std::string& word) {
+      return std::ranges::any_of(
+          std::array{"-C", "-f", "--file", "--directory", "--prefix", "--manifest-path"},
+          [&word](const char* flag) { return word.starts_with(flag); });
+    });
+  }
   const auto is_lost_elsewhere = [&](const std::string& word) {
     const std::size_t name = word.find("::");
     return name == word.npos ? word.find_first_of("./") == word.npos && exists(word)
                              : !word.starts_with('/') && exists(word.substr(0, name));
   };
   const auto is_found_anywhere = [&](const std::string& word) {
+    constexpr std::array kFlagsWithPaths{"-c",          "--ignore",  "--deselect", "--junitxml",
+                                         "--junit-xml", "--rootdir", "--cov"};
+    if (std::ranges::count(kFlagsWithPaths, *std::prev(&word)) > 0) return false;
     return word.starts_with('/') || word.starts_with('~') || word.find("{here}") != word.npos ||
            word == "--pyargs" || exists(word);
   };
