@@ -173,7 +173,11 @@ squall::Result<std::vector<TestCommand>> commands_of_test(TestWords words) {
     if (const auto runs = check_program_of_test(one, states_path); !runs)
       return squall::Error{runs.error()};
     *program = one;
-    commands.push_back({words});
+    TestWords own = words;
+    if (one != named)
+      own.insert(own.begin(),
+                 std::string(node::kTemplateWord) + fs::path(named).filename().string());
+    commands.push_back({own});
   }
   return commands;
 }

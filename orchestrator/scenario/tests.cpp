@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "node/protocol/server_spec.h"
+#include "node/protocol/test_command.h"
 #include "raft/assert.h"
 
 namespace scenario {
@@ -57,6 +58,7 @@ TestRole TestCommand::role() const {
 
 std::vector<std::vector<std::size_t>> templates_among(const std::vector<TestCommand>& commands) {
   const auto folder_of = [](const TestCommand& command) {
+    if (!command.words.front().starts_with(node::kTemplateWord)) return std::string();
     return std::filesystem::path(command.file()).parent_path().string();
   };
   std::set<std::string> folders;
@@ -64,14 +66,14 @@ std::vector<std::vector<std::size_t>> templates_among(const std::vector<TestComm
     if (command.role() >= TestRole::parallel_driver && command.role() <= TestRole::singleton_driver)
       folders.insert(folder_of(command));
   }
+  folders.erase("");
   if (folders.empty()) folders.emplace();
   std::vector<std::vector<std::size_t>> templates;
   for (const std::string& folder : folders) {
     templates.emplace_back();
     for (std::size_t place = 0; place < commands.size(); ++place) {
       const std::string own = folder_of(commands[place]);
-      if (own == folder || !folders.contains(own) || commands[place].role() == TestRole::plain)
-        templates.back().push_back(place);
+      if (own == folder || !folders.contains(own)) templates.back().push_back(place);
     }
   }
   return templates;

@@ -38,7 +38,7 @@ struct TestCommand {
 };
 
 // The places of the commands of each template, of which there is at least one. A template is a
-// folder with a driver. All other commands belong to every template.
+// folder with a driver that was named as a whole. All other commands belong to every template.
 std::vector<std::vector<std::size_t>> templates_among(const std::vector<TestCommand>& commands);
 
 struct TestsSpec {

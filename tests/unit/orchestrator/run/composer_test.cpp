@@ -90,7 +90,7 @@ TEST(Composer, ConsecutiveSeedsRunEveryPairWithinEachTemplate) {
   std::vector<scenario::TestCommand> commands;
   for (const char* file : {"/a/first_x", "/a/first_y", "/a/singleton_driver_x",
                            "/a/singleton_driver_y", "/b/first_x", "/b/serial_driver_x"})
-    commands.push_back({{file}});
+    commands.push_back({{"SQUALL_TEMPLATE=t", file}});
   using Pairs = std::set<std::pair<std::size_t, std::size_t>>;
   Pairs pairs;
   for (std::uint64_t seed = 7; seed < 7 + Composer(commands, 0).turns(); ++seed) {
