@@ -292,6 +292,7 @@ struct TestReport {
   std::string text{};            // how the command ended, or the place and details of the assertion
   bool reached_no_node = false;  // while a command that has passed ran, no server answered the host
   TestCase test{};               // with case_ended
+  std::uint64_t idle_us = 0;     // before it passed, the host had had no traffic for so long
 };
 
 // Begins a fault of the node's machine, replaces one of the same type, or ends it.

@@ -409,6 +409,7 @@ void write(JsonLine& line, const TestEvent& e) {
     line.field("name", test.name)
         .field("outcome", name_of(test.outcome))
         .field("output", test.output);
+  if (e.report.idle_us > 0) line.field("idle_us", e.report.idle_us);
   if (e.report.reached_no_node) line.field("reached_no_node", true);
   if (!e.report.assertion.empty()) line.field("assertion", e.report.assertion);
   if (!e.report.text.empty()) line.field("text", e.report.text);
@@ -421,6 +422,7 @@ void read(Fields& f, TestEvent& e) {
     e.report.test = {.name = f.text("name"), .output = f.text("output")};
     squall::read_value(f, "outcome", e.report.test.outcome);
   }
+  if (f.has("idle_us")) e.report.idle_us = f.number("idle_us");
   e.report.reached_no_node = f.has("reached_no_node") && f.flag("reached_no_node");
   if (f.has("assertion")) e.report.assertion = f.text("assertion");
   if (f.has("text")) e.report.text = f.text("text");

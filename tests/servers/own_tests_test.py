@@ -116,7 +116,7 @@ class Verdicts(TestCommandCase):
         for name, body in (("closed", "echo >/dev/tcp/10.77.0.1/9; sleep 3"),
                            ("t/serial_driver_t", "true")):
             self.script(name, body, connects=False)
-        for test in ("sleep 60", "closed", "t"):
+        for test in ("sleep 60", "closed", "t", self.script("early", "sleep 60")):
             self.run_test(UNKNOWN, test, says="no test reached a node")
 
     def test_a_fault_counts_before_it_is_confirmed_but_not_before_its_step(self):

@@ -18,6 +18,7 @@ class ClientHost final : public Host {
         spec_(std::move(spec)),
         pump_(*how.site, kClientHost, nodes_, spec_.pcap,
               [this](const Packet& packet, std::string_view bytes) {
+                last_sent_ = now_.mono;
                 out_.frames.push_back(
                     addressed_packet(packet.dst, {packet.src_port, packet.dst_port}, bytes));
               }),
@@ -30,7 +31,7 @@ class ClientHost final : public Host {
             [this](std::string_view text, std::size_t prefix) {
               log_output(transcript_, text, prefix);
             },
-            [this](TestReport report) { out_.replies.emplace_back(std::move(report)); }) {
+            [this](TestReport report) { pass_on(std::move(report)); }) {
     if (!spec_.aliases.empty() && !why_no_host_names_.empty())
       throw std::runtime_error("the tests can have no host aliases here: " + why_no_host_names_);
     evidence_.set_known({.term = false, .role = false});
@@ -44,6 +45,12 @@ class ClientHost final : public Host {
  private:
   static constexpr unsigned kPacketsBit = 1;
   static constexpr unsigned kTestsBit = 2;
+
+  void pass_on(TestReport report) {
+    if (report.what == TestNews::passed && !report.reached_no_node)
+      report.idle_us = static_cast<std::uint64_t>((now_.mono - last_sent_).count());
+    out_.replies.emplace_back(std::move(report));
+  }
 
   bool hears_before_go() const override { return true; }
 
@@ -96,6 +103,7 @@ class ClientHost final : public Host {
   TestProcesses tests_;
   Transcript transcript_;
   raft::Time pulse_at_{};
+  raft::Time last_sent_{};
 };
 
 }  // namespace

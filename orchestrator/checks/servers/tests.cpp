@@ -36,15 +36,17 @@ class TestsPass final : public Check {
     if (fault == nullptr) return;
     // A fault of `while_starting` is over before any test begins.
     if (commands_.empty()) return;
-    ++(fault->fault == evidence::FaultStarted::kMaintenance ? commands_run_ : faults_).begun;
+    Disturbances& some =
+        fault->fault == evidence::FaultStarted::kMaintenance ? commands_run_ : faults_;
+    if (some.begun++ == 0) some.first_at = event.at;
   }
 
  private:
   using News = node::TestNews;
   struct Disturbances {
-    std::uint64_t begun = 0;                      // since the first test began
-    std::uint64_t met = 0;                        // those of them before the end of a test
-    std::optional<std::uint64_t> met_at_nodes{};  // the same for tests that reached a node
+    std::uint64_t begun = 0;  // since the first test began
+    std::uint64_t met = 0;    // those of them before the end of a test
+    raft::Time first_at{};
   };
   struct Failure {
     const Rule* rule = nullptr;
@@ -70,15 +72,15 @@ class TestsPass final : public Check {
         return;
       case News::passed:
         ++passed_;
-        for (Disturbances* some : {&faults_, &commands_run_}) {
-          some->met = some->begun;
-          if (!report.reached_no_node) some->met_at_nodes = some->begun;
-        }
+        faults_.met = faults_.begun;
+        commands_run_.met = commands_run_.begun;
+        if (!report.reached_no_node) last_contact_ = event.at - raft::Duration(report.idle_us);
         return;
       case News::failed:
         if (failed_cases_.contains(report.id)) return;
         return found(kTestExit, test.command, event, test);
       case News::case_ended:
+        highest_outcome_ = std::max(highest_outcome_, std::optional(report.test.outcome));
         if (report.test.outcome == node::TestCase::Outcome::failed)
           failed_cases_[report.id].push_back({&kTestExit, report.test.name,
                                               evidence::failure_of(report.test), event.where,
@@ -146,7 +148,7 @@ class TestsPass final : public Check {
                                   evidence::count(commands_.size(), "command"));
     if (const Disturbances faults = disturbances(); faults.begun > 0)
       saw += fmt::format(", after {} of {}", faults.met, evidence::count(faults.begun, "fault"));
-    if (passed_ > 0 && !faults_.met_at_nodes) saw += "; no test reached a node";
+    if (passed_ > 0 && !last_contact_) saw += "; no test reached a node";
     if (!missed.empty()) saw += fmt::format("; never reached: {}", fmt::join(missed, ", "));
     return having_seen(std::move(saw), why_unjudged());
   }
@@ -156,16 +158,18 @@ class TestsPass final : public Check {
     if (!running_.empty())
       return fmt::format("the run ended before the test {} did", running_.begin()->second);
     if (!is_complete_) return "the run ended before all tests had their turn";
+    if (highest_outcome_ == node::TestCase::Outcome::skipped && commands_.size() == 1)
+      return "the suite skipped all its tests";
     const Disturbances faults = disturbances();
     if (faults.met == 0 && faults.begun > 0) {
       return "the tests had ended before the first fault began. Let them run longer, or begin a "
              "name with serial_driver_ to have it repeated";
     }
-    if (faults.met_at_nodes >= std::min<std::uint64_t>(faults.begun, 1) || !has_ports()) return {};
+    if (last_contact_ >= faults.first_at || !has_ports()) return {};
     return fmt::format(
         "no test reached a node{}, so they have tested nothing. $SQUALL_NODES has the names of the "
         "nodes, and localhost is none of them",
-        faults.met_at_nodes ? " after the first fault" : "");
+        last_contact_ ? " after the first fault" : "");
   }
 
   // Otherwise a test can only use files or Unix sockets, which squall does not see.
@@ -181,8 +185,10 @@ class TestsPass final : public Check {
   std::map<std::uint64_t, std::string> running_;
   std::map<std::string, bool> sometimes_;  // whether each has held
   std::uint64_t passed_ = 0;
-  std::string unjudged_;    // the first reason
-  std::string unmodelled_;  // the last such behaviour
+  std::string unjudged_;                    // the first reason
+  std::string unmodelled_;                  // the last such behaviour
+  std::optional<raft::Time> last_contact_;  // of a test that passed, with a node
+  std::optional<node::TestCase::Outcome> highest_outcome_;
   bool has_faults_ = false;
   std::vector<Failure> unreported_;
   std::map<std::uint64_t, std::vector<Failure>> failed_cases_;  // by the run of their command
