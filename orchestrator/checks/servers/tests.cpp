@@ -64,7 +64,7 @@ class TestsPass final : public Check {
     if (report.what == News::started) running_[report.id] = test.command;
     if (node::ends_test(report.what)) {
       running_.erase(report.id);
-      release_cases(report.id);
+      if (report.what != News::passed) release_cases(report.id);
     }
     switch (report.what) {
       case News::started:
@@ -81,10 +81,12 @@ class TestsPass final : public Check {
         return found(kTestExit, test.command, event, test);
       case News::case_ended:
         highest_outcome_ = std::max(highest_outcome_, std::optional(report.test.outcome));
-        if (report.test.outcome == node::TestCase::Outcome::failed)
-          failed_cases_[report.id].push_back({&kTestExit, report.test.name,
-                                              evidence::failure_of(report.test), event.where,
-                                              event.at});
+        if (report.test.outcome != node::TestCase::Outcome::failed) return;
+        std::erase_if(failed_cases_[report.id],
+                      [&](const Failure& one) { return one.detail == report.test.name; });
+        failed_cases_[report.id].push_back({&kTestExit, report.test.name,
+                                            evidence::failure_of(report.test), event.where,
+                                            event.at});
         return;
       case News::assertion_failed:
         return found(kTestAssertion, report.assertion, event, test);

@@ -50,10 +50,10 @@ Group group_of(std::uint64_t seed, const Trial& trial) {
 }
 
 // Further rules that a run breaks are often consequences of the first. Tests are independent, and
-// a flaky one must not hide the others. Only the first few get groups, since all may fail at once.
+// a flaky one must not hide the others. The limit only bounds the size of a campaign.
 std::vector<Group> groups_of_other_tests(const Group& first,
                                          const std::vector<node::TestCase>& tests) {
-  constexpr std::size_t kMaxGroupsOfSeed = 20;
+  constexpr std::size_t kMaxGroupsOfSeed = 500;
   std::vector<Group> others;
   for (std::size_t i = 1; i < std::min(first.broken.size(), kMaxGroupsOfSeed); ++i) {
     const checks::BrokenRule& broken = first.broken[i];

@@ -48,7 +48,8 @@ TEST(SuiteOutput, TapNeedsAPlanAndMustMeetIt) {
   for (const std::string& text : {tests + "1..3", "1..3\n" + tests}) {
     SuiteOutput suite = after_printing(text);
     EXPECT_FALSE(suite.is_incomplete());
-    EXPECT_EQ(outcomes_of(suite.take_results()), "2 nodes failed;test 2 passed;c skipped;");
+    EXPECT_TRUE(
+        outcomes_of(suite.take_results()).ends_with("2 nodes failed;test 2 passed;c skipped;"));
   }
   for (const char* text : {"1..2\nok", "TAP version 14\nok", "1..1\nok\nBail out!"})
     EXPECT_TRUE(after_printing(text).is_incomplete()) << text;

@@ -113,10 +113,11 @@ std::optional<std::string> SuiteOutput::on_go_event(const std::string& line) try
   return std::nullopt;
 }
 
-// A test fails along with each of its subtests, and is then no failure of its own.
+// A test fails along with each of its subtests, which is no failure of its own unless it says more.
 void SuiteOutput::end_go_test(const std::string& name, TestCase::Outcome outcome) {
   const auto subtest = go_failures_.lower_bound(name + '/');
-  if (subtest == go_failures_.end() || !subtest->starts_with(name + '/'))
+  if (subtest == go_failures_.end() || !subtest->starts_with(name + '/') ||
+      !go_output_[name].empty())
     results_.push_back({name, outcome, go_output_[name]});
   if (outcome == TestCase::Outcome::failed) go_failures_.insert(name);
   go_output_.erase(name);
@@ -130,6 +131,9 @@ void SuiteOutput::on_tap_line(std::string_view line) {
   has_bailed_out_ = has_bailed_out_ || line.starts_with("Bail out!");
   if (std::optional<TestCase> test = tap_test_in(line, tap_tests_ + 1)) {
     ++tap_tests_;
+    release_tap(0);
+    // The next test may hang, so a failure comes at once, and again with its diagnostics.
+    if (is_tap_ && test->outcome == TestCase::Outcome::failed) results_.push_back(*test);
     if (tap_.size() < kMaxHeldTests * (test->outcome == TestCase::Outcome::failed ? 2 : 1))
       tap_.push_back(*std::move(test));
   } else if (!tap_.empty() && (line.starts_with('#') || line.starts_with(' '))) {

@@ -30,6 +30,8 @@ class SuiteOutput {
   // The plain summaries of pytest, unittest, Go and Cargo name these. They only label a failure
   // that the exit code has shown.
   const TestCases& named_failures() const { return named_failures_; }
+  // Its tests often share a name, so a second result for one is no retry.
+  bool is_tap() const { return is_tap_; }
   // TAP has bailed out, or has another number of tests than its plan.
   bool is_incomplete() const { return is_tap_ && (has_bailed_out_ || planned_ != tap_tests_); }
 

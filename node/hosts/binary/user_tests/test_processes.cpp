@@ -129,7 +129,7 @@ void TestProcesses::report_end(Running& one, const Program::End& end) {
   TestReport report{one.id, news_of(end)};
   if (report.what == TestNews::failed && !one.has_failed_test)
     report_cases(one, one.suite.named_failures());
-  if (one.has_failed_test) report.what = TestNews::failed;
+  if (!one.failing.empty()) report.what = TestNews::failed;
   if (report.what != TestNews::passed) {
     report.text = fmt::format("it ended with {}{}", end.text(), one.tail.first_and_last_lines());
   } else if (one.suite.is_incomplete()) {
@@ -146,6 +146,9 @@ void TestProcesses::report_cases(Running& one, TestCases cases) {
   for (TestCase& test : cases) {
     const bool has_failed = test.outcome == TestCase::Outcome::failed;
     one.has_failed_test = one.has_failed_test || has_failed;
+    if (has_failed) one.failing.insert(test.name);
+    if (test.outcome == TestCase::Outcome::passed && !one.suite.is_tap())
+      one.failing.erase(test.name);
     test.name.resize(squall::first_bytes(test.name, kMaxMessageBytes).size());
     if (reported_cases_.size() >= kMaxReportedCases * (has_failed ? 2 : 1)) continue;
     if (reported_cases_.emplace(test.outcome, test.name).second || has_failed)

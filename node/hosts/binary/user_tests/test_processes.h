@@ -66,6 +66,7 @@ class TestProcesses {
     SuiteOutput suite;
     OutputTail tail;  // as people read it
     bool has_failed_test = false;
+    std::set<std::string> failing;  // the tests that no retry has passed
     bool has_reached_node = false;
   };
 
