@@ -2,7 +2,6 @@
 #include "node/protocol/crash_cause.h"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <cstdint>
 #include <vector>
@@ -40,14 +39,11 @@ bool has_part(std::string_view line, std::string_view part) {
   return line.find(part) != std::string_view::npos;
 }
 
-// The output may end in the message of a failure that no logger has marked.
-bool speaks_of_failure(std::string_view line) {
+bool has_any_word(std::string_view line, std::initializer_list<const char*> words) {
   std::string lower(line);
   std::ranges::transform(lower, lower.begin(),
                          [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return std::ranges::any_of(std::array{"err", "fail", "not ", "no ", "n't ", "unable", "invalid",
-                                        "exception", "panic", "fatal", "abort", "fault"},
-                             [&lower](const char* word) { return has_part(lower, word); });
+  return std::ranges::any_of(words, [&lower](const char* word) { return has_part(lower, word); });
 }
 
 // A server may log its shutdown, or dump its state, after the error that ends it. Those last lines
@@ -63,12 +59,17 @@ void drop_epilogue(Lines& lines) {
   for (std::size_t at = 0; at < lines.size(); ++at) {
     level = reader.read(lines[at]).level;
     if (level == LogLevel::error) after_error = at + 1;
-    if (level ? level == LogLevel::warn : speaks_of_failure(lines[at])) after_complaint = at + 1;
+    if (level
+            ? level == LogLevel::warn
+            : has_any_word(lines[at], {"err", "fail", "cannot", "unable", "invalid", "exception"}))
+      after_complaint = at + 1;
   }
   const bool is_routine =
       read_log_record(lines.back()).level.value_or(LogLevel::warn) < LogLevel::warn;
   const bool ends_dump = begins_with_any(lines.back(), {"--- ", "=== "});
-  std::size_t reach = after_complaint == lines.size() ? 0 : kMaxFarewellLines;
+  const bool is_farewell = after_complaint < lines.size() &&
+                           has_any_word(lines.back(), {"bye", "exiting", "shut", "stopped"});
+  std::size_t reach = is_farewell ? kMaxFarewellLines : 0;
   if (is_routine) reach = kMaxShutdownLines;
   if (ends_dump) reach = lines.size();
   const auto is_near = [&](std::size_t end) { return end > 0 && lines.size() - end <= reach; };
@@ -159,9 +160,9 @@ std::string_view last_assertion(const Lines& lines) {
     return (has_part(line, ": Assertion ") && line.ends_with(" failed.")) ||
            (has_part(line, "==> ") && line.ends_with(" is not true")) ||
            has_part(line, "Guru Meditation: ") || line.starts_with("TRAP: ") ||
-           has_part(line, " PANIC:  ") || has_part(line, "Check failed: ") ||
-           (has_part(line, "FAILED ") && has_part(line, "assert")) ||
-           has_part(line, "Assertion failure ") || has_part(line, "ASSERTION FAILED: ");
+           has_part(line, " PANIC:  ") || has_part(line, "] Check failed: ") ||
+           has_part(line, ": FAILED ceph_assert(") || has_part(line, "Assertion failure in ") ||
+           has_part(line, "ASSERTION FAILED: ");
   });
   return found == lines.rend() ? std::string_view{} : *found;
 }

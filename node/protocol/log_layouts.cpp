@@ -36,6 +36,7 @@ constexpr auto kLogLayouts = std::to_array<LogLayout>({
      "03:04:05.006 [raft apply thread] ERROR a.b.Node - failed", LogLevel::error},
     {"Java", "Exception in thread ", "Exception in thread \"main\" java.io.IOException: full",
      LogLevel::error},
+    {"Python", "Traceback (most recent", "Traceback (most recent call last):", LogLevel::error},
     {"Rust", "thread '%~ panicked at ",
      "thread 'main' panicked at src/main.rs:2:5:", LogLevel::error},
     {"libstdc++", "terminate called ", "terminate called without an active exception",

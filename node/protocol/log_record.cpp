@@ -89,9 +89,6 @@ std::string without_colours(std::string_view text) {
 LogRecord LogReader::read(std::string_view line) {
   LogRecord record = read_log_record(line);
   if (!record.level && (expects_more_ || continues_log_record(line))) record.level = previous_;
-  // Nobody has logged an uncaught exception, so an unrelated line precedes its traceback.
-  if (line.starts_with("Traceback (most recent"))
-    record.level = previous_ == LogLevel::warn ? LogLevel::warn : LogLevel::error;
   previous_ = record.level;
   expects_more_ = line.ends_with(':');
   return record;

@@ -17,7 +17,8 @@ TEST(CrashCause, is_no_routine_line) {
       cause_of_crash("\x1b[31mERROR\x1b[0m bad snapshot\nWARN closing\nINFO shutdown complete\n"),
       "ERROR bad snapshot");
   EXPECT_EQ(cause_of_crash("ERROR bad snapshot\nbye\n"), "ERROR bad snapshot");
-  EXPECT_EQ(cause_of_crash("ERROR lost a peer\ncannot open wal\n"), "cannot open wal");
+  EXPECT_EQ(cause_of_crash("ERROR lost a peer\ndouble free\n"), "double free");
+  EXPECT_EQ(cause_of_crash("INFO HealthCheck failed: n2\nFATAL bad wal\n"), "FATAL bad wal");
   EXPECT_EQ(cause_of_crash("ERROR died\na.Full: x\n\tat A.f(A.java:1)\nINFO closed\n"),
             "a.Full: x");
   EXPECT_EQ(cause_of_crash("INFO up\nINFO shutdown complete\n"), "");
