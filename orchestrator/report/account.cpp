@@ -204,9 +204,9 @@ std::string account_of_pass(const checks::Result& result, bool colour) {
   std::string out = row(Verdict::pass, tested, colour);
   const auto tests = std::ranges::find(passed, "tests", &CheckResult::name);
   const auto not_applicable = with_verdict(result, Verdict::not_applicable);
-  if (tests != passed.end()) {
-    out += row(Verdict::pass, "tests: " + (*tests)->saw, colour);
-  } else if (!not_applicable.empty()) {
+  if (tests != passed.end()) out += row(Verdict::pass, "tests: " + (*tests)->saw, colour);
+  // If tests stand in for a driver, the caller says in plain words what that leaves unchecked.
+  if (!not_applicable.empty() && (tests == passed.end() || result.operations.longest_outage)) {
     out += row(Verdict::not_applicable, names_on_one_line(not_applicable), colour);
   }
   return out + documented_rows(documented_in(result));
