@@ -54,11 +54,13 @@ class InterruptedSoak(Case):
                               stderr=subprocess.PIPE) as soak:
             progress = next(line for line in soak.stderr if "restarts" in line and
                             " 0 restarts" not in line)
+            live = self.squall(PASS, "logs", "--tail", 1)
             soak.send_signal(signal.SIGINT)
             said = soak.communicate()[0]
         self.assertEqual(soak.returncode, 130)
         self.assertRegex(progress, r"of 1:00:00, \d+ restarts, \d+ operations, longest outage")
-        self.assertRegex(said, r"interrupted after .*\n.* [1-9]\d* restarts")
+        self.assertRegex(said, r"(?s)interrupted after .* [1-9]\d* restarts.* succeeded while")
+        self.assertRegex(live, r"runs/soak/\S+ \(still running\)")
         self.assertIn("no violation in what ran", said)
         self.assertNotIn("0 seeds", said)
         self.assertEqual(result_in(self.folder)["verdict"], "unknown")

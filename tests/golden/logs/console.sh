@@ -23,7 +23,8 @@ export COLUMNS=80  # the pages show a terminal
 [[ ! $scenario ]] || squall run --simulate "$scenario" >run.txt || { cat run.txt; exit 1; }
 
 without_time_and_commit() {
-  sed -E 's/[0-9]{8}T[0-9]{6}Z(-[0-9]+)([-.][0-9]+)?/TIME\1/g; s/ +$//' |
+  sed -E '/^runs.* \(ended\)$/d' |  # `logs` says so on stderr each time
+    sed -E 's/[0-9]{8}T[0-9]{6}Z(-[0-9]+)([-.][0-9]+)?/TIME\1/g; s/ +$//' |
     sed -E 's/(commit:?) ([0-9a-f]{12}|unknown)\S*/\1 COMMIT/' |
     sed -E 's, \S*/mutants/(\w+/bin/squall), build/mutants/\1,'
 }
