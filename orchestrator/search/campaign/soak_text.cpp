@@ -82,6 +82,7 @@ std::vector<std::string> under_faults_facts(Activity activity) {
       !activity.contains("ended_under_faults"))
     return {};
   const std::uint64_t ended = activity["ended_under_faults"];
+  if (ended == 0 && activity["test_runs"] > 0) return {};  // the tests were the only clients
   const std::uint64_t succeeded = activity["succeeded_under_faults"];
   const std::string text =
       fmt::format("{} of {} succeeded while faults were in force", evidence::grouped(succeeded),

@@ -131,7 +131,8 @@ void TestProcesses::report_end(Running& one, const Program::End& end) {
     report_cases(one, one.suite.named_failures());
   if (!one.failing.empty()) report.what = TestNews::failed;
   if (report.what != TestNews::passed) {
-    report.text = fmt::format("it ended with {}{}", end.text(), one.tail.first_and_last_lines());
+    report.text = fmt::format("it ended with {}{}", end.text(),
+                              one.has_failed_test ? "" : one.tail.first_and_last_lines());
   } else if (one.suite.is_incomplete()) {
     report = {
         one.id, TestNews::unfinished, {}, "its TAP output does not have the tests of its plan"};
