@@ -19,7 +19,8 @@ function violationCard(panel) {
     panel.showViolation(one);
   }));
   function show(violation) {
-    const {rule, finding, drawing} = partsOf(violation.message);
+    // The failure of a user's test quotes no rule.
+    const {rule, finding, drawing} = violation.name === "tests" ? {finding: violation.message} : partsOf(violation.message);
     tabs.forEach((tab, i) => tab.setAttribute("aria-pressed", run.violations[i] === violation));
     fill(body, element("div", element("p.finding", finding), violation.rule && element("p.soft", "Rule ", element("code", violation.rule)),
       rule && element("blockquote", rule),
@@ -58,7 +59,7 @@ export function testsOf({result: {tests = []}}) {
   const failed = tests.filter(({outcome}) => outcome === "failed");
   const row = ({name, outcome, output}) => element("tr",
     element("td", badge({passed: "pass", failed: "fail"}[outcome] ?? outcome)),
-    element("td", output ? element("details", outcome === "failed" ? {open: ""} : {}, element("summary", name), element("pre", output)) : name));
+    element("td", output ? element("details", outcome === "failed" && failed.length === 1 ? {open: ""} : {}, element("summary", name), element("pre", output)) : name));
   return tests.length > 0 && element("details.card.checks.tests", failed.length ? {open: ""} : {},
     element("summary", `Your tests: ${failed.length} of ${grouped(tests.length)} failed`),
     scrolling("Your tests", element("table.list", [...failed, ...tests.filter(({outcome}) => outcome !== "failed")].map(row))));
