@@ -11,7 +11,8 @@ steps:
   - {fault: partition, id: without_n1, isolate: n1}
   - start: {target: n1, count: 2}
   - elect: {node: n2, keep: true}
-  - {fault: partition, isolate: n2}
+  # The kill may come before n2 has sent anything.
+  - {fault: partition, isolate: n2, may_not_match: true}
   - start: {target: n2, count: 2}
   - {fault: kill, target: [n1, n2]}
   - heal: all
