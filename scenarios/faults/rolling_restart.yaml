@@ -6,7 +6,8 @@ name: rolling restart
 description: Clients are served during a rolling restart, and no restart loses a write.
 tags: [faults, restart]
 cluster: {nodes: 3}
-workload: {clients: 4, rate: 100}
+# A client that waits long for one stopped node would meet the next one, and never the cluster.
+workload: {clients: 4, rate: 100, request_timeout: 150ms}
 steps:
   - wait_for: {leader: stable, as: first}
   - {name: the leader stops in order, fault: terminate, id: stop, target: first}
