@@ -91,11 +91,11 @@ TEST_F(RunAndSoakTest, a_failure_prints_the_command_that_repeats_it) {
   EXPECT_EQ(errors_, "");
 }
 
-TEST_F(RunAndSoakTest, a_failure_ends_with_its_check_and_whole_sentences) {
+TEST_F(RunAndSoakTest, a_failure_is_told_once_and_ends_with_its_rule) {
   go(options({write("a.yaml", kFailing)}));
-  const std::string last = prose_.substr(prose_.rfind("\nexpectations: "));
-  EXPECT_THAT(last, HasSubstr("expectations: Expected: at least 3 nodes have applied index 99"));
-  EXPECT_THAT(last, testing::EndsWith("\nObserved: 0 nodes applied it\n"));
+  ASSERT_THAT(prose_, HasSubstr("Expected: "));
+  EXPECT_EQ(prose_.find("Expected: "), prose_.rfind("Expected: "));
+  EXPECT_THAT(prose_, testing::ContainsRegex("\nrule: expectations[.][a-z_]+\n$"));
 }
 
 // A long name, many events, and several checks that fail.
