@@ -220,7 +220,7 @@ class OwnTestsFollowUp(TestCommandCase):
         self.squall(FAIL, "run", "--simulate", "--until-fail", found / "shrunk.yaml")
         self.squall(PASS, "debug", found, "--node", "n1", "--", "true")
         self.counter()
-        self.squall(PASS, "confirm", "--simulate", found / "shrunk.yaml")
+        self.squall(PASS, "confirm", "--simulate", "--failed", "6/6", found / "shrunk.yaml")
 
     def test_in_real_time(self):
         test = self.script("count.sh", COUNTS)
