@@ -60,7 +60,7 @@ class ClockCase(Case):
     def waiting(self, *arguments, first="sleep: 1ms", **keys):
         """A scenario that lasts until the node has done its work."""
         self.kind(speaks="maelstrom", time_scale=1, **keys,
-                  command=["env", "/usr/bin/python3", "-B", str(HERE / "waiting_node.py"), *arguments])
+                  command=["/usr/bin/python3", "-B", str(HERE / "waiting_node.py"), *arguments])
         return self.scenario("kind.yaml", first + ", get: {key: k1, timeout: 50s}",
                              "checks: [no_crash]\nfinish: {converge: false}", "nodes: 1")
 

@@ -26,10 +26,10 @@ TEST(CrashCause, is_no_routine_line) {
 
 TEST(CrashCause, is_not_the_end_of_a_dump) {
   const std::string dump =
-      "--- begin dump ---\n  -1> tick\n  0> tick\n  log_file\n--- end dump ---\n";
+      "\n--- begin dump ---\n  -1> tick\n  0> tick\n  log_file\n--- end dump ---\n";
   for (const std::string cause :
        {"a.cc: 2: FAILED ceph_assert(a == b)", "*** Caught signal (Bus error) **"})
-    EXPECT_EQ(cause_of_crash(cause + '\n' + dump), cause);
+    EXPECT_EQ(cause_of_crash(cause + dump), cause);
 }
 
 TEST(CrashCause, is_no_exception_that_the_program_survived) {

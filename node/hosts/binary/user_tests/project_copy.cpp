@@ -40,10 +40,8 @@ fs::path root_of_project(const fs::path& folder) {
 
 }  // namespace
 
-ProjectCopy::ProjectCopy(const fs::path& folder, fs::path to, fs::path runs)
-    : root_(root_of_project(folder)),
-      to_(std::move(to) / root_.filename()),
-      runs_(std::move(runs)) {
+ProjectCopy::ProjectCopy(const fs::path& folder, const fs::path& to, fs::path runs)
+    : root_(root_of_project(folder)), to_(to / root_.filename()), runs_(std::move(runs)) {
   list({});
   for (const Entry& entry : entries_) {
     if (entry.type == Entry::Type::folder) fs::create_directories(to_ / entry.path);

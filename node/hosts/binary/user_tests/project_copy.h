@@ -17,7 +17,7 @@ class ProjectCopy {
  public:
   // Copies the project that `folder` is a part of. `runs` holds the folders of runs, which are left
   // out. Throws std::runtime_error.
-  ProjectCopy(const std::filesystem::path& folder, std::filesystem::path to,
+  ProjectCopy(const std::filesystem::path& folder, const std::filesystem::path& to,
               std::filesystem::path runs);
   // Only the files that the tests have created or changed remain.
   ~ProjectCopy();
