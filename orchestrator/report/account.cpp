@@ -224,6 +224,9 @@ std::string consequences(const std::vector<Problem>& found, bool colour) {
     } else if (++failures <= kMostConsequences) {
       if (failures == 1) out += "  Later, perhaps as a consequence:\n";
       out += row(Verdict::fail, found[i].heading(), colour);
+      // No other line tells the cause of this crash.
+      if (check.name == "no_crash" && !check.broken.empty() && !check.broken.front().detail.empty())
+        out += capped(indented(check.broken.front().detail, kNameColumn), 3);
     }
   }
   if (failures > kMostConsequences) {

@@ -33,7 +33,7 @@ SIGNS = {
     "ovsdb/full_disk.yaml": "fail no_crash.* error reading record",
     "ovsdb/power_loss_while_joining.yaml": "fail no_crash.* does not belong to cluster",
     "ovsdb/stale_leader_read.yaml": "fail no_stale_read.* Stale read",
-    "ovsdb/truncated_leader.yaml": "assertion raft->commit_index.* fail no_crash",
+    "ovsdb/truncated_leader.yaml": "fail no_crash.* assertion raft->commit_index",
     "ovsdb/write_twice.yaml": "fail linearizable",
     "zookeeper/hole_after_disk_error.yaml": "fail forbidden_output.* set.lost_on_node",
     "zookeeper/power_loss_before_snapshot_sync.yaml": "fail no_crash.* No snapshot found",
