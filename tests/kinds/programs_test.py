@@ -73,7 +73,8 @@ class Contract(Case):
         return os.read(pipe, 100)
 
     def test_no_child_outlives_the_run(self):
-        file, pipe = self.stubborn("put: {key: k1}, {fault: kill, target: n1}, restart: n1")
+        file, pipe = self.stubborn("put: {key: k1, retry: false}, "
+                                   "{fault: kill, target: n1}, restart: n1")
         self.squall(PASS, "run", file)
         self.assertTrue(self.next_bytes(pipe))
         self.assertFalse(self.next_bytes(pipe))

@@ -138,8 +138,8 @@ class Amplified(Case):
                  "sleep: 3s, heal: all")
         scenario = self.scenario("etcd", steps, "workload: {clients: 32, rate: 1000}\n"
                                                 "checks: [liveness, convergence]")
-        self.squall(PASS, "run", "--simulate", scenario, "--seed", 1,
-                    says="pass liveness, convergence")
+        self.squall(PASS, "run", "--simulate", scenario, "--seed", 1)
+        self.assertLessEqual({"liveness", "convergence"}, set(self.checks("pass")))
 
 
 @needs_namespaces
