@@ -81,8 +81,10 @@ class Outages(HeartbeatCase):
                     f"sleep: 1s, {SLOW_ACTION}, sleep: 28s")
 
     def test_the_default_soak_finds_what_never_recovers(self):
-        soak = ["soak", "--simulate", "--seed", 1, "--seeds", 5, "--no-shrink", "--kind"]
-        self.squall(PASS, *soak, self.store("Correct"), says="seconds to recover, median/worst")
+        soak = ["soak", "--simulate", "--no-shrink", "--kind"]
+        self.squall(PASS, *soak, self.store("Correct"), "--seeds", 5,
+                    says="seconds to recover, median/worst")
+        soak[1:1] = ["--seeds", 30]  # the first failure ends it
         self.squall(FAIL, *soak, self.store("NoFailover"), says="liveness.unavailable")
         self.squall(FAIL, *soak, self.store("NeverCatchesUp"), says="convergence.member_behind")
 
