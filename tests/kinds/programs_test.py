@@ -73,9 +73,9 @@ class Contract(Case):
         return os.read(pipe, 100)
 
     def test_no_child_outlives_the_run(self):
-        file, pipe = self.stubborn("mark: begun, wait_for: {acknowledged: "
-                                   "{by: all, since: begun, at_least: 20}}, "
-                                   "{fault: kill, target: n1}, restart: n1")
+        file, pipe = self.stubborn(
+            "mark: begun, repeat: {duration: 30s, steps: [sleep: 50ms], until: {acknowledged: "
+            "{by: all, since: begun, at_least: 20}}}, {fault: kill, target: n1}, restart: n1")
         self.squall(PASS, "run", file)
         self.assertTrue(self.next_bytes(pipe))
         self.assertFalse(self.next_bytes(pipe))
